@@ -32,6 +32,7 @@ mod reload;
 mod rights;
 mod run;
 mod schema;
+mod setup;
 mod show;
 mod simulate;
 mod target;
@@ -81,6 +82,8 @@ pub enum CliCommand {
     Agenda(AgendaArgs),
     /// Check policy files or spot.yaml for mistakes
     Check(CheckArgs),
+    /// Set everything up, from the API token to the first night
+    Setup(Box<setup::SetupArgs>),
     /// Create spot.yaml and a first policy
     Init(Box<init::InitArgs>),
     /// Watch spot manage a simulated cluster for a day
@@ -376,6 +379,10 @@ pub struct DemoArgs {
     /// Show what `spot advise` proposes for a simulated cluster, by the habits of its guests
     #[arg(long, conflicts_with_all = ["bundle", "days", "page", "seed", "requests", "story", "verbose"])]
     pub advise: bool,
+    /// Go through `spot setup` on a simulated cluster
+    #[arg(long, conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed"])]
+    #[arg(conflicts_with_all = ["requests", "story", "advise", "json", "verbose"])]
+    pub setup: bool,
     /// Print one JSON event a line, the summary last; with --story, one document a story
     #[arg(long)]
     pub json: bool,
@@ -429,6 +436,7 @@ pub fn main() -> ExitCode {
     let named = cli.config.take();
     cli.place = match cli.command {
         CliCommand::Init(_) => ConfigPath::to_write(named),
+        CliCommand::Setup(_) => ConfigPath::to_continue(named),
         _ => ConfigPath::to_read(named),
     };
     hints::init(&cli.place.path, cli.place.named);
@@ -460,8 +468,9 @@ fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
     match &cli.command {
         CliCommand::Check(args) => block_on(check::check(&cli.place, args)),
         CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.place, args)),
-        CliCommand::Demo(args) => block_on(demo::demo(args)),
+        CliCommand::Demo(args) => block_on(demo::demo(args, cli.yes)),
         CliCommand::Simulate(args) => block_on(simulate::simulate(args)),
+        CliCommand::Setup(args) => block_on(setup::setup(cli, args)),
         CliCommand::Init(args) => block_on(init::init(cli, args)),
         CliCommand::Completions { shell } => {
             completions::completions(&mut manual::grammar(), *shell)

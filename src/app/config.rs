@@ -10,6 +10,7 @@
 pub mod address;
 pub mod changes;
 mod discretion;
+pub mod edit;
 pub mod keys;
 mod page;
 mod reading;

@@ -71,8 +71,8 @@ pub const ROWS: &[Row] = &[
     ("demo/next/page", "watch the page, slowly, and press its buttons", ""),
     ("demo/next/faults", "the same day with random faults", ""),
     ("demo/next/story", "simulate a scenario of your own (`--help` shows how)", ""),
-    ("demo/next/rights", "a read-only token for your cluster", ""),
-    ("demo/next/init", "a dry run on your cluster", ""),
+    ("demo/next/setup", "go through the setup on a simulated cluster", ""),
+    ("demo/next/real", "set spot up for your cluster, beginning with a dry run", ""),
     // How things stand.
     ("demo/quiet", "({now} in the simulated cluster, and nothing happens)", ""),
     (

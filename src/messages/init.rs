@@ -104,7 +104,7 @@ pub const ROWS: &[Row] = &[
     ("mac/asks", "Asking {host} for its network cards; that takes up to 11 seconds.", ""),
     (
         "rest_now",
-        "{hosts} on now. With either answer a host sleeps when no window needs it. No: one that you switch on or off yourself stays so for some hours first. Yes: only the policies count. Ignore the power buttons?",
+        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. Should spot instead power a host off by its schedule, even if you have switched it on yourself?",
         "",
     ),
     (
@@ -136,5 +136,9 @@ pub const ROWS: &[Row] = &[
     ("given_up", "cancelled; nothing was done", ""),
     ("secret/long", "that is too long for a secret", ""),
     ("doctor", "This is what spot doctor reports:", ""),
-    ("next", "Next: review {policy}, then {start} and see `spot plan`.", ""),
+    (
+        "next",
+        "Next: review {policy}, then {start} and see `spot plan`. `spot setup` leads through the remaining steps.",
+        "",
+    ),
 ];

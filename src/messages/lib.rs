@@ -27,6 +27,7 @@ mod refusals;
 mod replies;
 pub mod sentence;
 mod service;
+mod setup;
 mod states;
 pub mod text;
 mod week;
@@ -56,6 +57,7 @@ pub use refusals::ROWS as REFUSALS;
 pub use replies::ROWS as REPLIES;
 pub use sentence::fill;
 pub use service::ROWS as SERVICE;
+pub use setup::ROWS as SETUP;
 pub use states::{StageCode, StateCode};
 pub use text::{SuggestedCommand, Text, Verb};
 pub use week::ROWS as WEEK;
@@ -80,6 +82,7 @@ pub const TABLES: [(&str, &[Row]); 21] = [
     ("check", CHECK),
     ("commands", COMMANDS),
     ("init", INIT),
+    ("setup", SETUP),
     ("advise", ADVISE),
     ("page", PAGE),
     ("week", WEEK),

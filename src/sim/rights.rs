@@ -190,6 +190,13 @@ impl Token {
 }
 
 impl World {
+    /// Creates a token, or replaces its privileges by path, as `pveum` does.
+    pub fn set_token(&mut self, id: &str, secret: &str, by_path: BTreeMap<String, Vec<String>>) {
+        let own = Rights::read(&RightsFile::By(by_path));
+        let token = Token { id: id.into(), secret: secret.into(), expired: false, own, user: None };
+        self.tokens.insert(id.into(), token);
+    }
+
     /// The first token, which tests and demos use.
     pub fn first_token(&self) -> Option<(&str, &str)> {
         self.tokens.values().next().map(|token| (token.id.as_str(), token.secret.as_str()))

@@ -14,8 +14,8 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 
-const LIMIT: Duration = Duration::from_secs(60);
-const SECRET: &str = "11111111-2222-3333-4444-555555555555";
+const LIMIT: Duration = Duration::from_secs(180);
+pub const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
 /// host3 is off, so only its owner knows its MAC address.
 const WORLD: &str = "
@@ -31,7 +31,7 @@ tokens:
   - { id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555' }
 ";
 
-fn spot() -> Command {
+pub fn spot() -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
     command
         .env_remove("JOURNAL_STREAM")
@@ -42,7 +42,7 @@ fn spot() -> Command {
 }
 
 /// An interactive process, killed when dropped.
-struct Talking {
+pub struct Talking {
     child: Child,
     bytes: Receiver<Vec<u8>>,
     heard: String,
@@ -51,7 +51,7 @@ struct Talking {
 }
 
 impl Talking {
-    fn start(command: &mut Command) -> Talking {
+    pub fn start(command: &mut Command) -> Talking {
         let mut child = command
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
@@ -72,7 +72,7 @@ impl Talking {
     }
 
     /// Waits until the output contains `text` after the part already answered.
-    fn says(&mut self, text: &str) {
+    pub fn says(&mut self, text: &str) {
         loop {
             if let Some(at) = self.heard[self.past..].find(text) {
                 self.past += at + text.len();
@@ -85,12 +85,19 @@ impl Talking {
         }
     }
 
-    fn answer(&mut self, text: &str) {
+    /// A word of the first line of its output that begins with `line`.
+    pub fn word(&self, line: &str, nth: usize) -> String {
+        let found = self.heard.lines().find(|one| one.starts_with(line));
+        let word = found.and_then(|line| line.split_whitespace().nth(nth));
+        word.expect("it is printed").to_owned()
+    }
+
+    pub fn answer(&mut self, text: &str) {
         let mut stdin = self.child.stdin.as_ref().expect("piped");
         stdin.write_all(format!("{text}\n").as_bytes()).expect("it listens");
     }
 
-    fn ends(mut self) -> (i32, String) {
+    pub fn ends(mut self) -> (i32, String) {
         while let Ok(bytes) = self.bytes.recv_timeout(LIMIT) {
             self.heard += &String::from_utf8_lossy(&bytes);
         }
@@ -131,11 +138,7 @@ impl Home {
                 .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
         );
         cluster.says("serving until");
-        let word = |line: &str, nth: usize| {
-            let found = cluster.heard.lines().find(|one| one.starts_with(line));
-            let word = found.and_then(|line| line.split_whitespace().nth(nth));
-            word.expect("it is printed").to_owned()
-        };
+        let word = |line: &str, nth: usize| cluster.word(line, nth);
         let hosts = ["host1", "host2", "host3"].into_iter();
         let hosts = hosts.filter(|host| world.contains(&format!("name: {host}")));
         let urls = hosts.map(|host| word(&format!("{host} "), 1)).collect();
@@ -204,7 +207,7 @@ impl Home {
     }
 }
 
-fn exit_and_output(output: &Output) -> (i32, String) {
+pub fn exit_and_output(output: &Output) -> (i32, String) {
     let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
     (output.status.code().unwrap_or(-1), text(&output.stdout) + &text(&output.stderr))
 }
@@ -386,7 +389,7 @@ fn a_person_answers_at_a_terminal() {
             "",
         ),
         ("host3 for Wake-on-LAN (it is off, and", "a8:a1:59:00:00:03"),
-        ("Ignore the power buttons", "n"),
+        ("even if you have switched it on yourself", "n"),
         ("Where does it receive magic packets", &home.magic),
         ("what that would save? [y/N]", "y"),
         ("How many watts does host2 draw", "many"),

@@ -257,6 +257,14 @@ async fn preview(
     Ok(seen)
 }
 
+/// What a command would do to the guests of each host; nothing if it would be refused.
+pub async fn effects(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Vec<CommandPreview>> {
+    Ok(preview(command, submit).await?.map(|shown| shown.effects).unwrap_or_default())
+}
+
 /// Waits until the service has read whether the host's network card is armed.
 #[expect(clippy::disallowed_methods, reason = "a person waits, whatever a site's clock says")]
 async fn wait_for_card(
@@ -357,7 +365,8 @@ async fn follow(service: Target<'_>, follow: Vec<String>) -> anyhow::Result<Exit
     }
 }
 
-async fn print_progress(
+/// Prints the progress of commands until they have ended.
+pub async fn print_progress(
     service: Target<'_>,
     printer: &mut ProgressPrinter,
 ) -> anyhow::Result<Exit> {

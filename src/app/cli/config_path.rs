@@ -41,6 +41,12 @@ impl ConfigPath {
         ConfigPath { named: named.is_some(), path: named.unwrap_or_else(new) }
     }
 
+    /// The file in use, or else the place for a new one.
+    pub fn to_continue(named: Option<PathBuf>) -> ConfigPath {
+        let in_use = ConfigPath::to_read(named.clone());
+        if in_use.path.exists() { in_use } else { ConfigPath::to_write(named) }
+    }
+
     pub fn is_default(&self) -> bool {
         self.path == Path::new(DEFAULT_FILE)
     }

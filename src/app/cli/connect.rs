@@ -62,7 +62,7 @@ fn ensure_exists(path: &Path) -> anyhow::Result<()> {
         std::fs::metadata(path).is_err_and(|why| why.kind() == std::io::ErrorKind::NotFound);
     anyhow::ensure!(
         !absent,
-        "{} does not exist: name yours with --config FILE, or make one with `spot init`",
+        "{} does not exist: name yours with --config FILE, or make one with `spot setup` or `spot init`",
         path.display()
     );
     Ok(())

@@ -8,6 +8,7 @@
 mod advice;
 mod narrator;
 mod page;
+mod setup;
 mod stories;
 mod summary;
 
@@ -67,7 +68,10 @@ const DAYS_AT_MOST: u16 = 30;
 
 pub use stories::HELP as STORY;
 
-pub async fn demo(args: &DemoArgs) -> anyhow::Result<Exit> {
+pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
+    if args.setup {
+        return setup::play(yes).await;
+    }
     if !args.story.is_empty() {
         return stories::play(&args.story, args.json).await;
     }
@@ -191,8 +195,8 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
         (args.seed.is_none(), "demo --seed 7", phrase!(COMMANDS, "demo/next/faults")),
         (true, "demo --advise", phrase!(ADVISE, "demo/next")),
         (true, "demo --story FILE", phrase!(COMMANDS, "demo/next/story")),
-        (true, "rights --read-only", phrase!(COMMANDS, "demo/next/rights")),
-        (true, "init", phrase!(COMMANDS, "demo/next/init")),
+        (true, "demo --setup", phrase!(COMMANDS, "demo/next/setup")),
+        (true, "setup", phrase!(COMMANDS, "demo/next/real")),
     ];
     let mut out = format!("\n{}\n", console.style(Style::Bold, &phrase!(COMMANDS, "demo/next")));
     for (_, command, what) in all.into_iter().filter(|(fits, ..)| *fits) {

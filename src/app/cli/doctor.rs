@@ -131,6 +131,39 @@ impl CheckRecorder<'_> {
 }
 
 pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
+    let (checks, _) = examine(config).await?;
+    if args.look.json {
+        output::json(&DoctorReport { version: 1, checks: &checks.0 })?
+    } else {
+        output::raw(draw(&Console::stdout(super::now()), &checks.0, args.verbose).as_bytes())?
+    }
+    Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
+}
+
+/// What `spot setup` shows of the checks.
+pub struct SetupFindings {
+    /// The network cards, and every fault.
+    pub text: String,
+    pub has_faults: bool,
+    /// The hosts whose card is not set to wake them, and that have no other way.
+    pub disarmed: Vec<HostName>,
+}
+
+pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
+    let (checks, disarmed) = examine(config).await?;
+    let has_faults = checks.any(FindingState::Fault);
+    let (card, ..) = told!("wake_card", host = "");
+    let is_shown = |one: &DoctorFinding| {
+        one.state == FindingState::Fault || one.code.split('/').next() == Some(card)
+    };
+    let shown = checks.0.into_iter().filter(is_shown);
+    let shown = Vec::from_iter(shown.map(|one| DoctorFinding { how: String::new(), ..one }));
+    let text = draw_findings(&Console::stdout(super::now()), &shown, true);
+    Ok(SetupFindings { text, has_faults, disarmed })
+}
+
+/// The results of all checks, and the hosts whose card is not set to wake them.
+async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostName>)> {
     let mut checks = DoctorFindings::default();
     let (policy, blind) = installation::installation(config, &mut checks).await;
     let visit = DoctorContext::observe(config, policy.as_ref()).await?;
@@ -151,12 +184,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     jobs::jobs(&visit, &mut checks).await;
     needs::needs(&visit, &mut checks);
     moves::moves(&visit, &mut checks).await?;
-    if args.look.json {
-        output::json(&DoctorReport { version: 1, checks: &checks.0 })?
-    } else {
-        output::raw(draw(&Console::stdout(super::now()), &checks.0, args.verbose).as_bytes())?
-    }
-    Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
+    Ok((checks, waking::disarmed(&visit)))
 }
 
 /// One observation of the cluster, shared by all checks.
@@ -294,8 +322,8 @@ fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s A
     Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
 }
 
-/// Faults and warnings, and one line for the other results unless `all` are asked for.
-fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
+/// Faults and warnings, or `all` results.
+fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
     let mut out = String::new();
     let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
     for one in checks.iter().filter(|one| all || wrong(one.state)) {
@@ -318,11 +346,20 @@ fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
                 out += &format!("{}\n", console.wrapped(first, indent, &plain(line)))
             }
         }
+        if one.how.is_empty() {
+            continue;
+        }
         let how = console.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
         for line in how.lines() {
             out += &format!("{}\n", console.style(Style::Dim, line));
         }
     }
+    out
+}
+
+/// The findings, and one line that counts them.
+fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
+    let mut out = draw_findings(console, checks, all);
     let count = |state| checks.iter().filter(|one| one.state == state).count();
     let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
     let unknown = count(FindingState::Unknown);

@@ -52,6 +52,18 @@ pub fn keep(path: &Path) -> anyhow::Result<PathBuf> {
     anyhow::bail!("{} was kept {KEPT_AT_MOST} times already; move those away", path.display())
 }
 
+/// Gives an existing file a new text, and keeps a copy. Its owner, its mode and a link to it stay.
+pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
+    use std::os::unix::fs::{MetadataExt, chown};
+    let cannot = || format!("cannot write {}", path.display());
+    let file = path.canonicalize().with_context(cannot)?;
+    let (old, beside) = (file.metadata().with_context(cannot)?, file.with_extension("changed"));
+    put(&beside, text, old.mode() & 0o777)?;
+    chown(&beside, Some(old.uid()), Some(old.gid())).with_context(cannot)?;
+    keep(&file)?;
+    std::fs::rename(&beside, &file).with_context(cannot)
+}
+
 /// Writes a temporary file and renames it, so that no reader gets half a file.
 pub fn put(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
     let mut beside = path.as_os_str().to_owned();

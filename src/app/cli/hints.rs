@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 use crate::config::DEFAULT_FILE;
 
 /// The commands that read `spot.yaml`.
-const READING: [&str; 21] = [
+const READING: [&str; 22] = [
     "advise",
     "agenda",
     "check",
@@ -23,6 +23,7 @@ const READING: [&str; 21] = [
     "quorum",
     "release",
     "run",
+    "setup",
     "status",
     "test-wake",
     "undo",
@@ -118,8 +119,8 @@ fn with(text: &str, named: &str) -> String {
 }
 
 /// Quotes a path for a shell.
-fn quoted(path: &str) -> String {
-    let plain = |c: char| c.is_alphanumeric() || "/._-+:@".contains(c);
+pub fn quoted(path: &str) -> String {
+    let plain = |c: char| c.is_alphanumeric() || "/._-+:@,".contains(c);
     if path.chars().all(plain) {
         path.to_owned()
     } else {

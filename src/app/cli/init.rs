@@ -7,6 +7,7 @@
 //! token is sent only after a person (or `--fingerprint`) has confirmed the certificate, and
 //! `--yes` does not confirm it.
 
+mod access;
 mod discovery;
 mod writing;
 
@@ -14,6 +15,7 @@ use std::collections::BTreeMap;
 use std::net::SocketAddr;
 use std::path::PathBuf;
 
+pub use access::{AccessFiles, FoundAccess};
 use anyhow::Context;
 use clap::Args;
 use discovery::{DiscoveredCluster, SpotLocation};
@@ -38,8 +40,9 @@ const USUAL_TOKEN: &str = "spot@pve!spot";
 /// The answer that means "no address".
 const NONE: &str = "none";
 
-#[derive(Debug, Args)]
-pub struct InitArgs {
+/// How the cluster is reached; `spot setup` has these options too.
+#[derive(Clone, Debug, Default, Args)]
+pub struct AccessArgs {
     /// Any host's API, such as https://192.168.1.11:8006
     #[arg(long, value_name = "URL")]
     pub url: Option<String>,
@@ -58,33 +61,39 @@ pub struct InitArgs {
     /// The address of a further host's API; once for each host
     #[arg(long = "host", value_name = "HOST=URL", value_parser = pair)]
     pub hosts: Vec<(String, String)>,
-    /// What a host costs to run: low (always on), medium or high; once for each host
-    #[arg(long = "tier", value_name = "HOST=TIER", value_parser = pair)]
-    pub tiers: Vec<(String, String)>,
-    /// The hardware address that wakes a host, or none; once for each host
-    #[arg(long = "mac", value_name = "HOST=MAC", value_parser = pair)]
-    pub macs: Vec<(String, String)>,
     /// Where spot runs: a host, a guest's VMID, or outside
     #[arg(long, value_name = "HOST|VMID|outside")]
     pub here: Option<String>,
-    /// Whether spot may power off hosts that were switched on manually
-    #[arg(long, value_name = "yes|no")]
-    pub rest_now: Option<String>,
     /// Send magic packets only to this address; for simulated clusters
     #[arg(long, value_name = "ADDR")]
     pub wake_only: Option<String>,
     /// Check this machine's clock, or trust it
     #[arg(long, value_name = "check|trust")]
     pub clock: Option<String>,
-    /// The zone of the first policy's windows [this machine's]
-    #[arg(long, value_name = "ZONE")]
-    pub timezone: Option<String>,
     /// The folder of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
     #[arg(long, value_name = "DIR")]
     pub state: Option<PathBuf>,
     /// The service's socket [/run/spot/spot.sock; or beside spot.yaml, like the journal]
     #[arg(long, value_name = "FILE")]
     pub socket: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct InitArgs {
+    #[command(flatten)]
+    pub access: AccessArgs,
+    /// What a host costs to run: low (always on), medium or high; once for each host
+    #[arg(long = "tier", value_name = "HOST=TIER", value_parser = pair)]
+    pub tiers: Vec<(String, String)>,
+    /// The hardware address that wakes a host, or none; once for each host
+    #[arg(long = "mac", value_name = "HOST=MAC", value_parser = pair)]
+    pub macs: Vec<(String, String)>,
+    /// Whether spot may power off hosts that were switched on manually
+    #[arg(long, value_name = "yes|no")]
+    pub rest_now: Option<String>,
+    /// The zone of the first policy's windows [this machine's]
+    #[arg(long, value_name = "ZONE")]
+    pub timezone: Option<String>,
     /// Overwrite an existing spot.yaml, token and first policy; the old files are kept beside them
     #[arg(long)]
     pub overwrite: bool,
@@ -108,70 +117,47 @@ fn of_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
 
 pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let mut ask = Prompter::new(cli.yes);
-    let places = InitPaths::of(&cli.place.path, args.state.clone(), args.socket.clone());
+    let places =
+        InitPaths::of(&cli.place.path, args.access.state.clone(), args.access.socket.clone());
     places.writable()?;
     say(&phrase!(INIT, "writes", file = places.config.display()));
     let keep_policies = may_write(&places, args, &mut ask)?;
 
-    let door = first_door(args, &mut ask).await?;
-    let token = token(args, door.as_ref(), &mut ask).await?;
+    let door = first_door(&args.access, &mut ask).await?;
+    let token = token(&args.access, door.as_ref(), &mut ask).await?;
     ask.all_answered()?;
     let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
 
     let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
-    known_names(&found, args)?;
-    say(&match found.cluster.name {
-        Some(_) => phrase!(INIT, "cluster", cluster = found.name(), members = found.members()),
-        None => phrase!(INIT, "standalone", host = found.name()),
-    });
-    let urls = urls(&found, args, &mut ask).await?;
+    let by_host = [("--host", &args.access.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)];
+    known_names(&found, &by_host)?;
+    describe_cluster(&found);
+    let urls = urls(&found, &args.access, &mut ask).await?;
     found.reach(&urls)?;
-    let here = here(&found, args, &mut ask).await?;
+    let here = here(&found, &args.access, &mut ask).await?;
     let tiers = tiers(&found, here.as_ref(), args, &mut ask)?;
     let macs = macs(&found, &tiers, args, &mut ask).await?;
     let enforce = rest_now(&found, &tiers, args, &mut ask)?;
-    let wake_only = wake_only(&found, args, &mut ask)?;
+    let wake_only = wake_only(&found, &args.access, &mut ask)?;
     ask.all_answered()?;
-    let served = found.served().await;
-    let (authority, vouched) = found.authority().await.unzip();
-    let vouched = vouched.unwrap_or_default();
-    let public_names = found.public_names().await;
-
-    let host = |node: &SurveyedNode| HostAnswers {
-        name: node.node.clone(),
-        url: urls.get(&node.node).cloned().unwrap_or_default(),
-        pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
-        certificate_name: public_names
-            .get(&node.node)
-            .filter(|_| !vouched.contains(&node.node))
-            .cloned(),
-        tier: tiers.get(&node.node).copied().unwrap_or(Tier::Low),
-        macs: macs.get(&node.node).cloned().unwrap_or_default(),
-        enforce: enforce && node.online,
-        online: node.online,
-        votes: node.votes,
-        serves: served.get(&node.node).cloned().unwrap_or_default(),
-    };
-    let draft = InitAnswers {
-        cluster: found.name(),
-        // A cluster of one whose host stays on may get further hosts.
-        standalone: found.alone
-            && (found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low)),
-        hosts: found.cluster.nodes.iter().map(host).collect(),
-        authority,
-        token,
-        here: here.expect("answered"),
-        wake_only,
-        clock_trusted: clock(args, &found).await?,
-        timezone: timezone(args)?,
-    };
+    let here = here.expect("answered");
+    let mut draft = access_answers(&found, &args.access, &urls, token, here, wake_only).await?;
+    for host in &mut draft.hosts {
+        host.tier = tiers.get(&host.name).copied().unwrap_or(Tier::Low);
+        host.macs = macs.get(&host.name).cloned().unwrap_or_default();
+        host.enforce = enforce && host.online;
+    }
+    // A cluster of one whose host stays on may get further hosts.
+    draft.standalone &=
+        found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low);
+    draft.timezone = timezone(args)?;
     for line in places.write(&draft, &secret, keep_policies)? {
         say(&line);
     }
     let config = connect::read_config(&places.config)?;
     say(&format!("{}\n", phrase!(INIT, "doctor")));
     let look = OutputArgs { json: false };
-    let exit = doctor::doctor(&config, DoctorArgs { verbose: true, look }).await?;
+    let exit = doctor::doctor(&config, DoctorArgs { verbose: false, look }).await?;
     if !found.has_qdevice().await {
         votes(&config, &draft, args, &mut ask).await?;
     }
@@ -186,6 +172,55 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     let policy = places.policy.display();
     say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
     Ok(exit)
+}
+
+fn describe_cluster(found: &DiscoveredCluster) {
+    say(&match found.cluster.name {
+        Some(_) => phrase!(INIT, "cluster", cluster = found.name(), members = found.members()),
+        None => phrase!(INIT, "standalone", host = found.name()),
+    });
+}
+
+/// The answers for `spot.yaml`. Those for a first policy are still blank.
+async fn access_answers(
+    found: &DiscoveredCluster,
+    args: &AccessArgs,
+    urls: &BTreeMap<String, String>,
+    token: String,
+    here: SpotLocation,
+    wake_only: Option<SocketAddr>,
+) -> anyhow::Result<InitAnswers> {
+    let served = found.served().await;
+    let (authority, vouched) = found.authority().await.unzip();
+    let vouched = vouched.unwrap_or_default();
+    let public_names = found.public_names().await;
+
+    let host = |node: &SurveyedNode| HostAnswers {
+        name: node.node.clone(),
+        url: urls.get(&node.node).cloned().unwrap_or_default(),
+        pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
+        certificate_name: public_names
+            .get(&node.node)
+            .filter(|_| !vouched.contains(&node.node))
+            .cloned(),
+        tier: Tier::Low,
+        macs: Vec::new(),
+        enforce: false,
+        online: node.online,
+        votes: node.votes,
+        serves: served.get(&node.node).cloned().unwrap_or_default(),
+    };
+    Ok(InitAnswers {
+        cluster: found.name(),
+        standalone: found.alone,
+        hosts: found.cluster.nodes.iter().map(host).collect(),
+        authority,
+        token,
+        here,
+        wake_only,
+        clock_trusted: clock(args, found).await?,
+        timezone: String::new(),
+    })
 }
 
 /// The first policy only guesses the hours, and lets no guest with a local disk leave.
@@ -267,7 +302,7 @@ fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow:
 
 /// The first address, and its certificate once a person has confirmed it.
 async fn first_door(
-    args: &InitArgs,
+    args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
     let text = phrase!(INIT, "url");
@@ -303,7 +338,7 @@ async fn first_door(
 
 /// The token's name and secret, once the host behind `door` has accepted them.
 async fn token(
-    args: &InitArgs,
+    args: &AccessArgs,
     door: Option<&(String, Fingerprint)>,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Secret)>> {
@@ -339,8 +374,11 @@ async fn token(
 }
 
 /// A flag for an unknown host is probably a typing error.
-fn known_names(found: &DiscoveredCluster, args: &InitArgs) -> anyhow::Result<()> {
-    for (flag, given) in [("--host", &args.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)] {
+fn known_names(
+    found: &DiscoveredCluster,
+    by_host: &[(&str, &Vec<(String, String)>)],
+) -> anyhow::Result<()> {
+    for (flag, given) in by_host {
         for (at, (name, _)) in given.iter().enumerate() {
             anyhow::ensure!(
                 given[..at].iter().all(|(before, _)| before != name),
@@ -358,7 +396,7 @@ fn known_names(found: &DiscoveredCluster, args: &InitArgs) -> anyhow::Result<()>
 /// The API address of each host; asked only if no proposed address shows the right certificate.
 async fn urls(
     found: &DiscoveredCluster,
-    args: &InitArgs,
+    args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<BTreeMap<String, String>> {
     let mut urls = BTreeMap::new();
@@ -402,7 +440,7 @@ async fn urls(
 
 async fn here(
     found: &DiscoveredCluster,
-    args: &InitArgs,
+    args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<SpotLocation>> {
     let (proposal, why) = found.location().await;
@@ -516,7 +554,7 @@ fn rest_now(
 /// A simulated cluster receives magic packets at an address of its own.
 fn wake_only(
     found: &DiscoveredCluster,
-    args: &InitArgs,
+    args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<SocketAddr>> {
     if !found.on_loopback() && args.wake_only.is_none() {
@@ -537,16 +575,14 @@ fn wake_only(
     Ok(ask.text(question, read)?.flatten())
 }
 
-async fn clock(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
+async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
     match args.clock.as_deref() {
         Some("trust") => Ok(true),
         Some("check") => Ok(false),
         Some(other) => anyhow::bail!(phrase!(INIT, "clock/odd", text = other)),
         // On a simulated cluster a wrong clock does no harm.
-        None => {
-            let state = RealClock::new(false).ask_state().await;
-            Ok(state != ClockState::Synchronised && found.on_loopback())
-        }
+        None => Ok(found.on_loopback()
+            && RealClock::new(false).ask_state().await != ClockState::Synchronised),
     }
 }
 

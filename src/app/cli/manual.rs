@@ -17,7 +17,18 @@ const GROUPS: [(&str, &[&str]); 6] = [
     ("Work on a host", &["drain", "undrain", "freeze", "unfreeze"]),
     (
         "Set up and check",
-        &["init", "advise", "rights", "check", "doctor", "test-wake", "notify", "run", "reload"],
+        &[
+            "setup",
+            "init",
+            "advise",
+            "rights",
+            "check",
+            "doctor",
+            "test-wake",
+            "notify",
+            "run",
+            "reload",
+        ],
     ),
     ("Try it without a cluster", &["demo", "simulate"]),
     ("Files for shells and editors", &["completions", "schema", "man"]),
@@ -69,6 +80,11 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
     ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (
+        "setup",
+        &["spot setup", "spot setup --yes --test-wake no --arm no"],
+        "0: every step was done or left for later; 1: it has stopped at a step",
+    ),
+    (
         "init",
         &["spot init", "spot --config try/spot.yaml init"],
         "0: the files were written; 1: faults were found",
@@ -85,7 +101,12 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ("rights", &["spot rights host2 host3"], PLAIN),
     (
         "demo",
-        &["spot demo", "spot demo --page 127.0.0.1:8080", "spot demo --story evening.yaml"],
+        &[
+            "spot demo",
+            "spot demo --setup",
+            "spot demo --page 127.0.0.1:8080",
+            "spot demo --story evening.yaml",
+        ],
         "0: all safety rules held; 1: a rule was broken or a story failed",
     ),
     (
@@ -102,7 +123,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ),
 ];
 const WHOLE: (&[&str], &str) = (
-    &["spot demo", "spot init", "spot status", "spot up host3 --for 4h"],
+    &["spot demo", "spot setup", "spot status", "spot up host3 --for 4h"],
     "0: success; 1: refused, not done, or faults were found",
 );
 

@@ -19,6 +19,11 @@ use crate::cli::output::{Console, plain};
 /// A secret of PVE has 36 characters.
 const SECRET_AT_MOST_BYTES: usize = 4_096;
 
+/// The user has pressed Ctrl-C at a question.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", phrase!(INIT, "interrupted"))]
+pub(super) struct Interrupted;
+
 pub(super) struct Prompter {
     terminal: bool,
     yes: bool,
@@ -42,6 +47,10 @@ impl Prompter {
     /// Whether questions can be asked at a terminal.
     pub(super) fn is_interactive(&self) -> bool {
         self.terminal && !self.yes
+    }
+
+    pub(super) fn has_terminal(&self) -> bool {
+        self.terminal
     }
 
     pub(super) fn missing(&mut self, flag: &str) {

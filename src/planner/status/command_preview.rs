@@ -78,7 +78,7 @@ impl GuestPreview {
         Some(cause!("without_mounts", guest = self.guest, mounts = list(&self.optional_mounts), to))
     }
 
-    fn interrupted(&self) -> bool {
+    pub fn interrupted(&self) -> bool {
         use OutcomeCode::*;
         matches!(self.outcome, Restarts | Hibernates | ShutsDown)
     }

@@ -116,6 +116,17 @@ async fn address(
     }
 }
 
+/// The hosts that only a packet can wake, and whose card is not set to do so.
+pub(super) fn disarmed(visit: &DoctorContext<'_>) -> Vec<HostName> {
+    let is_disarmed = |name: &&HostName| {
+        let host = visit.policy.and_then(|policy| policy.host(name));
+        let host = host.filter(|host| host.wake.by.iter().all(|way| way == PACKET));
+        let card = host.and_then(|host| reported_card(visit, name, host));
+        card.is_some_and(|card| matches!(card.wol, WolState::Disarmed | WolState::Unsupported))
+    };
+    visit.may_power_off().into_iter().filter(is_disarmed).cloned().collect()
+}
+
 fn reported_card<'a>(
     visit: &'a DoctorContext<'_>,
     name: &HostName,

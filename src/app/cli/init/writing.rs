@@ -81,7 +81,7 @@ pub(super) struct HostAnswers {
 pub(super) struct InitPaths {
     pub config: PathBuf,
     folder: PathBuf,
-    secret: PathBuf,
+    pub secret: PathBuf,
     pub policies: PathBuf,
     pub policy: PathBuf,
     state: PathBuf,
@@ -156,12 +156,12 @@ impl InitPaths {
         keep_policies: bool,
     ) -> anyhow::Result<Vec<String>> {
         let mut told = Vec::new();
-        folder(&self.folder, 0o755)?;
-        folder(&self.folder.join("credentials"), 0o700)?;
-        for path in self.existing_files() {
+        for path in self.existing_files().into_iter().filter(|path| *path != self.secret) {
             told.push(format!("kept the old {} as {}", path.display(), keep(path)?.display()));
         }
-        put(&self.secret, &format!("{}\n", secret.reveal()), 0o600)?;
+        if let Some(old) = self.write_secret(secret)? {
+            told.push(format!("kept the old {} as {}", self.secret.display(), old.display()));
+        }
         told.push(format!("wrote {} (the secret, readable by you alone)", self.secret.display()));
         if let Some(authority) = &draft.authority {
             let place = self.folder.join(AUTHORITY);
@@ -182,9 +182,20 @@ impl InitPaths {
         Ok(told)
     }
 
+    /// Returns where another secret that it replaces is kept.
+    pub(super) fn write_secret(&self, secret: &Secret) -> anyhow::Result<Option<PathBuf>> {
+        folder(&self.folder, 0o755)?;
+        folder(&self.folder.join("credentials"), 0o700)?;
+        let text = format!("{}\n", secret.reveal());
+        let is_other = std::fs::read(&self.secret).is_ok_and(|old| old != text.as_bytes());
+        let kept = is_other.then(|| keep(&self.secret)).transpose()?;
+        put(&self.secret, &text, 0o600)?;
+        Ok(kept)
+    }
+
     fn spot_yaml(&self, draft: &InitAnswers) -> String {
         let mut out = format!(
-            "# How spot reaches cluster {}, written by `spot init`. The policies say when its hosts run.\n# Relative paths start at this file's folder.\n\n{}hosts:\n",
+            "# How spot reaches cluster {}. The policies say when its hosts run.\n# Relative paths start at this file's folder.\n\n{}hosts:\n",
             quoted_comment(&draft.cluster),
             match draft.authority {
                 Some(_) => VOUCHED,

@@ -62,7 +62,7 @@ pub fn menu(items: &[String], proposal: usize) -> anyhow::Result<usize> {
 fn describe(error: dialoguer::Error) -> anyhow::Error {
     let error = std::io::Error::from(error);
     match error.kind() {
-        ErrorKind::Interrupted => anyhow::anyhow!(phrase!(INIT, "interrupted")),
+        ErrorKind::Interrupted => super::Interrupted.into(),
         ErrorKind::UnexpectedEof => anyhow::anyhow!(phrase!(INIT, "ended")),
         _ => error.into(),
     }

@@ -1,0 +1,243 @@
+//! `spot demo --setup`: the real setup and the real service on a simulated stock cluster.
+//!
+//! `pveum` changes the token of the simulated cluster, and `systemctl` runs `spot run` as a child
+//! of this process. All files are in a temporary folder, and packets go only to loopback.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::process::{Child, Command, Stdio};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use anyhow::Context;
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::Pid;
+use spot_backend::Clock;
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_sim::file::CardSetting;
+use spot_sim::{Event, ScaledClock, Scripted, SharedWorld, World, serve};
+
+use super::LOOPBACK;
+use super::page::JournalFolder;
+use crate::cli::init::AccessArgs;
+use crate::cli::questions::{Interrupted, Prompter};
+use crate::cli::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
+use crate::cli::{Exit, output};
+
+const WORLD: &str = include_str!("stock.yaml");
+/// The service's first ten minutes take half a minute, and a test wake a quarter of one.
+const SPEED: f64 = 20.0;
+/// It opens only this simulated cluster.
+const SECRET: &str = "11111111-2222-3333-4444-555555555555";
+
+/// The always-on host of the simulated cluster.
+struct SimulatedHost {
+    world: SharedWorld,
+    clock: ScaledClock,
+    node: HostName,
+    url: String,
+    certificate: String,
+    config: PathBuf,
+    access: Mutex<AccessControl>,
+    leftovers: Arc<Mutex<Leftovers>>,
+}
+
+/// What `pveum` has been told.
+#[derive(Default)]
+struct AccessControl {
+    accounts: PveAccounts,
+    /// The roles of the token, by path.
+    roles: BTreeMap<String, BTreeSet<String>>,
+}
+
+/// What must not outlive the demo.
+struct Leftovers {
+    service: Option<Child>,
+    folder: Option<JournalFolder>,
+}
+
+impl Leftovers {
+    fn remove(&mut self) {
+        if let Some(mut service) = self.service.take() {
+            // An error means that it has ended already.
+            let _ = service.kill();
+            let _ = service.wait();
+        }
+        self.folder = None;
+    }
+}
+
+pub async fn play(yes: bool) -> anyhow::Result<Exit> {
+    let folder = JournalFolder::new()?;
+    let config = folder.journal().with_file_name("spot.yaml");
+    let leftovers = Arc::new(Mutex::new(Leftovers { service: None, folder: Some(folder) }));
+    let at_interrupt = leftovers.clone();
+    setup::on_interrupt(move || locked(&at_interrupt).remove())?;
+    let played = play_in(config, leftovers.clone(), yes).await;
+    locked(&leftovers).remove();
+    match played {
+        Err(error) if error.is::<Interrupted>() => setup::stop_now(),
+        played => played,
+    }
+}
+
+async fn play_in(
+    config: PathBuf,
+    leftovers: Arc<Mutex<Leftovers>>,
+    yes: bool,
+) -> anyhow::Result<Exit> {
+    let now = crate::cli::now();
+    let zone = jiff::tz::TimeZone::system();
+    let world =
+        format!("start: {now:.0}\ntimezone: {}\n{WORLD}", zone.iana_name().unwrap_or("UTC"));
+    let world = World::read(&world).map_err(anyhow::Error::msg)?;
+    let node = world.hosts().find(|host| host.always_on).context("one host is always on")?;
+    let node = node.name.clone();
+    let clock = ScaledClock::new(world.start(), SPEED).map_err(anyhow::Error::msg)?;
+    let world = Arc::new(Mutex::new(world));
+    let (access, certificates) = serve_in_background(world.clone(), clock)?;
+    let url = access.hosts.iter().find(|(host, _)| *host == node.as_str());
+    let url = url.context("every host is served")?.1.clone();
+    let certificate = certificates.get(&node).context("every host has a certificate")?.clone();
+    output::remark(&phrase!(SETUP, "demo", speed = SPEED, file = config.display()));
+    let host = SimulatedHost {
+        world,
+        clock,
+        node,
+        url,
+        certificate,
+        config,
+        access: Mutex::default(),
+        leftovers,
+    };
+    let args = SetupArgs { access, ..SetupArgs::default() };
+    loop {
+        let exit = setup::run(&host, &host.config, &args, yes).await?;
+        let choices = [phrase!(SETUP, "demo/end"), phrase!(SETUP, "demo/again")];
+        let question = format!("\n{}", phrase!(SETUP, "demo/ask"));
+        if Prompter::new(yes).menu(&question, &choices, 0)? == 0 {
+            let broken = locked(&host.world).tally().promises_broken;
+            anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
+            return Ok(exit);
+        }
+    }
+}
+
+/// The cluster has a thread of its own, because it must answer the service during a question.
+/// Returns how it is reached, and the fingerprints of its hosts.
+fn serve_in_background(
+    world: SharedWorld,
+    clock: ScaledClock,
+) -> anyhow::Result<(AccessArgs, BTreeMap<HostName, String>)> {
+    let (sender, receiver) = std::sync::mpsc::channel();
+    std::thread::spawn(move || {
+        let served = crate::cli::block_on(async {
+            let server = serve(world, LOOPBACK, LOOPBACK, clock, None).await;
+            let server = server.map_err(anyhow::Error::msg)?;
+            let access = AccessArgs {
+                hosts: server
+                    .urls
+                    .iter()
+                    .map(|(host, url)| (host.to_string(), url.clone()))
+                    .collect(),
+                wake_only: Some(server.magic.to_string()),
+                clock: Some("trust".into()),
+                ..AccessArgs::default()
+            };
+            sender.send(Ok((access, server.fingerprints.clone()))).ok();
+            std::future::pending::<anyhow::Result<()>>().await
+        });
+        if let Err(why) = served {
+            sender.send(Err(why)).ok();
+        }
+    });
+    receiver.recv()?
+}
+
+fn locked<T>(shared: &Mutex<T>) -> MutexGuard<'_, T> {
+    shared.lock().expect("no code panics while it holds a part of the demo")
+}
+
+impl LocalSystem for SimulatedHost {
+    fn pve(&self) -> anyhow::Result<Option<LocalPve>> {
+        Ok(Some(LocalPve::Member {
+            node: self.node.to_string(),
+            url: self.url.clone(),
+            certificate: self.certificate.parse().map_err(anyhow::Error::msg)?,
+            is_quorate: true,
+            accounts: locked(&self.access).accounts.clone(),
+        }))
+    }
+
+    fn unit(&self) -> Option<&str> {
+        Some("spot")
+    }
+
+    async fn run(&self, command: &ShownCommand) -> Result<String, String> {
+        match &Vec::from_iter(command.0.iter().map(String::as_str))[..] {
+            ["pveum", arguments @ ..] => self.pveum(arguments),
+            ["systemctl", verb, ..] => {
+                self.systemctl(verb).map(|()| String::new()).map_err(|why| why.to_string())
+            }
+            _ => Err("the demo has no such program".into()),
+        }
+    }
+
+    fn card_was_armed(&self, host: &HostName) {
+        output::remark(&phrase!(SETUP, "demo/card", host));
+        let armed = Event::Ethtool { host: host.clone(), wol: CardSetting::Armed, for_good: true };
+        locked(&self.world).add_script(vec![Scripted::after(self.clock.now().monotonic, armed)]);
+    }
+}
+
+impl SimulatedHost {
+    fn pveum(&self, arguments: &[&str]) -> Result<String, String> {
+        let AccessControl { accounts, roles } = &mut *locked(&self.access);
+        let mut output = String::new();
+        match *arguments {
+            ["role", _, role, .., "--privs", privileges] => {
+                let held = accounts.roles.entry(role.into()).or_default();
+                held.extend(privileges.split(',').map(Into::into));
+            }
+            ["user", "add", user] => drop(accounts.users.insert(user.into())),
+            ["user", "token", "add", user, name, ..] => {
+                accounts.tokens.insert(format!("{user}!{name}"));
+                output = serde_json::json!({ "value": SECRET }).to_string();
+            }
+            ["acl", "modify", path, "--roles", role, ..] => {
+                roles.entry(path.into()).or_default().insert(role.into());
+            }
+            ["acl", "delete", path, "--roles", role, ..] => {
+                roles.entry(path.into()).or_default().remove(role);
+                roles.retain(|_, held| !held.is_empty());
+            }
+            _ => return Err("the demo's pveum has no such command".into()),
+        }
+        let privileges = |held: &BTreeSet<String>| -> Vec<String> {
+            held.iter().filter_map(|role| accounts.roles.get(role)).flatten().cloned().collect()
+        };
+        for token in &accounts.tokens {
+            let by_path = roles.iter().map(|(path, held)| (path.clone(), privileges(held)));
+            locked(&self.world).set_token(token, SECRET, by_path.collect());
+        }
+        Ok(output)
+    }
+
+    fn systemctl(&self, verb: &str) -> anyhow::Result<()> {
+        let service = &mut locked(&self.leftovers).service;
+        if let Some(running) = service {
+            let process = Pid::from_raw(i32::try_from(running.id())?);
+            if verb == "reload" {
+                return Ok(kill(process, Signal::SIGHUP)?);
+            }
+            kill(process, Signal::SIGTERM)?;
+            running.wait()?;
+        }
+        let clock = format!("{}@{SPEED}", self.clock.now().civil);
+        let mut command = Command::new(std::env::current_exe()?);
+        command.arg("--config").arg(&self.config).args(["run", "--clock", &clock]);
+        command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(Stdio::null());
+        *service = Some(command.env_remove("NOTIFY_SOCKET").spawn()?);
+        Ok(())
+    }
+}

@@ -1,0 +1,244 @@
+//! Step 5: `mode: act`, the web UI and notifications, as one change of `spot.yaml`.
+
+use std::net::{IpAddr, SocketAddr, TcpListener, ToSocketAddrs, UdpSocket};
+use std::path::Path;
+
+use anyhow::Context;
+use ring::rand::{SecureRandom, SystemRandom};
+use spot_messages::{list, phrase};
+use spot_model::Mode;
+use spot_pve::Secret;
+
+use super::interrupt::whole_change;
+use super::service::ServiceAction;
+use super::{LocalSystem, Setup, heading, say, show};
+use crate::cli::{files, notify};
+use crate::config::{Config, edit};
+
+pub const PASSWORD_CREDENTIAL: &str = "page-password";
+/// Whoever knows a topic can read it, and everybody can read `spot.yaml`.
+const NTFY_CREDENTIAL: &str = "ntfy-url";
+/// The first free one is proposed for the web UI.
+const PAGE_PORTS: std::ops::Range<u16> = 8010..8030;
+/// 32 characters, so that each is equally likely; none can be mistaken for another.
+const PASSWORD_ALPHABET: &[u8; 32] = b"abcdefghijkmnpqrstuvwxyz23456789";
+
+/// What is to change in `spot.yaml`.
+#[derive(Default)]
+pub struct ConfigEdit {
+    pub mode: Option<Mode>,
+    pub listen: Option<SocketAddr>,
+    pub url: Option<String>,
+    pub new_password: bool,
+    pub ntfy: Option<String>,
+}
+
+pub fn web_address(text: &str) -> Result<String, String> {
+    let url = url::Url::parse(text).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
+    url.map(|_| text.trim_end_matches('/').to_owned()).ok_or_else(|| phrase!(SETUP, "url/odd"))
+}
+
+impl ConfigEdit {
+    /// A web UI at `listen`. One that exists keeps its password, and a `url` of the owner's.
+    pub fn of_page(config: &Config, listen: SocketAddr) -> anyhow::Result<ConfigEdit> {
+        let page = config.page.as_ref();
+        let own_url = |listen: SocketAddr| -> anyhow::Result<String> {
+            let host =
+                if listen.ip().is_unspecified() { own_address(config)? } else { listen.ip() };
+            Ok(format!("http://{}", SocketAddr::new(host, listen.port())))
+        };
+        let has_other_url = match page.and_then(|page| Some((page.url.as_ref()?, page.listen))) {
+            Some((url, before)) => *url != own_url(before)?,
+            None => false,
+        };
+        Ok(ConfigEdit {
+            listen: Some(listen),
+            url: if has_other_url { None } else { Some(own_url(listen)?) },
+            new_password: page.is_none(),
+            ..ConfigEdit::default()
+        })
+    }
+
+    fn is_empty(&self) -> bool {
+        let changes_page = self.listen.is_some() || self.url.is_some();
+        self.mode.is_none() && !changes_page && !self.adds_credentials()
+    }
+
+    fn adds_credentials(&self) -> bool {
+        self.new_password || self.ntfy.is_some()
+    }
+
+    fn service_action(&self) -> ServiceAction {
+        if self.adds_credentials() { ServiceAction::Restart } else { ServiceAction::Reload }
+    }
+
+    /// One line for each change.
+    fn describe(&self) -> Vec<String> {
+        let mode = self.mode.map(|mode| match mode {
+            Mode::Act => phrase!(SETUP, "edit/act"),
+            Mode::DryRun => phrase!(SETUP, "edit/dry_run"),
+        });
+        let listen = self.listen.map(|address| phrase!(SETUP, "edit/page", address));
+        let url = self.url.as_ref().filter(|_| listen.is_none());
+        let url = url.map(|url| phrase!(SETUP, "edit/url", url));
+        let password = self.new_password.then(|| phrase!(SETUP, "edit/password"));
+        let ntfy = self.ntfy.as_ref().map(|_| phrase!(SETUP, "edit/ntfy"));
+        [mode, listen, url, password, ntfy].into_iter().flatten().collect()
+    }
+
+    /// All other lines of `text` stay as they are.
+    fn applied_to(&self, text: &str) -> anyhow::Result<String> {
+        let mut text = text.to_owned();
+        if let Some(mode) = self.mode {
+            text = edit::set(&text, &["mode"], if mode == Mode::Act { "act" } else { "dry-run" })?;
+        }
+        if let Some(listen) = self.listen {
+            text = edit::set(&text, &["page", "listen"], &format!("\"{listen}\""))?;
+        }
+        if let Some(url) = &self.url {
+            text = edit::set(&text, &["page", "url"], &serde_json::to_string(url)?)?;
+        }
+        if self.new_password {
+            let place = format!("{{ credential: {PASSWORD_CREDENTIAL} }}");
+            text = edit::set(&text, &["page", "password"], &place)?;
+        }
+        let ntfy = format!("ntfy: {{ credential: {NTFY_CREDENTIAL} }}");
+        let has_channel = |text: &str| {
+            text.lines().any(|line| !line.trim_start().starts_with('#') && line.contains(&ntfy))
+        };
+        if self.ntfy.is_some() && !has_channel(&text) {
+            // A coming sleep is mostly a remark.
+            text = edit::push(&text, "notices", &format!("{{ {ntfy}, severity: remark }}"))?;
+        }
+        Ok(text)
+    }
+}
+
+impl<S: LocalSystem> Setup<'_, S> {
+    pub(super) async fn arm(&mut self) -> anyhow::Result<()> {
+        let (config, args) = (self.config()?, self.args);
+        let arms = config.mode == Mode::DryRun && args.arm != Some(false);
+        let needs_page = config.page.is_none() && (arms || args.changes_page());
+        let mut change = match args.page {
+            Some(listen) => ConfigEdit::of_page(&config, listen)?,
+            None if needs_page => ConfigEdit::of_page(&config, proposed_address(&config)?)?,
+            None => ConfigEdit::default(),
+        };
+        change.url = args.page_url.clone().or(change.url);
+        change.new_password |= args.new_password;
+        change.ntfy = args.ntfy.clone();
+        if !arms {
+            // Each of these changes was asked for by its option.
+            if config.mode == Mode::Act && args.arm == Some(false) {
+                change.mode = Some(Mode::DryRun);
+            }
+            if change.is_empty() {
+                return Ok(());
+            }
+            self.show_change(&change)?;
+            return self.apply(&change).await;
+        }
+        heading(5, &phrase!(SETUP, "step/arm"))?;
+        change.mode = Some(Mode::Act);
+        if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
+            change.ntfy = self.ask_for_topic()?;
+        }
+        let (status, sleepers) = (self.status().await?, self.sleepers()?);
+        let untested = status.hosts.iter().filter(|host| !host.proven).map(|host| &host.name);
+        let untested =
+            Vec::from_iter(untested.filter(|it| sleepers.iter().any(|(host, _)| host == *it)));
+        if !untested.is_empty() {
+            say(&phrase!(SETUP, "arm/untested", hosts = list(untested)))?;
+        }
+        self.show_change(&change)?;
+        if self.consent("--arm", args.arm, &phrase!(SETUP, "arm/ask"))? {
+            self.apply(&change).await?;
+        }
+        Ok(())
+    }
+
+    pub(super) fn ask_for_topic(&mut self) -> anyhow::Result<Option<String>> {
+        say(&phrase!(SETUP, "ntfy/offer"))?;
+        self.ask.optional(&phrase!(SETUP, "ntfy/ask"), |text| {
+            let url = web_address(text)?;
+            let has_topic = url::Url::parse(&url).is_ok_and(|url| url.path().len() > 1);
+            if has_topic { Ok(url) } else { Err(phrase!(SETUP, "ntfy/odd")) }
+        })
+    }
+
+    pub(super) fn show_change(&self, change: &ConfigEdit) -> anyhow::Result<()> {
+        say(&phrase!(SETUP, "edit", file = self.file.display()))?;
+        change.describe().iter().try_for_each(|line| say(&format!("  - {line}")))?;
+        if let Some(command) = self.service_command(change.service_action()) {
+            say(&phrase!(SETUP, "edit/then"))?;
+            show(&[command])?;
+        }
+        Ok(())
+    }
+
+    /// Makes a change that has been shown.
+    pub(super) async fn apply(&mut self, change: &ConfigEdit) -> anyhow::Result<()> {
+        let config = self.config()?;
+        let before = std::fs::read_to_string(self.file)
+            .with_context(|| format!("cannot read {}", self.file.display()))?;
+        let after = change.applied_to(&before)?;
+        edit::validate(self.file, &after)?;
+        {
+            let _whole = whole_change().await;
+            if change.new_password {
+                let password = new_password()?;
+                save_credential(&config.credentials, PASSWORD_CREDENTIAL, password.reveal())?;
+                self.password = Some(password);
+            }
+            if let Some(url) = &change.ntfy {
+                save_credential(&config.credentials, NTFY_CREDENTIAL, url)?;
+            }
+            files::replace(self.file, &after)?;
+        }
+        self.run_service_action(change.service_action()).await?;
+        if change.ntfy.is_some() {
+            say(&phrase!(SETUP, "ntfy/test"))?;
+            notify::notify(&self.config()?).await?;
+        }
+        Ok(())
+    }
+}
+
+fn save_credential(folder: &Path, name: &str, secret: &str) -> anyhow::Result<()> {
+    files::folder(folder, 0o700)?;
+    files::put(&folder.join(name), &format!("{secret}\n"), 0o600)
+}
+
+/// `k7mq-2xfa-9dtw-hn4c`: 80 bits that can be typed on a phone.
+fn new_password() -> anyhow::Result<Secret> {
+    let mut bytes = [0; 16];
+    SystemRandom::new().fill(&mut bytes).ok().context("the system has no random numbers")?;
+    let letter = |byte: &u8| char::from(PASSWORD_ALPHABET[usize::from(*byte) % 32]);
+    let groups: Vec<String> = bytes.chunks(4).map(|it| it.iter().map(letter).collect()).collect();
+    Ok(Secret::new(groups.join("-")))
+}
+
+/// Where the web UI listens, or else this machine's address in the network of the cluster.
+pub fn proposed_address(config: &Config) -> anyhow::Result<SocketAddr> {
+    if let Some(page) = &config.page {
+        return Ok(page.listen);
+    }
+    let host = own_address(config)?;
+    let mut addresses = PAGE_PORTS.map(|port| SocketAddr::new(host, port));
+    addresses
+        .find(|it| TcpListener::bind(it).is_ok())
+        .with_context(|| phrase!(SETUP, "page/unknown"))
+}
+
+/// The address from which this machine reaches the hosts. No packet is sent to find it.
+fn own_address(config: &Config) -> anyhow::Result<IpAddr> {
+    let source = |url: &str| {
+        let place = url.trim_start_matches("https://").trim_end_matches('/');
+        let host = place.to_socket_addrs().ok()?.next()?;
+        let socket = UdpSocket::bind(if host.is_ipv4() { "0.0.0.0:0" } else { "[::]:0" }).ok()?;
+        socket.connect(host).ok()?;
+        Some(socket.local_addr().ok()?.ip())
+    };
+    let found = config.access.addresses.values().find_map(|api| source(&api.url));
+    found.with_context(|| phrase!(SETUP, "page/unknown"))
+}

@@ -1,0 +1,135 @@
+//! Step 1: a read-only token, `spot.yaml`, and the service as a dry run.
+//!
+//! `spot.yaml` is written last. Until then a later run begins again, and uses the token of an
+//! earlier one if its secret was saved.
+
+use spot_messages::{list, phrase};
+use spot_pve::Fingerprint;
+
+use super::interrupt::whole_change;
+use super::service::ServiceAction;
+use super::{LocalPve, LocalSystem, PveAccounts, Setup, Unfinished, say, show, token};
+use crate::cli::Exit;
+use crate::cli::init::{AccessFiles, FoundAccess};
+
+impl<S: LocalSystem> Setup<'_, S> {
+    /// Fails without any change on a host that `spot` could never power off.
+    pub(super) async fn connect(&mut self) -> anyhow::Result<Exit> {
+        let mut access = self.args.access.clone();
+        let brings_token = access.token_file.is_some() || access.token_env.is_some();
+        let local = self.system.pve()?;
+        if let Some(LocalPve::Standalone { node }) = &local {
+            say(&phrase!(SETUP, "standalone", host = node))?;
+            return Ok(Exit::Failure);
+        }
+        let files = AccessFiles::of(self.file, &access)?;
+        let mut has_consent = false;
+        if let Some(LocalPve::Member { node, url, certificate, is_quorate, accounts }) = local {
+            say(&phrase!(SETUP, "on_host", host = node))?;
+            if !is_quorate {
+                say(&phrase!(SETUP, "pve/no_quorum"))?;
+                return Err(Unfinished.into());
+            }
+            let url = access.url.get_or_insert(url).clone();
+            access.fingerprint.get_or_insert_with(|| certificate.to_string());
+            access.here.get_or_insert(node);
+            if !brings_token {
+                access.token_id =
+                    Some(self.create_token(&files, &accounts, &url, certificate).await?);
+                access.token_file = Some(files.secret().to_owned());
+                has_consent = true;
+            }
+        } else if !brings_token && access.token_id.is_none() {
+            let (nothing_yet, id) = (PveAccounts::default(), format!("{}!spot", token::USER));
+            say(&format!("{} {}", phrase!(SETUP, "elsewhere"), phrase!(SETUP, "run_there")))?;
+            show(&token::read_only_commands(&nothing_yet, &id))?;
+            say(&format!(
+                "{} {}\n",
+                phrase!(SETUP, "exists_already"),
+                phrase!(SETUP, "token/value")
+            ))?;
+        }
+        access.token_id.get_or_insert_with(|| format!("{}!spot", token::USER));
+
+        let mut found = FoundAccess::find(&access, &mut self.ask).await?;
+        self.wait_for_all_hosts(&mut found).await?;
+        let Some(answers) = found.complete(&access, &mut self.ask).await? else {
+            say(&phrase!(SETUP, "standalone", host = found.names()))?;
+            return Ok(Exit::Failure);
+        };
+        if !has_consent {
+            self.ask_to_connect(&phrase!(SETUP, "connect/ask"))?;
+        }
+        {
+            let _whole = whole_change().await;
+            files.write(&answers)?;
+        }
+        say(&phrase!(SETUP, "connect/written", file = self.file.display()))?;
+        self.run_service_action(ServiceAction::Start).await?;
+        say(&phrase!(SETUP, "connect/dry_run"))?;
+        Ok(Exit::Success)
+    }
+
+    /// Returns the ID of the token, whose secret is in its file.
+    async fn create_token(
+        &mut self,
+        files: &AccessFiles,
+        accounts: &PveAccounts,
+        url: &str,
+        certificate: Fingerprint,
+    ) -> anyhow::Result<String> {
+        let own = accounts.tokens.iter().filter(|id| id.split('!').next() == Some(token::USER));
+        let saved = files.token_of_secret(url, certificate, own.clone()).await;
+        if let (None, Some(other)) = (&saved, own.clone().next()) {
+            say(&phrase!(SETUP, "token/other", token = other))?;
+        }
+        let id = saved.unwrap_or_else(|| token::unused_id(accounts));
+        let commands = token::read_only_commands(accounts, &id);
+        say(&phrase!(SETUP, "token/commands"))?;
+        show(&commands)?;
+        self.ask_to_connect(&phrase!(SETUP, "token/ask"))?;
+        let _whole = whole_change().await;
+        let _progress = crate::cli::questions::Progress::start(&phrase!(SETUP, "token/creating"));
+        for command in &commands {
+            // PVE shows the secret only once.
+            if let Some(secret) = token::secret_in(command, &self.execute(command).await?)? {
+                files.save_secret(&secret)?;
+            }
+        }
+        Ok(id)
+    }
+
+    fn ask_to_connect(&mut self, question: &str) -> anyhow::Result<()> {
+        let start = self.service_command(ServiceAction::Start);
+        let file = self.file.display();
+        say(&match start {
+            Some(_) => phrase!(SETUP, "connect/then/start", file),
+            None => phrase!(SETUP, "connect/then", file),
+        })?;
+        show(start.as_slice())?;
+        match self.consent("--connect", self.args.connect, question)? {
+            true => Ok(()),
+            false => Err(Unfinished.into()),
+        }
+    }
+
+    /// PVE shows the network cards and the history of a host only while it is on.
+    async fn wait_for_all_hosts(&mut self, found: &mut FoundAccess) -> anyhow::Result<()> {
+        loop {
+            let off = found.hosts_off();
+            if off.is_empty() || self.args.allow_off {
+                return Ok(());
+            }
+            say(&phrase!(SETUP, "hosts_off", hosts = list(off)))?;
+            if !self.ask.is_interactive() {
+                say(&phrase!(SETUP, "hosts_off/option"))?;
+                return Err(Unfinished.into());
+            }
+            let choices = [phrase!(SETUP, "hosts_off/again"), phrase!(SETUP, "hosts_off/without")];
+            if self.ask.menu(&phrase!(SETUP, "what_now"), &choices, 0)? != 0 {
+                return Ok(());
+            }
+            found.look_again().await?;
+        }
+    }
+}

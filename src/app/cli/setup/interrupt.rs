@@ -1,0 +1,69 @@
+//! Ctrl-C during the setup: it ends the program at once, but never within a change that must be
+//! whole, and it leaves the terminal usable.
+//!
+//! A thread of its own waits for the signals, because the main thread may wait for an answer.
+
+use std::io::{IsTerminal, Write};
+use std::sync::{Once, OnceLock};
+
+use nix::sys::termios::{self, SetArg};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::sync::{Mutex, MutexGuard};
+
+/// What shells report for a program that Ctrl-C has ended.
+const EXIT_INTERRUPTED: i32 = 130;
+/// Clears the line of a question or of the progress, and shows the cursor.
+const TIDY_TERMINAL: &[u8] = b"\r\x1b[K\x1b[?25h";
+
+static CHANGE: Mutex<()> = Mutex::const_new(());
+static LAST_ACT: OnceLock<Box<dyn Fn() + Send + Sync>> = OnceLock::new();
+
+/// From now on SIGINT, SIGTERM and SIGHUP call `last_act`, and end the program.
+pub fn on_interrupt(last_act: impl Fn() + Send + Sync + 'static) -> anyhow::Result<()> {
+    let settings = termios::tcgetattr(std::io::stdin()).ok().map(std::sync::Mutex::new);
+    let restore_and_act = move || {
+        // A terminal that cannot be restored is gone.
+        if let Some(Ok(settings)) = settings.as_ref().map(std::sync::Mutex::lock) {
+            let _ = termios::tcsetattr(std::io::stdin(), SetArg::TCSANOW, &settings);
+        }
+        if std::io::stderr().is_terminal() {
+            let _ = std::io::stderr().write_all(TIDY_TERMINAL);
+        }
+        last_act();
+    };
+    anyhow::ensure!(LAST_ACT.set(Box::new(restore_and_act)).is_ok(), "signals are handled already");
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_io().build()?;
+    let (mut interrupt, mut terminate, mut hangup) = {
+        let _inside = runtime.enter();
+        let listen = |kind| signal(kind);
+        (
+            listen(SignalKind::interrupt())?,
+            listen(SignalKind::terminate())?,
+            listen(SignalKind::hangup())?,
+        )
+    };
+    std::thread::spawn(move || {
+        runtime.block_on(async {
+            tokio::select! {
+                _ = interrupt.recv() => {}
+                _ = terminate.recv() => {}
+                _ = hangup.recv() => {}
+            }
+            let _no_change = CHANGE.lock().await;
+            stop_now()
+        })
+    });
+    Ok(())
+}
+
+/// Ends the program as Ctrl-C does.
+pub fn stop_now() -> ! {
+    static STOPPING: Once = Once::new();
+    STOPPING.call_once(|| LAST_ACT.get().into_iter().for_each(|last_act| last_act()));
+    std::process::exit(EXIT_INTERRUPTED)
+}
+
+/// Ctrl-C waits until the result is dropped.
+pub async fn whole_change() -> MutexGuard<'static, ()> {
+    CHANGE.lock().await
+}

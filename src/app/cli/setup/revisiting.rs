@@ -1,0 +1,97 @@
+//! A later run at a terminal: it shows the earlier choices, and lets the owner change one.
+
+use spot_messages::{list, phrase};
+use spot_model::Mode;
+
+use super::arming::{self, ConfigEdit};
+use super::waking::Tested;
+use super::{LocalSystem, Setup};
+use crate::cli::questions::Prompt;
+use crate::config::{Config, address};
+
+#[derive(Clone, Copy)]
+enum Choice {
+    GoOn,
+    Nothing,
+    Advice,
+    TestWakes,
+    Page,
+    Password,
+    Notifications,
+    Mode,
+}
+
+impl<S: LocalSystem> Setup<'_, S> {
+    pub(super) async fn revisit(&mut self) -> anyhow::Result<()> {
+        let config = self.config()?;
+        let (choices, lines): (Vec<Choice>, Vec<String>) =
+            self.choices(&config).await?.into_iter().unzip();
+        let change = match choices[self.ask.menu(&phrase!(SETUP, "again"), &lines, 0)?] {
+            Choice::Nothing => return Ok(()),
+            Choice::GoOn => return self.finish().await,
+            Choice::Advice => {
+                self.advise().await?;
+                return self.finish().await;
+            }
+            Choice::TestWakes => {
+                self.match_rights().await?;
+                return self.check_and_test(Tested::TestAgain).await;
+            }
+            Choice::Mode if config.mode == Mode::DryRun => return self.finish().await,
+            Choice::Mode => ConfigEdit { mode: Some(Mode::DryRun), ..ConfigEdit::default() },
+            Choice::Page => self.ask_for_page(&config)?,
+            Choice::Password => ConfigEdit { new_password: true, ..ConfigEdit::default() },
+            Choice::Notifications => match self.ask_for_topic()? {
+                Some(url) => ConfigEdit { ntfy: Some(url), ..ConfigEdit::default() },
+                None => return Ok(()),
+            },
+        };
+        self.show_change(&change)?;
+        if self.ask.consent("", &phrase!(SETUP, "edit/ask"))? == Some(true) {
+            self.apply(&change).await?;
+        }
+        Ok(())
+    }
+
+    /// The lines of the menu. The first is the proposal.
+    async fn choices(&self, config: &Config) -> anyhow::Result<Vec<(Choice, String)>> {
+        let (status, sleepers) = (self.status().await?, self.sleepers()?);
+        let sleepers = Vec::from_iter(sleepers.iter().map(|(host, _)| host));
+        let is_proven = |name: &&_| status.hosts.iter().any(|it| it.name == **name && it.proven);
+        let (passed, untested): (Vec<_>, Vec<_>) = sleepers.iter().copied().partition(is_proven);
+        let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
+        let is_finished =
+            config.mode == Mode::Act && untested.is_empty() && self.rights_match().await?;
+
+        let mut choices = Vec::new();
+        choices.extend((!is_finished).then(|| (Choice::GoOn, phrase!(SETUP, "again/go_on"))));
+        choices.push((Choice::Nothing, phrase!(SETUP, "again/nothing")));
+        choices.push((
+            Choice::Advice,
+            phrase!(SETUP, "again/advice", hosts = or_none(list(sleepers))),
+        ));
+        choices.push((
+            Choice::TestWakes,
+            phrase!(SETUP, "again/tests", hosts = or_none(list(passed))),
+        ));
+        let address = or_none(config.page.iter().map(|page| page.listen.to_string()).collect());
+        choices.push((Choice::Page, phrase!(SETUP, "again/page", address)));
+        let password = || (Choice::Password, phrase!(SETUP, "again/password"));
+        choices.extend(config.page.is_some().then(password));
+        let channels = or_none(list(config.notices.iter().map(|it| it.provider.name())));
+        choices.push((Choice::Notifications, phrase!(SETUP, "again/notices", channels)));
+        choices.push(match config.mode {
+            Mode::Act => (Choice::Mode, phrase!(SETUP, "again/armed")),
+            Mode::DryRun => (Choice::Mode, phrase!(SETUP, "again/dry_run")),
+        });
+        Ok(choices)
+    }
+
+    fn ask_for_page(&mut self, config: &Config) -> anyhow::Result<ConfigEdit> {
+        let (text, proposal) = (phrase!(SETUP, "page/ask"), arming::proposed_address(config)?);
+        let shown = proposal.to_string();
+        let question = Prompt { flag: "--page", text: &text, given: None, proposal: Some(&shown) };
+        let read = |text: &str| address::socket(text).ok_or_else(|| phrase!(SETUP, "page/odd"));
+        ConfigEdit::of_page(config, self.ask.text(question, read)?.unwrap_or(proposal))
+    }
+}
