@@ -319,7 +319,9 @@ impl World {
             if host.packets_to_lose > 0 {
                 host.packets_to_lose -= 1;
                 self.tell(name.as_str(), "a magic packet was lost on its way");
-            } else if matches!(host.wol, CardSetting::Disarmed | CardSetting::Unsupported) {
+            } else if host.phase == Phase::Off
+                && matches!(host.wol, CardSetting::Disarmed | CardSetting::Unsupported)
+            {
                 self.tell(name.as_str(), "its network card ignored a magic packet");
             } else if host.phase == Phase::Off && host.mains {
                 self.tell(name.as_str(), "firmware got the magic packet");
