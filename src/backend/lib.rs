@@ -295,3 +295,14 @@ impl Clock for RealClock {
         asked.state
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_real_clock_knows_when_its_machine_booted() {
+        let clock = RealClock::new(true);
+        assert!(clock.booted().is_some_and(|booted| booted < clock.now().civil));
+    }
+}

@@ -32,7 +32,7 @@ use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
-pub use reports::missed_backups::missed;
+pub use reports::missed_backups::{missed, missed_with_voters};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
 use spot_messages::cause;
@@ -213,6 +213,19 @@ pub fn plan_without_journal<T>(
             seen.equipment.get(host).map(|it| it.equipment.clone()).unwrap_or_default();
     }
     judge(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+}
+
+/// The turns with the vote by a single observation, for commands that have no journal. A caller
+/// that has read the `evidence` of a member beside that observation passes it.
+pub fn voters_without_journal(
+    policy: &Policy,
+    seen: &Observation,
+    evidence: Option<&spot_model::Evidence>,
+) -> VoteOutlook {
+    let Some(ledger) = crate::detect::ledger_of_votes(seen, evidence) else {
+        return VoteOutlook::default();
+    };
+    VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 
 /// The input of all stages.

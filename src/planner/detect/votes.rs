@@ -5,7 +5,7 @@ use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{Answer, DeviceLink, Moment, Observation, Question};
 
 use super::ChangeDetector;
-use crate::ledger::Entry;
+use crate::ledger::{Entry, Ledger};
 
 /// The flags of votequorum with which the quorum depends on more than the votes present.
 const SPECIAL_FLAGS: [&str; 5] =
@@ -51,16 +51,42 @@ impl ChangeDetector<'_> {
         } else if let Some((_, evidence)) = evidence
             && evidence.conf.config_version == Some(version)
         {
-            let cast = evidence.device_votes.is_some_and(|votes| votes > 0);
-            let votes = written_device_votes(&evidence.conf);
-            let is_special = SPECIAL_FLAGS.iter().any(|flag| evidence.flags.contains(*flag));
-            let plain_majority = Some(!is_special);
+            let (votes, cast) = device_votes(evidence);
+            let plain_majority = Some(is_plain_majority(evidence));
             let known = (self.ledger.device, self.ledger.plain_majority);
             if known != (Some((version, votes, cast)), plain_majority) {
                 self.note(Entry::DeviceSeen { version, votes, cast, plain_majority });
             }
         }
     }
+}
+
+/// The configured votes of the QDevice, and whether it casts them.
+fn device_votes(evidence: &Evidence) -> (u32, bool) {
+    (written_device_votes(&evidence.conf), evidence.device_votes.is_some_and(|votes| votes > 0))
+}
+
+fn is_plain_majority(evidence: &Evidence) -> bool {
+    !SPECIAL_FLAGS.iter().any(|flag| evidence.flags.contains(*flag))
+}
+
+/// A ledger that knows only the members and their votes, for commands that have no journal. `None`
+/// if the votes were not read.
+pub fn ledger_of_votes(seen: &Observation, evidence: Option<&Evidence>) -> Option<Ledger> {
+    let evidence = evidence.or_else(|| Some(newest_evidence(seen)?.1))?;
+    let read = seen.answers.get(&Question::ConfiguredVotes)?;
+    let Ok(Answer::ConfiguredVotes(file)) = &read.answer else { return None };
+    let (votes, cast) = device_votes(evidence);
+    let mut ledger = Ledger {
+        votes: Some((file.config_version, file.hosts.clone())),
+        device: Some((file.config_version, votes, cast)),
+        plain_majority: Some(is_plain_majority(evidence)),
+        ..Ledger::default()
+    };
+    for host in seen.members() {
+        ledger.hosts.entry(host).or_default().member = true;
+    }
+    Some(ledger)
 }
 
 /// The last report of any member on its quorum, and when it was asked for.

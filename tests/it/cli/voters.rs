@@ -51,6 +51,24 @@ fn status_why_and_agenda_name_the_voter_and_its_handover() {
     assert_eq!(agenda["voters"], json!([voter]));
 }
 
+#[test]
+fn check_and_doctor_know_that_a_resting_voter_is_back_for_its_backup() {
+    let world = WORLD.replace(
+        "host: host1 }]",
+        "host: host1 }, { vmid: 103, kind: ct, host: host2, state: stopped }]",
+    ) + "storages: [{ name: nas, kind: nfs, shared: true, content: backup }]
+backups:
+  - { id: at-night, schedule: '23:00', storage: nas, vmid: '103' }
+  - { id: at-noon, schedule: '12:00', storage: nas, vmid: '103' }
+";
+    let home = Home::of(&world, POLICY);
+    for command in [&["check", "--live"][..], &["doctor"]] {
+        let (_, out, err) = home.spot(command);
+        let said = format!("{out}{err}");
+        assert!(said.contains("at-noon") && !said.contains("at-night"), "{command:?}: {said}");
+    }
+}
+
 /// In this morning host3 takes the vote and gives it back.
 #[test]
 fn a_quiet_turn_on_a_stock_cluster_needs_three_requests() {

@@ -12,7 +12,9 @@ use spot_model::rights::{ROLES, RightsScope};
 use spot_model::{
     Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier,
 };
-use spot_planner::plan::{missed, plan_without_journal, unknown_ways};
+use spot_planner::plan::{
+    missed_with_voters, plan_without_journal, unknown_ways, voters_without_journal,
+};
 use spot_planner::reasons::Blocked;
 use spot_policy::{Otherwise, Policy};
 
@@ -236,7 +238,8 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
             remedy: one.remedy.into(),
         })
     };
-    plan_without_journal(policy, seen, |ctx| missed(ctx, jobs, storages))
+    let voters = voters_without_journal(policy, seen, None);
+    plan_without_journal(policy, seen, |ctx| missed_with_voters(ctx, &voters, jobs, storages))
         .into_iter()
         .filter_map(doubt)
         .collect()

@@ -3,7 +3,9 @@
 
 use spot_messages::list;
 use spot_model::{Answer, HostName, Question};
-use spot_planner::plan::{missed, plan_without_journal};
+use spot_planner::plan::{
+    VoteOutlook, missed_with_voters, plan_without_journal, voters_without_journal,
+};
 use spot_policy::{Policy, Serves};
 use spot_pve::SurveyedJob;
 
@@ -113,11 +115,17 @@ async fn backups(
     checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(told!("backups"));
+    let mut reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
+    let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
+    let voters = voters_without_journal(policy, &visit.seen, evidence);
     let mut collides = false;
     if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
         (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
     {
-        for one in plan_without_journal(policy, &visit.seen, |ctx| missed(ctx, jobs, storages)) {
+        let missed = plan_without_journal(policy, &visit.seen, |ctx| {
+            missed_with_voters(ctx, &voters, jobs, storages)
+        });
+        for one in missed {
             collides = true;
             by.add(FindingState::Warning, (one.sentence, one.remedy.into()));
         }
@@ -128,7 +136,7 @@ async fn backups(
     };
     for job in jobs.iter().filter(|job| job.enabled) {
         for host in affected_hosts(visit, policy, job) {
-            if covered(policy, host, job) {
+            if covered(policy, &voters, host, job) {
                 continue;
             }
             collides = true;
@@ -172,14 +180,15 @@ fn affected_hosts<'a>(
     hosts
 }
 
-/// Whether a window, or a policy for backups, keeps `host` on at the next run of the job.
-fn covered(policy: &Policy, host: &HostName, job: &SurveyedJob) -> bool {
+/// Whether a window, its vote or a policy for backups keeps `host` on at the next run of the job.
+fn covered(policy: &Policy, voters: &VoteOutlook, host: &HostName, job: &SurveyedJob) -> bool {
     let for_backups = policy.rules().iter().any(|rule| {
         let for_this = rule.for_backups.as_ref().map(|one| &one.storage) == job.storage.as_ref();
         rule.hosts.contains(host) && rule.for_backups.is_some() && for_this
     });
     let next = job.next_run.and_then(spot_model::outside_time::from_seconds);
-    for_backups || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())
+    let votes = next.is_some_and(|at| voters.voters_at(policy, at).contains(&host));
+    for_backups || votes || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())
 }
 
 /// A shared storage whose server is a host that may be powered off. PVE does not know this, so the

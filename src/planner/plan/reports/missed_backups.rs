@@ -31,6 +31,16 @@ pub fn missed(
     jobs: &[BackupJob],
     storages: &BTreeMap<String, StorageConfig>,
 ) -> Vec<Blocked> {
+    missed_with_voters(ctx, &VoteOutlook::new(ctx), jobs, storages)
+}
+
+/// The same, if these hosts will be on for their votes.
+pub fn missed_with_voters(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    jobs: &[BackupJob],
+    storages: &BTreeMap<String, StorageConfig>,
+) -> Vec<Blocked> {
     let (policy, seen, mut missed) = (ctx.policy, ctx.seen, Vec::new());
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
@@ -51,7 +61,9 @@ pub fn missed(
         if job.repeats {
             continue;
         }
-        missed.extend(policy.hosts().keys().filter_map(|host| asleep(ctx, host, job, at)));
+        let voters = voters.voters_at(policy, at);
+        let others = policy.hosts().keys().filter(|host| !voters.contains(host));
+        missed.extend(others.filter_map(|host| asleep(ctx, host, job, at)));
     }
     missed
 }
@@ -147,7 +159,7 @@ fn asleep(
     }
     let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
     let left: Vec<String> = covered.filter(|guest| stays(ctx, *guest)).map(named).collect();
-    if left.is_empty() || VoteOutlook::new(ctx).voters_at(policy, at).contains(&host) {
+    if left.is_empty() {
         return None;
     }
     let storage = job.storage.as_deref().unwrap_or("STORAGE");
