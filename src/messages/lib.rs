@@ -66,7 +66,7 @@ pub use week::ROWS as WEEK;
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 21] = [
+pub const TABLES: [(&str, &[Row]); 22] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
