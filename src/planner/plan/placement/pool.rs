@@ -37,7 +37,7 @@ use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
 /// A host whose reasons end sooner is no place to gather guests on, nor worth an exchange.
-const LASTS: Duration = Duration::from_hours(2);
+const GATHERING_NEEDS: Duration = Duration::from_hours(2);
 /// While hosts carry guests, they are chosen again at this interval …
 const CHOSEN_EVERY: Duration = Duration::from_secs(60);
 /// … and the outlook for the night at this one.
@@ -64,10 +64,10 @@ pub struct PoolState {
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
     ctx.sleep_watches.replace(postponement::watches(ctx, &before.sleep_watches));
-    let measured = measured(ctx) && !begins_in_motion(ctx, before);
-    let mut pooled = if measured { voters::choose(ctx) } else { StageOutput::default() };
+    let measured = is_measured(ctx) && !begins_in_motion(ctx, before);
+    let mut output = if measured { voters::choose(ctx) } else { StageOutput::default() };
     let pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
-    let mut pool = if measured { chosen(ctx, pool) } else { pool };
+    let mut pool = if measured { renew_choice(ctx, pool) } else { pool };
     let mut reasons = fetch::reasons(ctx);
     let mut wakes = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
@@ -81,19 +81,21 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
             Some(last) if !measured => last.need,
             None if overflow::inherited(ctx, host) => Some(PoolNeed::Room),
             None if !measured => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
-            Some(_) | None => ctx.with_freshness(Freshness::Cached, || need(ctx, choice, host)),
+            Some(_) | None => {
+                ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host))
+            }
         };
-        let watch = NeedTimer::after(last, need.filter(|_| !kept_off(ctx, host)), ctx.now);
-        let began = |host: &HostName| ctx.ledger.host(host).on_periods.last().map(|it| it.from);
-        let replaced = choice.carriers.keys().any(|other| began(other) > began(host));
-        let verdict = hysteresis::judge(ctx, host, watch, replaced);
-        reasons.extend(verdict.on.map(|on| (host.clone(), reason(ctx, choice, host, on))));
-        pooled.entries.extend(verdict.entry);
-        pooled.blocked.extend(verdict.blocked);
+        let timer = NeedTimer::after(last, need.filter(|_| !kept_off(ctx, host)), ctx.now);
+        let replaced =
+            choice.carriers.keys().any(|other| needed_since(ctx, other) > needed_since(ctx, host));
+        let verdict = hysteresis::judge(ctx, host, timer, replaced);
+        reasons.extend(verdict.on.map(|on| (host.clone(), reason_to_be_on(ctx, choice, host, on))));
+        output.entries.extend(verdict.entry);
+        output.blocked.extend(verdict.blocked);
         wakes.extend(verdict.exchange_at.map(|at| (at, host.clone())));
-        pool.watches.insert(host.clone(), watch);
+        pool.watches.insert(host.clone(), timer);
     }
-    pooled.blocked.extend(announced(ctx, &pool.choice, &wakes));
+    output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
     let PoolChoice { held, carriers, .. } = &pool.choice;
     let stays = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
     ctx.stays = stays.cloned().collect();
@@ -102,17 +104,17 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     }
     // Storages come last: the hosts that need them are reasons for their servers.
     add_storage_reasons(ctx);
-    pooled.add(postponement::postpone(ctx));
+    output.add(postponement::postpone(ctx));
     if !ctx.waited_for.is_empty() {
         add_storage_reasons(ctx);
     }
     pool.sleep_watches = ctx.sleep_watches.take();
-    (pool, pooled)
+    (pool, output)
 }
 
 fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     for server in ctx.policy.hosts().keys() {
-        if ctx.desired_state(server).is_some_and(|case| !case.off_by_command) {
+        if ctx.desired_state(server).is_some_and(|desired| !desired.off_by_command) {
             for reason in storage::reasons(ctx, server, &ctx.desired) {
                 if !ctx.reasons(server).contains(&reason) {
                     ctx.add_reason(server, reason);
@@ -122,8 +124,13 @@ fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     }
 }
 
+/// When the pool last began to need `host`.
+fn needed_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
+    ctx.ledger.host(host).on_periods.last().map(|period| period.from)
+}
+
 /// Tells of each host that will be replaced when that begins; `wakes` are the hosts in its place.
-fn announced(
+fn announce_exchanges(
     ctx: &PlanContext<'_>,
     choice: &PoolChoice,
     wakes: &[(Timestamp, HostName)],
@@ -136,64 +143,78 @@ fn announced(
 
 /// The fingerprint of what people change at any moment: where guests run, and what commands say of
 /// each host.
-fn basis(ctx: &PlanContext<'_>) -> u64 {
-    let mut print = DefaultHasher::new();
+fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
+    let mut hasher = DefaultHasher::new();
     for (vmid, guest) in &ctx.seen.guests {
-        (vmid.0, guest.host.as_str(), guest.status.may_run()).hash(&mut print);
+        (vmid.0, guest.host.as_str(), guest.status.may_run()).hash(&mut hasher);
     }
     for (host, desired) in &ctx.desired {
         let marked = ctx.ledger.host(host).mark.is_some();
-        (desired.commanded(), marked, kept_off(ctx, host)).hash(&mut print);
+        (desired.commanded(), marked, kept_off(ctx, host)).hash(&mut hasher);
     }
-    print.finish()
+    hasher.finish()
 }
 
-/// The choice of hosts, made anew unless the figures are in motion.
-fn chosen(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
+/// Makes the choice of hosts and the outlook for the night anew, unless they are recent enough or
+/// the figures are in motion.
+fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
-    let waking = |host| matches!(ctx.state(host), HostState::Waking(_));
-    let moving = arriving(ctx) || ctx.desired.keys().any(waking);
-    let taken = ctx.ledger.policy_in_force_since();
-    let lately = |at: Option<Timestamp>, every: Duration| {
-        at >= taken && at.is_some_and(|at| (at..at + every).contains(&ctx.now))
-    };
-    let basis = basis(ctx);
-    let changes = std::mem::replace(&mut pool.basis, basis) != basis;
-    let changed = if changes { Some(ctx.now) } else { pool.changed };
-    pool.changed = changed;
-    // A change counts at once, and again when the hosts' figures show it.
-    let outdated = |made: Option<Timestamp>| {
-        let since = |at: Timestamp| at <= ctx.now && made < Some(at);
-        changes || changed.is_some_and(|at| since(at) || since(at + SHOWN_WITHIN))
-    };
-    let free = free(ctx);
-    let steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !outdated(pool.chosen);
-    let stands =
-        moving && lately(pool.chosen, MOVES_WITHIN) || steady && lately(pool.chosen, CHOSEN_EVERY);
+    let in_motion = arriving(ctx)
+        || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
+    let basis = fingerprint(ctx);
+    let changes_now = std::mem::replace(&mut pool.basis, basis) != basis;
+    if changes_now {
+        pool.changed = Some(ctx.now);
+    }
+    let choice_is_outdated = changes_now || predates_change(ctx, pool.chosen, pool.changed);
+    let is_steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !choice_is_outdated;
+    let choice_stands = (in_motion && is_recent(ctx, pool.chosen, MOVES_WITHIN))
+        || (is_steady && is_recent(ctx, pool.chosen, CHOSEN_EVERY));
+    let free = hosts_without_reason(ctx);
     if free.is_empty() {
         (pool.choice, pool.chosen) = (PoolChoice::default(), Some(ctx.now));
-    } else if !stands || !free.is_subset(&pool.choice.free) {
-        let stays = |host: &HostName| ctx.lasts(host, LASTS);
-        pool.choice = PoolChoice {
-            free,
-            ..ctx.with_freshness(Freshness::Cached, || choice::now(ctx, stays))
-        };
-        pool.chosen = Some(ctx.now);
+    } else if !choice_stands || !free.is_subset(&pool.choice.free) {
+        let choice = ctx.with_freshness(Freshness::Cached, || {
+            choice::now(ctx, |host| ctx.lasts(host, GATHERING_NEEDS))
+        });
+        (pool.choice, pool.chosen) = (PoolChoice { free, ..choice }, Some(ctx.now));
     }
-    let every = if moving { MOVES_WITHIN } else { FORESEEN_EVERY };
-    if !lately(pool.foreseen, every) || !moving && outdated(pool.foreseen) {
+    let outlook_stands = if in_motion {
+        is_recent(ctx, pool.foreseen, MOVES_WITHIN)
+    } else {
+        let is_outdated = changes_now || predates_change(ctx, pool.foreseen, pool.changed);
+        is_recent(ctx, pool.foreseen, FORESEEN_EVERY) && !is_outdated
+    };
+    if !outlook_stands {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
         pool.foreseen = Some(ctx.now);
     }
     pool
 }
 
+/// Whether a result was `made` under the present policy, and less than `max_age` ago.
+fn is_recent(ctx: &PlanContext<'_>, made: Option<Timestamp>, max_age: Duration) -> bool {
+    made >= ctx.ledger.policy_in_force_since()
+        && made.is_some_and(|at| (at..at + max_age).contains(&ctx.now))
+}
+
+/// Whether a result was `made` before the last change. A change counts at once, and again when the
+/// hosts' figures show it.
+fn predates_change(
+    ctx: &PlanContext<'_>,
+    made: Option<Timestamp>,
+    changed: Option<Timestamp>,
+) -> bool {
+    let moments = changed.into_iter().flat_map(|at| [at, at + SHOWN_WITHIN]);
+    moments.filter(|at| *at <= ctx.now).any(|at| made < Some(at))
+}
+
 /// Whether the cluster was seen completely, with the memory of every host that has been on for a
 /// while.
-fn measured(ctx: &PlanContext<'_>) -> bool {
-    let mut hosts = ctx.seen.hosts.iter();
-    let known = |host: &HostName| !ctx.open_to_guests(host) || !ctx.unmeasured(host);
-    ctx.seen.is_complete() && ctx.seen.quorate == Some(true) && hosts.all(|(host, _)| known(host))
+fn is_measured(ctx: &PlanContext<'_>) -> bool {
+    ctx.seen.is_complete()
+        && ctx.seen.quorate == Some(true)
+        && !ctx.seen.hosts.keys().any(|host| ctx.open_to_guests(host) && ctx.unmeasured(host))
 }
 
 /// Whether the service has started while guests move. Until they have arrived, the hosts that the
@@ -204,13 +225,13 @@ fn begins_in_motion(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
 }
 
 /// Hosts that are on without a reason of their own.
-fn free(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
+fn hosts_without_reason(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
     let hosts = ctx.policy.hosts().keys();
     hosts.filter(|host| ctx.open_to_guests(host) && !ctx.wanted(host)).cloned().collect()
 }
 
 /// Why the pool needs `host` at this moment, if it does.
-fn need(ctx: &PlanContext<'_>, choice: &PoolChoice, host: &HostName) -> Option<PoolNeed> {
+fn present_need(ctx: &PlanContext<'_>, choice: &PoolChoice, host: &HostName) -> Option<PoolNeed> {
     let needed = ctx.ledger.host(host).on_periods.open().is_some();
     // The pool takes over a host that has a reason of its own only when that reason has ended.
     let carries = choice.carriers.contains_key(host) && (needed || !ctx.wanted(host));
@@ -218,7 +239,7 @@ fn need(ctx: &PlanContext<'_>, choice: &PoolChoice, host: &HostName) -> Option<P
     overflow::need(ctx, host).or(carries)
 }
 
-fn reason(
+fn reason_to_be_on(
     ctx: &PlanContext<'_>,
     choice: &PoolChoice,
     host: &HostName,
@@ -228,14 +249,14 @@ fn reason(
     let helps = overflow::helps(ctx, host);
     let full: Vec<HostName> = helps.flat_map(|when| when.hosts.iter().cloned()).collect();
     if full.is_empty() {
-        let said = choice
+        let sentence = choice
             .carriers
             .get(host)
             .map_or_else(|| coded!(REASONS, "pool/room"), CarriedGuests::coded);
-        return Reason { until, ..Reason::new(ReasonSource::Pool, said, since) };
+        return Reason { until, ..Reason::new(ReasonSource::Pool, sentence, since) };
     }
     let hosts = Vec::from_iter(full.iter().map(HostName::as_str)).join(" and ");
-    let said = match need {
+    let sentence = match need {
         PoolNeed::Full | PoolNeed::Room => coded!(REASONS, "pressure", hosts),
         PoolNeed::Lost => coded!(REASONS, "pressure/lost", hosts),
         PoolNeed::Past => coded!(REASONS, "pressure/room", hosts),
@@ -243,6 +264,6 @@ fn reason(
     Reason {
         until,
         guests: GuestScope::All,
-        ..Reason::new(ReasonSource::Pressure { hosts: full }, said, since)
+        ..Reason::new(ReasonSource::Pressure { hosts: full }, sentence, since)
     }
 }

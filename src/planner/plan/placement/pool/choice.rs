@@ -13,7 +13,7 @@ use spot_policy::Inhibitor;
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{may_start, stayed};
 use super::overflow::{helps, margin};
-use crate::ledger::{AttemptKind, Failure};
+use crate::ledger::AttemptKind;
 use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
@@ -28,7 +28,7 @@ use crate::reasons::{Blocker, CarriedGuests, Guest};
 /// A block that has stood for this long is not expected to end soon.
 const LASTING_BLOCK: Duration = Duration::from_mins(30);
 /// A host that is going off, or was told to, stays only if no other set is enough.
-const GOING: u64 = 1 << 40;
+const COST_OF_GOING_OFF: u64 = 1 << 40;
 /// Hosts are exchanged only if that saves a tenth …
 const SAVES_PERCENT: u64 = 10;
 /// … for this long at least …
@@ -51,17 +51,17 @@ pub struct PoolChoice {
 
 /// The choice for now. `stays`: whether a host is on for long by its own reasons.
 pub fn now(ctx: &PlanContext<'_>, stays: impl Fn(&HostName) -> bool) -> PoolChoice {
-    let question = PoolProblem::new(ctx, stays, |_| true);
-    let on = question.cheapest(false);
-    let mut carriers = question.carriers(&on);
+    let problem = PoolProblem::new(ctx, stays, |_| true);
+    let on = problem.cheapest(false);
+    let mut carriers = problem.carriers(&on);
     let mut replaced = Vec::new();
-    if let Some(all) = question.exchange(&on).filter(|all| question.lasts(&on, all)) {
-        let next = question.carriers(&all);
+    if let Some(all) = problem.exchange(&on).filter(|all| problem.exchange_lasts(&on, all)) {
+        let next = problem.carriers(&all);
         replaced.extend(carriers.keys().filter(|host| !next.contains_key(*host)).cloned());
         // The hosts that are on carry their guests until the others are ready.
         carriers.extend(next);
     }
-    let PoolProblem { held, certain, .. } = question;
+    let PoolProblem { held, certain, .. } = problem;
     PoolChoice { free: BTreeSet::new(), held, carriers, replaced, certain }
 }
 
@@ -91,17 +91,18 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     ) -> PoolProblem<'s, 'a> {
         // The drain has the last word: a host that it cannot empty stays on, although the pool sees
         // room for its guests. If the pool sees none either, the host remains a choice.
-        let first = PoolProblem::asked(ctx, &stays, &runs, &BTreeSet::new());
+        let first = PoolProblem::keeping(ctx, &stays, &runs, &BTreeSet::new());
         let kept = |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
         if !first.options.iter().any(|host| kept(host)) {
             return first;
         }
         let spared = first.options.iter().zip(first.cheapest(false)).filter(|(_, needed)| !needed);
         let kept = spared.map(|(host, _)| *host).filter(|host| kept(host)).collect();
-        PoolProblem::asked(ctx, &stays, &runs, &kept)
+        PoolProblem::keeping(ctx, &stays, &runs, &kept)
     }
 
-    fn asked(
+    /// The problem in which the hosts of `kept` stay on in any case.
+    fn keeping(
         ctx: &'s PlanContext<'a>,
         stays: &impl Fn(&HostName) -> bool,
         runs: &impl Fn(Guest<'_>) -> bool,
@@ -120,7 +121,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 base.insert(host);
             } else if !kept.contains(host) && !is_held(ctx, host) {
                 options.push(host);
-            } else if takes(ctx, host) {
+            } else if may_take_guests(ctx, host) {
                 base.insert(host);
                 held.insert(host.clone());
             }
@@ -186,7 +187,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let taken = self.options.iter().zip(on).filter(|(_, taken)| **taken);
         let mut taken = taken.map(|(host, _)| *host).peekable();
         // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
-        if taken.peek().is_none() || taken.any(|host| !takes(self.ctx, host)) {
+        if taken.peek().is_none() || taken.any(|host| !may_take_guests(self.ctx, host)) {
             return None;
         }
         let all = self.cheapest(true);
@@ -194,9 +195,9 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     /// Whether the hosts that an exchange replaces can go off, and for long enough.
-    fn lasts(&self, on: &[bool], all: &[bool]) -> bool {
+    fn exchange_lasts(&self, on: &[bool], all: &[bool]) -> bool {
         let ctx = self.ctx;
-        let may = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
+        let allows_exchange = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
             (true, false) => {
                 let soon = openings(ctx, host).any(|opens| opens < ctx.now + EXCHANGE_LASTS);
                 !ctx.wanted(host) && !soon && is_uninhibited(ctx, host)
@@ -209,12 +210,15 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         };
         let choices = || self.options.iter().zip(on.iter().zip(all));
         let mut replaced = choices().filter(|(_, (on, all))| **on && !**all);
-        self.certain && choices().all(may) && !replaced.any(|(host, _)| keeps_its_place(ctx, host))
+        self.certain
+            && choices().all(allows_exchange)
+            && !replaced.any(|(host, _)| keeps_its_place(ctx, host))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
     pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, CarriedGuests> {
-        let taken = (0..set.len()).filter(|one| set[*one] && takes(self.ctx, self.options[*one]));
+        let taken = (0..set.len())
+            .filter(|option| set[*option] && may_take_guests(self.ctx, self.options[*option]));
         taken.map(|option| (self.options[option].clone(), self.carries(set, option))).collect()
     }
 
@@ -232,7 +236,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     /// The hosts that take guests if this set stays on.
     fn open(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
         let taken = self.options.iter().zip(set).filter(|(_, taken)| **taken);
-        let taken = taken.map(|(host, _)| *host).filter(|host| takes(self.ctx, host));
+        let taken = taken.map(|(host, _)| *host).filter(|host| may_take_guests(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
     }
 }
@@ -245,15 +249,17 @@ pub fn saves(new: u64, old: u64) -> bool {
 /// Whether no inhibitor would keep a host on.
 pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    let by = |sight| ctx.with_freshness(sight, || inhibitors(ctx, host, settings, false));
     // The cached answers are checked first, so that a known inhibitor is not read again every time.
-    by(Freshness::Cached).iter().all(|not| *not == Blocker::AwaitingData)
-        && by(Freshness::Fresh).is_empty()
+    let cached = ctx.with_freshness(Freshness::Cached, || inhibitors(ctx, host, settings, false));
+    cached.iter().all(|blocker| *blocker == Blocker::AwaitingData)
+        && ctx
+            .with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, false))
+            .is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
-fn takes(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let off_by_command = ctx.desired_state(host).is_none_or(|case| case.off_by_command);
+fn may_take_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let off_by_command = ctx.desired_state(host).is_none_or(|desired| desired.off_by_command);
     !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !off_by_command
 }
 
@@ -266,28 +272,28 @@ fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) 
 /// Whether something other than room keeps a host on.
 fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    let holds =
+    let keeps_host_on =
         |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.is_lasting());
-    has_lasted(ctx, host, holds)
-        || !is_expected_to_wake(ctx, host) && takes(ctx, host)
-        || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
+    has_lasted(ctx, host, keeps_host_on)
+        || (!is_expected_to_wake(ctx, host) && may_take_guests(ctx, host))
+        || (!settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err())
         || stuck(ctx, host).is_some()
 }
 
 /// Whether a host that is off may be woken to carry guests.
 fn may_wake(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    let passed = |(tried, it): (&AttemptKind, &Failure)| {
-        *tried == AttemptKind::Arrival && ctx.now >= it.until(*tried)
-    };
+    let has_no_failure = record.failures.iter().all(|(attempt, failure)| {
+        *attempt == AttemptKind::Arrival && ctx.now >= failure.until(*attempt)
+    });
     let asleep = record.off.is_some_and(|off| !off.is_unwanted()) && !ctx.seen.is_member(host);
     asleep
         && !ctx.is_always_on(host)
         && record.memory_bytes.is_some()
-        && record.failures.iter().all(passed)
+        && has_no_failure
         && ctx.proven(host)
         && ctx.policy.quiet_now(host, ctx.now).is_none()
-        && takes(ctx, host)
+        && may_take_guests(ctx, host)
         && may_start(ctx, host)
 }
 
@@ -297,10 +303,10 @@ fn by_cost<'a>(
     ctx: &PlanContext<'_>,
     mut hosts: Vec<&'a HostName>,
 ) -> (Vec<&'a HostName>, Vec<u64>) {
-    let plain = costs(ctx, &hosts);
+    let running_costs = costs(ctx, &hosts);
     let cost = |host: &HostName| {
-        let going = ctx.ledger.draining(host) || !takes(ctx, host);
-        plain[host] + if going { GOING } else { 0 }
+        let going = ctx.ledger.draining(host) || !may_take_guests(ctx, host);
+        running_costs[host] + if going { COST_OF_GOING_OFF } else { 0 }
     };
     hosts.sort_by_cached_key(|host| {
         let off = !ctx.seen.is_member(host);

@@ -29,29 +29,29 @@ pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
 }
 
 fn reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
-    let (stopped, how) = guest.record.stopped().filter(|_| !guest.preemptible())?;
+    let (stopped, cause) = guest.record.stopped().filter(|_| !guest.preemptible())?;
     let (host, record) = (&guest.host, ctx.ledger.host(&guest.host));
     if record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
         return None;
     }
-    let since = match how {
+    let since = match cause {
         StopCause::WithHost => Some(stopped.at).filter(|_| belongs_elsewhere(ctx, guest)),
         _ if guest.has_schedule() => None,
         StopCause::ShutDown | StopCause::Hibernated => preferred_since(ctx, guest),
-        StopCause::ByPolicy => resumed(ctx, guest),
+        StopCause::ByPolicy => outage_ended(ctx, guest),
         StopCause::Died => None,
     };
     let since = since.filter(|_| ctx.should_run(guest))?.max(stopped.at);
-    let lost = how == StopCause::WithHost;
+    let stopped_with_host = cause == StopCause::WithHost;
     // Once the host is back, a guest that does not start does not keep it on.
-    let tries = match (record.off, record.came_up) {
-        (Some(off), _) if lost => off.is_unwanted(),
+    let is_due = match (record.off, record.came_up) {
+        (Some(off), _) if stopped_with_host => off.is_unwanted(),
         (Some(off), _) => off.at < since,
         (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };
-    let guests = if lost { GuestScope::None } else { GuestScope::Only(guest.vmid) };
-    let said = coded!(REASONS, "left_behind", guest = guest.vmid);
-    tries.then(|| Reason { guests, ..Reason::new(ReasonSource::Fetch, said, since) })
+    let guests = if stopped_with_host { GuestScope::None } else { GuestScope::Only(guest.vmid) };
+    let sentence = coded!(REASONS, "left_behind", guest = guest.vmid);
+    is_due.then(|| Reason { guests, ..Reason::new(ReasonSource::Fetch, sentence, since) })
 }
 
 /// Whether a host that a guest prefers is on.
@@ -75,7 +75,7 @@ fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp>
 }
 
 /// When the outage ended that stopped a guest, which would have run on otherwise.
-fn resumed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+fn outage_ended(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     let rested = ctx.policy.guest_rest_conditions(guest.traits());
     let ended = rested.filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is)).max();
     ended.filter(|_| !may_stop(ctx, guest))

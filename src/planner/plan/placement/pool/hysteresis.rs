@@ -1,4 +1,4 @@
-//! Calm: a host is woken for the pool only when the lack of room has lasted, and its guests are
+//! A host is woken for the pool only when the lack of room has lasted, and its guests are
 //! gathered elsewhere only when room is expected to last.
 //!
 //! How long room lasts is learned for each time of day, from the last two weeks. A host is started
@@ -20,12 +20,12 @@ use crate::reasons::{Blocked, blocked};
 /// A host is woken to replace a dearer one when that has been possible for this long.
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
 /// Room counts when it has lasted for this long. If it is expected to last, guests move then.
-const SETTLES: Duration = Duration::from_mins(10);
+const ROOM_COUNTS_AFTER: Duration = Duration::from_mins(10);
 /// Room that usually lasts this long is worth moving guests and another start.
-const WORTH_IT: Duration = Duration::from_hours(2);
+const WORTH_GATHERING: Duration = Duration::from_hours(2);
 /// Otherwise it must outlast a lunch break, and the usual break by a few minutes.
-const A_BREAK: Duration = Duration::from_mins(65);
-const LONGER_BY: Duration = Duration::from_mins(5);
+const SHORTEST_BREAK: Duration = Duration::from_mins(65);
+const BEYOND_USUAL_BREAK: Duration = Duration::from_mins(5);
 
 /// Why the pool needs a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,29 +75,35 @@ pub struct PoolVerdict {
 pub fn judge(
     ctx: &PlanContext<'_>,
     host: &HostName,
-    watch: NeedTimer,
+    timer: NeedTimer,
     replaced: bool,
 ) -> PoolVerdict {
-    match watch.need {
-        Some(need) => needed(ctx, host, need, watch.since),
-        None => spared(ctx, host, watch.since, replaced),
+    match timer.need {
+        Some(need) => while_needed(ctx, host, need, timer.since),
+        None => while_spare(ctx, host, timer.since, replaced),
     }
 }
 
-fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timestamp) -> PoolVerdict {
+/// The pool has had this `need` for `host` from `since` on.
+fn while_needed(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    need: PoolNeed,
+    since: Timestamp,
+) -> PoolVerdict {
     let on = |since| Some(OnForPool { need, since, until: None });
-    if let Some(spell) = ctx.ledger.host(host).on_periods.open() {
-        return PoolVerdict { on: on(spell.from), ..PoolVerdict::default() };
+    if let Some(period) = ctx.ledger.host(host).on_periods.open() {
+        return PoolVerdict { on: on(period.from), ..PoolVerdict::default() };
     }
     let is_on = is_on(ctx, host);
-    let waits = match need {
+    let delay = match need {
         PoolNeed::Full if !stayed(ctx, host) => {
             ctx.policy.when_full_rules(host).map(|when| when.lasts).min()
         }
         PoolNeed::Room if !is_on => Some(EXCHANGE_AFTER),
         PoolNeed::Full | PoolNeed::Room | PoolNeed::Lost | PoolNeed::Past => None,
     };
-    if waits.is_some_and(|waits| ctx.waits_until(since + waits)) {
+    if delay.is_some_and(|delay| ctx.waits_until(since + delay)) {
         let exchange_at = (need == PoolNeed::Room).then(|| since + EXCHANGE_AFTER);
         return PoolVerdict { exchange_at, ..PoolVerdict::default() };
     }
@@ -111,50 +117,61 @@ fn needed(ctx: &PlanContext<'_>, host: &HostName, need: PoolNeed, since: Timesta
     }
 }
 
-fn spared(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp, replaced: bool) -> PoolVerdict {
-    let Some(spell) = ctx.ledger.host(host).on_periods.last() else {
+/// The pool has not needed `host` from `since` on. It stays on until that is expected to last.
+fn while_spare(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    since: Timestamp,
+    replaced: bool,
+) -> PoolVerdict {
+    let Some(period) = ctx.ledger.host(host).on_periods.last() else {
         return PoolVerdict::default();
     };
-    let room = spell.until.unwrap_or(since);
-    let helps = ctx.policy.when_full_rules(host).next().is_some();
-    let stays = is_on(ctx, host) && !kept_off(ctx, host) && (helps || !replaced);
-    let until = Some(gathers_at(ctx, host, room)).filter(|until| stays && ctx.waits_until(*until));
-    let over = spell.until.is_none() && (until.is_none() || !ctx.waits_until(room + SETTLES));
+    let room_since = period.until.unwrap_or(since);
+    let is_helper = ctx.policy.when_full_rules(host).next().is_some();
+    let stays = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
+    let until =
+        Some(gathers_at(ctx, host, room_since)).filter(|until| stays && ctx.waits_until(*until));
+    let period_ends = period.until.is_none()
+        && (until.is_none() || !ctx.waits_until(room_since + ROOM_COUNTS_AFTER));
     // If the host has been off since that period, it is now on for another reason.
-    let since = spell.from;
-    let until = until.filter(|_| spell.until.is_none() || stayed(ctx, host));
+    let since = period.from;
+    let until = until.filter(|_| period.until.is_none() || stayed(ctx, host));
     PoolVerdict {
         on: until.map(|until| OnForPool { need: PoolNeed::Past, since, until: Some(until) }),
-        entry: over.then(|| Entry::PoolSpares { host: host.clone(), since: room }),
+        entry: period_ends.then(|| Entry::PoolSpares { host: host.clone(), since: room_since }),
         ..PoolVerdict::default()
     }
 }
 
 /// When the guests of `host` are gathered elsewhere, if they have had room there since `room`.
-fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room: Timestamp) -> Timestamp {
+fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> Timestamp {
     // Only a helper would be woken again.
     if ctx.policy.when_full_rules(host).next().is_none() {
-        return room + SETTLES;
+        return room_since + ROOM_COUNTS_AFTER;
     }
-    let usual = ctx.ledger.host(host).on_periods.usual_break(room);
+    let usual = ctx.ledger.host(host).on_periods.usual_break(room_since);
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
-    let (began, ends) = day(ctx, room);
-    let needed = if starts_left(ctx, host, began) { room + WORTH_IT } else { ends };
+    let (began, ends) = local_day(ctx, room_since);
+    let needed =
+        if has_starts_left(ctx, host, began) { room_since + WORTH_GATHERING } else { ends };
     match usual {
-        Some(usual) if room + usual >= needed => room + SETTLES,
-        Some(_) | None if needed == ends => ends.max(room + A_BREAK),
-        Some(_) | None => room + A_BREAK.max(usual.unwrap_or_default() + LONGER_BY),
+        Some(usual) if room_since + usual >= needed => room_since + ROOM_COUNTS_AFTER,
+        Some(_) | None if needed == ends => ends.max(room_since + SHORTEST_BREAK),
+        Some(_) | None => {
+            room_since + SHORTEST_BREAK.max(usual.unwrap_or_default() + BEYOND_USUAL_BREAK)
+        }
     }
 }
 
 /// Whether a host is on for the pool, or has waited since then for room to last.
 pub fn stayed(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    record.on_periods.last().is_some_and(|spell| {
-        spell.until.is_none_or(|room| {
-            let same_boot = record.member && record.came_up.is_some_and(|came| came <= room);
-            same_boot && ctx.now < gathers_at(ctx, host, room)
+    record.on_periods.last().is_some_and(|period| {
+        period.until.is_none_or(|room_since| {
+            let same_boot = record.member && record.came_up.is_some_and(|came| came <= room_since);
+            same_boot && ctx.now < gathers_at(ctx, host, room_since)
         })
     })
 }
@@ -162,15 +179,15 @@ pub fn stayed(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// The block of a host that has had all its starts of today.
 pub fn out_of_starts(ctx: &PlanContext<'_>, host: &HostName) -> Blocked {
     let starts = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
-    blocked!("starts_a_day", host, starts).until(day(ctx, ctx.now).1)
+    blocked!("starts_a_day", host, starts).until(local_day(ctx, ctx.now).1)
 }
 
 /// Whether a host may be started for the pool or for a vote today.
 pub fn may_start(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    starts_left(ctx, host, day(ctx, ctx.now).0)
+    has_starts_left(ctx, host, local_day(ctx, ctx.now).0)
 }
 
-fn starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
+fn has_starts_left(ctx: &PlanContext<'_>, host: &HostName, since: Timestamp) -> bool {
     let most = ctx.policy.host(host).map_or(0, |settings| settings.starts_a_day);
     let for_room = ctx.ledger.host(host).on_periods.starts_since(since);
     for_room + ctx.ledger.voters.starts_since(host, since) < most as usize
@@ -182,7 +199,7 @@ fn is_on(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// When the owner's day around `at` begins and ends.
-fn day(ctx: &PlanContext<'_>, at: Timestamp) -> (Timestamp, Timestamp) {
+fn local_day(ctx: &PlanContext<'_>, at: Timestamp) -> (Timestamp, Timestamp) {
     let zone = ctx.policy.zone().cloned().unwrap_or(TimeZone::UTC);
     let begins = at.to_zoned(zone).start_of_day().ok();
     let ends = begins.as_ref().and_then(|begins| begins.tomorrow().ok());

@@ -21,17 +21,17 @@ pub struct Carrier {
 }
 
 pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
-    let always = |host: &HostName| {
+    let is_on_for_good = |host: &HostName| {
         let mut reasons = ctx.reasons(host).iter();
-        reasons.any(|one| {
-            matches!(one.source, ReasonSource::AlwaysOn | ReasonSource::Votes)
-                && one.until.is_none()
+        reasons.any(|reason| {
+            matches!(reason.source, ReasonSource::AlwaysOn | ReasonSource::Votes)
+                && reason.until.is_none()
         })
     };
-    let question = PoolProblem::new(ctx, always, |guest| !guest.has_schedule());
-    let on = question.cheapest(false);
-    let mut carriers = question.carriers(&question.exchange(&on).unwrap_or(on));
-    let held = question.held.iter().filter_map(|host| {
+    let problem = PoolProblem::new(ctx, is_on_for_good, |guest| !guest.has_schedule());
+    let on = problem.cheapest(false);
+    let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
+    let held = problem.held.iter().filter_map(|host| {
         let guests = vec![stuck(ctx, host)?];
         Some((host.clone(), CarriedGuests { guests, full: Vec::new(), bytes: 0 }))
     });

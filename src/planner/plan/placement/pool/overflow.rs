@@ -34,11 +34,11 @@ pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let unexplained =
         record.on_periods.last().is_none() && !ctx.wanted(host) && !ctx.is_leaving(host);
     let hosts = helps(ctx, host).flat_map(|when| &when.hosts).collect();
-    record.member && unexplained && taken(ctx, host, &hosts).next().is_some()
+    record.member && unexplained && guests_taken_over(ctx, host, &hosts).next().is_some()
 }
 
 /// The guests that have come to `helper` from one of `hosts`.
-fn taken<'a, 's>(
+fn guests_taken_over<'a, 's>(
     ctx: &'s PlanContext<'a>,
     helper: &'s HostName,
     hosts: &'s BTreeSet<&HostName>,
@@ -51,54 +51,56 @@ fn taken<'a, 's>(
 
 /// Why `host` is needed as a helper, or because it was lost with guests.
 pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
-    if helps(ctx, host).any(|when| needed(ctx, host, when)) {
+    if helps(ctx, host).any(|when| would_relieve(ctx, host, when)) {
         return Some(PoolNeed::Full);
     }
     let record = ctx.ledger.host(host);
-    let lies = |guest: Guest<'_>| ctx.should_run(guest) && !guest.preemptible();
+    let waits_to_run = |guest: Guest<'_>| ctx.should_run(guest) && !guest.preemptible();
     // Until they run again, nothing shows whether they have room elsewhere.
-    let lost = record.off.is_some_and(|off| off.is_unwanted()) && ctx.guests_on(host).any(lies);
+    let lost =
+        record.off.is_some_and(|off| off.is_unwanted()) && ctx.guests_on(host).any(waits_to_run);
     if lost && record.on_periods.open().is_some() {
         return Some(PoolNeed::Lost);
     }
-    helps(ctx, host).next().filter(|_| !returns(ctx, host)).map(|_| PoolNeed::Room)
+    helps(ctx, host).next().filter(|_| !guests_can_return(ctx, host)).map(|_| PoolNeed::Room)
 }
 
 /// Whether `helper` would be of use: the hosts in `when` are full, a guest there may go to it, and
 /// none of them is about to help first.
-fn needed(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> bool {
-    let leaves = |guest: Guest<'_>| {
+fn would_relieve(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> bool {
+    let may_go_to_helper = |guest: Guest<'_>| {
         let there = || [Candidate::new(guest, vec![(helper.clone(), 0)])];
         let unplaced = || fit(ctx, &Reservations::default(), &there()).err().unwrap_or_default();
         may_help(ctx, guest, helper) && !matches!(unplaced()[..], [(_, Blocker::Lasting(_))])
     };
     let mut hosts = when.hosts.iter();
     full(ctx, when)
-        && hosts.clone().any(|host| ctx.guests_on(host).any(leaves))
+        && hosts.clone().any(|host| ctx.guests_on(host).any(may_go_to_helper))
         && !hosts.any(|host| comes_first(ctx, host, when))
 }
 
 /// Whether `host` is off and will be woken to help others of `when`.
 fn comes_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bool {
     let record = ctx.ledger.host(host);
-    let able = record.mark.is_none() && record.failure(AttemptKind::Wake).is_none();
-    let theirs = |one: &WhenFull| one.hosts.iter().all(|other| when.hosts.contains(other));
+    let can_be_woken = record.mark.is_none() && record.failure(AttemptKind::Wake).is_none();
+    let helps_the_same_hosts =
+        |one: &WhenFull| one.hosts.iter().all(|other| when.hosts.contains(other));
     let mut helps = helps(ctx, host);
     !ctx.seen.is_member(host)
-        && able
+        && can_be_woken
         && may_start(ctx, host)
-        && helps.any(|one| theirs(one) && full(ctx, one))
+        && helps.any(|one| helps_the_same_hosts(one) && full(ctx, one))
 }
 
 /// Whether the guests that a helper has taken can return without filling their hosts again. They
 /// return even if their rule would let them stop, or if the helper stays on for another reason.
-fn returns(ctx: &PlanContext<'_>, helper: &HostName) -> bool {
+fn guests_can_return(ctx: &PlanContext<'_>, helper: &HostName) -> bool {
     if !stayed(ctx, helper) || !ctx.seen.is_member(helper) {
         return true;
     }
     let hosts = helps(ctx, helper).flat_map(|when| &when.hosts);
     let hosts: BTreeSet<&HostName> = hosts.filter(|host| ctx.open_to_guests(host)).collect();
-    let guests = taken(ctx, helper, &hosts);
+    let guests = guests_taken_over(ctx, helper, &hosts);
     let candidates = guests.map(|guest| reachable(ctx, guest, &hosts));
     let candidates: Vec<_> = candidates.filter(|one| !one.hosts.is_empty()).collect();
     let promised = Reservations::in_flight(ctx).within_limits(Some(Margin::RETURN));
