@@ -424,7 +424,7 @@ tokens:";
         assert!(policy.contains(part), "{part}: {policy}");
     }
     let steps = advice["next_steps"].to_string();
-    for command in ["pvesm set tank --nodes host2", "qm set 110 --onboot 1 --startup order=1"] {
+    for command in ["pvesm set tank --nodes host2", "qm set 110 --startup order=1"] {
         assert!(steps.contains(command), "{command}: {steps}");
     }
     let door = "navidrome: { guest: 112, address: 192.168.1.60, ports: [4533] }";

@@ -108,7 +108,7 @@ impl House {
         for command in commands {
             match command.as_str() {
                 "pvesm set tank --nodes host2" => tank["hosts"] = json!(["host2"]),
-                "qm set 100 --onboot 1 --startup order=1,up=60" => {
+                "qm set 100 --startup order=1,up=60" => {
                     guests[0]["startup"] = json!({ "order": 1, "up": 60 });
                 }
                 other => panic!("the simulated owner cannot run `{other}`"),
