@@ -296,7 +296,6 @@ pub const ROWS: &[Row] = &[
         "{file} has got the price or the doors above. They count once the service is reloaded.",
         "",
     ),
-    ("config/invalid", "spot.yaml would not be valid: {faults}", ""),
     (
         "write/unfaithful",
         "the proposal cannot be saved, because your policy would mean something else as one file",
@@ -333,7 +332,7 @@ pub const ROWS: &[Row] = &[
     ("line/always_on", "always on", ""),
     ("line/voter", "always on for its vote", ""),
     ("line/held", "kept on by {guests}", ""),
-    ("line/takes_turns", "{hours}, but only while another host is on for the quorum", ""),
+    ("line/takes_turns", "{hours}, as long as the quorum does not need it", ""),
     ("line/runs_on", "It keeps running on {host}.", ""),
     ("line/left_alone", "It keeps running, because {host} stays on anyway.", ""),
     ("line/on_demand", "It runs when you start it, and {host} stays on while you use it.", ""),
@@ -346,8 +345,8 @@ pub const ROWS: &[Row] = &[
     ("line/unknown", "Its use is not known yet.", ""),
     ("line/always_busy", "It is always busy.", ""),
     ("line/quiet", "It shows no load, so its use is unknown.", ""),
-    ("line/waits", "That waits while it is in use.", ""),
-    ("line/ignored", "Its load does not delay that.", ""),
+    ("line/waits", "spot waits while it is in use.", ""),
+    ("line/ignored", "spot does not wait for its load.", ""),
     ("line/door", "A door starts it when somebody connects to {address} at port {ports}.", ""),
     ("line/wakes", "It starts when somebody asks for it.", ""),
     (

@@ -207,6 +207,8 @@ policies:
     assert_eq!(savings["week"]["missed"], json!([]));
     assert!(!advice["assumed"].to_string().contains("kWh"), "{advice:#}");
     assert!(home.read("spot.yaml").ends_with("\nprice: 0.40 EUR\n"));
+    let again = home.advice(&["--price", "0,355"]);
+    assert!(again["next_steps"].to_string().contains("--price '0.355 EUR'"), "{again:#}");
 }
 
 #[test]
@@ -296,7 +298,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     assert!(screen.lines().count() <= 24, "{screen}");
     let lines = [
         "spot moves it to host1 for good",
-        "It is shut down with host2: off except Mon-Fri 08:30 to 17:30. That waits while",
+        "It is shut down with host2: off except Mon-Fri 08:30 to 17:30. spot waits while",
     ];
     assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
     let first = home.read("policies/home.yaml");

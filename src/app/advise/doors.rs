@@ -23,10 +23,10 @@ pub struct ProposedDoor {
 }
 
 impl ProposedDoor {
-    /// Its line under `doors:`.
-    pub fn line(&self) -> String {
-        let ProposedDoor { name, guest, address, ports } = self;
-        format!("{name}: {{ guest: {guest}, address: {address}, ports: [{}] }}", ports.join(", "))
+    /// Its keys under `doors:`, on one line.
+    pub fn keys(&self) -> String {
+        let ProposedDoor { guest, address, ports, .. } = self;
+        format!("{{ guest: {guest}, address: {address}, ports: [{}] }}", ports.join(", "))
     }
 
     pub fn door(&self) -> Door {

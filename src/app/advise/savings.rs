@@ -53,6 +53,14 @@ impl Tariff {
         self.price.clone().unwrap_or_else(assumed)
     }
 
+    /// A price without a currency is in that of the price that it replaces.
+    pub fn set_price(&mut self, mut price: Price) {
+        if let Some(before) = self.price.take().filter(|_| price.currency.is_empty()) {
+            price.currency = before.currency;
+        }
+        self.price = Some(price);
+    }
+
     /// `0.30 EUR`
     pub fn price_text(&self) -> String {
         let Price { per_kwh_millionths, currency } = self.price();

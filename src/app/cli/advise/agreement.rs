@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use spot_model::{HostName, Vmid};
+use spot_model::HostName;
 
 use super::report::root_commands;
 use super::review::Review;
@@ -42,17 +42,13 @@ pub struct AcceptedAdvice {
 /// A guest that is off while its host is.
 #[derive(Clone, Debug)]
 pub struct GuestOff {
-    pub vmid: Vmid,
     /// `desktop (101)`
     pub label: String,
     pub host: HostName,
-    /// `off from 01:00 to 07:00`
-    pub hours: String,
 }
 
 #[derive(Clone, Debug)]
 pub struct MoveOnce {
-    pub vmid: Vmid,
     pub label: String,
     pub from: HostName,
     pub to: HostName,
@@ -73,25 +69,15 @@ impl AcceptedAdvice {
         let (mut guests_off, mut moves_once) = (Vec::new(), Vec::new());
         for guest in &review.summary.guests {
             let (vmid, label, host) = (guest.vmid, guest.label.clone(), guest.host.clone());
-            let hours =
-                sleepers.iter().find(|(sleeper, _)| *sleeper == host).map(|it| it.1.clone());
-            match (guest.fate, hours, home.always_on().first()) {
-                (GuestFate::Off, Some(hours), _) => {
-                    guests_off.push(GuestOff { vmid, label, host, hours })
-                }
-                (GuestFate::MovedOnce, _, Some(target)) => {
+            match (guest.fate, home.always_on().first()) {
+                (GuestFate::Off, _) => guests_off.push(GuestOff { label, host }),
+                (GuestFate::MovedOnce, Some(target)) => {
                     let by_spot = review
                         .advice
                         .guests
                         .iter()
                         .any(|it| it.vmid == vmid && it.is_moved_by_spot(mover));
-                    moves_once.push(MoveOnce {
-                        vmid,
-                        label,
-                        from: host,
-                        to: (*target).clone(),
-                        by_spot,
-                    });
+                    moves_once.push(MoveOnce { label, from: host, to: (*target).clone(), by_spot });
                 }
                 _ => {}
             }

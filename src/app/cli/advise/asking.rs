@@ -81,7 +81,7 @@ impl Interview<'_> {
                 let price = self
                     .ask
                     .optional(&phrase!(ADVISE, "ask/price", price = present), options::price)?;
-                self.answers.tariff.price = price.or(self.answers.tariff.price.take());
+                price.into_iter().for_each(|price| self.answers.tariff.set_price(price));
                 Ok(())
             }
         }

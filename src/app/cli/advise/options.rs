@@ -117,7 +117,8 @@ impl AdviseAnswers {
         let watts =
             self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
         let watts = watts.collect::<anyhow::Result<_>>()?;
-        answers.tariff = Tariff { watts, price: self.price.clone().or(price.cloned()) };
+        answers.tariff = Tariff { watts, price: price.cloned() };
+        self.price.iter().for_each(|price| answers.tariff.set_price(price.clone()));
         Ok(answers)
     }
 }
