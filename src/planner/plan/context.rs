@@ -118,6 +118,8 @@ pub struct NeedsState {
     pub sleeping_together: BTreeSet<HostName>,
     /// … and the guests that stop with them.
     pub stopping_together: BTreeSet<Vmid>,
+    /// Hosts that may go to sleep together, once the missing answers about them have arrived.
+    pub undecided_sleeps: BTreeSet<HostName>,
 }
 
 /// The most configurations read for one plan: each takes two requests, and a drain may need

@@ -4,6 +4,8 @@
 //! mounted, or a running backup to its storage. A shutdown, a hibernation and a move by restart
 //! interrupt a guest; a live migration does not.
 
+use std::collections::BTreeSet;
+
 use spot_messages::cause;
 use spot_model::{HostName, Vmid};
 
@@ -42,31 +44,32 @@ pub fn is_unneeded(
     let mut users = active_users(ctx, guest.vmid).peekable();
     // In a circle nobody can go first.
     let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
-    let user = match users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
-        Some(user) => {
-            // Its disks may be moved to another storage, so its configuration is read now and then.
-            let _renewed = disk_user(ctx, guest, std::iter::once(user));
-            Some(user)
-        }
-        None => {
-            let known = Vec::from_iter(ctx.dependencies.users_of(guest.vmid));
-            disk_user(ctx, guest, ctx.guests().filter(|other| !known.contains(&other.vmid)))?
-        }
-    };
-    if let Some(user) = user {
-        let (why, remedy) =
-            (cause!("needed/guest", user = user.vmid), cause!("remedy/user", user = user.vmid));
-        let blocked = still_needed(guest, interruption, why).remedy(remedy);
-        return match interruption {
-            Interruption::Restart => blocked.intrinsic(),
-            Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => {
-                blocked.lasting()
-            }
-            Interruption::Drain | Interruption::Shutdown => blocked.temporary(),
-        };
+    if let Some(user) = users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
+        // Its disks may be moved to another storage, so its configuration is read now and then.
+        let _renewed = disk_user(ctx, guest, std::iter::once(user));
+        return needed_by(ctx, guest, user, interruption);
     }
     no_backup_to_it(ctx, guest, interruption)?;
-    is_unmounted(ctx, guest, interruption, goes_first)
+    is_unmounted(ctx, guest, interruption, goes_first)?;
+    // This comes last, because it waits for the configurations of all other running guests.
+    let known = BTreeSet::from_iter(ctx.dependencies.users_of(guest.vmid));
+    let others = ctx.guests().filter(|other| !known.contains(&other.vmid));
+    disk_user(ctx, guest, others)?.map_or(Ok(()), |user| needed_by(ctx, guest, user, interruption))
+}
+
+fn needed_by(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    user: Guest<'_>,
+    interruption: Interruption,
+) -> May {
+    let blocked = still_needed(guest, interruption, cause!("needed/guest", user = user.vmid));
+    let blocked = blocked.remedy(cause!("remedy/user", user = user.vmid));
+    match interruption {
+        Interruption::Restart => blocked.intrinsic(),
+        Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => blocked.lasting(),
+        Interruption::Drain | Interruption::Shutdown => blocked.temporary(),
+    }
 }
 
 /// The guests that need this one, and run or are about to.

@@ -111,21 +111,41 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
 pub fn find_joint_sleeps(ctx: &mut PlanContext<'_>) {
     let mut hosts: BTreeSet<HostName> = candidates(ctx).into_iter().collect();
     while hosts.len() > 1 && hosts.iter().any(|host| is_needed_by_others(ctx, host, &hosts)) {
-        ctx.needs.stopping_together = hosts.iter().flat_map(|it| guests_to_stop(ctx, it)).collect();
-        ctx.needs.sleeping_together = hosts.clone();
-        let trial = power_off(ctx, &mut Reservations::in_flight(ctx)).output.moves;
-        hosts.retain(|host| {
-            let is_empty = ctx.runs_no_guest(host);
-            let next =
-                if is_empty { Move::PowerOff(host.clone()) } else { Move::Drain(host.clone()) };
-            trial.iter().any(|planned| planned.purpose == next)
-        });
-        if hosts == ctx.needs.sleeping_together {
-            return;
+        match try_joint_sleep(ctx, &hosts) {
+            Some(able) if able == hosts => return,
+            Some(able) => hosts = able,
+            None => {
+                ctx.needs.undecided_sleeps = hosts;
+                break;
+            }
         }
     }
     ctx.needs.sleeping_together.clear();
     ctx.needs.stopping_together.clear();
+}
+
+/// Notes that all of `hosts` sleep, and returns those that could then do so; `None` while answers
+/// are missing.
+fn try_joint_sleep(
+    ctx: &mut PlanContext<'_>,
+    hosts: &BTreeSet<HostName>,
+) -> Option<BTreeSet<HostName>> {
+    let to_stop: Option<Vec<_>> = hosts.iter().map(|host| guests_to_stop(ctx, host)).collect();
+    ctx.needs.stopping_together = to_stop?.into_iter().flatten().collect();
+    ctx.needs.sleeping_together = hosts.clone();
+    let trial = power_off(ctx, &mut Reservations::in_flight(ctx)).output.moves;
+    let purposes = Vec::from_iter(trial.into_iter().map(|planned| planned.purpose));
+    let mut able = BTreeSet::new();
+    for host in hosts {
+        let goes_off = purposes.contains(&Move::PowerOff(host.clone()));
+        if purposes.contains(&Move::Drain(host.clone())) || (goes_off && ctx.runs_no_guest(host)) {
+            able.insert(host.clone());
+        } else if goes_off {
+            // Its drain begins only when its inhibitors have been read.
+            return None;
+        }
+    }
+    Some(able)
 }
 
 /// Whether a guest of `host` may be needed on another one of `hosts`.

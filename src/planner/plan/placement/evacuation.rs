@@ -173,11 +173,19 @@ pub fn departures<'a>(
     departures
 }
 
-/// The guests of `host` that its drain would stop, if no other guest needed them.
-pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> BTreeSet<Vmid> {
-    let departures = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
-    let stops = departures.iter().filter(|(_, it)| it.as_ref().is_ok_and(|it| !it.migrates()));
-    stops.map(|(guest, _)| guest.vmid).collect()
+/// The guests of `host` that its drain would stop, if no other guest needed them; `None` while an
+/// answer about one of them is missing.
+pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet<Vmid>> {
+    let mut to_stop = BTreeSet::new();
+    for (guest, departure) in departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host) {
+        let is_busy = ctx.ledger.has_request_for(guest.vmid) || ctx.stopping.contains(&guest.vmid);
+        match departure {
+            Ok(departure) if !departure.migrates() => _ = to_stop.insert(guest.vmid),
+            Err(Blocker::AwaitingData) if !is_busy => return None,
+            Ok(_) | Err(_) => {}
+        }
+    }
+    Some(to_stop)
 }
 
 /// A guest is interrupted only if everything that depends on it stops too, and so can go first.
@@ -205,7 +213,8 @@ fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'
         if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
             && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &goes_first)
         {
-            *departure = Err(blocker);
+            let undecided = ctx.needs.undecided_sleeps.contains(&guest.host);
+            *departure = Err(if undecided { Blocker::AwaitingData } else { blocker });
         }
     }
 }
