@@ -17,7 +17,8 @@ use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot_backend::Call;
 use spot_model::{Here, HostName, Vmid};
 use spot_policy::Policy;
-use spot_sim::{GuestRunState, SafetyRule, World};
+use spot_sim::guests::GuestRunState;
+use spot_sim::{SafetyRule, World};
 
 use super::homes::{ZONE, clock};
 use super::{WEEK, now, read_home};
