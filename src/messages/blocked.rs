@@ -584,12 +584,12 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/bridge",
         "needs the bridge {bridge}, which {target} does not have",
-        "create {bridge} on {target} and apply its network configuration, or set `otherwise: shutdown` in the rule of guest {guest}",
+        "create and apply {bridge} on {target}, or set `otherwise: shutdown` in the rule of guest {guest}",
     ),
     (
         "obstacle/hook_script",
         "needs the hook script {volume}, which {target} does not have",
-        "copy the script to {target}, or keep it on a shared storage and name that for guest {guest}",
+        "copy the script to {target}, or let guest {guest} use one on a shared storage",
     ),
     (
         "obstacle/architecture",
