@@ -50,6 +50,8 @@ pub struct LoadRecord {
     /// The last look, and what it showed.
     pub looked: Timestamp,
     pub sample: LoadSample,
+    /// The first look after the last time that was not measured.
+    pub measured_since: Option<Timestamp>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,
     /// Until when it was in use.

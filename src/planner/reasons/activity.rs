@@ -22,6 +22,9 @@ use crate::ledger::{Entry, GuestRecord, LastUse, Ledger};
 pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 /// Unless the policy says otherwise, a use is over when there has been none for this long.
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
+/// A rate is that between the figures of two looks, and those are some seconds old. So it may
+/// contain the traffic of a backup for this long after the first look without one.
+const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// Replications are not read in a quiet turn. A list of them that is older says nothing.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
 
@@ -126,7 +129,7 @@ pub fn observe(
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let known = before.guests.get(&guest.vmid).copied();
         let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
-        let record = load::after_look(last, guest_sample(facts, guest, last.sample), now);
+        let record = load::after_look(last, guest_sample(facts, guest, &last), now);
         // Most guests never have load, and there may be thousands of them.
         if record.stretch.is_some() || record.sample != LoadSample::Quiet {
             activity.guests.insert(guest.vmid, record);
@@ -175,11 +178,11 @@ fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
         LastUse::Ended(at) => LoadStretch { since: at, until: Some(at), is_use: true },
     });
     let last_use = stretch.map(|stretch| stretch.since);
-    LoadRecord { looked: now, sample: LoadSample::Quiet, stretch, last_use }
+    LoadRecord { looked: now, stretch, last_use, ..LoadRecord::default() }
 }
 
-/// What this look shows of a guest. `previous` is what the last one showed.
-fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: LoadSample) -> LoadSample {
+/// What this look shows of a guest. `previous` is its record after the last one.
+fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: &LoadRecord) -> LoadSample {
     let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
     // A shutdown loads the processors, too.
     let is_stopping =
@@ -216,16 +219,17 @@ fn load_sample(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     thresholds: Thresholds,
-    previous: LoadSample,
+    previous: &LoadRecord,
 ) -> LoadSample {
     if measured_from(guest.record) > Some(facts.now) {
         return LoadSample::Quiet;
     }
     let is_measured = guest.status != RunState::Unknown && !is_being_copied(facts, guest);
     let Some(cpu) = guest.cpu.filter(|_| is_measured) else { return LoadSample::Unmeasured };
-    // A rate covers the time since the last look, which may have been part of a backup.
+    let covers_gap = previous.sample == LoadSample::Unmeasured
+        || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
     let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
-    let rate = rate.filter(|_| previous != LoadSample::Unmeasured);
+    let rate = rate.filter(|_| !covers_gap);
     if thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
     }

@@ -68,6 +68,8 @@ impl UseState {
 
 /// The record after one more look.
 pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
+    let resumed = (before.sample == LoadSample::Unmeasured).then_some(now);
+    let before = LoadRecord { measured_since: resumed.or(before.measured_since), ..before };
     let stretch = match sample {
         LoadSample::Use => Some(LoadStretch { is_use: true, ..with_load(before.stretch, now) }),
         LoadSample::Load => Some(with_load(before.stretch, now)),
@@ -78,7 +80,7 @@ pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> Loa
     };
     // The time between two looks counts as use.
     let use_until = stretch.filter(|it| it.is_use).map(|it| it.until.unwrap_or(now));
-    LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use) }
+    LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use), ..before }
 }
 
 /// The stretch to which load at `now` belongs.
@@ -106,7 +108,8 @@ fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRec
         true => LoadStretch { until: stretch.until.map(|until| until + passed), ..stretch },
         false => ended(stretch, now),
     });
-    LoadRecord { looked: now, sample, stretch, last_use: before.last_use.map(|at| at + passed) }
+    let last_use = before.last_use.map(|at| at + passed);
+    LoadRecord { looked: now, sample, stretch, last_use, ..before }
 }
 
 /// What a record says at `now`, if a use is over after `quiet_for` without any.
