@@ -166,7 +166,9 @@ fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadReco
     let was_used = guest.record.runs().and(guest.record.brought_up).is_some_and(|it| it.used);
     let last = ledger.uses.guests.get(&guest.vmid).copied();
     let record = restored(last.or(was_used.then_some(LastUse::Ongoing)), now);
-    let spike = ledger.uses.spikes.get(&guest.vmid).filter(|at| Some(**at) > record.last_use);
+    // Since its own start, the service has seen for itself whether there was a spike.
+    let spike = ledger.uses.spikes.get(&guest.vmid).filter(|at| Some(**at) < ledger.started);
+    let spike = spike.filter(|at| Some(**at) > record.last_use);
     let spike = spike.map(|at| LoadStretch { since: *at, until: Some(*at), is_use: false });
     LoadRecord { stretch: spike.or(record.stretch), ..record }
 }
