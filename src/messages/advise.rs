@@ -387,11 +387,7 @@ pub const ROWS: &[Row] = &[
     ("saves", "That saves {saving} a year, compared with hosts that are always on.", ""),
     ("saves/nothing", "No host can sleep, so this saves nothing.", ""),
     ("saves/blocked", "{host} stayed on longest for this: {block}.", ""),
-    (
-        "saves/guests",
-        "Guests are moved {moves} times a day, and interrupted {stops} times a day.",
-        "",
-    ),
+    ("saves/guests", "Moves of guests a day: {moves}. Interruptions a day: {stops}.", ""),
     ("saves/backups", "{count} backups would have failed, because their storage was off.", ""),
     ("missed/none", "No guest would have been off while it was in use.", ""),
     ("missed", "These guests were in use, and would have been off:", ""),

@@ -169,11 +169,12 @@ pub const ROWS: &[Row] = &[
     ("end/goes_off/now", "{host} may go off in the next minutes", ""),
     ("end/returns", "{off}, and is back at {at}.", ""),
     ("end/on_demand", "{off}; `spot up {host}` wakes it.", ""),
-    ("end/guests", "When {host} sleeps ({hours}), that stops {guests}.", ""),
+    ("end/guests", "spot stops {guests} with {host}, which is {hours}.", ""),
     ("end/move", "spot moves {guest} from {from} to {to} for good.", ""),
     ("end/saving", "The policy {file} saves about {saving} a year.", ""),
     ("end/next", "`spot status` shows the hosts, and `spot setup` changes a choice.", ""),
     ("end/undo", "To undo everything (guests that have moved stay where they are):", ""),
+    ("end/undo/there", "and as root on any host:", ""),
     ("end/undo/by_hand", "end `spot run`, and delete the folder of its spot.yaml", ""),
     // The demo.
     (

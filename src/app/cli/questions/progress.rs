@@ -39,15 +39,6 @@ impl Progress {
     pub fn advance(&self) {
         self.0.inc(1);
     }
-
-    pub fn set_text(&self, text: &str) {
-        self.0.set_message(output::plain(text));
-    }
-
-    /// Prints a line that stays, above the progress.
-    pub fn remark(&self, text: &str) {
-        self.0.suspend(|| output::remark(text));
-    }
 }
 
 impl Drop for Progress {

@@ -11,7 +11,7 @@ use crate::cli::questions::Progress;
 use crate::control::Query;
 
 const POLL_EVERY: Duration = Duration::from_millis(250);
-/// A new policy is noticed within a minute, and a turn follows within half of one.
+/// Two minutes: a first observation of a cluster that is partly off may take long.
 const POLLS: u32 = 4 * 120;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -80,10 +80,10 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The status, once the service has planned with the policy that is on disk.
     pub(super) async fn status(&self) -> anyhow::Result<Status> {
-        let (config, sleepers) = (self.config()?, self.sleepers()?);
+        let config = self.config()?;
+        let on_disk = config.policies.in_force(&config.state).commit.id;
         let is_current = |status: &Status| {
-            let sleeps = |name| status.hosts.iter().any(|it| &it.name == name && it.may_sleep());
-            status.commands.is_some() && sleepers.iter().all(|(name, _)| sleeps(name))
+            status.commands.is_some() && status.policy.commit.as_ref() == Some(&on_disk)
         };
         let current = async || {
             query_service::<Status>(&config, Query::Status).await.ok().flatten().filter(is_current)

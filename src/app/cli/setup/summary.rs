@@ -73,6 +73,9 @@ impl<S: LocalSystem> Setup<'_, S> {
             None => say(&format!("    # {}", phrase!(SETUP, "end/undo/by_hand")))?,
         }
         if config.access.token.split('!').next() == Some(token::USER) {
+            if self.system.pve()?.is_none() {
+                say(&format!("    # {}", phrase!(SETUP, "end/undo/there")))?;
+            }
             say(&format!("    pveum user delete {}", token::USER))?;
             say("    for role in Audit Look Node Guest; do pveum role delete Spot$role; done")?;
         }

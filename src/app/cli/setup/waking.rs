@@ -59,6 +59,8 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// wake.
     async fn check_cards(&mut self) -> anyhow::Result<Vec<HostName>> {
         say(&phrase!(SETUP, "cards/checks"))?;
+        // Until the service has taken up a new policy, that would be reported as a fault.
+        self.status().await?;
         loop {
             // In a dry run, missing rights to act would be no fault.
             let config = Config { mode: Mode::Act, ..self.config()? };
