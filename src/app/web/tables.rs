@@ -176,7 +176,9 @@ fn row(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             (state)
             @if guest.in_use.is_some() { ", in use" }
             @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
-            @if !guest.needed_by.is_empty() { ", needed by " (spot_messages::list(&guest.needed_by)) }
+            @if !guest.needed_by.is_empty() {
+                ", needed by " (spot_messages::list(&guest.needed_by))
+            }
             @if !guest.needs.is_empty() { ", needs " (spot_messages::list(&guest.needs)) }
             @let stopped = guest.put_away.is_some() || guest.left_off.is_some();
             @let idle = guest.status != RunCode::Running && guest.asked.is_none();

@@ -273,7 +273,7 @@ impl ChangeDetector<'_> {
     }
 
     /// Whether a host that comes up waits for this storage. It does not wait for one that was
-    /// missing the last time too, or that a guest serves: `spot` starts guests only on a ready host.
+    /// missing the last time too, or that a guest serves: guests start only on a ready host.
     fn is_awaited(&self, record: &HostRecord, storage: &String) -> bool {
         let mut rules = self.policy.into_iter().flat_map(|policy| policy.guest_rules());
         !record.missing_storages.contains(storage)

@@ -327,7 +327,7 @@ pub enum Entry {
         host: HostName,
         boot_seconds: Option<u64>,
     },
-    /// The storages for guests without which a host became ready, if they differ from the last time.
+    /// The storages for guests without which a host became ready, if they have changed.
     StoragesMissing {
         host: HostName,
         storages: BTreeSet<String>,

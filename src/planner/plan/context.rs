@@ -112,7 +112,7 @@ pub struct IncomingGuests {
 pub struct NeedsState {
     /// Stopped guests that are started because another one needs them.
     pub to_start: BTreeSet<Vmid>,
-    /// Stopped guests that start as soon as what they need is ready, which is kept running for them.
+    /// Stopped guests that start as soon as what they need is ready. It is kept running.
     pub about_to_start: BTreeSet<Vmid>,
     /// Hosts that go to sleep together, so that they do not wait for each other's guests to stop …
     pub sleeping_together: BTreeSet<HostName>,

@@ -124,7 +124,7 @@ impl Dependencies {
         circle
     }
 
-    /// Guests whose `needs:` names a guest that the cluster does not show, with the first such name.
+    /// Guests whose `needs:` names a guest that the cluster does not show, with that name.
     pub fn unknown_needs(&self) -> &BTreeMap<Vmid, NeededGuest> {
         &self.unknown
     }

@@ -56,7 +56,7 @@ struct StartupProposal<'a> {
 }
 
 impl StartupProposal<'_> {
-    /// The lowest order that lets `user` start after all that it needs, which get theirs on the way.
+    /// The lowest order that lets `user` start after all that it needs, which get theirs too.
     fn earliest_order(&mut self, user: Vmid) -> u32 {
         let (dependencies, seen) = (self.dependencies, self.seen);
         let host = seen.guests.get(&user).map(|guest| &guest.host);

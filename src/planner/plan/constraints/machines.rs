@@ -16,8 +16,8 @@ use crate::reasons::{DesiredState, May, Urgency, blocked, outage};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
-/// The same while the guest that serves the storage runs: until it is to stop, only the status shows
-/// who needs it.
+/// The same while the guest that serves the storage runs: until it is to stop, only the status
+/// shows who needs it.
 const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.

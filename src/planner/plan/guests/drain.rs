@@ -83,7 +83,7 @@ fn possible_migrations(
     departures: &[GuestEvacuation<'_>],
 ) -> Option<Vec<Request>> {
     let mut requests = migration_requests(ctx, departures);
-    // The HA manager would move the partners of a guest along, so all of them must be able to leave.
+    // The HA manager would move the partners of a guest along, so all must be able to leave.
     requests.retain(|request| {
         let guest = request.guest().and_then(|vmid| ctx.guest(vmid));
         guest.is_some_and(|guest| {
