@@ -183,8 +183,13 @@ mod tests {
         let moved =
             GuestPreview::of(Vmid(201), None, GuestOutcome::Restarts("host1".into()), false);
         let guests = vec![GuestPreview { optional_mounts: vec!["/dev/dri".into()], ..moved }];
-        let preview =
-            CommandPreview { host: "host2".into(), guests, needed: vec![], reasons: vec![] };
+        let preview = CommandPreview {
+            host: "host2".into(),
+            guests,
+            needed: vec![],
+            reasons: vec![],
+            reading_card: false,
+        };
         let sentence = preview.of_guests().unwrap();
         assert!(sentence.ends_with("; guest 201 will lack /dev/dri if host1 does not have that"));
     }
