@@ -204,8 +204,13 @@ mod tests {
             guest("jellyfin", GuestOutcome::ShutsDown, true),
             guest("wiki", GuestOutcome::ShutsDown, false),
         ];
-        let preview =
-            CommandPreview { host: "host2".into(), guests, needed: vec![], reasons: vec![] };
+        let preview = CommandPreview {
+            host: "host2".into(),
+            guests,
+            needed: vec![],
+            reasons: vec![],
+            reading_card: false,
+        };
         assert_eq!(
             preview.of_guests().unwrap(),
             "guests on host2: spot moves office to host1, shuts down jellyfin (in use) and wiki"
