@@ -3,7 +3,6 @@
 //!
 //! PVE moves a container or a stopped VM without looking at the target. Only the start fails there.
 
-use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -11,23 +10,12 @@ use spot_model::{HostName, Vmid};
 
 use super::guests::{Guest, GuestRunState};
 use super::tally::SafetyRule;
-use super::world::{QueuedEvent, World};
+use super::world::{QueuedEvent, Stranding, World};
 
 /// By then a caller has tried to start a guest that its move left stopped, or to move it on.
 const TRIED_WITHIN: Duration = Duration::from_mins(15);
 /// For this long after a fault, a caller may lack what PVE tells about a target.
 const UNINFORMED_FOR: Duration = Duration::from_mins(15);
-
-/// The moves of API tokens that left a guest stopped, and what may excuse their caller.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Stranding {
-    /// When each of these moves began. A further request for the guest removes it.
-    pub untried: BTreeMap<Vmid, Timestamp>,
-    /// The last event of the script, or the last answer that went wrong.
-    pub last_fault: Option<Timestamp>,
-    /// The last command, signal or edge of a window.
-    pub last_news: Option<Timestamp>,
-}
 
 impl Guest {
     /// The bridges of its network cards.

@@ -28,7 +28,6 @@ use super::machines::{ExternalDevices, MachineStage};
 use super::power::{Host, Phase, PowerStep};
 use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
-use super::stranding::Stranding;
 use super::tally::{LoggedEvent, SafetyRule, Tally};
 use super::task::{Step, Task, TaskId};
 
@@ -136,6 +135,17 @@ pub(crate) struct TaskFault {
     pub kind: String,
     pub guest: Option<Vmid>,
     pub failure: super::task::InjectedFailure,
+}
+
+/// The moves of API tokens that left a guest stopped, and what may excuse their caller.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Stranding {
+    /// When each of these moves began. A further request for the guest removes it.
+    pub untried: BTreeMap<Vmid, Timestamp>,
+    /// The last event of the script, or the last answer that went wrong.
+    pub last_fault: Option<Timestamp>,
+    /// The last command, signal or edge of a window.
+    pub last_news: Option<Timestamp>,
 }
 
 impl World {
