@@ -3,7 +3,7 @@
 
 use serde_json::{Value, json};
 
-const NAS: u32 = 310;
+const NAS: u32 = 370;
 
 pub(super) fn add_guests(world: &mut Value, host: &str, disks: &Value) {
     let vault = json!({ "name": "vault", "kind": "iscsi", "shared": true, "served_by_guest": NAS });
@@ -11,9 +11,9 @@ pub(super) fn add_guests(world: &mut Value, host: &str, disks: &Value) {
     world["guests"].as_array_mut().expect("every shape has guests").extend([
         json!({ "vmid": NAS, "kind": "vm", "name": "truenas", "host": host, "memory_mib": 256,
                 "disks": disks, "startup": { "order": 5 } }),
-        json!({ "vmid": 311, "kind": "ct", "name": "player", "host": host, "memory_mib": 128,
+        json!({ "vmid": 371, "kind": "ct", "name": "player", "host": host, "memory_mib": 128,
                 "disks": disks, "needs": [NAS], "startup": { "order": 1 }, "shutdown_seconds": 40 }),
-        json!({ "vmid": 312, "kind": "ct", "name": "archive", "host": "host1", "memory_mib": 128,
+        json!({ "vmid": 372, "kind": "ct", "name": "archive", "host": "host1", "memory_mib": 128,
                 "disks": [{ "storage": "vault" }] }),
     ]);
 }
@@ -23,8 +23,8 @@ pub(super) fn with_rules(written: &str, host: &str, hours: &str) -> String {
     let rules = format!(
         "guests:\n  \
          - {{ match: {{ vmid: {NAS} }}, prefer: [{host}], otherwise: shutdown, serves: vault }}\n  \
-         - {{ match: {{ vmid: 311 }}, prefer: [{host}], otherwise: shutdown, needs: {NAS} }}\n  \
-         - {{ match: {{ vmid: 312 }}, pinned: true, otherwise: shutdown, \
+         - {{ match: {{ vmid: 371 }}, prefer: [{host}], otherwise: shutdown, needs: {NAS} }}\n  \
+         - {{ match: {{ vmid: 372 }}, pinned: true, otherwise: shutdown, \
              run: [{{ from: 10 {hours} * * *, for: 25m }}] }}\n"
     );
     written.replace("guests:\n", &rules)
