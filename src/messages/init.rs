@@ -104,7 +104,7 @@ pub const ROWS: &[Row] = &[
     ("mac/asks", "Asking {host} for its network cards; that takes up to 11 seconds.", ""),
     (
         "rest_now",
-        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. Should spot instead power a host off by its schedule, even if you have switched it on yourself?",
+        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. Should its schedule count instead, even if you have switched it on yourself?",
         "",
     ),
     (

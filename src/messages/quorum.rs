@@ -284,7 +284,7 @@ pub const ROWS: &[Row] = &[
     ("no_report", "no member has sent its report, and only that shows corosync.conf: {why}", ""),
     (
         "advice/risk",
-        "The risk: if {hosts} fails or reboots, the cluster loses its quorum, even with all other hosts on. Until it is back no guest can be started or changed, and hosts with HA guests reset themselves.",
+        "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. No guest can be started or changed until it is back. Hosts with HA guests reset themselves.",
         "",
     ),
     ("advice/nothing", "nothing needs to change", ""),

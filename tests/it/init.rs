@@ -14,7 +14,7 @@ use std::time::Duration;
 
 use tempfile::TempDir;
 
-const LIMIT: Duration = Duration::from_secs(180);
+const LIMIT: Duration = Duration::from_secs(120);
 pub const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
 /// host3 is off, so only its owner knows its MAC address.
@@ -277,7 +277,9 @@ fn a_standalone_host_is_set_up_and_powered_off() {
     let (code, said) = home.init(&inside);
     assert!(code == 2 && said.contains("run it on another machine"), "{code}: {said}");
     let (code, said) = home.init(&flags);
-    assert!(code == 0 && said.contains("it has no quorum to keep"), "{code}: {said}");
+    assert_eq!(code, 0, "{said}");
+    let (_, said) = home.spot(&["doctor", "-v"]);
+    assert!(said.contains("it has no quorum to keep"), "{said}");
     home.is_sound();
     let (code, said) = home.spot(&["down", "host1", "--yes"]);
     assert!(code == 0 && said.contains("host1 is off"), "{code}: {said}");
@@ -392,11 +394,13 @@ fn a_person_answers_at_a_terminal() {
         ("even if you have switched it on yourself", "n"),
         ("Where does it receive magic packets", &home.magic),
         ("what that would save? [y/N]", "y"),
+        ("Enter saves this as", "1"),
+        ("When is host2 off?", ""),
         ("How many watts does host2 draw", "many"),
         ("How many watts does host2 draw", "35"),
-        ("How many watts does host3 draw", ""),
+        ("Enter saves this as", "3"),
         ("What does a kWh cost", "0.25 CHF"),
-        ("Write this policy to here/policies/home.yaml?", "y"),
+        ("Enter saves this as here/policies/home.yaml", ""),
     ] {
         talk.says(question);
         talk.answer(answer);
@@ -451,6 +455,7 @@ fn missing_settings_are_found_on_the_cluster() {
     if own.is_some() {
         let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
         assert!(config.contains("here: { vmid: 105 }"), "{config}");
+        let (_, said) = home.spot(&["doctor", "-v"]);
         assert!(said.contains("spot runs in guest 105, as its network shows"), "{said}");
         // A wrong value is reported.
         let wrong = config.replace("here: { vmid: 105 }", "here: outside");
@@ -476,6 +481,8 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     );
     let home = Home::of(&(world.replace("votes: 3", "votes: 1") + &token));
     let (code, said) = home.init(&[home.flags(), vec!["--advise".into()]].concat());
+    assert!(!said.contains("warning  "), "only faults are listed: {said}");
+    let said = said + &home.spot(&["doctor", "-v"]).1;
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");
     for part in

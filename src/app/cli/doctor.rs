@@ -140,6 +140,16 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
 }
 
+/// Prints only the faults and the counts, because a new installation has many warnings.
+pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
+    let (DoctorFindings(checks), _) = examine(config).await?;
+    let faults =
+        Vec::from_iter(checks.iter().filter(|one| one.state == FindingState::Fault).cloned());
+    let listed = draw_findings(&Console::stdout(super::now()), &faults, false);
+    output::raw(with_counts(listed, &checks, false).as_bytes())?;
+    Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
+}
+
 /// What `spot setup` shows of the checks.
 pub struct SetupFindings {
     /// The network cards, and every fault.
@@ -357,9 +367,12 @@ fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> Stri
     out
 }
 
-/// The findings, and one line that counts them.
 fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
-    let mut out = draw_findings(console, checks, all);
+    with_counts(draw_findings(console, checks, all), checks, all)
+}
+
+/// `out`, and one line that counts the findings.
+fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
     let count = |state| checks.iter().filter(|one| one.state == state).count();
     let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
     let unknown = count(FindingState::Unknown);

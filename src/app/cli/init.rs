@@ -30,9 +30,7 @@ use writing::{HostAnswers, InitAnswers, InitPaths};
 
 use super::advise::{AdviseArgs, advise};
 use super::questions::{self, Prompt, Prompter};
-use super::{
-    Cli, DoctorArgs, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum,
-};
+use super::{Cli, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum};
 use crate::config::{Config, address};
 
 /// The name of user and token in the README.
@@ -156,8 +154,7 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     }
     let config = connect::read_config(&places.config)?;
     say(&format!("{}\n", phrase!(INIT, "doctor")));
-    let look = OutputArgs { json: false };
-    let exit = doctor::doctor(&config, DoctorArgs { verbose: false, look }).await?;
+    let exit = doctor::faults(&config).await?;
     if !found.has_qdevice().await {
         votes(&config, &draft, args, &mut ask).await?;
     }
