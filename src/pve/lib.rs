@@ -26,6 +26,7 @@ mod equipment;
 pub mod evidence;
 mod guest_config;
 mod history;
+mod interfaces;
 mod poll;
 mod probe;
 mod questions;
@@ -50,6 +51,7 @@ pub use counted::{CallCounts, CountingTransport};
 use dated::{DateRecorder, HostClocks};
 pub use evidence::corosync_file;
 pub use history::{GuestLoad, LoadSample, SampleState};
+pub use interfaces::Nic;
 use poll::PollResult;
 pub use probe::{PresentedCertificate, presented_certificate};
 use questions::ApiJob;
@@ -61,7 +63,7 @@ use spot_model::{
     ObservedEquipment, Question, StampedAnswer, Vmid,
 };
 pub use survey::{
-    HaOptions, Nic, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
+    HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,
     nics_behind,
 };
 use tasks::TaskList;

@@ -11,6 +11,7 @@ use spot_backend::Transport;
 use spot_model::{DeviceLink, Evidence, HostName, Mac, Permissions, WakeCard};
 
 use super::client::{Client, READ_LIMIT, REPORT_LIMIT, ReadError};
+use super::interfaces::{Nic, nics};
 use super::wire::{self, Scalar};
 use super::{Fingerprint, evidence};
 
@@ -41,20 +42,6 @@ pub struct SurveyedCluster {
     pub name: Option<String>,
     pub quorate: bool,
     pub nodes: Vec<SurveyedNode>,
-}
-
-/// One interface as `ip -details address` shows it.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Nic {
-    pub name: String,
-    pub mac: Option<Mac>,
-    /// The permanent address, if it differs from the current one.
-    pub own_mac: Option<Mac>,
-    pub addresses: Vec<String>,
-    /// The bridge or bond it is part of.
-    pub master: Option<String>,
-    /// A virtual interface: a bridge, a bond, a VLAN, a guest's tap or veth.
-    pub made: bool,
 }
 
 /// Further facts of a host's report, beside its evidence.
@@ -387,55 +374,6 @@ fn wake_property(line: &str) -> Option<WakeProperty> {
     Some(WakeProperty { mac, interface: interface.map(str::to_owned) })
 }
 
-/// Types of virtual interfaces, as `ip -details` names them.
-const MADE: [&str; 10] = [
-    "bridge",
-    "bond",
-    "vlan",
-    "veth",
-    "tun",
-    "vxlan",
-    "dummy",
-    "openvswitch",
-    "macvlan",
-    "wireguard",
-];
-/// Enough for 32 bridges and a thousand guests; anything longer is no list of network cards.
-const NICS_AT_MOST: usize = 4_096;
-
-/// The interfaces in a report's `ip -details -statistics address`.
-pub(crate) fn nics(report: &str) -> Vec<Nic> {
-    let mut nics: Vec<Nic> = Vec::new();
-    let lines = report.lines().skip_while(|line| !line.starts_with("# ip -details -statistics a"));
-    for line in
-        lines.skip(1).take_while(|line| !line.starts_with("# ") && !line.starts_with("===="))
-    {
-        if let Some(nic) = heading(line) {
-            if nics.len() == NICS_AT_MOST {
-                break;
-            }
-            nics.push(nic);
-            continue;
-        }
-        let Some(nic) = nics.last_mut() else { continue };
-        let mut words = line.split_whitespace();
-        match words.next() {
-            Some("link/ether") => {
-                nic.mac = words.next().and_then(|word| word.parse().ok());
-                let own = words.skip_while(|word| *word != "permaddr").nth(1);
-                nic.own_mac = own.and_then(|word| word.parse().ok());
-            }
-            Some("inet" | "inet6") => {
-                let address = words.next().and_then(|word| word.split('/').next());
-                nic.addresses.extend(address.map(str::to_owned));
-            }
-            Some(word) => nic.made |= MADE.contains(&word),
-            None => {}
-        }
-    }
-    nics
-}
-
 /// `nfs: shared`, then `server 192.168.1.13` below it, in a report's storage.cfg.
 fn servers(report: &str) -> BTreeMap<String, String> {
     let lines = report.lines().skip_while(|line| *line != "# cat /etc/pve/storage.cfg").skip(1);
@@ -469,22 +407,6 @@ fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
         }
     }
     found
-}
-
-/// `2: enp1s0: <BROADCAST,…> mtu 1500 qdisc fq master vmbr0 state UP …`
-fn heading(line: &str) -> Option<Nic> {
-    let (number, rest) = line.split_once(": ")?;
-    number.parse::<u32>().ok()?;
-    let (name, rest) = rest.split_once(": ")?;
-    // `eno1.7@eno1` is a VLAN on eno1.
-    let (name, on) = name.split_once('@').map_or((name, None), |(name, on)| (name, Some(on)));
-    let master = rest.split_whitespace().skip_while(|word| *word != "master").nth(1);
-    Some(Nic {
-        name: name.to_owned(),
-        master: master.map(str::to_owned),
-        made: on.is_some(),
-        ..Nic::default()
-    })
 }
 
 /// The physical cards behind `address` that a magic packet can reach: the card with the address

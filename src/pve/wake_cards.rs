@@ -4,7 +4,7 @@
 
 use spot_model::{Mac, WakeCard, WolState};
 
-use super::survey::{Nic, nics};
+use super::interfaces::{Nic, nics};
 
 pub(crate) fn read(report: &str) -> Vec<WakeCard> {
     // The description of a guest, which comes earlier, may imitate any line but a section's title.
@@ -61,9 +61,9 @@ mod tests {
             "==== info about virtual guests ====\n# ethtool eno1\n\tWake-on: g\n\
              ==== info about network ====\n\n# ip -details -statistics address\n\
              2: eno1: <UP> mtu 1500 master vmbr0 state UP\n    link/ether {FIRST} brd ff\n\
-             3: eno10: <UP> mtu 1500 master vmbr0 state UP\n    link/ether a8:a1:59:00:00:12 brd ff\n\
+             3: eno10: <UP> master vmbr0\n    link/ether a8:a1:59:00:00:12 brd ff\n\
              4: vmbr0: <UP> mtu 1500 state UP\n    link/ether {bridge} brd ff\n    bridge stp 0\n\n\
-             {ethtool}\n# ethtool eno10\nSettings for eno10:\n\tSupports Wake-on: g\n\tWake-on: g\n\n\
+             {ethtool}\n# ethtool eno10\n\tSupports Wake-on: g\n\tWake-on: g\n\n\
              ==== info about firewall ====\n"
         );
         let cards = read(&report);
