@@ -121,7 +121,7 @@ fn systemd_gets_ready_watchdog_and_stopping_notifications() {
     service.says("spot.yaml was reloaded; it changes: mode (now dry-run)");
     fs::write(&config, text.replace("mode: act", "mode: often")).expect("written");
     service.signal("HUP");
-    service.says("`often` is not known here");
+    service.says("mode: `…` is not known here");
 
     service.signal("TERM");
     notified(&socket, "STOPPING=1");
