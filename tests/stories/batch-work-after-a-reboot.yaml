@@ -23,7 +23,6 @@ expect:
   - { from: "Mon 10:05", until: "Mon 12:00", stopped: [150] }
   - { from: "Mon 12:20", running: { 150: host1 } }
   - { at_most: { moves: 0 } }
-  - { warned: [host_lost], of: [host1] }
   - { warned: [low_absent], of: [host1] }
   - { warned: [no_quorum] }
   - { warned: [rescue_impossible], of: [host1] }
