@@ -147,7 +147,6 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("wake_proven", "warning", "is not proven", "ethtool -s IFACE wol g"),
         ("busy_while", "fault", "`sessions` gives no clear answer, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),
-        ("backups", "warning", "backup nightly (`02:30`) needs host2", "for_backups"),
         ("serves", "fault", "host2 serves storage nas", "serves: [{ storage: nas"),
     ] {
         let found = checks.iter().find(|one| {

@@ -103,6 +103,8 @@ fn a_guest_that_cannot_move_is_the_change_that_would_save_most() {
     let week = week_after(
         r#"
 home: reference
+guests:
+  - { vmid: 103, kind: vm, name: build, host: host2, tags: [build] }
 policy:
   timezone: UTC
   hosts:

@@ -17,6 +17,8 @@ events:
   - { at: "Mon 21:10", load: { guest: 160, cpu: 1% } }
   - { at: "Mon 21:15", service_down: 2m }
   - { at: "Mon 21:25", load: { guest: 160, network: 5 MB/s } }
+  - { at: "Mon 21:40", load: { guest: 160, network: 0 MB/s } }
+  - { at: "Mon 21:47", load: { guest: 160, network: 5 MB/s } }
   - { at: "Mon 22:00", load: { guest: 160, network: 0 MB/s } }
 ends: Mon 22:40
 expect:

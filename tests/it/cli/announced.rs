@@ -15,10 +15,12 @@ fn announcements(story: &str) -> Vec<String> {
 }
 
 #[test]
-fn the_end_of_use_is_announced_but_a_pause_is_not() {
+fn the_end_of_use_is_announced_but_a_short_pause_is_not() {
     let sent = announcements("busy-guest-ends-after-twenty-quiet-minutes");
-    let expected = "(remark) host3 will be powered off at 22:";
-    assert!(matches!(&sent[..], [one] if one.starts_with(expected)), "{sent:?}");
+    // The pause from 21:10 lasts for 15 of the 20 quiet minutes, and the one from 21:40 for seven.
+    let ends = sent.iter().map(|one| one.strip_prefix("(remark) host3 will be powered off at "));
+    let ends: Vec<_> = ends.map(|rest| rest.map(|rest| &rest[..5])).collect();
+    assert_eq!(ends, [Some("21:30"), Some("22:20")], "{sent:?}");
 }
 
 #[test]

@@ -365,6 +365,12 @@ paths:
         "200": *page
         "401": *login
         "404": &nothing { description: There is no such host or action., content: *html }
+  /week:
+    get:
+      tags: [page]
+      summary: Where the hours of the past 7 days went, and the plan for the next 7.
+      security: *visitor
+      responses: *shown
   /history:
     get:
       tags: [page]
