@@ -155,7 +155,8 @@ mod tests {
     fn next_two(schedule: &str) -> String {
         let now: Timestamp = "2026-01-05T05:10:30Z".parse().unwrap();
         let event = CalendarEvent::parse(schedule).expect(schedule);
-        let runs = event.runs_after(now, &TimeZone::UTC).take(2);
+        let zone = TimeZone::UTC;
+        let runs = event.runs_after(now, &zone).take(2);
         Vec::from_iter(runs.map(|at| at.strftime("%y-%m-%d %H:%M").to_string())).join(", ")
     }
 

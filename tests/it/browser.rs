@@ -701,10 +701,12 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
     browser.until("document.querySelector('progress.guest')").await;
     for (width, dress, name) in [(1400, "light", "page.png"), (400, "dark", "phone.png")] {
         browser.dressed(width, dress).await;
-        // Reloaded at that width, because the timeline starts centred on the current time.
         browser.goto(url).await;
         browser.picture(&place.join(name)).await;
     }
+    browser.dressed(1400, "light").await;
+    browser.goto(&format!("{url}week")).await;
+    browser.picture(&place.join("week.png")).await;
 }
 
 /// Only live updates need scripts; all else is plain pages and forms.

@@ -37,7 +37,7 @@ pub fn show(console: &Console, week: &Week) -> String {
         Some(change) => {
             let (title, sentence) = (phrase!(WEEK, "saves_most/title"), plain(&change.sentence));
             paragraph(&format!("{title}: {}", console.localised(&sentence)));
-            paragraph(&format!("→ {}", plain(&change.remedy.to_string())));
+            paragraph(&format!("→ {}", plain(&change.remedy)));
         }
         None if week.hosts.iter().all(|host| host.past.is_empty()) => {
             paragraph(&phrase!(WEEK, "unknown"));
