@@ -93,6 +93,7 @@ pub mod guests;
 mod habit;
 pub mod hardware;
 mod jobs;
+mod load_changes;
 mod machines;
 pub mod memory;
 mod needs;
