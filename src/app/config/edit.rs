@@ -115,7 +115,40 @@ fn end_of(text: &str, node: &Node) -> usize {
         Value::List(items) => items.last(),
         Value::Scalar { .. } | Value::Refused => None,
     };
-    last.filter(|_| !is_flow(text, node)).map_or(node.span.end, |last| end_of(text, last))
+    let start = node.span.start;
+    match (last, text[start..].chars().next()) {
+        (_, Some('[' | '{')) => {
+            end_of_brackets(text, last.map_or(start + 1, |last| end_of(text, last)))
+        }
+        (Some(last), _) => end_of(text, last),
+        // The parser's span of a quoted value includes the comment after it.
+        (None, Some(quote @ ('"' | '\''))) => end_of_quotes(text, start, quote),
+        (None, _) => node.span.end,
+    }
+}
+
+/// The end of the next closing bracket from `from` on that stands in no comment.
+fn end_of_brackets(text: &str, from: usize) -> usize {
+    let mut in_comment = false;
+    let closing = text[from..].find(|c| {
+        in_comment = c == '#' || (in_comment && c != '\n');
+        !in_comment && matches!(c, ']' | '}')
+    });
+    closing.map_or(text.len(), |at| from + at + 1)
+}
+
+/// The end of the value whose opening `quote` stands at `start`.
+fn end_of_quotes(text: &str, start: usize, quote: char) -> usize {
+    let mut chars = text[start..].char_indices().skip(1).peekable();
+    while let Some((at, c)) = chars.next() {
+        let is_doubled = c == '\'' && chars.peek().is_some_and(|(_, next)| *next == '\'');
+        if (quote == '"' && c == '\\') || (quote == '\'' && is_doubled) {
+            chars.next();
+        } else if c == quote {
+            return start + at + 1;
+        }
+    }
+    text.len()
 }
 
 /// Spaces up to the column of `at`.
@@ -133,6 +166,8 @@ mod tests {
             ("page:\n  url: old  # mine\n", "page:\n  url: new  # mine\n"),
             ("page:\n  url: 'old' # für\nb: 1\n", "page:\n  url: new # für\nb: 1\n"),
             ("# ä\npage: { url: \"old\" } # c\n", "# ä\npage: { url: new } # c\n"),
+            ("page:\n  url: 'it''s # ]' # c\n", "page:\n  url: new # c\n"),
+            ("page:\n  url: [\"a\\\"\", # ]\n    ] # c\n", "page:\n  url: new # c\n"),
             ("page:\n  url: { file: a } # c\n", "page:\n  url: new # c\n"),
             ("page:\n  url:\n    file: a\n# c\nb: 1\n", "page:\n  url: new\n# c\nb: 1\n"),
             ("page: { a: [1] } # c\n", "page: { a: [1], url: new } # c\n"),
