@@ -13,7 +13,7 @@ use crate::plan::placement::capacity::{Candidate, Reservations, demand, fit};
 use crate::plan::placement::evacuation::reachable;
 use crate::plan::placement::relief::may_help;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocker, Guest};
+use crate::reasons::{Blocker, Guest, ReasonSource};
 
 /// The limits for which `host` is woken, unless a person or a signal keeps it off.
 pub fn helps<'a>(ctx: &PlanContext<'a>, host: &HostName) -> impl Iterator<Item = &'a WhenFull> {
@@ -31,8 +31,9 @@ pub fn margin(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> {
 /// wrote none.
 pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    let unexplained =
-        record.on_periods.last().is_none() && !ctx.wanted(host) && !ctx.is_leaving(host);
+    // The notice before a sleep is given just because no reason is known.
+    let has_reason = ctx.reasons(host).iter().any(|reason| reason.source != ReasonSource::Notice);
+    let unexplained = record.on_periods.last().is_none() && !has_reason && !ctx.is_leaving(host);
     let hosts = helps(ctx, host).flat_map(|when| &when.hosts).collect();
     record.member && unexplained && guests_taken_over(ctx, host, &hosts).next().is_some()
 }
