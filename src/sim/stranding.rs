@@ -168,7 +168,10 @@ tokens: [{ id: 'u@pve!t', secret: s }]
             let mut world = World::read(&text).unwrap();
             post(&mut world, "/nodes/a/status", &[("command", "shutdown")]);
             pass(&mut world, 5);
-            assert_eq!(world.tally().promises_broken.len(), broken, "{state} {more}");
+            // The running containers, which this power-off cuts off, are counted too.
+            let rules = world.tally().promises_broken;
+            let fences = rules.iter().filter(|what| what.contains("stopped HA guest 104"));
+            assert_eq!(fences.count(), broken, "{state} {more}");
             assert_eq!(world.guest(Vmid(104)).unwrap().host.as_str() != "a", moves);
         }
     }

@@ -230,7 +230,7 @@ fn every_fault_has_its_line_and_its_remedy() {
         (smallest("policies: { git: x }\n"), "is not a repository address"),
         (smallest("checks: { a: { run: [ls] } }\n"), "full path"),
         (smallest("signals: { a b: { url: x } }\n"), "`a b` is not a valid signal name"),
-        (smallest("signals: { a: {} }\n"), "needs a `url`, or a UPS"),
+        (smallest("signals: { a: {} }\n"), "needs a `url`, a `port`, or a UPS"),
         (smallest("signals: { a: { url: \"ftp://x\" } }\n"), "https:// or http://"),
         (smallest("signals: { a: { url: \"http://x\", json: state } }\n"), "must begin with `/`"),
         (smallest("signals: { a: { url: \"http://x\", every: 1s } }\n"), "between 5s and 1h"),
