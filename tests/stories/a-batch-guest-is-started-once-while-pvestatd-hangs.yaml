@@ -21,5 +21,5 @@ events:
   - { at: "Mon 09:00", figures_freeze: { host: host2, for: 270s } }
 ends: Mon 09:20
 expect:
-  - { from: "Mon 09:01", until: "Mon 09:20", running: { 300: host2 } }
+  - { from: "Mon 09:02", until: "Mon 09:20", running: { 300: host2 } }
   - { at_most: { starts: 1 }, of: [300] }

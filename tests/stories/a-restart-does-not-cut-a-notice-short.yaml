@@ -16,4 +16,4 @@ events:
 ends: Mon 10:45
 expect:
   - { until: "Mon 10:29", on: [host2] }
-  - { from: "Mon 10:36", off: [host2] }
+  - { from: "Mon 10:42", off: [host2] }

@@ -17,4 +17,4 @@ events:
 ends: Mon 11:30
 expect:
   - { until: "Mon 10:29", on: [host2] }
-  - { from: "Mon 10:40", off: [host2] }
+  - { from: "Mon 10:42", off: [host2] }

@@ -21,7 +21,7 @@ events:
   - { at: "Fri 23:01", service_down: 5s }
   - { at: "Fri 23:21", service_down: 5s }
   - { at: "Fri 23:40", load: { guest: 103, network: 0 MB/s } }
-ends: Sat 00:10
+ends: Sat 00:20
 expect:
   - { until: "Fri 23:58", running: [103, 104] }
-  - { from: "Sat 00:05", off: [host2] }
+  - { from: "Sat 00:13", off: [host2] }

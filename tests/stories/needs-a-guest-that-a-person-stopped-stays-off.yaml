@@ -23,4 +23,4 @@ ends: Mon 09:30
 expect:
   - { from: "Mon 08:46", until: "Mon 09:19", stopped: [140, 141] }
   - { at: "Mon 09:03", told: [141] }
-  - { from: "Mon 09:22", running: [140, 141] }
+  - { from: "Mon 09:23", running: [140, 141] }

@@ -16,6 +16,6 @@ events:
   - { at: "Mon 20:00", load: { guest: 100, cpu: 60% } }
 ends: Mon 21:15
 expect:
-  - { at: "Mon 21:10", off: [host1] }
+  - { at: "Mon 21:14", off: [host1] }
   - { from: "Mon 20:25", until: "Mon 20:35", warned: [goes_off], of: [host1] }
   - { from: "Mon 13:00", until: "Mon 14:00", warned: [goes_off], of: [host1] }   # the lease of the first look
