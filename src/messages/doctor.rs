@@ -616,7 +616,8 @@ pub const ROWS: &[Row] = &[
         "spot cannot see which hosts have {volume}, the hook script of guest {guest}",
         "keep the script on a shared storage, or on every host. PVE lists scripts only to a token that may also delete the volumes of {storage}; to allow that:
     pveum role add SpotSnippets --privs Datastore.Audit,Datastore.Allocate
-    pveum acl modify /storage/{storage} --roles SpotSnippets --tokens '{token}' --users '{user}'",
+    pveum acl modify /storage/{storage} --roles SpotSnippets --tokens '{token}'
+    pveum acl modify /storage/{storage} --roles SpotSnippets --users '{user}'",
     ),
     (
         "moves/ha_bandwidth",

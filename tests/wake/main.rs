@@ -537,7 +537,7 @@ fn foreign_packets_change_nothing() -> Result<(), Failed> {
     let before = home.service.seen.len();
     home.woken_after(&format!("wakeonlan -i 10.77.0.255 {GAMES}"), "host3")?;
     let told = home.service.seen[before..].join("\n");
-    same(&told.matches("stays on until").count(), &1).map_err(|_| told)?;
+    same(&told.matches("sent a magic packet for").count(), &1).map_err(|_| told)?;
     let grown = home.memory()?.saturating_sub(memory);
     same(&(grown < 8_000), &true).map_err(|_| format!("{grown} KiB more").into())
 }
