@@ -470,6 +470,9 @@ pub(super) fn storage_user<'a>(
                 return Ok(Some(guest));
             }
             Some(Ok(Answer::Guest(_))) if age <= Some(SELDOM) => {}
+            // PVE does not answer for a guest that is being hibernated or moved. Giving up the
+            // sleep for that would start the guests again that have just been stopped.
+            Some(Err(_)) if ctx.ledger.has_request_for(guest.vmid) => unknown.push(guest.vmid),
             Some(Err(gap)) => {
                 if age > Some(RENEWED) {
                     ctx.ask_facts(guest.vmid);
