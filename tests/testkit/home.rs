@@ -483,6 +483,17 @@ impl Recorder {
         world.guests().filter(by_rule).map(|guest| guest.vmid).collect()
     }
 
+    /// Guests that a rule `needs`: `spot up --guest` starts them also after a manual stop.
+    fn needed_by_rule(&self, world: &World) -> Vec<Vmid> {
+        let rules = self.policies.values().flatten().flat_map(|policy| policy.guest_rules());
+        let names: Vec<String> =
+            rules.flat_map(|rule| &rule.needs).map(|it| it.to_string()).collect();
+        let needed = world
+            .guests()
+            .filter(|guest| names.contains(&guest.name) || names.contains(&guest.vmid.to_string()));
+        needed.map(|guest| guest.vmid).collect()
+    }
+
     fn news(&self, file: &str) -> PolicyUpdate {
         match self.policies.get(file).expect("the home has this policy") {
             Ok(policy) => {
@@ -645,6 +656,9 @@ impl Hooks for Recorder {
 
     fn begins(&self, stage: &Simulation, asks: &[Submission]) {
         asks.iter().for_each(|asking| self.watch.asked(&asking.command));
+        if asks.iter().any(|asking| matches!(asking.command, Command::Up { guest: Some(_), .. })) {
+            self.watch.died(self.needed_by_rule(&stage.world()).into_iter());
+        }
         self.watch.died(stage.world().died());
         self.watch.died(self.started_by_rule(&stage.world()).into_iter());
         self.watch.went_with_host(stage.world().went_with_host());
