@@ -21,7 +21,10 @@ fn main() {
     let mut unknown = files::pending();
     unknown.retain(|name| files.iter().all(|file| file.name != *name));
     let trial = |file: File| Trial::test(file.name.clone(), move || ends_as_it_should(&file));
-    let mut trials: Vec<Trial> = files.into_iter().map(trial).collect();
+    // `tests/crash` plays and judges every story that is not pending before it interrupts it.
+    let beside_crash = std::env::var_os("SPOT_BESIDE_CRASH").is_some();
+    let own = files.into_iter().filter(|file| file.pending || !beside_crash);
+    let mut trials: Vec<Trial> = own.map(trial).collect();
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));

@@ -19,6 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use libtest_mimic::{Arguments, Failed, Trial};
+use spot::story::Story;
 use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
 use spot_testkit::{files, home, log, sample, storm};
@@ -102,10 +103,17 @@ fn setting(name: &str) -> Option<u64> {
     Some(text.to_str().and_then(|text| text.parse().ok()).expect("a whole number"))
 }
 
+/// Plays a story without a stop, and judges it as `tests/stories.rs` does.
+fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
+    let (played, verdicts) = home::play_story(story, None);
+    let faults = [files::failed(&verdicts), played.unexpected_warnings.clone()].concat();
+    if faults.is_empty() { Ok(played) } else { Err(faults.join("\n").into()) }
+}
+
 /// Stops a story at some of its requests, evenly distributed: its expectations must still be met.
 fn ends_as_expected(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let (undisturbed, _) = home::play_story(&story, None);
+    let undisturbed = play_undisturbed(&story)?;
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORY).max(1);
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
@@ -155,7 +163,7 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
 
 fn survives_every_stop(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let (undisturbed, _) = home::play_story(&story, None);
+    let undisturbed = play_undisturbed(&story)?;
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
         for stop in [Stop::Unmeant, Stop::Unasked, Stop::Unanswered] {

@@ -211,6 +211,8 @@ pub struct Played {
     /// Broken safety rules found by the observer: the rule, and a sentence.
     found: Vec<(&'static str, String)>,
     pub halted: bool,
+    /// Of a story: the warnings that it sent and does not expect.
+    pub unexpected_warnings: Vec<String>,
 }
 
 impl Played {
@@ -305,7 +307,8 @@ pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     let recorder = Recorder { name, policies, turn_interval, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
     let (record, stage) = block_on_local(record_beside(story, &recorder));
-    (recorder.result(&stage), judge(story, &record))
+    let unexpected_warnings = spot::story::unexpected_warnings(story, &record);
+    (Played { unexpected_warnings, ..recorder.result(&stage) }, judge(story, &record))
 }
 
 fn played(home: Home, recorder: Recorder) -> Played {
@@ -593,6 +596,7 @@ impl Recorder {
             life,
             found: self.watch.found(),
             halted: self.halted.get(),
+            unexpected_warnings: Vec::new(),
         }
     }
 }
