@@ -105,7 +105,10 @@ fn with_entry(text: &str, map: &Node, path: &[&str], value: &str) -> anyhow::Res
 
 /// Whether a list or a mapping is written in brackets.
 fn is_flow(text: &str, node: &Node) -> bool {
-    text[node.span.start..].starts_with(['{', '['])
+    // A list whose dashes are not indented begins at its first item, which may have brackets.
+    let begins_at_an_item = matches!(&node.value, Value::List(items)
+        if items.first().is_some_and(|item| item.span.start == node.span.start));
+    text[node.span.start..].starts_with(['{', '[']) && !begins_at_an_item
 }
 
 /// The end of a node's own text, without the comments that follow it.
@@ -117,7 +120,7 @@ fn end_of(text: &str, node: &Node) -> usize {
     };
     let start = node.span.start;
     match (last, text[start..].chars().next()) {
-        (_, Some('[' | '{')) => {
+        _ if is_flow(text, node) => {
             end_of_brackets(text, last.map_or(start + 1, |last| end_of(text, last)))
         }
         (Some(last), _) => end_of(text, last),
@@ -172,6 +175,7 @@ mod tests {
             ("page:\n  url:\n    file: a\n# c\nb: 1\n", "page:\n  url: new\n# c\nb: 1\n"),
             ("page: { a: [1] } # c\n", "page: { a: [1], url: new } # c\n"),
             ("page:\n    a: 1 # c\n# d\nb: 1", "page:\n    a: 1 # c\n    url: new\n# d\nb: 1"),
+            ("page:\n  a:\n  - [1]\nb: [2]\n", "page:\n  a:\n  - [1]\n  url: new\nb: [2]\n"),
             ("b: 1\n# d\n", "b: 1\n# d\n\npage:\n  url: new\n"),
             ("\u{feff}page: {url: old}", "\u{feff}page: {url: new}"),
         ] {
