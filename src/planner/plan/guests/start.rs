@@ -125,10 +125,13 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// A guest that was stopped for a migration that failed is started again, and so keeps its host on.
+/// One that has run since, and was then shut down by its rule, stays off.
 fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.record.failures.get(&AttemptKind::Restart).is_some_and(|failed| {
         let to_another_host = failed.to.as_ref().is_some_and(|to| *to != guest.host);
-        to_another_host && ctx.now < failed.until(AttemptKind::Restart)
+        let last_change = guest.record.last.as_ref().map(|last| last.at);
+        let stopped_for_it = last_change <= Some(failed.at + REPORTED_WITHIN);
+        to_another_host && stopped_for_it && ctx.now < failed.until(AttemptKind::Restart)
     })
 }
 
