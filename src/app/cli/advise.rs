@@ -134,6 +134,12 @@ pub async fn agree(
     )))
 }
 
+/// The home with the policy that is in force.
+pub async fn present_home(config: &Config) -> anyhow::Result<Home> {
+    // Nothing is saved, so the place of `spot.yaml` does not matter.
+    Ok(read_home(config, Path::new(""), &AdviseArgs::default(), false).await?.0)
+}
+
 /// Reads the cluster, and the policy that is to be replaced or judged.
 async fn read_home(
     config: &Config,
