@@ -178,7 +178,7 @@ pub const ROWS: &[Row] = &[
     (
         "not_silent_yet",
         "{host} went off less than a minute ago; its test wake starts after that",
-        "wait a minute",
+        "",
     ),
     (
         "shut_by_hand",
