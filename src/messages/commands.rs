@@ -74,7 +74,7 @@ pub const ROWS: &[Row] = &[
     ("demo/next/setup", "go through the setup on a simulated cluster", ""),
     ("demo/next/real", "set spot up for your cluster, beginning with a dry run", ""),
     // How things stand.
-    ("demo/quiet", "({now} in the simulated cluster, and nothing happens)", ""),
+    ("demo/quiet", "(it is {now} in the simulated cluster)", ""),
     (
         "dry",
         "Dry run: only manual commands are carried out. `mode: act` in spot.yaml enables the rest.",
