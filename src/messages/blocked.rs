@@ -574,17 +574,17 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/device",
         "has {device}",
-        "set `otherwise: shutdown` in the rule of guest {guest}, or map the device on every host it may run on",
+        "map the device on every host that guest {guest} may run on",
     ),
     (
         "obstacle/processor",
         "{processor}",
-        "`qm set {guest} --cpu x86-64-v2-AES` (or any type that all its hosts support), then stop and start it once; or set `otherwise: shutdown` in the rule of guest {guest}",
+        "`qm set {guest} --cpu x86-64-v2-AES` (or any type that all its hosts support), then stop and start it once",
     ),
     (
         "obstacle/bridge",
         "needs the bridge {bridge}, which {target} does not have",
-        "create and apply {bridge} on {target}, or set `otherwise: shutdown` in the rule of guest {guest}",
+        "create and apply {bridge} on {target}",
     ),
     (
         "obstacle/hook_script",
@@ -594,7 +594,7 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/architecture",
         "is made for {own} processors, and {target} has {other}",
-        "keep a host with {own} processors on, or set `otherwise: shutdown` in the rule of guest {guest}",
+        "keep a host with {own} processors on",
     ),
     (
         "obstacle/ha_timeout",
@@ -620,17 +620,17 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/disk",
         "has a local disk without replication ({volume})",
-        "move its disks to a shared storage, or set `local_disks: move` or `otherwise: shutdown` in its rule; on ZFS, `pvesr create-local-job {guest}-0 HOST` replicates it",
+        "move its disks to a shared storage, or set `local_disks: move` in its rule; on ZFS, `pvesr create-local-job {guest}-0 HOST` replicates it",
     ),
     (
         "obstacle/disk_file",
         "has a local disk ({volume})",
-        "move its disks to a shared storage, or give its rule `local_disks: move` or `otherwise: shutdown`",
+        "move its disks to a shared storage, or give its rule `local_disks: move`",
     ),
     (
         "obstacle/disk_stays",
         "has a local disk ({volume}), and its rule says `local_disks: stay`",
-        "set `local_disks: move` or `otherwise: shutdown` in the rule of guest {guest}",
+        "set `local_disks: move` in the rule of guest {guest}",
     ),
     (
         "obstacle/unused",
@@ -645,7 +645,7 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/mount",
         "uses {volume} of its host",
-        "if every host has that path, set `shared=1` on the mount point (make it an `mp0` if it is a `lxc.mount.entry`); or set `otherwise: shutdown` in the rule of guest {guest}",
+        "if every host has that path, set `shared=1` on the mount point (make it an `mp0` if it is a `lxc.mount.entry`)",
     ),
     (
         "obstacle/linked_clone",
@@ -660,6 +660,6 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/storage",
         "has a local disk ({volume}) on a storage of type {kind}, which PVE does not copy",
-        "move the disks of guest {guest} to a shared storage, or set `otherwise: shutdown` in its rule",
+        "move the disks of guest {guest} to a shared storage",
     ),
 ];

@@ -146,6 +146,12 @@ pub const ROWS: &[Row] = &[
     ),
     ("remedy/in_state", "resume or stop guest {vmid}", ""),
     ("remedy/leave_on", "leave it on", ""),
+    ("remedy/needed", "stop guest {user}, or run guest {vmid} on a host that is always on", ""),
+    (
+        "remedy/or_shutdown",
+        "{remedy}; or set `otherwise: shutdown` in the rule of guest {vmid}",
+        "",
+    ),
     (
         "remedy/rule_avoids",
         "take {not_to} off the nodes of rule {name} (`ha-manager rules set`)",
@@ -202,6 +208,7 @@ pub const ROWS: &[Row] = &[
         "it keeps {host} on while it runs, because the HA manager would restart it",
         "",
     ),
+    ("then/needed", "it keeps {host} on while it {why}", ""),
     ("then/shut_down", "it will be shut down, not migrated", ""),
     ("then/stays", "it stays on {host}", ""),
     ("then/unknown", "what happens to it is not known yet", ""),

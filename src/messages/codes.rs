@@ -136,6 +136,7 @@ codes! {
         SlowStop "slow_stop"
         SocketOff "socket_off"
         SpotStay "spot_stay"
+        StillNeeded "still_needed"
         StopFailing "stop_failing"
         StorageMounted "storage_mounted"
         TaskRunning "task_running"
@@ -191,6 +192,11 @@ impl BlockCode {
     /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
     pub fn is_limit(&self) -> bool {
         *self == BlockCode::NeverTogether
+    }
+
+    /// Whether a guest goes on running because others need it, which is what the policy asks for.
+    pub fn is_need(&self) -> bool {
+        matches!(self, BlockCode::GuestNeeded | BlockCode::StillNeeded)
     }
 
     /// Whether it follows a failure: `until` is then the time of the next try.

@@ -272,9 +272,9 @@ pub struct ServiceState {
 }
 
 impl Status {
-    /// How many actions are blocked. A limit of the cluster is none.
+    /// How many actions are blocked. A limit of the cluster is none, nor is a needed guest.
     pub fn blocked_actions(&self) -> usize {
-        self.holds.iter().filter(|hold| !hold.code.is_limit()).count()
+        self.holds.iter().filter(|hold| !hold.code.is_limit() && !hold.code.is_need()).count()
     }
 
     /// The status after a turn. `plan` already contains the requests that the safety check refused.

@@ -741,6 +741,21 @@ fn policies_are_compared_with_the_cluster() {
     assert!(code == 2 && out.is_empty() && !err.is_empty(), "{code}: {out}{err}");
 }
 
+#[test]
+fn a_mistyped_name_in_needs_or_serves_is_found_in_the_cluster() {
+    let check = |keys: &str| {
+        let policy = MISFIT_POLICY.replace("prefer: [host2, host1]", keys);
+        let (code, out, _) = Home::of(MISFIT_WORLD, &policy).spot(&["check", "--live"]);
+        (code, out)
+    };
+    let (code, out) = check("needs: [ruoter]");
+    assert!(code == 1 && out.contains("guest 201 needs guest ruoter"), "{code}: {out}");
+    let (code, out) = check("serves: sahred");
+    assert!(code == 0 && out.contains("guest 201 serves storage sahred"), "{code}: {out}");
+    let (code, out) = check("needs: [router]");
+    assert!(code == 0 && !out.contains("needs guest"), "{code}: {out}");
+}
+
 /// `pvecm qdevice setup` writes no `votes` for lms. Corosync then gives the QDevice one vote fewer
 /// than there are hosts.
 #[test]

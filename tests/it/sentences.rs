@@ -114,6 +114,64 @@ fn the_outlook_for_the_night_names_what_a_guest_would_miss_on_another_host() {
 }
 
 #[test]
+fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
+    for (story, why) in [
+        ("nas-vm-keeps-its-host-on-for-a-running-guest", "is needed by guest 141"),
+        ("needs-two-containers-that-move-by-a-restart-stay", "is needed by guest 141"),
+        (
+            "needs-an-nfs-storage-keeps-its-guest-running-while-another-host-has-it-mounted",
+            "mounted",
+        ),
+    ] {
+        let path = spot_testkit::root().join(format!("tests/stories/{story}.yaml"));
+        let text = std::fs::read_to_string(path).expect("the story exists");
+        // The host that is always on mounts the NFS storage too.
+        let said = Said::of(&text.replace("140, hosts: [host2, host3]", "140"));
+        let statuses = said.statuses.borrow();
+        let is_open = |status: &&Status| status.hosts[1].reasons_end() > Some(status.at);
+        let status = statuses.iter().filter(is_open).find(|it| !it.night.is_empty()).expect(story);
+        let [carrier] = &status.night[..] else { panic!("{story}: {:?}", status.night) };
+        assert!(carrier.host.as_str() == "host2" && carrier.sentence.contains(why), "{carrier:?}");
+        let stops = status.forecasts.iter().find(|it| it.sentence.contains("will be shut down"));
+        assert!(stops.is_none_or(|it| !it.sentence.contains("140")), "{stops:?}");
+    }
+}
+
+#[test]
+fn a_guest_that_runs_on_for_its_users_is_no_blocked_action() {
+    for (story, code) in [
+        ("nas-vm-keeps-its-host-on-for-a-running-guest", "guest_needed"),
+        ("nas-vm-outlasts-its-own-window-for-a-running-guest", "still_needed"),
+    ] {
+        let said = Said::of_story(story);
+        let statuses = said.statuses.borrow();
+        let names_it = |status: &&Status| status.holds.iter().any(|it| it.code.as_str() == code);
+        let status = statuses.iter().find(names_it).expect("the status names the need");
+        assert_eq!(status.blocked_actions(), 0, "{:?}", status.holds);
+    }
+}
+
+#[test]
+fn a_missing_bridge_proposes_a_shutdown_only_for_a_rule_that_lacks_it() {
+    for (otherwise, is_proposed) in [("migrate", true), ("shutdown", false)] {
+        let said = Said::of(&format!(
+            "{HOSTS}
+  guests: [{{ match: {{ vmid: [130] }}, prefer: [host2, host1], otherwise: {otherwise} }}]
+  policies: [{{ name: day, hosts: [host2], run: [{{ from: '08:00', for: 9h }}] }}]
+hosts: [{{ name: host1, bridges: [vmbr1] }}]
+guests:
+  - {{ vmid: 130, kind: vm, host: host1, disks: [{{ storage: nas }}],
+      config: {{ net0: 'virtio=BC:24:11:00:01:30,bridge=vmbr1' }} }}
+begins: Mon 09:00
+ends: Mon 09:12"
+        ));
+        let remedy = said.blocks("guest_cannot_come").pop().expect("a block").remedy;
+        assert!(remedy.starts_with("create and apply vmbr1 on host2"), "{remedy}");
+        assert_eq!(remedy.contains("otherwise: shutdown"), is_proposed, "{remedy}");
+    }
+}
+
+#[test]
 fn an_exchange_of_hosts_is_announced_with_its_time() {
     let said = Said::of(&format!(
         "{HOSTS}

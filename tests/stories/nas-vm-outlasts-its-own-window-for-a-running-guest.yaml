@@ -22,3 +22,4 @@ ends: Mon 23:50
 expect:
   - { until: "Mon 22:59", running: [140, 141] }
   - { at: "Mon 23:40", stopped: [140] }
+  - { at_most: { notices: 3 } }

@@ -309,7 +309,9 @@ fn commands(console: &Console, commands: &[CommandView]) -> String {
 pub fn held(console: &Console, holds: &[BlockView]) -> String {
     let (limits, blocks): (Vec<BlockView>, Vec<BlockView>) =
         holds.iter().cloned().partition(|hold| hold.code.is_limit());
-    let parts = [("BLOCKED", blocks), ("LIMITS", limits)].into_iter();
+    let (needs, blocks): (Vec<BlockView>, Vec<BlockView>) =
+        blocks.into_iter().partition(|hold| hold.code.is_need());
+    let parts = [("BLOCKED", blocks), ("STILL NEEDED", needs), ("LIMITS", limits)].into_iter();
     let shown = parts.filter(|(_, holds)| !holds.is_empty());
     shown.map(|(title, holds)| heading(console, title) + &hold_lines(console, &holds)).collect()
 }

@@ -7,3 +7,4 @@ pub(super) mod evacuation;
 pub(super) mod pool;
 pub(super) mod postponement;
 pub(super) mod relief;
+pub(super) mod staying;

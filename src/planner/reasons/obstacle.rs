@@ -100,13 +100,18 @@ fn is_always_copied(volume: &LocalVolume) -> bool {
 
 /// All obstacles in one sentence, with the one rule that removes them all.
 fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Blocked> {
-    let ((_, first), more) = found.split_first()?;
+    let ((kind, first), more) = found.split_first()?;
     if more.is_empty() {
-        return Some(first.clone());
+        let is_bound =
+            matches!(kind, Obstacle::Device | Obstacle::Mount | Obstacle::Disk | Obstacle::Storage);
+        return Some(if is_bound { or_shut_down(guest, first.clone()) } else { first.clone() });
     }
     let keys: Option<Vec<&str>> = found.iter().map(|(obstacle, _)| obstacle.lifted_by()).collect();
+    let has_no_key = keys.is_none() && shuts_down(guest);
     let (vmid, keys) = (guest.vmid, keys.unwrap_or_else(|| vec!["otherwise: shutdown"]));
-    let remedy = if guest.rule.is_some() {
+    let remedy = if has_no_key {
+        Vec::from_iter(found.iter().map(|(_, blocked)| blocked.remedy.to_string())).join("; also ")
+    } else if guest.rule.is_some() {
         cause!("remedy/rule_keys", keys = list(keys.iter().map(|key| format!("`{key}`"))), vmid)
     } else {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
@@ -115,6 +120,19 @@ fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Bl
     let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
     let sentence = cause!("obstacle/also", first = first.sentence, more);
     Some(Blocked { sentence, ..first.clone() }.remedy(remedy))
+}
+
+/// Adds `otherwise: shutdown` to the remedy of an obstacle, unless the guest's rule has it.
+pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
+    if shuts_down(guest) {
+        return obstacle;
+    }
+    let remedy = cause!("remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
+    obstacle.remedy(remedy)
+}
+
+fn shuts_down(guest: Guest<'_>) -> bool {
+    guest.rule.is_some_and(|rule| rule.otherwise.shuts_down())
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
@@ -192,7 +210,7 @@ fn kept_by_pve(
     Some(if local.kind == VolumeKind::Iso {
         (Obstacle::Image, blocked!("obstacle/iso", guest, volume))
     } else if local.kind == VolumeKind::Mount {
-        (Obstacle::Mount, blocked!("obstacle/mount", guest, volume))
+        (Obstacle::Mount, blocked!("obstacle/mount", volume).guest(guest))
     } else if local.linked {
         (Obstacle::LinkedClone, blocked!("obstacle/linked_clone", guest, volume))
     } else if let Some(kind) = kind.filter(|kind| !COPIED_STORAGE_TYPES.contains(kind)) {
@@ -254,6 +272,18 @@ mod tests {
         assert_eq!(leaves(GuestKind::Ct, &[VolumeKind::Disk], &rules), Ok(true), "{remedy}");
         let bound = leaves(GuestKind::Ct, &[VolumeKind::Disk, VolumeKind::Mount], "").unwrap_err();
         assert!(bound.contains("otherwise: shutdown") && !bound.contains("restart"), "{bound}");
+    }
+
+    #[test]
+    fn a_shutdown_is_proposed_only_for_a_rule_that_lacks_it() {
+        use VolumeKind::{Disk, Mount};
+        for volumes in [&[Disk][..], &[Mount], &[Disk, Mount]] {
+            for (key, is_proposed) in [("restart: true", true), ("otherwise: shutdown", false)] {
+                let rules = format!("guests: [{{ match: {{ any: true }}, {key} }}]");
+                let remedy = leaves(GuestKind::Vm, volumes, &rules).unwrap_err();
+                assert_eq!(remedy.contains("otherwise: shutdown"), is_proposed, "{remedy}");
+            }
+        }
     }
 
     #[test]

@@ -1,9 +1,9 @@
 //! `spot check --live`: compares the policies with their cluster.
 //!
-//! It finds names without a host, rules that match no guest, guests that cannot migrate (with the
-//! consequences), and hosts that the votes never allow to be off. None of this shows in the files.
-//! It only reads, and uses the same answers as the service. Data that could not be read is reported
-//! and does not count as an error of the policy.
+//! It finds names without a host, rules that match no guest, needs that cannot be met, guests that
+//! cannot migrate (with the consequences), and hosts that the votes never allow to be off. None of
+//! this shows in the files. It only reads, and uses the same answers as the service. Data that
+//! could not be read is reported and does not count as an error of the policy.
 //!
 //! **Does not know:** the journal: a guest that `spot` stopped is shown as stopped.
 
@@ -18,8 +18,9 @@ use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
 };
 use spot_planner::plan::reports::forecast::for_guest;
-use spot_planner::plan::{Forecast, PlanContext, plan_without_journal};
+use spot_planner::plan::{Forecast, PlanContext, fault_of_needs, plan_without_journal};
 use spot_planner::reasons::Guest;
+use spot_planner::reasons::storage::served_by_guest;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::votes::{Votes, never_off};
@@ -56,6 +57,9 @@ pub(super) struct ClusterComparison {
     votes: Option<Votes>,
     #[serde(skip)]
     warnings: Vec<PolicyWarning>,
+    /// The warnings that are certain to keep guests from starting.
+    #[serde(skip)]
+    errors: Vec<PolicyWarning>,
     #[serde(skip)]
     guests_seen: bool,
     #[serde(skip)]
@@ -165,6 +169,9 @@ impl ClusterComparison {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
         }
+        if let Some(at) = at.filter(|_| ctx.seen.has_part(ObservationPart::Resources)) {
+            self.add_needs(ctx, guest, at);
+        }
         if hibernated(&guest) {
             return;
         }
@@ -173,6 +180,31 @@ impl ClusterComparison {
             self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
         } else if let Some(Forecast { why, then, .. }) = for_guest(ctx, guest) {
             self.stuck.push(StuckGuest { guest: found, why: format!("it {why}"), then });
+        }
+    }
+
+    /// What is wrong with the `needs` and `serves` of a guest, whose rule is at this position.
+    fn add_needs(&mut self, ctx: &PlanContext<'_>, user: Guest<'_>, at: usize) {
+        let about_rule = |(sentence, remedy): (String, String)| PolicyWarning {
+            about: WarningSubject::Guests(at),
+            sentence,
+            remedy,
+        };
+        if let Some(fault) = fault_of_needs(ctx, user) {
+            // The name that is missing may be that of a guest whose host is off.
+            let is_certain = self.all_named || ctx.dependencies.is_in_circle(user.vmid);
+            let found = if is_certain { &mut self.errors } else { &mut self.warnings };
+            // One is enough for a rule, which may cover many guests.
+            let fault = about_rule((fault.sentence, fault.remedy.into()));
+            if !found.iter().any(|it| it.about == fault.about && it.remedy == fault.remedy) {
+                found.push(fault);
+            }
+        }
+        for storage in user.served_storages() {
+            if !served_by_guest(ctx, user).any(|listed| listed.name == *storage) {
+                let advice = advice!(DOCTOR, "needs/no_storage", guest = user.vmid, storage);
+                self.warnings.push(about_rule(advice));
+            }
         }
     }
 
@@ -192,14 +224,17 @@ impl ClusterComparison {
             let (why, help) = advice!(CHECK, "host/unmanaged", host);
             faults.extend(first.map(|mark| mark.warning(why, help)));
         }
-        for doubt in &self.warnings {
-            let mark = match &doubt.about {
-                WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
-                WarningSubject::Host(host) => marks.hosts.get(host),
-                WarningSubject::Rule(name) => marks.rules.get(name),
-                WarningSubject::Guests(at) => marks.guests.get(*at),
-            };
-            faults.extend(mark.map(|mark| mark.warning(&doubt.sentence, &doubt.remedy)));
+        let mark_of = |subject: &WarningSubject| match subject {
+            WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
+            WarningSubject::Host(host) => marks.hosts.get(host),
+            WarningSubject::Rule(name) => marks.rules.get(name),
+            WarningSubject::Guests(at) => marks.guests.get(*at),
+        };
+        for PolicyWarning { about, sentence, remedy } in &self.errors {
+            faults.extend(mark_of(about).map(|mark| mark.error(sentence, remedy)));
+        }
+        for PolicyWarning { about, sentence, remedy } in &self.warnings {
+            faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
         }
         for (at, mark) in marks.guests.iter().enumerate() {
             let named =

@@ -21,7 +21,7 @@ use super::rules::{asked_since, waits};
 use super::target::{has_bridges, has_hook_script, has_same_architecture};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::obstacle::{may_restart, migration_method, needs_replica};
+use crate::reasons::obstacle::{may_restart, migration_method, needs_replica, or_shut_down};
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
@@ -271,7 +271,7 @@ fn processor_allows(
         return Err(Blocker::temporary(cause!("processor_unread", unseen)));
     };
     let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
-    blocked!("obstacle/processor", guest = guest.vmid, processor).intrinsic()
+    or_shut_down(guest, blocked!("obstacle/processor", guest = guest.vmid, processor)).intrinsic()
 }
 
 /// Why the configuration of a guest is not known: it is being read, or could not be.

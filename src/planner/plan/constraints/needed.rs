@@ -152,9 +152,7 @@ fn is_unmounted(
             if goes_first(Dependent::Host(by)) {
                 return Ok(());
             }
-            let why = cause!("needed/mounted", storage, by, kind);
-            let command = restrict_storage(ctx.seen, storage, host);
-            let remedy = cause!("remedy/restrict_storage", by, command, storage);
+            let (why, remedy) = mounted_by(ctx, server, storage, by, kind);
             let blocked = still_needed(server, interruption, why).remedy(remedy);
             if interruption == Interruption::Restart {
                 blocked.intrinsic()
@@ -163,6 +161,19 @@ fn is_unmounted(
             }
         })
     })
+}
+
+/// A mount of its storage as a predicate of `server`, and what ends it.
+pub fn mounted_by(
+    ctx: &PlanContext<'_>,
+    server: Guest<'_>,
+    storage: &str,
+    by: &HostName,
+    kind: &str,
+) -> (String, String) {
+    let command = restrict_storage(ctx.seen, storage, &server.host);
+    let remedy = cause!("remedy/restrict_storage", by, command, storage);
+    (cause!("needed/mounted", storage, by, kind), remedy)
 }
 
 /// Whether a guest serves a network file system that another host, which is on, lists.

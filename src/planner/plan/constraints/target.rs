@@ -11,6 +11,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::{GuestFacts, HostName, Question};
 
 use crate::plan::context::{PlanContext, PlannedMove};
+use crate::reasons::obstacle::or_shut_down;
 use crate::reasons::{Blocker, Guest, May, blocked};
 
 /// The report of a host that lacks a bridge is read again this often, to see whether it was added.
@@ -23,7 +24,8 @@ pub fn has_same_architecture(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &H
     if own == other {
         return Ok(());
     }
-    blocked!("obstacle/architecture", guest = guest.vmid, own, target, other).intrinsic()
+    let obstacle = blocked!("obstacle/architecture", own, target, other).guest(guest.vmid);
+    or_shut_down(guest, obstacle).intrinsic()
 }
 
 /// Whether `target` has the bridges of a guest's network cards.
@@ -45,7 +47,7 @@ pub fn has_bridges(
     let since_change = changed.and_then(|at| ctx.now.duration_since(at).try_into().ok());
     let age = since_change.unwrap_or(Duration::MAX).min(MISSING_BRIDGE_READ_EVERY);
     read_report_if_older(ctx, target, age);
-    blocked!("obstacle/bridge", guest = guest.vmid, bridge, target).intrinsic()
+    or_shut_down(guest, blocked!("obstacle/bridge", bridge, target).guest(guest.vmid)).intrinsic()
 }
 
 /// A request waits for the first report of its target, unless that cannot be read.

@@ -10,7 +10,8 @@ use spot_policy::{EvidencePolicy, Host};
 use crate::detect::READY_TWICE_APART;
 use crate::ledger::Presence;
 use crate::plan::constraints::rights;
-use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::placement::staying::possible_disk_users;
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
 use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
@@ -54,6 +55,9 @@ pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     disarmed_cards(ctx);
     crate::plan::constraints::machines::ask(ctx);
     knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
+    ctx.with_freshness(Freshness::Cached, || {
+        possible_disk_users(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
+    });
     let unknown =
         |(guest, host): (spot_model::Vmid, &HostName)| blocked!("knock_unread", host, guest);
     let mut blocked = rights::missing(ctx);

@@ -103,28 +103,6 @@ pub fn reachable<'a>(
     Candidate::new(guest, open.map(|(host, rank)| (host.clone(), rank)).collect())
 }
 
-/// A guest that keeps `host` on, whichever other hosts are on.
-pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
-    // The rules are checked first, because that needs no request to PVE.
-    let by_rule = guests_that_must_run(ctx, host)
-        .find(|guest| guest.pinned() || fallback_hosts(ctx.policy, *guest).next().is_none());
-    let stuck = by_rule.or_else(|| {
-        guests_that_must_run(ctx, host).find(|guest| {
-            let targets = fallback_hosts(ctx.policy, *guest).map(|(target, _)| target);
-            intrinsic_obstacle(ctx, *guest, targets).is_some()
-        })
-    });
-    stuck.map(|guest| guest.vmid)
-}
-
-/// The running guests of `host` whose rule does not let them stop.
-fn guests_that_must_run<'a>(
-    ctx: &PlanContext<'a>,
-    host: &HostName,
-) -> impl Iterator<Item = Guest<'a>> {
-    ctx.guests_on(host).filter(move |guest| guest.needs_room() && !may_stop(ctx, *guest))
-}
-
 /// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known: a
 /// predicate.
 pub fn intrinsic_obstacle<'h>(

@@ -14,6 +14,7 @@ use spot_policy::Policy;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, otherwise};
+use crate::plan::placement::staying::lasting_need;
 use crate::reasons::{Blocker, Guest};
 
 /// This long before a window opens or closes, the facts of its guests are read …
@@ -31,7 +32,7 @@ pub struct Forecast {
     pub why: String,
     /// What happens to it, with the host's name.
     pub then: String,
-    /// Whether it will not run while its host sleeps.
+    /// Whether it will not run while its host sleeps, even if other guests delay that.
     pub stops: bool,
 }
 
@@ -48,10 +49,11 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
         return None;
     }
     let (host, sleeps) = (guest.host.clone(), sleeps(ctx.policy, &guest.host));
-    let (why, fate) = ctx.with_freshness(Freshness::CachedOnly, || {
+    let (why, fate, need) = ctx.with_freshness(Freshness::CachedOnly, || {
         Some((
             intrinsic_obstacle(ctx, guest, targets(ctx.policy, guest, sleeps))?,
             otherwise(ctx, guest),
+            lasting_need(ctx, guest, &|_| false),
         ))
     })?;
     let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
@@ -63,6 +65,8 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
         Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),
         Err(_) => (cause!("then/keeps_on", host), false),
     };
+    let need = need.filter(|_| stops);
+    let then = need.map_or(then, |need| cause!("then/needed", host, why = need.sentence));
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
 }
 

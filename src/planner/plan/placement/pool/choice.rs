@@ -18,8 +18,9 @@ use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
 use crate::plan::placement::demand::Demand;
-use crate::plan::placement::evacuation::{may_stop, reachable, stuck};
+use crate::plan::placement::evacuation::reachable;
 use crate::plan::placement::postponement::keeps_its_place;
+use crate::plan::placement::staying::{must_run, stuck};
 use crate::reasons::cost::costs;
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::wake_card::is_expected_to_wake;
@@ -142,10 +143,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
         let (mut guests, mut certain) = (Vec::new(), true);
         for (option, host) in options.iter().enumerate().filter(|(_, it)| ctx.seen.is_member(it)) {
-            for guest in ctx.guests_on(host).filter(|guest| guest.needs_room() && runs(*guest)) {
-                if may_stop(ctx, guest) {
-                    continue;
-                }
+            for guest in ctx.guests_on(host).filter(|guest| runs(*guest) && must_run(ctx, *guest)) {
                 certain &= guest.facts(ctx.seen).is_some();
                 guests.push((guest.vmid, option));
                 candidates.push(reachable(ctx, guest, &open));

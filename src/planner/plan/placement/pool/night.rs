@@ -3,12 +3,14 @@
 //!
 //! It is the pool's own choice, made for the guests as they are now.
 
+use std::collections::BTreeSet;
+
 use spot_model::{HostName, Vmid};
 
 use super::choice::PoolProblem;
 use crate::plan::constraints::migratable::unfit_preferred_hosts;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::evacuation::stuck;
+use crate::plan::placement::staying::{StaysOn, kept_for_others, lasting_need, stuck};
 use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
 
 /// A host that stays on at night.
@@ -16,7 +18,8 @@ use crate::reasons::{Blocked, Blocker, CarriedGuests, ReasonSource};
 pub struct Carrier {
     pub host: HostName,
     pub carries: CarriedGuests,
-    /// One of these guests, with what it would miss on another host that it prefers.
+    /// One of these guests, with what depends on it, or what it would miss on another host that it
+    /// prefers.
     pub obstacle: Option<(Vmid, Blocked)>,
 }
 
@@ -31,21 +34,39 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let problem = PoolProblem::new(ctx, is_on_for_good, |guest| !guest.has_schedule());
     let on = problem.cheapest(false);
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
-    let held = problem.held.iter().filter_map(|host| {
-        let guests = vec![stuck(ctx, host)?];
-        Some((host.clone(), CarriedGuests { guests, full: Vec::new(), bytes: 0 }))
+    carriers.extend(problem.held.iter().filter_map(|host| Some(bound(host, stuck(ctx, host)?))));
+    let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
+    let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(host);
+    // A voter is among them, because it could not even rest while another host has the vote.
+    let others = ctx.policy.hosts().keys().filter(|host| {
+        ctx.open_to_guests(host) && !ctx.is_always_on(host) && !carrying.contains(*host)
     });
-    carriers.extend(held);
-    let carrier = |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries), host, carries };
+    carriers.extend(
+        others.filter_map(|host| Some(bound(host, kept_for_others(ctx, host, &stays_on)?.vmid))),
+    );
+    let carrier =
+        |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries, &stays_on), host, carries };
     carriers.into_iter().map(carrier).collect()
 }
 
+/// A host with a guest that stays there whatever room the others have.
+fn bound(host: &HostName, guest: Vmid) -> (HostName, CarriedGuests) {
+    (host.clone(), CarriedGuests { guests: vec![guest], full: Vec::new(), bytes: 0 })
+}
+
 /// The first obstacle of guests that do not stay for lack of room.
-fn obstacle(ctx: &PlanContext<'_>, carries: &CarriedGuests) -> Option<(Vmid, Blocked)> {
+fn obstacle(
+    ctx: &PlanContext<'_>,
+    carries: &CarriedGuests,
+    stays_on: StaysOn<'_>,
+) -> Option<(Vmid, Blocked)> {
     let mut bound = ctx
         .guests()
         .filter(|guest| carries.full.is_empty() && carries.guests.contains(&guest.vmid));
     bound.find_map(|guest| {
+        if let Some(need) = lasting_need(ctx, guest, stays_on) {
+            return Some((guest.vmid, need));
+        }
         unfit_preferred_hosts(ctx, guest).into_iter().find_map(|blocker| match blocker {
             Blocker::Intrinsic(obstacle) => Some((guest.vmid, obstacle)),
             Blocker::AwaitingData | Blocker::Temporary(_) | Blocker::Lasting(_) => None,

@@ -10,7 +10,7 @@ use spot_policy::Inhibitor;
 use super::overflow::helps;
 use crate::plan::constraints::inhibit::untagged;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::evacuation::stuck;
+use crate::plan::placement::staying::{kept_for_others, stuck};
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Reason, ReasonSource};
 
@@ -144,11 +144,13 @@ pub fn may_end_early(code: &ReasonCode) -> bool {
 /// Whether a host could not go off even without any reason.
 fn is_bound(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    // A guest with windows of its own keeps its host on only until they close.
+    // A guest with windows of its own keeps its host on only until they close, unless another
+    // one needs it.
     let stays = || stuck(ctx, host).and_then(|guest| ctx.guest(guest));
     !is_expected_to_wake(ctx, host)
         || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
         || stays().is_some_and(|guest| !guest.has_schedule())
+        || kept_for_others(ctx, host, &|_| false).is_some()
 }
 
 /// Whether an inhibitor has kept a host on for two hours.

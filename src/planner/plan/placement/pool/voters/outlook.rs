@@ -61,7 +61,7 @@ impl VoteOutlook {
         })
     }
 
-    /// The hosts that are expected to be on only for their votes `at` that time.
+    /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
         let (on_anyway, others): (Vec<&FutureVoter>, Vec<&FutureVoter>) =
             self.candidates.iter().partition(|candidate| {
@@ -69,6 +69,7 @@ impl VoteOutlook {
             });
         let mut votes: u32 = on_anyway.iter().map(|candidate| candidate.votes).sum();
         let mut voters: Vec<&HostName> = self.named.iter().collect();
+        voters.extend(on_anyway.iter().filter(|it| it.stays_on).map(|it| &it.host));
         for candidate in others {
             if votes < self.open_votes && candidate.can_vote_at(policy, at) {
                 votes += candidate.votes;

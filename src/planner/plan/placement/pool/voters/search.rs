@@ -2,7 +2,7 @@
 
 use std::cell::OnceCell;
 
-use spot_model::HostName;
+use spot_model::{HostName, Question};
 
 use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not_come};
 use crate::plan::context::PlanContext;
@@ -11,6 +11,7 @@ use crate::plan::placement::pool::cheapest::cheapest;
 use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves};
 use crate::plan::placement::pool::stay::TURN_LASTS;
 use crate::plan::placement::postponement::keeps_its_place;
+use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
 use crate::reasons::storage::keeps_server_on;
 
@@ -90,6 +91,11 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     }
 
     fn choose(&self) -> VoterChoice<'a> {
+        // Until their configurations have been read, it is not known which hosts guests keep on.
+        let is_unread = |guest| !self.ctx.seen.answers.contains_key(&Question::Guest(guest));
+        if possible_disk_users(self.ctx).into_iter().any(is_unread) {
+            return self.unchanged();
+        }
         let kept_on = self.best_of_ready_hosts();
         let voters = self.voters_among(&kept_on);
         let mut choice = VoterChoice { next_voters: voters.clone(), voters, called: Hosts::new() };
@@ -163,11 +169,15 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         with_taken(kept, &open, &taken)
     }
 
-    /// A host keeps the servers of its storages on, so a set pays for those of them that are `open`
-    /// to the choice.
+    /// A host keeps the servers of its storages on, and the hosts of the guests that its own need.
+    /// So a set pays for those of them that are `open` to the choice.
     fn contains_its_servers(&self, set: &Hosts<'a>, open: &[&'a HostName]) -> bool {
         let mut left_out = open.iter().filter(|host| !set.contains(**host));
-        !left_out.any(|server| set.iter().any(|host| keeps_server_on(self.ctx, host, server)))
+        let stays_on = |host: &HostName| set.contains(host) || self.takes_guests_anyway(host);
+        !left_out.any(|server| {
+            set.iter().any(|host| keeps_server_on(self.ctx, host, server))
+                || kept_for_others(self.ctx, server, &stays_on).is_some()
+        })
     }
 
     fn is_enough(&self, set: &Hosts<'a>) -> bool {

@@ -1,0 +1,131 @@
+//! Which guests go on running, and so keep their host on, when all windows and leases have ended.
+//!
+//! That is a guest whose rule does not let it stop, and one on which something depends that lasts:
+//! another such guest, a guest on a host that stays on, or the mount of such a host. The pool, the
+//! choice of the voters and the forecasts look ahead with this; the drain has the last word.
+
+use std::collections::BTreeSet;
+
+use spot_messages::cause;
+use spot_model::{GuestKind, HostName, Vmid};
+
+use super::evacuation::{intrinsic_obstacle, may_stop};
+use crate::plan::constraints::migratable::may_ever_go;
+use crate::plan::constraints::needed::{holds_disks, mounted_by};
+use crate::plan::constraints::rules::fallback_hosts;
+use crate::plan::context::PlanContext;
+use crate::reasons::dependencies::are_declared;
+use crate::reasons::storage::{is_mounted, served_by_guest};
+use crate::reasons::{Blocked, Guest, blocked};
+
+/// Says which hosts are assumed to stay on, beside those that are always on.
+pub type StaysOn<'s> = &'s dyn Fn(&HostName) -> bool;
+
+/// A guest that keeps `host` on, whichever other hosts are on.
+pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
+    let may_not_stop =
+        || ctx.guests_on(host).filter(|guest| guest.needs_room() && !may_stop(ctx, *guest));
+    // The rules are checked first, because that needs no request to PVE.
+    let stuck = may_not_stop()
+        .find(|guest| guest.pinned() || fallback_hosts(ctx.policy, *guest).next().is_none())
+        .or_else(|| may_not_stop().find(|guest| cannot_migrate(ctx, *guest)))
+        .or_else(|| kept_for_others(ctx, host, &|_| false));
+    stuck.map(|guest| guest.vmid)
+}
+
+/// Whether a running guest needs room on some host for good.
+pub fn must_run(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.needs_room() && (!may_stop(ctx, guest) || lasting_need(ctx, guest, &|_| false).is_some())
+}
+
+/// A guest that keeps `host` on, or has it woken, because it is needed for good and cannot leave
+/// without an interruption.
+pub fn kept_for_others<'a>(
+    ctx: &PlanContext<'a>,
+    host: &HostName,
+    stays_on: StaysOn<'_>,
+) -> Option<Guest<'a>> {
+    if !are_declared(ctx.policy) {
+        return None;
+    }
+    let is_off = !ctx.seen.is_member(host);
+    ctx.guests_on(host).find(|guest| {
+        let runs = !is_off && guest.status.may_run();
+        (runs || guest.record.should_run())
+            && lasting_need(ctx, *guest, stays_on).is_some()
+            && (is_off || guest.kind == GuestKind::Ct || cannot_migrate(ctx, *guest))
+    })
+}
+
+fn cannot_migrate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let targets = fallback_hosts(ctx.policy, guest).map(|(target, _)| target);
+    intrinsic_obstacle(ctx, guest, targets).is_some()
+}
+
+/// What would still depend on a guest if its own host went to sleep, as a predicate of that guest.
+pub fn lasting_need(
+    ctx: &PlanContext<'_>,
+    needed: Guest<'_>,
+    stays_on: StaysOn<'_>,
+) -> Option<Blocked> {
+    let (vmid, host) = (needed.vmid, &needed.host);
+    let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
+    let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
+        (cause!("needed/guest", user), cause!("remedy/needed", user, vmid))
+    } else {
+        // A hook may disable the storage before its server goes off.
+        ctx.policy.host(host).filter(|settings| settings.before_off.is_empty())?;
+        let mount = served_by_guest(ctx, needed).find(|it| is_mounted(it) && stays_on(&it.host))?;
+        mounted_by(ctx, needed, &mount.name, &mount.host, mount.kind.as_deref()?)
+    };
+    Some(blocked!("obstacle/needed", why).guest(vmid).remedy(remedy))
+}
+
+/// A guest that goes on running and needs this one, itself or through others that run.
+fn lasting_user(ctx: &PlanContext<'_>, needed: Vmid, stays_on: StaysOn<'_>) -> Option<Vmid> {
+    ctx.dependencies.users_of(needed).next()?;
+    let (mut visited, mut pending) = (BTreeSet::from([needed]), vec![needed]);
+    while let Some(next) = pending.pop() {
+        let users = ctx.dependencies.users_of(next).filter(|user| visited.insert(*user));
+        for user in users.filter_map(|user| ctx.guest(user)) {
+            if !runs_or_will_start(ctx, user, stays_on) {
+                continue;
+            } else if goes_on_running(ctx, user, stays_on) {
+                return Some(user.vmid);
+            }
+            pending.push(user.vmid);
+        }
+    }
+    None
+}
+
+/// Batch work does not count, because it is stopped instead of keeping another guest running.
+fn runs_or_will_start(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>) -> bool {
+    let will_start = stays_on(&user.host) && !user.preemptible() && ctx.should_run(user);
+    will_start || (ctx.seen.is_member(&user.host) && user.needs_room())
+}
+
+/// Whether neither the clock nor the sleep of a host stops a guest.
+fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>) -> bool {
+    let has_refuge = || {
+        let mut others = fallback_hosts(ctx.policy, user);
+        others.any(|(host, _)| stays_on(host) && may_ever_go(ctx, user, host))
+    };
+    let outlasts_sleeps = || stays_on(&user.host) || !may_stop(ctx, user) || has_refuge();
+    ctx.dependencies.is_in_circle(user.vmid) || (!user.has_schedule() && outlasts_sleeps())
+}
+
+/// The running guests that may have a disk on the storage of a guest whose host may sleep. Only
+/// their configurations show whether they need that guest.
+pub fn possible_disk_users(ctx: &PlanContext<'_>) -> Vec<Vmid> {
+    let serves_disks = |server: Guest<'_>| {
+        served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref()))
+            && !ctx.is_always_on(&server.host)
+    };
+    if !are_declared(ctx.policy) || !ctx.guests().any(serves_disks) {
+        return Vec::new();
+    }
+    let running =
+        ctx.guests().filter(|guest| guest.needs_room() && ctx.seen.is_member(&guest.host));
+    running.filter(|guest| guest.lock.is_none()).map(|guest| guest.vmid).collect()
+}
