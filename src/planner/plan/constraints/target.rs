@@ -10,6 +10,7 @@ use spot_messages::{cause, list};
 use spot_model::request::{Migration, Request};
 use spot_model::{GuestFacts, HostName, Question};
 
+use crate::ledger::AttemptKind;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::reasons::obstacle::or_shut_down;
 use crate::reasons::{Blocker, Guest, May, blocked};
@@ -37,8 +38,10 @@ pub fn has_bridges(
 ) -> May {
     let bridges = &ctx.ledger.host(target).equipment.bridges;
     if bridges.is_empty() {
-        // A live migration that lacks a bridge fails without harm, so it waits for no report.
-        let matters = how != Migration::Live && !facts.bridges.is_empty();
+        // A live migration that lacks a bridge fails without harm, so it waits for a report only
+        // after a failure.
+        let has_failed = guest.record.failures.contains_key(&AttemptKind::Guest);
+        let matters = (how != Migration::Live || has_failed) && !facts.bridges.is_empty();
         return if matters { await_first_report(ctx, target) } else { Ok(()) };
     }
     let Some(bridge) = facts.bridges.difference(bridges).next() else { return Ok(()) };

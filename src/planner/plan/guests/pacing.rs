@@ -9,19 +9,20 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::cause;
 use spot_model::request::{Migration, Move, Request};
-use spot_model::{HostName, Vmid};
+use spot_model::{GuestKind, HostName, Vmid};
 
 use super::stopping::stop_seconds;
 use super::transfers::{Link, Network, Transfer};
 use crate::ledger::learned::OVERHEAD_SECONDS;
-use crate::plan::constraints::affinity::beside;
+use crate::plan::constraints::affinity::{along, beside};
 use crate::plan::constraints::migratable::{may_go, migratable};
 use crate::plan::constraints::needed::{Interruption, is_unneeded};
 use crate::plan::constraints::shutdown::is_yielding;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::plan::placement::capacity::local_bytes;
-use crate::reasons::{Facts, Guest, May};
+use crate::reasons::{Blocker, Facts, Guest, May};
 
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
 const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
@@ -96,7 +97,21 @@ pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Ma
     if how == Migration::Restart {
         is_unneeded(ctx, guest, Interruption::Restart, &|dependent| is_yielding(ctx, dependent))?;
     }
+    let mut partners = along(ctx, guest, target).into_iter();
+    partners.try_for_each(|partner| may_be_taken_along(ctx, partner))?;
     Ok(migration(ctx, guest, target, (how, local_disks)))
+}
+
+/// The HA manager restarts a container that it moves with another guest, so nothing may need it.
+fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> May {
+    if partner.kind != GuestKind::Ct {
+        return Ok(());
+    }
+    is_unneeded(ctx, partner, Interruption::Restart, &|_| false).map_err(|blocker| {
+        let Blocker::Intrinsic(need) = blocker else { return blocker };
+        let who = cause!("partner_stays", kind = partner.kind, partner = partner.vmid);
+        Blocker::temporary(format!("{who}, {}", need.sentence))
+    })
 }
 
 /// Keeps, of all planned migrations, those that begin now, and returns when all will have ended.

@@ -34,7 +34,8 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let problem = PoolProblem::new(ctx, is_on_for_good, |guest| !guest.has_schedule());
     let on = problem.cheapest(false);
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
-    carriers.extend(problem.held.iter().filter_map(|host| Some(bound(host, stuck(ctx, host)?))));
+    let held = problem.held.iter().filter(|host| !ctx.is_always_on(host));
+    carriers.extend(held.filter_map(|host| Some(bound(host, stuck(ctx, host)?))));
     let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
     let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(host);
     // A voter is among them, because it could not even rest while another host has the vote.
