@@ -61,7 +61,7 @@ pub const ROWS: &[Row] = &[
     ("release/proof", "the test wake of {host} is cancelled", ""),
     ("freeze", "{host} and its guests stay exactly as they are [until spot unfreeze {host}]", ""),
     ("freeze/already", "{host} is already frozen, by {by}", ""),
-    ("freeze/drained", "it is no longer drained", ""),
+    ("freeze/drained", "it also stays drained", ""),
     ("thaw", "{host} is no longer frozen", ""),
     ("thaw/not", "{host} is not frozen", ""),
     (
@@ -93,7 +93,7 @@ pub const ROWS: &[Row] = &[
     ("leave/restarts", "restarts {guests} on {to}", ""),
     ("leave/hibernates", "hibernates {guests}", ""),
     ("leave/shuts_down", "shuts down {guests}", ""),
-    ("leave/stays", "leaves {guests} running", ""),
+    ("leave/stays", "leaves {guests} in place", ""),
     ("leave/unknown", "still has to check {guests}", ""),
     ("needed", "{host} stays on for now: {why}", ""),
     // Where a guest will run.

@@ -267,17 +267,11 @@ impl Ledger {
 
     /// Hosts that a person has drained.
     pub fn drained(&self) -> impl Iterator<Item = &HostName> {
-        self.set_aside(HostHold::Drained)
+        self.hosts.iter().filter_map(|(host, record)| record.drained().map(|_| host))
     }
 
     pub fn frozen(&self) -> impl Iterator<Item = &HostName> {
-        self.set_aside(HostHold::Frozen)
-    }
-
-    fn set_aside(&self, how: HostHold) -> impl Iterator<Item = &HostName> {
-        let marked =
-            move |record: &HostRecord| record.mark.as_ref().is_some_and(|it| it.what == how);
-        self.hosts.iter().filter(move |(_, record)| marked(record)).map(|(host, _)| host)
+        self.hosts.iter().filter_map(|(host, record)| record.frozen().map(|_| host))
     }
 
     /// The open undertaking with this purpose.

@@ -441,7 +441,11 @@ impl Bundle {
             how: one.how,
             beside: std::collections::BTreeSet::new(),
         }));
-        entries.extend(frozen.iter().map(|host| Entry::Frozen { host: host.clone(), by: by() }));
+        entries.extend(frozen.iter().map(|host| Entry::Frozen {
+            host: host.clone(),
+            by: by(),
+            keeps_drain: true,
+        }));
         entries.extend(
             emptying.iter().map(|host| Entry::DrainRequested { host: host.clone(), by: by() }),
         );

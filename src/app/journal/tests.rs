@@ -25,7 +25,10 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
     let host = HostName::from("host3");
     let request = Request::Wake { host: host.clone(), targets: vec![], step: None };
     vec![
-        vec![lease("host3"), Entry::Frozen { host: "host2".into(), by: "anna".into() }],
+        vec![
+            lease("host3"),
+            Entry::Frozen { host: "host2".into(), by: "anna".into(), keeps_drain: true },
+        ],
         vec![
             Entry::Begun { id, purpose: Move::Wake(host.clone()), because: "anna".into() },
             progress(UndertakingEvent::Intended {
@@ -260,7 +263,8 @@ fn a_missing_entry_is_reported_as_damage() {
 #[test]
 fn only_old_entries_beyond_the_minimum_are_deleted() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let frozen = |n: u64| Entry::Frozen { host: "host2".into(), by: n.to_string() };
+    let frozen =
+        |n: u64| Entry::Frozen { host: "host2".into(), by: n.to_string(), keeps_drain: true };
     for batch in 0..60 {
         let many: Vec<Entry> = (0..1_000).map(|n| frozen(batch * 1_000 + n)).collect();
         store.record(now(0), &many).unwrap();

@@ -337,7 +337,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
 #[tokio::test]
 async fn a_renamed_host_stays_frozen() {
     let mut home = Try::begun(Mode::Act).await;
-    home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into() }]);
+    home.happened(&[Entry::Frozen { host: "host3".into(), by: "anna".into(), keeps_drain: true }]);
     let renamed = POLICY.replace("host3: { tier: high,", "desk: { node: host3, tier: high,");
     let mut seen = home.service.backend.observe(&[]).await;
     let look = seen.hosts.remove(&HostName::from("host3")).unwrap();
@@ -836,7 +836,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     let print = policy.host(&host).unwrap().wake_fingerprint();
     let proven = Entry::WakeProven { host: host.clone(), print };
     let by = || "anna".to_owned();
-    let frozen = Entry::Frozen { host: host.clone(), by: by() };
+    let frozen = Entry::Frozen { host: host.clone(), by: by(), keeps_drain: true };
     let drained = Entry::DrainRequested { host: host.clone(), by: by() };
     let proving = Entry::TestWakeRequested { host: host.clone(), by: by() };
     let is_manual = Entry::HostUp {

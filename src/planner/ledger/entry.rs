@@ -237,6 +237,9 @@ pub enum Entry {
     Frozen {
         host: HostName,
         by: String,
+        /// Until 0.2.0 a freeze ended a drain, and its entries keep that meaning.
+        #[serde(default, skip_serializing_if = "is_default")]
+        keeps_drain: bool,
     },
     #[serde(rename = "thawed")]
     Unfrozen {

@@ -204,7 +204,11 @@ pub struct HostRecord {
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
+    /// Its freeze, or else its drain.
     pub mark: Option<HoldRecord>,
+    /// The drain of a host that is also frozen.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub drain_during_freeze: Option<HoldRecord>,
     /// Who asked for the test wake that is under way.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tested_by: Option<String>,
@@ -302,7 +306,7 @@ impl HostRecord {
     }
 
     pub fn drained(&self) -> Option<&HoldRecord> {
-        self.mark.as_ref().filter(|mark| mark.what == HostHold::Drained)
+        self.mark.iter().chain(&self.drain_during_freeze).find(|it| it.what == HostHold::Drained)
     }
 
     pub fn frozen(&self) -> Option<&HoldRecord> {
@@ -383,12 +387,16 @@ impl HostRecord {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
             }
             Entry::ScheduleResumed { .. } => self.pause = None,
-            Entry::DrainRequested { by, .. } => self.set_aside(at, HostHold::Drained, by),
-            Entry::Frozen { by, .. } => self.set_aside(at, HostHold::Frozen, by),
-            Entry::DrainReleased { .. } => {
-                drop(self.mark.take_if(|it| it.what == HostHold::Drained))
+            Entry::DrainRequested { by, .. } => {
+                let drain = HoldRecord { what: HostHold::Drained, by: by.clone(), since: at };
+                self.set_aside(self.frozen().cloned(), Some(drain));
             }
-            Entry::Unfrozen { .. } => drop(self.mark.take_if(|it| it.what == HostHold::Frozen)),
+            Entry::Frozen { by, keeps_drain, .. } => {
+                let freeze = HoldRecord { what: HostHold::Frozen, by: by.clone(), since: at };
+                self.set_aside(Some(freeze), self.drained().filter(|_| *keeps_drain).cloned());
+            }
+            Entry::DrainReleased { .. } => self.set_aside(self.frozen().cloned(), None),
+            Entry::Unfrozen { .. } => self.set_aside(None, self.drained().cloned()),
             Entry::HostEquipped { equipment, .. } => self.equipment = equipment.clone(),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
             Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {
@@ -458,8 +466,9 @@ impl HostRecord {
         }
     }
 
-    fn set_aside(&mut self, since: Timestamp, what: HostHold, by: &str) {
-        self.mark = Some(HoldRecord { what, by: by.to_owned(), since });
+    fn set_aside(&mut self, freeze: Option<HoldRecord>, drain: Option<HoldRecord>) {
+        (self.mark, self.drain_during_freeze) =
+            if freeze.is_some() { (freeze, drain) } else { (drain, None) };
     }
 
     pub(super) fn failed(&mut self, at: Timestamp, tried: AttemptKind, because: Option<String>) {

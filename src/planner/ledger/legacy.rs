@@ -151,7 +151,7 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
         asked.push((noted, Entry::DrainRequested { host, by }));
     }
     for (host, by) in then.frozen {
-        asked.push((noted, Entry::Frozen { host, by }));
+        asked.push((noted, Entry::Frozen { host, by, keeps_drain: false }));
     }
     for (host, old) in then.leases {
         let LeaseThen { wants, until, because, by, granted, guest } = old;

@@ -115,7 +115,7 @@ impl fmt::Display for Entry {
             Entry::GuestAskOver { guest, why } => entry!("guest_ask_over", guest, why),
             Entry::DrainRequested { host, by } => entry!("emptying_asked", by, host),
             Entry::DrainReleased { host, by } => entry!("emptying_released", by, host),
-            Entry::Frozen { host, by } => entry!("frozen", by, host),
+            Entry::Frozen { host, by, .. } => entry!("frozen", by, host),
             Entry::Unfrozen { host, by } => entry!("thawed", by, host),
             Entry::TestWakeRequested { host, by } => entry!("proof_asked", by, host),
             Entry::TestWakeEnded { host, why } => entry!("proof_ended", host, why),

@@ -112,7 +112,7 @@ impl CommandContext<'_> {
             let already = reply!("freeze/already", host = name, by = mark.by);
             return Ok(Accepted::said(already));
         }
-        let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned() };
+        let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
         let mut granted = Accepted::one(frozen, reply!("freeze", host = name));
         granted.sentences.extend(record.drained().map(|_| reply!("freeze/drained")));
         Ok(granted)

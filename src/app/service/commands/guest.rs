@@ -319,7 +319,8 @@ guests:
             ledger.write(now, &entry, &[]).unwrap();
             ledger
         };
-        let frozen = |host: &str| Entry::Frozen { host: host.into(), by: by.clone() };
+        let frozen =
+            |host: &str| Entry::Frozen { host: host.into(), by: by.clone(), keeps_drain: true };
         let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone() };
         assert_eq!(leased(&aside(frozen("host3")), 201), None);
         assert_eq!(leased(&aside(frozen("host1")), 101), None);
