@@ -97,7 +97,7 @@ impl ChangeDetector<'_> {
                 if backup || !(settled || anew) {
                     return None;
                 }
-                let (by_others, why) = self.start_cause(guest, last);
+                let (by_others, why) = self.start_cause(guest, observed, last);
                 let host = Some(observed.host.clone());
                 Some(Entry::GuestRunning { guest, why, by_others, host })
             }
@@ -145,13 +145,23 @@ impl ChangeDetector<'_> {
     }
 
     /// Whether it was started manually, and the sentence that reports it.
-    fn start_cause(&self, guest: Vmid, last: Option<&LastGuestEvent>) -> (bool, String) {
+    fn start_cause(
+        &self,
+        guest: Vmid,
+        observed: &ObservedGuest,
+        last: Option<&LastGuestEvent>,
+    ) -> (bool, String) {
         if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
             return (false, last.map_or(String::new(), |_| cause!("started/spot")));
         }
+        // The HA manager starts what has gone down with a host, and its task looks like one of
+        // root. A person's start of such a guest has a task that passes the request on.
+        let is_recovered = observed.ha.as_deref().is_some_and(|state| state != "ignored")
+            && matches!(self.ledger.guest(guest).stopped(), Some((_, StopCause::WithHost)));
         let task = self
             .tasks_of(guest, |what| what == TaskKind::Start)
+            .filter(|task| task.ha || !is_recovered)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
         match task {
