@@ -163,6 +163,8 @@ const TEN_MINUTES: Duration = Duration::from_secs(600);
 const SIX_HOURS: Duration = Duration::from_secs(6 * 3600);
 const HALF_AN_HOUR: Duration = Duration::from_secs(1_800);
 const AN_HOUR: Duration = Duration::from_secs(3_600);
+/// A shorter lease ends without a notice.
+const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// Older events were sent before the restart.
 const NEWS_FOR: Duration = TEN_MINUTES;
 const A_DAY: Duration = Duration::from_secs(24 * 3_600);
@@ -334,14 +336,13 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         reason.code == ReasonCode::AtWork && reason.since != Some(end - in_use::LONGEST)
     };
     let reason = host.reasons.iter().find(|reason| {
-        let long = reason.since.is_some_and(|since| since + AN_HOUR <= end);
         let announced = if ceased(reason) {
             // Every pause in the use would be announced otherwise.
             let is_spike = reason.since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
             end <= status.at + TEN_MINUTES && !is_spike
         } else {
             matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
-                || long && reason.code.by_person()
+                || is_lease_to_announce(reason, end, status.at)
         };
         reason.until == Some(end) && announced
     })?;
@@ -381,6 +382,15 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })
+}
+
+/// Whether the end of a lease is due to be announced. One of less than an hour is announced when
+/// half of it is over, if a command or the power button began it.
+fn is_lease_to_announce(reason: &ReasonView, end: Timestamp, now: Timestamp) -> bool {
+    let Some(since) = reason.since.filter(|_| reason.code.by_person()) else { return false };
+    let is_half_over = now.duration_since(since) >= end.duration_since(now);
+    let is_deliberate = matches!(reason.code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
+    since + AN_HOUR <= end || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
 }
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.
