@@ -14,7 +14,9 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
     if let Some(reason) = reasons.min_by_key(|reason| kind_of(reason)) {
         return of_reason(host, reason);
     }
-    if let Some(left_alone) = desired.and_then(|desired| desired.left_alone.as_ref()) {
+    // A drained host stays on whatever else blocks it, unless a person sends it off.
+    let drained = desired.filter(|it| !it.commanded()).and_then(|it| it.drained.as_ref());
+    if let Some(left_alone) = desired.and_then(|it| it.left_alone.as_ref()).or(drained) {
         let (code, sentence) = (left_alone.code.as_str(), left_alone.sentence.clone());
         return cause(OnKind::LeftAlone, code, sentence, ends_by(&left_alone.code, host));
     }
