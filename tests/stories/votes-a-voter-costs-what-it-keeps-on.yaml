@@ -23,4 +23,5 @@ events: []
 ends: Sat 23:30
 expect:
   - { at_most: { shutdowns: 1 }, of: [103] }
+  - { at_most: { shutdowns: 1 }, of: [host4] }
   - { at: "Sat 23:00", off: [host3], running: [103] }

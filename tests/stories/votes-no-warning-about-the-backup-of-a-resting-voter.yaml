@@ -19,7 +19,8 @@ policy:
     - { name: day, hosts: [host3], run: [{ from: "12:00", to: "22:00" }] }
 begins: Sat 06:00
 events: []
-ends: Sun 14:00
+ends: Mon 03:00
 expect:
   - { from: "Sun 01:00", until: "Sun 03:00", backed_up: [103] }
-  - { from: "Sat 09:50", until: "Sun 14:00", at_most: { notices: 0 } }
+  - { from: "Mon 01:00", until: "Mon 03:00", backed_up: [103] }
+  - { from: "Sat 09:50", until: "Mon 03:00", at_most: { notices: 0 } }
