@@ -1,7 +1,7 @@
 # host2 loses power in its window, and the HA manager recovers VM 130 on host0 while spot is being updated.
 # No person has started the VM there, so host0 sleeps when the window closes.
 home: reference
-settings: { settings: host1 }
+settings: { here: host1 }
 hosts: [{ name: host0, mac: "a8:a1:59:00:00:10", memory_gib: 32, votes: 1 }, { name: host1, votes: 4 }]
 guests:
   - { vmid: 130, kind: vm, name: office, host: host2, disks: [{ storage: nas }], ha: started }
