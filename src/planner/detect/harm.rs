@@ -69,7 +69,7 @@ impl ChangeDetector<'_> {
     fn harm_of_failed_start(&self, guest: Vmid, host: &HostName, why: &str) -> Option<Harm> {
         let record = self.ledger.guest(guest);
         let placed = record.placed.as_ref().filter(|placed| placed.to == *host)?;
-        if record.runs().is_some() || record.last.as_ref().is_some_and(|last| last.at > placed.at) {
+        if record.runs().is_some() || record.last_event_at().is_some_and(|at| at > placed.at) {
             return None;
         }
         let harm = match record.harms.get(host).filter(|harm| harm.at >= placed.at) {

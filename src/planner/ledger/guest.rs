@@ -92,6 +92,11 @@ impl GuestRecord {
         self.stopped().is_some()
     }
 
+    /// When it last started or stopped; `None` if it was never seen to run.
+    pub fn last_event_at(&self) -> Option<Timestamp> {
+        self.last.as_ref().map(|last| last.at)
+    }
+
     /// How it stopped, if it will be started again.
     pub fn stopped(&self) -> Option<(&LastGuestEvent, StopCause)> {
         let last = self.last.as_ref()?;
@@ -119,7 +124,7 @@ impl GuestRecord {
 
     /// Its harmful moves since it last ran, with their targets.
     pub fn harms_since_it_ran(&self) -> impl Iterator<Item = (&HostName, &Harm)> {
-        let stopped_at = self.last.as_ref().map(|last| last.at);
+        let stopped_at = self.last_event_at();
         self.harms
             .iter()
             .filter(move |(_, harm)| self.runs().is_none() && Some(harm.at) >= stopped_at)

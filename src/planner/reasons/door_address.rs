@@ -65,7 +65,7 @@ pub fn stopped_at(door: &Door, ledger: &Ledger) -> Option<Timestamp> {
     match &door.behind {
         DoorTarget::Guest(guest) => {
             let record = ledger.guest(*guest);
-            record.last.as_ref().filter(|_| record.runs().is_none()).map(|last| last.at)
+            record.last_event_at().filter(|_| record.runs().is_none())
         }
         DoorTarget::GuestNamed(_) => None,
         DoorTarget::Host(machine) => {

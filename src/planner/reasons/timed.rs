@@ -25,14 +25,16 @@ pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 /// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,
 /// or a window of its own has opened since it stopped.
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let opened = || {
-        let open = guest.rule.filter(|_| guest.has_schedule())?.window_at(facts.now).0?;
-        let last = guest.record.last.as_ref();
-        last.is_none_or(|last| last.at < open.opens).then_some(())
-    };
+    let is_due = guest.record.should_run()
+        || (has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none());
+    is_due && down(facts, guest).is_none()
+}
 
-    (guest.record.should_run() || opened().is_some() && guest.record.runs().is_none())
-        && down(facts, guest).is_none()
+/// Whether a window of its own is open, and the guest has neither started nor stopped in it.
+fn has_window_opened_since_last_event(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let rule = guest.rule.filter(|_| guest.has_schedule());
+    let open = rule.and_then(|rule| rule.window_at(facts.now).0);
+    open.is_some_and(|open| guest.record.last_event_at().is_none_or(|at| at < open.opens))
 }
 
 /// The memory of the guests on `host` that wait to be started in their windows.

@@ -106,7 +106,7 @@ fn needed_since(ctx: &PlanContext<'_>, user: Guest<'_>) -> Timestamp {
     let leased = for_guest(ctx, user.vmid).map(|lease| lease.since).max();
     let brought = ctx.reasons(&user.host).iter().filter(|reason| reason.brings(user.vmid));
     let brought = brought.map(|reason| reason.since.min(ctx.now)).min();
-    let last_event = user.record.last.as_ref().map(|last| last.at);
+    let last_event = user.record.last_event_at();
     leased.max(brought).max(last_event).or(ctx.ledger.started).unwrap_or(ctx.now)
 }
 

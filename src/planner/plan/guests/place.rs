@@ -399,8 +399,7 @@ fn migration_request(
         return Err(Blocker::temporary(cause!("locked", lock)));
     }
     // A guest that a person asked for does not wait for its backup.
-    let last = guest.record.last.as_ref();
-    let asked = last.is_some_and(|last| asked_since(ctx, vmid, last.at));
+    let asked = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
     if !asked {
         backed_up(ctx, vmid, &guest)?;
     }

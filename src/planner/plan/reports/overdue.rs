@@ -19,36 +19,38 @@ const READY_WITHIN: Duration = Duration::from_secs(900);
 
 /// The blocks for overdue guests. `known` has the blocks and moves of the other stages.
 pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
-    let told = known.blocked.iter().filter_map(|one| one.guest);
-    let begun = known.moves.iter().filter_map(|one| one.purpose.guest());
+    let blocked = known.blocked.iter().filter_map(|block| block.guest);
+    let planned = known.moves.iter().filter_map(|planned| planned.purpose.guest());
     // It may have been started a moment ago, and PVE does not show it running yet.
-    let open = ctx.ledger.undertakings.values().filter(|one| one.open());
-    let open = open.filter_map(|one| one.purpose.guest());
-    let at_work = open.chain(ctx.in_flight_guests());
-    let known: BTreeSet<Vmid> = told.chain(begun).chain(at_work).collect();
-    let silent = ctx.guests().filter(|one| !known.contains(&one.vmid) && ctx.should_run(*one));
-    silent.filter_map(|guest| one(ctx, guest)).collect()
+    let open = ctx.ledger.undertakings.values().filter(|undertaking| undertaking.open());
+    let begun = open.filter_map(|undertaking| undertaking.purpose.guest());
+    let explained: BTreeSet<Vmid> =
+        blocked.chain(planned).chain(begun).chain(ctx.in_flight_guests()).collect();
+    ctx.guests()
+        .filter(|guest| !explained.contains(&guest.vmid) && ctx.should_run(*guest))
+        .filter_map(|guest| block_if_overdue(ctx, guest))
+        .collect()
 }
 
-fn one(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let vmid = guest.vmid;
-    if guest.preemptible() || guest.status.may_run() && ctx.seen.is_member(&guest.host) {
+    if guest.preemptible() || (guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
         return None;
     }
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
-    let stopped = guest.record.last.as_ref().map(|last| last.at).max(opened)?;
-    let (host, since) = wants(ctx, guest)?;
+    let stopped = guest.record.last_event_at().max(opened)?;
+    let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
     let frozen = ctx.ledger.host(&guest.host).frozen().is_some();
-    if frozen || host != guest.host && !ctx.seen.is_member(&guest.host) {
+    if frozen || (host != guest.host && !ctx.seen.is_member(&guest.host)) {
         return None;
     }
     let ready = ctx.ledger.host(&host).ready;
-    let since = match ready {
+    let due = match ready {
         Some(ready) => since.max(ready).max(stopped) + STARTS_WITHIN,
         None => since.max(stopped) + READY_WITHIN,
     };
-    if ctx.waits_until(since) {
+    if ctx.waits_until(due) {
         return None;
     }
     let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {
@@ -62,11 +64,11 @@ fn one(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
 }
 
 /// The first host with a reason that brings this guest, even if it cannot take it, and since when.
-fn wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
+fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
     let preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let mut reasons = preferred_hosts.filter_map(|host| {
-        let case = ctx.desired_state(host).filter(|case| case.left_alone.is_none())?;
-        let brings = case.reasons.iter().filter(|reason| reason.brings(guest.vmid));
+        let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
+        let brings = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
         Some((host.clone(), brings.map(|reason| reason.since).min()?))
     });
     reasons.next()
