@@ -3,6 +3,12 @@
 //! They stop in PVE's reverse start order, and a needed guest after those that need it. No guest
 //! is stopped by force. A guest that ignored its last shutdown request is asked first: if it does
 //! so again, the others have not been stopped for nothing.
+//!
+//! Whether a guest is shut down, is hibernated or keeps its host on is decided by `otherwise` in
+//! `plan/placement/evacuation.rs`. The tests of this module are the table of that rule.
+
+#[cfg(test)]
+mod tests;
 
 use std::collections::BTreeSet;
 
