@@ -48,7 +48,7 @@ use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
-const STRANGER_FOR: Duration = Duration::from_secs(1800);
+const PAUSE_AFTER_OTHER_INSTANCE: Duration = Duration::from_secs(1800);
 /// A guest on its target must be reported running within this time; otherwise its placement is
 /// dropped.
 const ARRIVES_WITHIN: Duration = Duration::from_secs(600);
@@ -119,7 +119,7 @@ impl Plan {
 
     /// Whether a move waits for answers.
     pub fn awaits(&self, purpose: &Move) -> bool {
-        self.moves.iter().any(|one| one.requests.is_empty() && one.purpose == *purpose)
+        self.moves.iter().any(|planned| planned.requests.is_empty() && planned.purpose == *purpose)
     }
 }
 
@@ -132,6 +132,7 @@ pub fn plan(
     before: &PreviousTurn,
 ) -> Plan {
     let mut ctx = build_context(policy, seen, ledger, now.civil, before);
+    // The pool also chooses the voters.
     let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
     let needed = needs::start_needed(&mut ctx);
     let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled).and(needed);
@@ -140,36 +141,19 @@ pub fn plan(
     all.add(wakes.output);
     let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
     // Without complete data nothing is moved or switched off. What is under way continues.
-    if let Err(not) = may_act(&ctx) {
-        all.add(StageOutput::objections([&not]));
+    if let Err(blocker) = may_act(&ctx) {
+        all.add(StageOutput::objections([&blocker]));
         plan.transitions.sleeping = power_off::begun(&ctx);
-        all.add(unwanted(&ctx, &all, |one| wake::is_abandoned(&ctx, one)));
+        all.add(drop_unwanted(&ctx, &all, |undertaking| wake::is_abandoned(&ctx, undertaking)));
     } else {
-        let (stops, stopping) = timed::stop(&ctx);
-        all.add(stops);
-        ctx.stopping = stopping;
-        power_off::find_joint_sleeps(&mut ctx);
-        let mut promised = Reservations::in_flight(&ctx);
-        let off = power_off::power_off(&ctx, &mut promised);
-        all.add(off.output);
-        (plan.waits, plan.transitions.sleeping) = (off.waits, off.sleeping);
-        ctx.follow(&plan.transitions);
-        all.add(place::place(&ctx, &mut promised));
-        plan.migrated_at = pacing::begin(&ctx, &mut all.moves);
-        preempt::make_room(&ctx, &mut all.moves);
-        needs::stop_users_first(&ctx, &mut all.moves);
-        target::name_optional_mounts(&ctx, &mut all.moves);
-        all.blocked.extend(overdue::report(&ctx, &all));
-        all.add(harm::report(&ctx).into_iter().collect());
-        all.blocked.extend(outage::report(&ctx, &all.blocked));
-        plan.forecasts = forecast::look_ahead(&ctx);
-        all.entries.extend(ahead::entries(&ctx, &all.moves));
-        let filling = ctx.desired.keys().filter(|host| ahead::filling(&ctx, &all.moves, host));
-        plan.transitions.filling = filling.cloned().collect();
-        all.add(unwanted(&ctx, &all, |_| true));
+        stop_and_move(&mut ctx, &mut plan, &mut all);
+        report_and_look_ahead(&ctx, &mut plan, &mut all);
+        all.add(drop_unwanted(&ctx, &all, |_| true));
     }
     note_revisit_times(&ctx);
-    all.blocked.iter().filter_map(|one| one.until).for_each(|until| _ = ctx.waits_until(until));
+    for until in all.blocked.iter().filter_map(|block| block.until) {
+        ctx.waits_until(until);
+    }
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.vote_outlook = VoteOutlook::new(&ctx);
@@ -179,6 +163,37 @@ pub fn plan(
     (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
     plan.refresh_states(seen, ledger, now.civil);
     plan
+}
+
+/// The stages that stop guests, drain and power off hosts, and place guests. The later ones amend
+/// the moves that `all` has from the earlier ones.
+fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutput) {
+    let (stops, stopping) = timed::stop(ctx);
+    all.add(stops);
+    ctx.stopping = stopping;
+    power_off::find_joint_sleeps(ctx);
+    let mut promised = Reservations::in_flight(ctx);
+    let off = power_off::power_off(ctx, &mut promised);
+    all.add(off.output);
+    (plan.waits, plan.transitions.sleeping) = (off.waits, off.sleeping);
+    ctx.follow(&plan.transitions);
+    all.add(place::place(ctx, &mut promised));
+    plan.migrated_at = pacing::begin(ctx, &mut all.moves);
+    preempt::make_room(ctx, &mut all.moves);
+    needs::stop_users_first(ctx, &mut all.moves);
+    target::name_optional_mounts(ctx, &mut all.moves);
+}
+
+/// The stages that plan no move, but say what follows from the moves and blocks in `all`.
+fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, all: &mut StageOutput) {
+    let overdue = overdue::report(ctx, all);
+    all.blocked.extend(overdue);
+    all.add(harm::report(ctx).into_iter().collect());
+    all.blocked.extend(outage::report(ctx, &all.blocked));
+    plan.forecasts = forecast::look_ahead(ctx);
+    all.entries.extend(ahead::entries(ctx, &all.moves));
+    let filling = ctx.desired.keys().filter(|host| ahead::filling(ctx, &all.moves, host));
+    plan.transitions.filling = filling.cloned().collect();
 }
 
 /// What would happen to each guest of `host` if the host were drained now.
@@ -255,38 +270,48 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
         return blocked!("clock_unsure").temporary();
     }
     if let Some((at, what)) = &ctx.ledger.other_instance {
-        ctx.not_before(*at + STRANGER_FOR, || blocked!("another_spot", what))?;
+        ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || blocked!("another_spot", what))?;
     }
     rights::hidden_pool(ctx).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).lasting())
 }
 
-/// Each of these undertakings that is no longer wanted ends once it has no request in flight: a
-/// running migration is finished, never aborted.
-fn unwanted(
+/// Ends each undertaking that `may_drop` selects and that is no longer wanted, once it has no
+/// request in flight: a running migration is finished, never aborted.
+fn drop_unwanted(
     ctx: &PlanContext<'_>,
     all: &StageOutput,
-    these: impl Fn(&Undertaking) -> bool,
+    may_drop: impl Fn(&Undertaking) -> bool,
 ) -> StageOutput {
-    let open = ctx.ledger.undertakings.values().filter(|one| one.open() && these(one));
-    let over = open.filter(|one| {
-        let wanted = all.moves.iter().any(|planned| planned.purpose == one.purpose)
-            || arriving(ctx, &one.purpose, one.since);
-        let ends = |entry: &Entry| matches!(entry, Entry::Progress { id, .. } if *id == one.id);
-        let ended = all.entries.iter().any(ends);
-        !wanted && !ended && one.in_flight.is_empty()
+    let mut output = StageOutput::default();
+    for undertaking in ctx.ledger.undertakings.values() {
+        if undertaking.open() && may_drop(undertaking) && is_left_over(ctx, all, undertaking) {
+            let because = why_dropped(ctx, all, &undertaking.purpose);
+            output.add(StageOutput::ending(undertaking.id, UndertakingStage::Dropped, because));
+        }
+    }
+    output
+}
+
+/// Whether no stage goes on with an undertaking or ends it, and it has no request in flight.
+fn is_left_over(ctx: &PlanContext<'_>, all: &StageOutput, undertaking: &Undertaking) -> bool {
+    let wanted = all.moves.iter().any(|planned| planned.purpose == undertaking.purpose)
+        || arriving(ctx, &undertaking.purpose, undertaking.since);
+    let ended = all
+        .entries
+        .iter()
+        .any(|entry| matches!(entry, Entry::Progress { id, .. } if *id == undertaking.id));
+    !wanted && !ended && undertaking.in_flight.is_empty()
+}
+
+/// The sentence of the first block that stands against a move, or else that it is not needed.
+fn why_dropped(ctx: &PlanContext<'_>, all: &StageOutput, purpose: &Move) -> String {
+    // Any block on a host that should sleep explains why its drain ends.
+    let is_drain_for_sleep = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
+    let block = all.blocked.iter().find(|block| {
+        block.host.as_ref() == Some(purpose.host())
+            && (block.guest == purpose.guest() || is_drain_for_sleep)
     });
-    let because = |purpose: &Move| {
-        let about = |one: &&Blocked| {
-            let stays = matches!(purpose, Move::Drain(host) if !ctx.wanted(host));
-            one.host.as_ref() == Some(purpose.host()) && (one.guest == purpose.guest() || stays)
-        };
-        let blocked = all.blocked.iter().find(about).map(|one| one.sentence.clone());
-        blocked.unwrap_or_else(|| cause!("not_needed"))
-    };
-    let dropped = |one: &Undertaking| {
-        StageOutput::ending(one.id, UndertakingStage::Dropped, because(&one.purpose))
-    };
-    over.map(dropped).fold(StageOutput::default(), StageOutput::and)
+    block.map_or_else(|| cause!("not_needed"), |block| block.sentence.clone())
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
@@ -299,14 +324,14 @@ fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
 fn note_revisit_times(ctx: &PlanContext<'_>) {
     let mut edges: Vec<Timestamp> = signal::turning(ctx).into_iter().map(|(at, _)| at).collect();
     edges.extend(ctx.seen.signals.values().filter_map(|signal| signal.next_edge(ctx.now)));
-    for (host, case) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
+    for (host, desired) in ctx.desired.iter().filter(|(host, _)| !ctx.is_always_on(host)) {
         let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
         }
-        edges.extend(ctx.open(host).iter().filter_map(|one| one.opening.closes));
-        edges.extend(case.reasons.iter().filter_map(|reason| reason.until));
-        edges.extend(case.paused.as_ref().and_then(|paused| paused.until));
+        edges.extend(ctx.open(host).iter().filter_map(|window| window.opening.closes));
+        edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));
+        edges.extend(desired.paused.as_ref().and_then(|paused| paused.until));
     }
     edges.into_iter().for_each(|at| _ = ctx.waits_until(at));
 }

@@ -1,7 +1,7 @@
 //! The input of all stages of a plan, and what one stage passes to the next.
 //!
-//! A scene also collects the questions whose answers a stage lacks, and the next time at which a
-//! stage would decide differently, so that no stage has to pass them on.
+//! The context also collects the questions whose answers a stage lacks, and the next time at which
+//! a stage would decide differently, so that no stage has to pass them on.
 
 use std::cell::{Cell, RefCell};
 use std::collections::{BTreeMap, BTreeSet};
@@ -124,12 +124,14 @@ pub struct NeedsState {
 
 /// The most configurations read for one plan: each takes two requests, and a drain may need
 /// hundreds.
-const FACTS_A_TURN: usize = 16;
+const MOST_CONFIGURATIONS_PER_TURN: usize = 16;
 /// The last answers are renewed at this age.
-const RARELY: Duration = Duration::from_hours(3);
+const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
 /// A host reports its figures within this time after it is ready, or not at all.
 const MEASURED_WITHIN: Duration = Duration::from_secs(60);
 
+/// The [`Facts`], whose fields and methods it offers as its own, and what the stages have found so
+/// far.
 pub struct PlanContext<'a> {
     facts: Facts<'a>,
     pub desired: BTreeMap<HostName, DesiredState>,
@@ -193,9 +195,9 @@ impl<'a> PlanContext<'a> {
         }
     }
 
-    /// The later stages see the hosts on these courses.
-    pub fn follow(&mut self, courses: &Transitions) {
-        self.states = courses.states(self.desired.keys(), self.seen, self.ledger, self.now);
+    /// The later stages see the hosts in the states that follow from these transitions.
+    pub fn follow(&mut self, transitions: &Transitions) {
+        self.states = transitions.states(self.desired.keys(), self.seen, self.ledger, self.now);
     }
 
     pub fn incoming_guests(&self, host: &HostName) -> IncomingGuests {
@@ -207,7 +209,7 @@ impl<'a> PlanContext<'a> {
     pub fn ask(&self, question: Question) {
         let of_guest = |one: &&Question| matches!(one, Question::Guest(_));
         let mut questions = self.questions.borrow_mut();
-        let many = || questions.iter().filter(of_guest).count() >= FACTS_A_TURN;
+        let many = || questions.iter().filter(of_guest).count() >= MOST_CONFIGURATIONS_PER_TURN;
         if self.wants(&question) && !(of_guest(&&question) && many()) {
             questions.insert(question);
         }
@@ -232,14 +234,17 @@ impl<'a> PlanContext<'a> {
         };
         match self.freshness.get() {
             Freshness::Fresh => true,
-            Freshness::Cached => self.seen.age(question).is_none_or(|age| age > RARELY) || moved(),
+            Freshness::Cached => {
+                self.seen.age(question).is_none_or(|age| age > CACHED_ANSWERS_RENEWED_AFTER)
+                    || moved()
+            }
             Freshness::CachedOnly => false,
         }
     }
 
     /// Runs `judge` with the given demand on the age of answers, then restores the previous one.
-    pub fn with_freshness<T>(&self, sight: Freshness, judge: impl FnOnce() -> T) -> T {
-        let before = self.freshness.replace(sight);
+    pub fn with_freshness<T>(&self, freshness: Freshness, judge: impl FnOnce() -> T) -> T {
+        let before = self.freshness.replace(freshness);
         let judged = judge();
         self.freshness.set(before);
         judged
@@ -280,7 +285,7 @@ impl<'a> PlanContext<'a> {
 
     /// The reasons of `host` to be on.
     pub fn reasons(&self, host: &HostName) -> &[Reason] {
-        self.desired_state(host).map_or(&[], |case| &case.reasons)
+        self.desired_state(host).map_or(&[], |desired| &desired.reasons)
     }
 
     /// Whether `host` has a reason to be on.
@@ -290,7 +295,7 @@ impl<'a> PlanContext<'a> {
 
     /// Whether a host is left exactly as it is: frozen, in maintenance, or not in any policy.
     pub fn left_alone(&self, host: &HostName) -> bool {
-        self.desired_state(host).is_none_or(|case| case.left_alone.is_some())
+        self.desired_state(host).is_none_or(|desired| desired.left_alone.is_some())
     }
 
     /// Whether guests may move to `host` at all: it is ready, neither frozen nor drained.
@@ -307,17 +312,18 @@ impl<'a> PlanContext<'a> {
         self.states.get(host).copied().unwrap_or(HostState::Unknown)
     }
 
-    /// Whether all guests of `host` leave, for its power-off or because it is drained.
+    /// Whether all guests of `host` leave, for its power-off or because it is drained. This goes by
+    /// the state in this plan; [`Facts::is_leaving`] knows only the power-offs in the ledger.
     pub fn leaving(&self, host: &HostName) -> bool {
         matches!(self.state(host), HostState::ShuttingDown(_))
-            || self.drained(host) && !self.left_alone(host)
+            || (self.drained(host) && !self.left_alone(host))
     }
 
     /// Adds a reason whose end needs no announcement.
     pub fn add_reason(&mut self, host: &HostName, reason: Reason) {
         let reasons = &mut self.desired.entry(host.clone()).or_default().reasons;
         let (seen, machine) = (self.facts.seen, self.facts.seen.is_machine(host));
-        reasons.retain(|one| !machine || one.source != ReasonSource::Notice);
+        reasons.retain(|other| !machine || other.source != ReasonSource::Notice);
         if reasons.is_empty() && (machine || !seen.is_member(host)) {
             let ended = AnnouncedEnd { at: Some(self.facts.now), ..AnnouncedEnd::default() };
             self.ends.insert(host.clone(), ended);
@@ -327,30 +333,32 @@ impl<'a> PlanContext<'a> {
 
     /// Whether a reason keeps `host` on for longer than this, and at least long enough for guests.
     pub fn lasts(&self, host: &HostName, length: Duration) -> bool {
-        let long = |one: &Reason| one.until.is_none_or(|until| until > self.now + length);
-        self.reasons(host).iter().any(|one| one.lasts(self.now) && long(one))
+        self.reasons(host).iter().any(|reason| {
+            reason.lasts(self.now) && reason.until.is_none_or(|until| until > self.now + length)
+        })
     }
 
     /// Whether `host` stays on for long enough to take guests of a host that goes off.
     pub fn takes_in(&self, host: &HostName) -> bool {
         self.open_to_guests(host)
             && (self.lasts(host, Duration::ZERO)
-                || self.stays.contains(host) && !self.is_leaving(host))
+                || (self.stays.contains(host) && !self.is_leaving(host)))
     }
 
     /// Whether a host is ready but has not reported its memory yet. Guests that prefer it wait for
     /// the report, so that they do not move twice.
     pub fn unmeasured(&self, host: &HostName) -> bool {
-        let told = self.seen.hosts.get(host).is_some_and(|look| look.memory.is_some());
+        let reported = self.seen.hosts.get(host).is_some_and(|observed| observed.memory.is_some());
         let ready = self.ledger.host(host).ready;
-        !told
+        !reported
             && !self.seen.is_machine(host)
             && ready.is_some_and(|ready| self.now < ready + MEASURED_WITHIN)
     }
 
     /// Whether a reason of `host` brings `guest` there.
     pub fn takes(&self, host: &HostName, guest: Vmid) -> bool {
-        let brings = self.desired_state(host).is_some_and(|case| case.brings(guest, self.now));
+        let brings =
+            self.desired_state(host).is_some_and(|desired| desired.brings(guest, self.now));
         (brings || self.returns_after_test(host, guest)) && self.open_to_guests(host)
     }
 
@@ -384,8 +392,8 @@ impl<'a> PlanContext<'a> {
     pub fn asked_for(&self, guest: Vmid) -> bool {
         self.desired
             .values()
-            .flat_map(|case| &case.reasons)
-            .any(|it| it.guests == GuestScope::Only(guest))
+            .flat_map(|desired| &desired.reasons)
+            .any(|reason| reason.guests == GuestScope::Only(guest))
     }
 
     /// The guests that are being started on `host`.

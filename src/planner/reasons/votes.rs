@@ -1,8 +1,10 @@
 //! Votes: hosts with enough votes are always on, and another one stands in for a voter that is
 //! missing.
 //!
-//! The pool chooses the voters and journals its choice. This file only follows that choice, so it
-//! works with little data: after a restart, and without quorum.
+//! `plan/placement/pool/voters.rs` chooses the voters and journals its choice. This file follows
+//! that choice, and where it lacks votes takes further hosts by their `Rank`. So it works with
+//! little data: after a restart, and without quorum. A voter stays on because
+//! `QuorumHosts::reason` gives it a reason to.
 //!
 //! **Does not know:** guests and runtime evidence. These are the votes in corosync.conf; the gate
 //! decides by the votes that count at that moment.
@@ -29,12 +31,14 @@ const STAND_IN_GETS_GUESTS_AFTER: Duration = SHORT_STAY;
 /// The hosts that are on for the cluster's quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct QuorumHosts {
+    /// The present voters, including those that are always on and those that must be woken.
     hosts: BTreeSet<HostName>,
     /// The cheapest hosts that have the votes: the voters while no other host is on anyway.
     usual: BTreeSet<HostName>,
     /// The hosts that the voters are chosen from, the cheapest first.
     pub candidates: Vec<HostName>,
-    /// The votes that the chosen ones must have together.
+    /// The votes that the chosen ones must have together: what the quorum needs beyond those of
+    /// the fixed voters.
     pub open_votes: u32,
     /// Hosts whose votes would help, but with `rescue: tell` they are only reported.
     pub reported_only: BTreeSet<HostName>,
@@ -49,9 +53,11 @@ enum Rank {
     Fixed,
     /// The journal names it as a voter.
     Chosen,
+    /// It is on, but not for its vote.
     On,
     /// It is on, and a person wants it off. No host is woken for that.
     SentOff,
+    /// It is off, or its power-off has been requested.
     Off,
 }
 
@@ -116,6 +122,7 @@ fn is_there_to_stay(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp)
         && (was_called || facts.now > needed_since + STAND_IN_GETS_GUESTS_AFTER)
 }
 
+/// The first available hosts by their `Rank` that have the needed votes together.
 pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     // Until the votes are known, the gate keeps all hosts on.
     let Some(needed) = needed_votes(facts) else { return QuorumHosts::default() };
@@ -249,7 +256,8 @@ fn vote_is_expected(facts: &Facts<'_>, host: &HostName) -> bool {
     !is_lost && record.failure(AttemptKind::Wake).is_none()
 }
 
-/// Whether its votes can be relied on: it is on and stays on, or may be woken for them.
+/// Whether a host can be a voter at all: it is neither drained nor in maintenance, and it is on or
+/// may be woken for its votes.
 fn is_available(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     let is_set_aside = record.drained().is_some() || facts.seen.in_maintenance.contains(host);

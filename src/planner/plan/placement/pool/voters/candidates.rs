@@ -35,6 +35,7 @@ pub struct Candidates<'a> {
     pub free: Hosts<'a>,
     /// The hosts that are ready or may be woken, the cheapest first.
     pub by_cost: Vec<&'a HostName>,
+    /// What it costs to keep each host on: its watts, or a figure for its tier.
     pub costs: BTreeMap<&'a HostName, u64>,
     /// How long before the end of its turn a voter begins to pass the vote on.
     pub handover_takes: Duration,
@@ -49,7 +50,7 @@ impl<'a> Candidates<'a> {
         let by_cost: Vec<&'a HostName> =
             in_policy.filter_map(|host| Some(ctx.policy.hosts().get_key_value(host)?.0)).collect();
         let on: Vec<&'a HostName> =
-            by_cost.iter().copied().filter(|host| is_ready(ctx, host)).collect();
+            by_cost.iter().copied().filter(|host| is_up_and_ready(ctx, host)).collect();
         let voters: Hosts<'a> =
             on.iter().copied().filter(|host| ctx.quorum_hosts.keeps_on(host)).collect();
         if !have_enough_votes(ctx, &voters) || !ctx.ledger.test_wakes.is_empty() {
@@ -79,8 +80,8 @@ impl<'a> Candidates<'a> {
         self.free = self.voters.clone();
     }
 
-    /// Sorts the hosts that are `on` by [`vote_cost`], and drops the others unless they may be
-    /// called.
+    /// Asks [`vote_cost`] which of the hosts that are `on` may have the vote, and which of those
+    /// are free. The other hosts remain candidates only if they may be called.
     fn weigh(&mut self, ctx: &PlanContext<'a>, on: &[&'a HostName]) {
         let turns_allowed = turns_are_safe(ctx);
         for &host in on {
@@ -119,6 +120,7 @@ impl<'a> Candidates<'a> {
             && replaced.any(|usual| !rests_for_a_turn(ctx, usual, stay))
     }
 
+    /// The facts about a host by which [`vote_cost`] decides.
     fn describe(&self, ctx: &PlanContext<'_>, host: &HostName, stay: Stay) -> ReadyHost {
         let role = if self.stand_ins.contains(host) {
             Role::StandIn
@@ -144,6 +146,7 @@ impl<'a> Candidates<'a> {
         }
     }
 
+    /// Whether a host is ready and may have the vote.
     pub fn is_ready(&self, host: &HostName) -> bool {
         self.ready.contains_key(host)
     }
@@ -171,7 +174,7 @@ pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
         && ctx.policy.quorum().rescue == Rescue::Wake
 }
 
-fn is_ready(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_up_and_ready(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     ctx.state(host).serves() && record.ready.is_some() && !record.undecided()
 }

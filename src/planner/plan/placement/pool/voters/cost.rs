@@ -18,12 +18,13 @@ pub enum VoteCost {
 /// What a host has to do with the vote at present.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Role {
+    /// It has the vote.
     Voter,
     /// It has the vote only because a usual voter was missing, and that one is back.
     StandIn,
     /// It was woken to take the vote over.
     Called,
-    /// Neither of these.
+    /// It has no vote, and was not woken for one.
     Bystander,
 }
 
