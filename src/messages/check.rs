@@ -33,6 +33,11 @@ pub const ROWS: &[Row] = &[
         "check its `match`, and whether earlier rules already match those guests",
     ),
     (
+        "guests/none/demo",
+        "No guest of the simulated cluster matches {rules} of the policies.",
+        "`--bundle` simulates your own cluster, and `--world` any other.",
+    ),
+    (
         "votes",
         "{why}",
         "spot keeps enough hosts on by itself; a QDevice would let more of them sleep",

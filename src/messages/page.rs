@@ -37,7 +37,13 @@ pub const ROWS: &[Row] = &[
         "Another hour for {host}?",
         "It stays on for one more hour, or is woken for it.",
     ),
+    ("hour/given", "Done: {host} stays on until {until}.", ""),
     ("hour/by", "the notification link", ""),
+    (
+        "demo/commands",
+        "Commands work too, in another terminal: SPOT_URL={place} SPOT_API_TOKEN={token} {program} history --week",
+        "",
+    ),
     ("start_anyway", "Start anyway", ""),
     ("until_pressed", "until you press", ""),
     ("untested", "not tested yet: [spot test-wake {host}]", ""),

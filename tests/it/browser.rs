@@ -485,6 +485,28 @@ fn a_guest_is_started_by_its_name() {
     });
 }
 
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn another_hour_is_confirmed_with_its_end() {
+    // The window closes 50 minutes after the start.
+    let early =
+        "policies:\n  - { name: early, hosts: [host2], run: [{ from: '06:00', for: 80m }] }";
+    let policy = POLICY.replace("policies:", early).replace("wake:", "enforce: true, wake:");
+    browsed(async |browser| {
+        let home = Home::of(WORLD, &policy);
+        browser.log_in(&home).await;
+        browser.dressed(PHONE, "light").await;
+        browser.until("document.querySelector('form.hour')").await;
+        let height = browser.script("return document.querySelector('.top').offsetHeight").await;
+        assert!(height.as_u64().is_some_and(|it| it < 60), "the header has one line: {height}");
+        // A live update may replace the form between finding and clicking it.
+        browser.script("document.querySelector('form.hour button').click()").await;
+        let said = "document.querySelector('[role=status]').innerText";
+        browser.until(&format!("{said}.includes('host2 stays on until 08:20')")).await;
+        assert_eq!(browser.script(CONTRAST).await, json!([]));
+    });
+}
+
 /// The policy has a wrong address for host5, so its wake fails.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
@@ -633,8 +655,8 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 
 /// `spot demo --page`: the reference day, watched live.
 ///
-/// With `SPOT_PICTURES=FOLDER` it continues until the second morning, and stores the pictures for
-/// the README there.
+/// With `SPOT_PICTURES=FOLDER` it continues until a person asks for host3, and stores the pictures
+/// for the manual there.
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
 fn a_demo_can_be_watched_live_and_accepts_commands() {
@@ -664,6 +686,10 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         );
 
         let password = line.split('`').nth(1).expect("the password is printed");
+        let mut week = spot(folder.path());
+        week.env("SPOT_URL", url).env("SPOT_API_TOKEN", password).args(["history", "--week"]);
+        let week = week.output().expect("it runs");
+        assert!(String::from_utf8_lossy(&week.stdout).contains("it is always on"), "{week:?}");
         browser.goto(&format!("{url}login")).await;
         let field = browser.client.find(Locator::Id("password")).await.expect("a password");
         field.send_keys(password).await.expect("typed");

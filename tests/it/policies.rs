@@ -105,6 +105,19 @@ fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
 }
 
 #[test]
+fn the_demo_names_the_rules_that_match_none_of_its_guests() {
+    let folder = tempfile::tempdir().expect("a folder");
+    let policy = "hosts: { host1: { tier: low } }\nguests:\n\
+                  - { match: { name: router }, pinned: true }\n\
+                  - { match: { name: jellyfin }, otherwise: shutdown }\n";
+    std::fs::write(folder.path().join("home.yaml"), policy).expect("written");
+    let mut demo = Command::new(env!("CARGO_BIN_EXE_spot"));
+    demo.env("TMPDIR", folder.path()).args(["demo", "--policies"]).arg(folder.path());
+    let line = spot_testkit::running::Running::start(&mut demo).says("No guest");
+    assert!(line.contains("matches guests[1] of"), "{line}");
+}
+
+#[test]
 fn every_example_runs_in_the_demo_without_a_violation() {
     for (policies, world) in HOMES {
         let output = Command::new(env!("CARGO_BIN_EXE_spot"))

@@ -12,7 +12,7 @@ mod setup;
 mod stories;
 mod summary;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;
 use std::path::Path;
 use std::sync::Arc;
@@ -24,10 +24,10 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use narrator::{EventPrinter, Narrator};
 use spot_backend::{Backend, Clock, WorkGuard};
-use spot_messages::phrase;
+use spot_messages::{list, phrase};
 use spot_model::{Here, HostName, Mode, Tier};
-use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
+use spot_policy::{GuestTraits, Policy};
 use spot_pve::{
     Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
 };
@@ -86,6 +86,9 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         }
         None => (policy(args.policies.as_deref())?, world(args.world.as_deref())?),
     };
+    if args.policies.is_some() {
+        name_unused_rules(&policy, &world);
+    }
     let mut cast = DemoRoles::of(&policy, &world);
     if let Some(bundle) = &bundle {
         // With a bundle, no commands are added to those in its journal.
@@ -187,9 +190,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
 
 /// Ends with the commands that a new user tries next.
 fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
-    // After `cargo run` the program is not on the path.
-    let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
-    let program = output::plain(&program.to_string_lossy());
+    let program = program();
     let all = [
         (args.page.is_none(), "demo --page 127.0.0.1:8010", phrase!(COMMANDS, "demo/next/page")),
         (args.seed.is_none(), "demo --seed 7", phrase!(COMMANDS, "demo/next/faults")),
@@ -203,6 +204,31 @@ fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
         out += &format!("  {what}:\n    {program} {command}\n");
     }
     Ok(output::raw(out.as_bytes())?)
+}
+
+/// The program as it was called, because after `cargo run` it is not on the path.
+fn program() -> String {
+    let program = std::env::args_os().next().unwrap_or_else(|| "spot".into());
+    output::plain(&program.to_string_lossy())
+}
+
+/// An owner's rules name the guests of another cluster. Without a word, the day would seem to show
+/// what these rules do.
+fn name_unused_rules(policy: &Policy, world: &World) {
+    let rule_of = |guest: &spot_sim::guests::Guest| {
+        let (vmid, kind, tags) = (guest.vmid, guest.kind, &guest.tags());
+        let (name, pool) = (Some(guest.name.as_str()), guest.pool());
+        let rule = policy.guest_rule(&GuestTraits { vmid, kind, name, tags, pool })?;
+        Some(policy.rule_number(rule))
+    };
+    let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
+    let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
+    let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
+    if !unused.is_empty() {
+        let (sentence, remedy) =
+            spot_messages::advice!(CHECK, "guests/none/demo", rules = list(&unused));
+        output::remark(&format!("{sentence} {remedy}"));
+    }
 }
 
 fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {

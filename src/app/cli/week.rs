@@ -31,7 +31,7 @@ pub fn show(console: &Console, week: &Week) -> String {
     let legend = kinds.collect::<Vec<_>>().join(", ");
     let mut paragraph = |text: &str| out += &(console.wrapped("", "  ", text) + "\n");
     if !legend.is_empty() {
-        paragraph(&format!("{legend}. Small letters are planned."));
+        paragraph(&format!("{legend}. Small letters are planned. A dot is off, or not observed."));
     }
     match &week.saves_most {
         Some(change) => {

@@ -14,6 +14,7 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{Text, advice, phrase};
+use spot_planner::ledger::Wants;
 use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, plain};
 
 use super::auth::is_same_origin;
@@ -23,6 +24,8 @@ use crate::service::{Command, CommandReply, LinkKey};
 
 /// A card has the button for this long before its host goes off.
 const OFFERED_BEFORE_SLEEP: Duration = Duration::from_hours(1);
+/// The query of the host's page after the button was pressed.
+const PRESSED: &str = "hour";
 
 pub(super) fn routes() -> Router<Web> {
     Router::new()
@@ -114,6 +117,23 @@ pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     }
 }
 
+/// The answer to the button, on the host's page. It is read from the user's lease, so that a reload
+/// or an old address says nothing that is no longer true.
+pub(super) fn confirmation(ctx: &PageContext<'_>, host: &HostView, query: Option<&str>) -> Markup {
+    let session = ctx.session.as_ref().filter(|_| query == Some(PRESSED));
+    let leases = host.leases.iter().filter(|lease| lease.wants == Wants::On);
+    let own = leases.filter(|lease| session.is_some_and(|session| session.by == lease.by));
+    html! {
+        div.notes id="confirmed" data-live {
+            @if let Some(until) = own.filter_map(|lease| lease.until).max() {
+                p.note.good role="status" {
+                    (ctx.words(&phrase!(PAGE, "hour/given", host = host.name, until)))
+                }
+            }
+        }
+    }
+}
+
 #[derive(Deserialize)]
 struct HourForm {
     /// The CSRF token of the session.
@@ -138,7 +158,7 @@ async fn press_button(
     let goes_off = goes_off_soon(ctx.status(), host);
     let command = Command::AnotherHour { host: host.name.clone(), goes_off };
     match accepted(&ctx, actions::put(&web, command, &session.by).await) {
-        Ok(_) => Redirect::to(&host_path(&host.name)).into_response(),
+        Ok(_) => Redirect::to(&format!("{}?{PRESSED}", host_path(&host.name))).into_response(),
         Err(refused) => *refused,
     }
 }

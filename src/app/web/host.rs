@@ -1,6 +1,6 @@
 //! `GET /host/NAME`: all details of one host, and all actions on it.
 
-use axum::extract::{Path, State};
+use axum::extract::{Path, RawQuery, State};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::Response;
 use maud::{Markup, html};
@@ -12,7 +12,7 @@ use spot_planner::status::{BlockView, ClusterHistory, HostView, Usage, WindowVie
 use super::buttons::HostAction;
 use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
-use super::{Web, actions, history, login, overview, timeline, under_way};
+use super::{Web, actions, another_hour, history, login, overview, timeline, under_way};
 use crate::service::HistorySearch;
 
 /// How many journal entries the page shows.
@@ -24,6 +24,7 @@ pub(super) async fn page(
     State(web): State<Web>,
     headers: HeaderMap,
     Path(name): Path<String>,
+    RawQuery(query): RawQuery,
 ) -> Response {
     if !web.may_read(&headers) {
         return login::login_required(None);
@@ -47,6 +48,7 @@ pub(super) async fn page(
     let body = html! {
         nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
+        (another_hour::confirmation(&ctx, shown, query.as_deref()))
         div.pair {
             section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
             (actions::actions(&ctx, shown))
@@ -54,7 +56,10 @@ pub(super) async fn page(
         div.pair id="why" data-live {
             @if !why.holds.is_empty() {
                 section.card aria-labelledby="why-title" {
-                    h2 id="why-title" { "Blocked for the whole cluster" }
+                    h2 id="why-title" {
+                        @if why.holds.iter().all(|hold| hold.code.is_limit()) { "Limits of this cluster" }
+                        @else { "Blocked for the whole cluster" }
+                    }
                     ul.plain { @for hold in &why.holds { (ctx.blocked(hold)) } }
                 }
             }

@@ -30,7 +30,11 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 p.fault role="alert" { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
             } @else { (best_change(&ctx, &week)) }
         }
-        div.pair {
+        ul.legend id="legend" data-live {
+            @for kind in week.kinds() { li { (key(kind)) (kind_name(kind)) } }
+            li { "Pale colours are planned. Blank is off, or not observed." }
+        }
+        div.pair.weeks {
             @for host in &week.hosts {
                 section.card.week id={ "week-of-" (encoded(host.host.as_str())) } data-live {
                     h2 { a href=(host_path(&host.host)) { (plain(host.host.as_str())) } }
@@ -39,12 +43,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 }
             }
         }
-        div id="legend" data-live {
-            ul.legend {
-                @for kind in week.kinds() { li { (key(kind)) (kind_name(kind)) } }
-                li { "Pale colours are planned. " (phrase!(WEEK, "estimate")) }
-            }
-        }
+        p.small { (phrase!(WEEK, "estimate")) }
         div.pair {
             (tables::coming(&ctx, &overview::windows(&ctx)))
             (energy::energy(ctx.status()))

@@ -1,8 +1,10 @@
 //! The web page of a demo: the real one, with the data of the demo's service, at a speed that can
 //! be watched.
 //!
-//! Viewers may also send commands, because nothing real can break. So the password is printed.
+//! Viewers may also send commands, because nothing real can break. So the password is printed, and
+//! it is the token of the API too.
 
+use std::collections::BTreeMap;
 use std::io::ErrorKind;
 use std::net::SocketAddr;
 use std::os::unix::fs::DirBuilderExt;
@@ -13,11 +15,13 @@ use std::time::Duration;
 use jiff::tz::TimeZone;
 use spot_backend::Backend;
 use spot_messages::phrase;
+use spot_model::HostName;
 use spot_planner::status::Price;
 use spot_pve::Secret;
 use tokio::sync::mpsc;
 
-use super::super::output;
+use super::super::{output, parse};
+use crate::control::ControlServer;
 use crate::service::{self, Service, Submission};
 use crate::web::{self, ProcessCounters, ServiceFeed, Web};
 
@@ -99,6 +103,7 @@ pub async fn open<S: Backend>(
         past: Arc::new(move |from| service::past(&remembered, from)),
         counting: Arc::new(ProcessCounters::default),
     };
+    let api = listen.map(|_| api(folder, service, &feed));
     let settings = web::WebSettings {
         // At full speed a command would be over before it is confirmed.
         password: listen.map(|_| Secret::new(PASSWORD)),
@@ -115,7 +120,37 @@ pub async fn open<S: Backend>(
         ),
         None => phrase!(COMMANDS, "demo/page", place),
     });
-    Ok(Web::new(feed, settings).serve(listener))
+    let mut web = Web::new(feed, settings);
+    if let Some(api) = api {
+        let (token, program) = (PASSWORD, super::program());
+        output::remark(&phrase!(PAGE, "demo/commands", place, token, program));
+        web = web.with_api(api);
+    }
+    Ok(web.serve(listener))
+}
+
+/// The API, through which the command line reaches the demo's service.
+fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceFeed) -> web::Api {
+    let journal = folder.journal();
+    let recall =
+        move |host: Option<&HostName>, since, limit| service::history(&journal, host, since, limit);
+    let control = ControlServer {
+        mailbox: feed.mailbox.clone(),
+        published: service.published(),
+        entries: service.entries(),
+        read_history: Arc::new(recall),
+        read_past: feed.past.clone(),
+        backup_took: Arc::new(|_| None),
+        // A demo has no spot.yaml that could change or be reloaded.
+        outdated: Arc::new(|| None),
+        upkeep: mpsc::channel(1).0,
+    };
+    let token = web::ApiToken { secret: Secret::new(PASSWORD), read_only: false };
+    let tokens = web::ApiTokens::default();
+    tokens.replace(BTreeMap::from([("demo".to_owned(), token)]));
+    let parsers =
+        web::ValueParsers { time: parse::time, duration: parse::duration, guest: parse::guest };
+    web::Api { control, tokens, parsers }
 }
 
 #[cfg(test)]
