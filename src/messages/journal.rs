@@ -125,7 +125,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "sleep_postponed/may",
-        "{host} stays on for up to six minutes, to see whether the load of guest {guest} lasts",
+        "{host} stays on for some minutes, to see whether guest {guest} is in use",
         "",
     ),
     ("postponement_ended", "the power-off of {host} no longer waits for a guest in use", ""),

@@ -83,6 +83,7 @@ pub const ROWS: &[Row] = &[
     ("at_work/guest", "guest {guest} is in use", ""),
     ("at_work/was", "guest {guest} was in use a moment ago", ""),
     ("at_work/may", "guest {guest} has had load lately, and may be in use", ""),
+    ("at_work/unwatched", "spot has just started, and checks whether guest {guest} is in use", ""),
     ("pressure", "there is not enough free memory or CPU on {hosts}", "[spot down {host}]"),
     ("pressure/lost", "it failed while it ran guests to relieve {hosts}", ""),
     ("pressure/room", "there is enough free memory and CPU on {hosts} again", ""),
@@ -158,6 +159,7 @@ pub const ROWS: &[Row] = &[
     ("cheapest/unknown", "no prices yet", ""),
     // Why a guest is shut down while its host stays on.
     ("timed/closed", "none of its windows is open", ""),
+    ("timed/held", "{condition} (policy {policy}), and {host} cannot be powered off", ""),
     ("timed/rested", "{condition} (policy {policy})", ""),
     // What wakes a host outside its schedule, or lets it power off.
     ("demand/knock", "a magic packet for it keeps it on", ""),

@@ -1,6 +1,7 @@
 //! `in_use` of a guest's rule: whether `spot` waits while the guest is in use, and what counts as
 //! use.
 
+use std::fmt;
 use std::time::Duration;
 
 use serde_json::json;
@@ -65,13 +66,19 @@ impl UseSettings {
     }
 }
 
+impl fmt::Display for BytesPerSecond {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.0 {
+            bytes if bytes % 1_000_000 == 0 => write!(f, "{} MB/s", bytes / 1_000_000),
+            bytes if bytes >= 1_000 => write!(f, "{} kB/s", bytes / 1_000),
+            bytes => write!(f, "{bytes} B/s"),
+        }
+    }
+}
+
 impl Describe for BytesPerSecond {
     fn said(&self) -> String {
-        match self.0 {
-            bytes if bytes % 1_000_000 == 0 => format!("{} MB/s", bytes / 1_000_000),
-            bytes if bytes >= 1_000 => format!("{} kB/s", bytes / 1_000),
-            bytes => format!("{bytes} B/s"),
-        }
+        self.to_string()
     }
 }
 

@@ -356,3 +356,37 @@ fn the_status_names_the_guest_in_use_and_its_limit_and_announces_no_earlier_end(
         assert_eq!(host2.reasons_end(), None, "{}", status.at);
     }
 }
+
+#[test]
+fn the_measures_of_a_use_are_named() {
+    for (story, signs) in [
+        (
+            "in-use-a-film-has-just-begun-on-an-idle-host",
+            "from 10 % of its processors and from 1 MB/s over its network cards and disks",
+        ),
+        ("in-use-by-a-signal", "while streams > 0 holds or its signal cannot be read"),
+    ] {
+        let statuses = Said::of_story(story).statuses.take();
+        let mut guests = statuses.iter().flat_map(|status| &status.guests);
+        let said = guests.find_map(|guest| guest.use_signs());
+        assert_eq!(said, Some(format!("It counts as in use {signs}.")), "{story}");
+    }
+}
+
+#[test]
+fn in_use_is_recommended_only_for_a_rule_without_it() {
+    for (key, is_recommended) in
+        [("", true), (", in_use: wait", false), (", in_use: ignore", false)]
+    {
+        let text = format!(
+            "home: single\nexpect: []\nbegins: Mon 10:00\nends: Mon 14:00\npolicy:\n  \
+             hosts: {{ host1: {{ tier: medium, mac: 'a8:a1:59:00:00:01', wake: {{ proven: true }} }} }}\n  \
+             guests: [{{ match: {{ any: true }}, otherwise: shutdown{key} }}]\n"
+        );
+        let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
+        let lines = block_on_local(spot::story::record(&reading.story.expect("valid"))).lines;
+        let notice = lines.iter().find(|line| line.what.contains("will be powered off"));
+        let notice = &notice.expect("the power-off is announced").what;
+        assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");
+    }
+}

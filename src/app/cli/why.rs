@@ -107,6 +107,7 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
             Some(until) => phrase!(COMMANDS, "guest/was_in_use", until = console.when(until)),
             None => phrase!(COMMANDS, "guest/in_use"),
         });
+        lines.extend(one.use_signs().map(|signs| plain(&signs)));
         if let Some(limit) = in_use.limit {
             lines.push(phrase!(COMMANDS, "guest/use_limit", until = console.when(limit)));
         }

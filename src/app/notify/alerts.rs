@@ -362,11 +362,14 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     // A person who pressed the power button was never told when the host goes off.
     let untold = reason.code == ReasonCode::ByHand;
     let is_busy = |guest: &GuestView| guest.in_use.is_some_and(|it| it.over_at.is_none());
-    let interrupts = guests().filter(|guest| is_stopped(guest)).any(|guest| match reason.code {
-        // Whoever asked for the lease was told its end, so it matters only to a guest in use.
-        ReasonCode::LeaseAwake => guest.in_use.is_some(),
-        _ => !ceased(reason) || is_busy(guest),
-    });
+    let interrupted =
+        guests().filter(|guest| is_stopped(guest)).filter(|guest| match reason.code {
+            // Whoever asked for the lease was told its end, so it matters only to a guest in use.
+            ReasonCode::LeaseAwake => guest.in_use.is_some(),
+            _ => !ceased(reason) || is_busy(guest),
+        });
+    let interrupted: Vec<&GuestView> = interrupted.collect();
+    let interrupts = !interrupted.is_empty();
     let severity = if untold || interrupts { Severity::Warning } else { Severity::Remark };
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
     let (mut said, after) = if reason.code == ReasonCode::Notice {
@@ -377,7 +380,8 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         let after = if ceased(reason) { A_PAUSE } else { AT_ONCE };
         (advice!(NOTICES, "sleeps", host = name, until, why), after)
     };
-    if interrupts && reason.code != ReasonCode::AtWork {
+    let mut rules = interrupted.iter().filter_map(|guest| guest.rule.as_ref());
+    if reason.code != ReasonCode::AtWork && rules.any(|rule| !rule.has_in_use) {
         said.1 = format!("{}; {}", said.1, phrase!(NOTICES, "sleeps/guests"));
     }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);

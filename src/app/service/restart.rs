@@ -3,6 +3,14 @@
 //!
 //! They are saved whenever they change. After a quick restart all of them go on. After a longer
 //! absence nobody knows what happened meanwhile, so the timers begin anew.
+//!
+//! The rest of the service's memory is not saved, because the next service does without it:
+//!
+//! - `activity`: uses are entries, and it watches for a burst before it interrupts a guest.
+//! - `door_addresses`: clients that only reconnect are entries, and count as having just called.
+//! - `sockets`: one that was switched off is an entry, and is switched on in the first turn.
+//! - `policy_updates`: the source of policies is read again at the start.
+//! - `latest_time`: the last sign of life stands for it, and no entry is later than that.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -67,6 +75,7 @@ impl<S: Backend> Service<S> {
         let saved: Timers = json.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
         let now = self.backend.now().civil;
         if let Some(alive) = self.restart.previous_alive {
+            self.latest_time.resume(alive);
             let absence =
                 Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
             let newly_armed = saved.dry_run && self.settings.mode == Mode::Act;

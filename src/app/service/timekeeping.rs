@@ -44,6 +44,11 @@ pub(super) fn check_clock(seen: &Observation, here: &Here, ledger: &Ledger) -> C
 pub(super) struct LatestTime(Option<Timestamp>);
 
 impl LatestTime {
+    /// Takes over the time that the clock showed to the previous service.
+    pub fn resume(&mut self, alive: Timestamp) {
+        self.0 = self.0.max(Some(alive));
+    }
+
     /// Whether the clock has stepped back a little, and has not reached that time again.
     pub fn repeats(&mut self, now: Timestamp) -> bool {
         let repeats = self.0.is_some_and(|latest| now < latest && latest <= now + APART);

@@ -2,7 +2,8 @@
 //! rule and its host. The same is kept for the own load of a host with `idle:`.
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
-//! ends nor prolongs it.
+//! ends nor prolongs it. A burst that is not yet use is known only to the service that saw it, so a
+//! new service first watches for the next one.
 
 use std::time::Duration;
 
@@ -17,11 +18,14 @@ use super::facts::{Facts, Guest};
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
 use crate::ledger::{Entry, GuestRecord, LastUse, Ledger};
 
-/// A host or guest that has just come up is busy with its own start: that is neither use nor
+/// A host or guest that has just come up is busy with its own start: that alone is neither use nor
 /// idleness.
 pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 /// Unless the policy says otherwise, a use is over when there has been none for this long.
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
+/// After this time a new service has seen a burst of every use: the longest pause between two, and
+/// the looks that a rate needs.
+const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
 /// A rate is that between the figures of two looks, and those are some seconds old. So it may
 /// contain the traffic of a backup for this long after the first look without one.
 const RATE_LAGS_BY: Duration = Duration::from_secs(40);
@@ -76,6 +80,11 @@ pub fn quiet_for(facts: &Facts<'_>, guest: Guest<'_>) -> Duration {
     Measures::of(facts, guest).quiet_for
 }
 
+/// From which figures a guest has load; `None` if only its signal counts.
+pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Thresholds> {
+    Measures::of(facts, guest).thresholds
+}
+
 /// The load of a guest as far as it has been watched.
 pub fn load_record<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> Option<&'a LoadRecord> {
     facts.seen.activity.guests.get(&guest.vmid)
@@ -89,15 +98,40 @@ pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
     let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
     let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
     // Missing figures begin no sleep, but do not call one off either.
-    let is_awaited = record.sample == LoadSample::Awaited
-        && use_settings(guest).is_some()
-        && !facts.is_leaving(&guest.host);
-    if is_awaited { state.max(UseState::Uncertain) } else { state }
+    let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
+    let is_unknown = (is_awaited || is_unwatched(facts, guest)) && !facts.is_leaving(&guest.host);
+    if is_unknown { state.max(UseState::Uncertain) } else { state }
+}
+
+/// Whether a guest may be between two bursts, of which this service could not see the first.
+pub fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    watched_from(facts, guest).is_some_and(|from| facts.now < from)
+}
+
+/// From when this service knows the bursts of a guest, if its load can delay a scheduled end.
+fn watched_from(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    let delays_ends = use_settings(guest).is_some()
+        || guest.record.brought_up.is_some()
+        || idle_rule(facts, &guest.host).is_some();
+    let has_bursts = delays_ends && thresholds(facts, guest).is_some();
+    facts.ledger.started.filter(|_| has_bursts).map(|started| started + WATCHES_FOR)
+}
+
+/// From when load that is not yet use delays an interruption that is `due`. That time does not run
+/// while the guest or the service is starting, because no load could prove to be use in it.
+pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) -> Timestamp {
+    let started = measured_from(guest.record).max(watched_from(facts, guest));
+    let started = started.filter(|_| !facts.is_leaving(&guest.host));
+    started.map_or(due, |started| started.min(facts.now).max(due))
 }
 
 /// From when the load of a guest counts, if no person started it.
 pub(super) fn measured_from(record: &GuestRecord) -> Option<Timestamp> {
     record.runs().filter(|_| !record.started_manually).map(|last| last.at + BUSY_STARTING_FOR)
+}
+
+fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    measured_from(guest.record) > Some(facts.now)
 }
 
 /// The activity of guests and hosts, with one more look.
@@ -129,9 +163,13 @@ pub fn observe(
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let known = before.guests.get(&guest.vmid).copied();
         let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
-        let record = load::after_look(last, guest_sample(facts, guest, &last), now);
+        let record = match guest_sample(facts, guest, &last) {
+            LoadSample::Load if is_starting(facts, guest) => load::after_look_at_start(last, now),
+            sample => load::after_look(last, sample, now),
+        };
         // Most guests never have load, and there may be thousands of them.
-        if record.stretch.is_some() || record.sample != LoadSample::Quiet {
+        let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
+        if !is_quiet || is_unwatched(facts, guest) {
             activity.guests.insert(guest.vmid, record);
         }
     }
@@ -195,6 +233,8 @@ fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: &LoadRecord) -> L
     let measures = Measures::of(facts, guest);
     let by_signal = measures.condition.map(|condition| signal_sample(facts, condition));
     let by_load = measures.thresholds.map(|it| load_sample(facts, guest, it, previous));
+    // The figures of a guest that has just started come one after the other.
+    let by_load = by_load.filter(|it| *it == LoadSample::Load || !is_starting(facts, guest));
     match (by_signal, by_load) {
         (Some(decisive @ (LoadSample::Use | LoadSample::Unreadable)), _) => decisive,
         (Some(sample), None | Some(LoadSample::Quiet)) | (_, Some(sample)) => sample,
@@ -223,9 +263,6 @@ fn load_sample(
     thresholds: Thresholds,
     previous: &LoadRecord,
 ) -> LoadSample {
-    if measured_from(guest.record) > Some(facts.now) {
-        return LoadSample::Quiet;
-    }
     let is_measured = guest.status != RunState::Unknown && !is_being_copied(facts, guest);
     let Some(cpu) = guest.cpu.filter(|_| is_measured) else { return LoadSample::Unmeasured };
     let covers_gap = previous.sample == LoadSample::Unmeasured

@@ -14,7 +14,9 @@ use jiff::Timestamp;
 use spot_messages::coded;
 use spot_model::{GuestKind, HostName};
 
-use super::activity::{idle_rule, load_record, quiet_for, use_settings, use_state};
+use super::activity::{
+    idle_rule, load_record, quiet_for, spikes_count_from, use_settings, use_state,
+};
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
 use super::load::{SPIKES_DELAY_AT_MOST, UseState};
@@ -41,6 +43,11 @@ pub struct SleepWatch {
 /// Whether a guest is in use, and its rule says to wait for that.
 pub fn is_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     use_settings(guest).is_some() && use_state(facts, guest).is_in_use()
+}
+
+/// The same, or it has load that may still turn out to be use. Such a guest is not stopped yet.
+pub fn may_be_waited_for(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    use_settings(guest).is_some() && use_state(facts, guest) != UseState::Unused
 }
 
 /// Until when at the latest the sleep of its host waits for a guest, if it does at all.
@@ -95,7 +102,9 @@ pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestam
     let limit = limit(facts, guest, Postponement { due, is_saving: false })?;
     let limit = match use_state(facts, guest) {
         UseState::Unused => return None,
-        UseState::Uncertain => limit.min(due + SPIKES_DELAY_AT_MOST),
+        UseState::Uncertain => {
+            limit.min(spikes_count_from(facts, guest, due) + SPIKES_DELAY_AT_MOST)
+        }
         UseState::Paused { .. } | UseState::Active => limit,
     };
     let is_outside = guest.rule?.window_at(due).0.is_none();

@@ -83,6 +83,13 @@ pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> Loa
     LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use), ..before }
 }
 
+/// The record after a look at a guest that has load while it may still be starting. That is no use
+/// however long it lasts, but it may be the first burst of one.
+pub fn after_look_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
+    let stretch = Some(LoadStretch { since: now, until: None, is_use: false });
+    LoadRecord { sample: LoadSample::Load, stretch, ..after_look(before, LoadSample::Quiet, now) }
+}
+
 /// The stretch to which load at `now` belongs.
 fn with_load(last: Option<LoadStretch>, now: Timestamp) -> LoadStretch {
     match last {

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::codes;
+use spot_messages::{codes, list, phrase};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid};
-use spot_policy::{GuestRule, GuestTraits, Matcher, Otherwise, Policy};
+use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
 use crate::ledger::{GuestRecord, GuestState, Lease, Ledger, StopCause};
 use crate::plan::{Forecast, GuestUse, Plan};
@@ -73,6 +73,12 @@ pub struct GuestRuleView {
     pub prefer: Vec<HostName>,
     pub otherwise: OtherwiseCode,
     pub pinned: bool,
+    /// It has the key `in_use`, whatever that says.
+    #[serde(default)]
+    pub has_in_use: bool,
+    /// The condition of `in_use.when`.
+    #[serde(default)]
+    pub in_use_when: Option<String>,
 }
 
 impl From<&GuestRule> for GuestRuleView {
@@ -83,7 +89,14 @@ impl From<&GuestRule> for GuestRuleView {
             Otherwise::ShutDown => OtherwiseCode::ShutDown,
             Otherwise::KeepAwake => OtherwiseCode::KeepAwake,
         };
-        GuestRuleView { prefer: rule.prefer.clone(), otherwise, pinned: rule.pinned }
+        let when = rule.use_settings().and_then(|settings| settings.when.as_ref());
+        GuestRuleView {
+            prefer: rule.prefer.clone(),
+            otherwise,
+            pinned: rule.pinned,
+            has_in_use: rule.in_use.is_some(),
+            in_use_when: when.map(ToString::to_string),
+        }
     }
 }
 
@@ -204,6 +217,20 @@ fn with_needs(
 }
 
 impl GuestView {
+    /// The sentence that says by which measures it is in use, if it is.
+    pub fn use_signs(&self) -> Option<String> {
+        let GuestUse { cpu_percent, bytes_per_second, .. } = self.in_use?;
+        let when = self.rule.as_ref().and_then(|rule| rule.in_use_when.as_ref());
+        let rate = bytes_per_second.map(BytesPerSecond);
+        let signs = [
+            cpu_percent.map(|percent| phrase!(COMMANDS, "guest/use_signs/cpu", percent)),
+            rate.map(|rate| phrase!(COMMANDS, "guest/use_signs/traffic", rate)),
+            when.map(|condition| phrase!(COMMANDS, "guest/use_signs/signal", condition)),
+        ];
+        let signs = list(signs.into_iter().flatten());
+        (!signs.is_empty()).then(|| phrase!(COMMANDS, "guest/use_signs", signs))
+    }
+
     pub fn is_stopped(&self) -> bool {
         self.status.as_str() == RunState::Stopped.word()
     }

@@ -7,7 +7,7 @@ use spot_model::{GuestFacts, HostName, ObservedTask, Question, REPORTED_WITHIN, 
 use super::inhibit::inhibitors;
 use super::shutdown::{finishes, may_shut_down};
 use crate::plan::context::PlanContext;
-use crate::reasons::in_use::is_waited_for;
+use crate::reasons::in_use::may_be_waited_for;
 use crate::reasons::{Guest, GuestScope, Reason};
 
 /// The guests on `host`, running or among those `coming`, that have a card which `vmid` needs.
@@ -47,7 +47,7 @@ pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let others =
         |one: &Reason| matches!(one.guests, GuestScope::Only(other) if other != guest.vmid);
     let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.has_schedule();
-    stops && !is_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
+    stops && !may_be_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
 }
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.

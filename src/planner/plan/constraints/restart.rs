@@ -2,6 +2,7 @@
 
 use spot_model::{GuestKind, HostName};
 
+use super::affinity::along;
 use crate::plan::context::PlanContext;
 use crate::reasons::activity::{use_settings, use_state};
 use crate::reasons::load::UseState;
@@ -10,17 +11,21 @@ use crate::reasons::{Guest, GuestScope, May, ReasonSource, blocked};
 /// The way back to a preferred host saves nothing, so it waits for the end of a use without any
 /// limit. A move that relieves a full host waits only if the guest's rule says so, and one that a
 /// person asked for does not wait.
+///
+/// The HA manager moves the partners of a guest along, so their use counts too.
 pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
-    let restarts = guest.kind == GuestKind::Ct && guest.rule.is_some_and(|rule| rule.restart);
-    if !restarts || use_state(ctx, guest) == UseState::Unused {
-        return Ok(());
-    }
     let bringing = || ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
     let is_asked_for =
         bringing().any(|it| it.commanded() && it.guests == GuestScope::Only(guest.vmid));
     let relieves = bringing().any(|reason| matches!(reason.source, ReasonSource::Pressure { .. }));
-    if is_asked_for || (relieves && use_settings(guest).is_none()) {
-        return Ok(());
+    let waits = |moved: Guest<'_>| {
+        let restarts = moved.kind == GuestKind::Ct && moved.rule.is_some_and(|rule| rule.restart);
+        let may_wait = restarts && (!relieves || use_settings(moved).is_some());
+        (may_wait && use_state(ctx, moved) != UseState::Unused).then_some(moved.vmid)
+    };
+    let in_use = waits(guest).or_else(|| along(ctx, guest, target).into_iter().find_map(waits));
+    match in_use.filter(|_| !is_asked_for) {
+        Some(vmid) => blocked!("guest_in_use", host = target, guest = vmid).temporary(),
+        None => Ok(()),
     }
-    blocked!("guest_in_use", host = target, guest = guest.vmid).temporary()
 }

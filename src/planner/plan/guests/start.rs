@@ -22,7 +22,9 @@ use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::constraints::{needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
-use crate::reasons::{Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, timed};
+use crate::reasons::{
+    Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, outage, timed,
+};
 
 /// A host that has been up for this long without a `startall` task will not run one.
 const STARTALL_BEGINS_WITHIN: Duration = Duration::from_secs(900);
@@ -101,10 +103,17 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     // If the host stays on, the guests that were stopped there are started again.
     let host_stays_on = !ctx.leaving(host) || was_stopped_in_vain(ctx, guest);
     ctx.desired_state(host).is_some_and(DesiredState::brings_guests)
-        || (host_stays_on && needs_no_new_reason(ctx, guest))
+        || (host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest))
         || has_retreated(guest)
         || ctx.returns_after_test(host, guest.vmid)
         || is_host_in_use_again(ctx, guest)
+}
+
+/// Whether a guest that stops with its host stays down, because an outage wants that host off.
+fn awaits_mains(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+        && !ctx.wanted(&guest.host)
+        && outage::of(ctx, &guest.host, None).is_some()
 }
 
 /// Whether a guest starts whenever its host is on. One that `spot` stopped for an earlier sleep of

@@ -19,7 +19,9 @@ use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle}
 use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::rules::{fallback_hosts, waits};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
-use crate::reasons::activity::{load_record, quiet_for, use_settings, use_state};
+use crate::reasons::activity::{
+    is_unwatched, load_record, quiet_for, spikes_count_from, use_settings, use_state,
+};
 use crate::reasons::in_use::{self, SleepWatch};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
 use crate::reasons::wake_card::is_expected_to_wake;
@@ -280,12 +282,15 @@ fn while_uncertain(
         let over_at = load_record(ctx, other)?.last_use? + quiet_for(ctx, other);
         Some(over_at.min(in_use::limit(ctx, other, sleep)?).min(ctx.now))
     });
-    let since = use_ends.fold(sleep.due, Timestamp::max);
+    let since = spikes_count_from(ctx, guest, use_ends.fold(sleep.due, Timestamp::max));
     let until = limit.min(since + SPIKES_DELAY_AT_MOST);
     let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
     let is_too_late = stops.any(|request| request.hosts() == [host])
         || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
-    let text = coded!(REASONS, "at_work/may", guest = guest.vmid);
+    let text = match is_unwatched(ctx, guest) {
+        true => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
+        false => coded!(REASONS, "at_work/may", guest = guest.vmid),
+    };
     let reason = Reason { until: Some(until), ..Reason::new(ReasonSource::Postponed, text, since) };
     (ctx.now < until && !is_too_late).then_some(reason)
 }

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
 use crate::plan::context::PlanContext;
-use crate::reasons::activity::use_state;
+use crate::reasons::activity::{thresholds, use_state};
 use crate::reasons::in_use::limit_after_lease;
 use crate::reasons::load::UseState;
 
@@ -18,6 +18,12 @@ pub struct GuestUse {
     pub over_at: Option<Timestamp>,
     /// While an interruption waits for it: until when at the latest.
     pub limit: Option<Timestamp>,
+    /// The share of its processors from which it has load, if that counts.
+    #[serde(default)]
+    pub cpu_percent: Option<u32>,
+    /// The traffic from which it has load, if that counts.
+    #[serde(default)]
+    pub bytes_per_second: Option<u64>,
 }
 
 /// The plan is made again when one of these uses is over or reaches its limit.
@@ -32,7 +38,10 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
         let limits = ctx.use_limits.get(&guest.vmid).copied().into_iter();
         let limit = limits.chain(limit_after_lease(ctx, guest)).min();
         over_at.into_iter().chain(limit).for_each(|at| _ = ctx.waits_until(at));
-        in_use.insert(guest.vmid, GuestUse { over_at, limit });
+        let thresholds = thresholds(ctx, guest);
+        let cpu_percent = thresholds.and_then(|it| it.cpu_percent);
+        let bytes_per_second = thresholds.and_then(|it| it.bytes_per_second);
+        in_use.insert(guest.vmid, GuestUse { over_at, limit, cpu_percent, bytes_per_second });
     }
     in_use
 }
