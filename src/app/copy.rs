@@ -1,8 +1,8 @@
 //! The simulated cluster that is closest to an observed one, for bundles and for `spot advise`.
 //!
-//! It has the hosts with their votes and processors, the storages, the backup jobs, and of each
-//! guest what decides whether it can move. Every name passes the maker's [`Names`], and other texts
-//! are taken only in forms that cannot hold a secret.
+//! It has the hosts with their votes, processors and bridges, the storages, the backup jobs, and of
+//! each guest what decides whether it can move. Every name passes the maker's [`Names`], and other
+//! texts are taken only in forms that cannot hold a secret.
 
 mod guests;
 mod names;
@@ -11,13 +11,13 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 pub use names::{NameKind, Names, is_word};
-use names::{is_technical, is_version};
+use names::{further_bridges, is_technical, is_version};
 use serde_json::{Value, json};
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::processor::CpuVendor;
 use spot_model::{
     BackupJob, BackupSelection, CpuModel, HostName, Observation, PowerDeviceKind, Question, Tier,
-    Vmid,
+    USUAL_ARCHITECTURE, Vmid,
 };
 use spot_planner::ledger::Ledger;
 use spot_policy::{Policy, Serves};
@@ -89,6 +89,7 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         if let Some(model) = reported.or(record.processor.as_ref()) {
             host["processor"] = processor(model, names);
         }
+        add_equipment(&mut host, found, name, names);
         hosts.push(host);
     }
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
@@ -140,6 +141,26 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         world["config_version"] = version.into();
     }
     world
+}
+
+/// A host whose bridges were never read gets all that guests use, because what is not known stands
+/// against no move.
+fn add_equipment(host: &mut Value, found: &Original<'_>, name: &HostName, names: &mut Names<'_>) {
+    let Original { seen, ledger, .. } = *found;
+    let observed = seen.equipment.get(name).map(|it| it.equipment.clone()).unwrap_or_default();
+    let mut equipment = ledger.host(name).equipment.updated_by(&observed);
+    if equipment.bridges.is_empty() {
+        let facts = seen.guests.keys().filter_map(|vmid| seen.guest_facts(*vmid));
+        equipment.bridges.extend(facts.flat_map(|facts| facts.bridges.iter().cloned()));
+    }
+    let bridges = further_bridges(&equipment.bridges, names);
+    if !bridges.is_empty() {
+        host["bridges"] = bridges.into();
+    }
+    let architecture = equipment.architecture();
+    if architecture != USUAL_ARCHITECTURE && is_technical(architecture) {
+        host["architecture"] = architecture.into();
+    }
 }
 
 /// Adds the machines as the journal last saw them, and a BMC or a socket for each way.

@@ -6,6 +6,7 @@ pub const ROWS: &[Row] = &[
     ("reads", "Reading the cluster. That takes some seconds, and changes nothing.", ""),
     ("reads/history", "Reading the history of the guests, {all} in all.", ""),
     ("gap/history", "the history of guest {guest} could not be read: {why}", ""),
+    ("gap/report", "the report of {host} could not be read: {why}", ""),
     ("gap", "Not everything could be read, so the advice may be incomplete:", ""),
     // When each host is needed.
     ("title/needs", "When each host is needed", ""),
@@ -226,6 +227,11 @@ pub const ROWS: &[Row] = &[
         "PVE does not know the address of {guest}; write `--door {vmid}=ADDRESS:PORTS`",
         "",
     ),
+    (
+        "door/capability",
+        "For a door the service needs the capability CAP_NET_RAW, with which it could read all traffic of its machine. `--door GUEST=none` declines a door.",
+        "",
+    ),
     ("price/odd", "`{text}` is not a price; write it like 0.32 or \"0.32 EUR\"", ""),
     // The policy.
     ("title/policy", "The policy", ""),
@@ -240,6 +246,7 @@ pub const ROWS: &[Row] = &[
         "These hosts are woken for PVE's backups, which would otherwise fail or skip their guests.",
         "",
     ),
+    ("key/assumed", "This is assumed. Write the true figure if you know it.", ""),
     ("host/always_on", "{host} is always on.", ""),
     (
         "host/no_mac",
@@ -432,6 +439,14 @@ pub const ROWS: &[Row] = &[
         "next/config/failed",
         "spot.yaml is unchanged ({why}). Add this to it, and reload the service:",
         "",
+    ),
+    (
+        "next/capability",
+        "The doors wake nothing until the service has the capability CAP_NET_RAW. In a container, add NET_RAW to `cap_add`, as compose.yaml shows. Otherwise run this as root on the machine of spot:",
+        "mkdir -p /etc/systemd/system/spot.service.d\n\
+         cp /usr/share/doc/spot/examples/raw-frames.conf /etc/systemd/system/spot.service.d/\n\
+         systemctl daemon-reload\n\
+         systemctl restart spot",
     ),
     ("next/move", "spot moves these guests as soon as it is armed. This has it move them now:", ""),
     ("next/mac", "Add the `mac:` of {hosts} to the policy.", ""),

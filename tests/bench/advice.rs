@@ -5,8 +5,9 @@
 //! test wakes, lets guests be shut down, and says where the proposed doors are. The `houses` live
 //! four weeks under the proposal as it is.
 //!
-//! `SPOT_ADVICE_HOMES` sets the number of homes, `SPOT_ADVICE_FIRST` the seed of the first,
-//! `SPOT_ADVICE_HOUSES` the number of houses, and `SPOT_ADVICE_WEEKS` their weeks.
+//! `SPOT_ADVICE_REGULAR`, `SPOT_ADVICE_IRREGULAR` and `SPOT_ADVICE_HOUSES` set how many of each
+//! kind are played, `SPOT_ADVICE_FIRST` the lowest seed, and `SPOT_ADVICE_WEEKS` the weeks of a
+//! house. `SPOT_ADVICE_LARGE=0` leaves out the advice for 30 guests, whose CPU time is measured.
 //!
 //! Prints a line for each home to standard error, and ends standard output with one line of JSON.
 
@@ -17,8 +18,7 @@ mod houses;
 
 use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
-use std::ops::Range;
-use std::sync::atomic::{AtomicU64, Ordering};
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::time::Duration;
 
 use homes::DrawnHome;
@@ -37,7 +37,8 @@ use spot_policy::{Policy, Qnetd};
 use spot_sim::World;
 use spot_testkit::sample::size;
 
-const HOMES: u64 = 100;
+const REGULAR_HOMES: u64 = 12;
+const IRREGULAR_HOMES: u64 = 8;
 const HOUSES: u64 = 4;
 const WEEKS_OF_A_HOUSE: u64 = 4;
 /// When the advice is given; the week that is lived follows at once.
@@ -69,21 +70,28 @@ struct Outcome {
 }
 
 fn main() {
-    let (first, count) = (size("SPOT_ADVICE_FIRST", 1, 1), size("SPOT_ADVICE_HOMES", HOMES, HOMES));
-    let large = (count >= HOMES).then(|| {
+    let setting = |variable: &str, usual: u64| size(variable, usual, usual);
+    let first = setting("SPOT_ADVICE_FIRST", 1);
+    let large = (setting("SPOT_ADVICE_LARGE", 1) > 0).then(|| {
         let before = cpu_time();
         block_on_local(advised(&DrawnHome::large()));
         cpu_time() - before
     });
-    let outcomes = on_all_cores(first..first + count, |seed| block_on_local(lived(seed)));
-    let weeks = size("SPOT_ADVICE_WEEKS", WEEKS_OF_A_HOUSE, WEEKS_OF_A_HOUSE) as u32;
-    let houses = on_all_cores(1..size("SPOT_ADVICE_HOUSES", HOUSES, HOUSES) + 1, |seed| {
+    let seeds = |regular: bool, count: u64| {
+        (first..).filter(move |seed| DrawnHome::of(*seed).regular == regular).take(count as usize)
+    };
+    let homes = seeds(true, setting("SPOT_ADVICE_REGULAR", REGULAR_HOMES))
+        .chain(seeds(false, setting("SPOT_ADVICE_IRREGULAR", IRREGULAR_HOMES)));
+    let outcomes = on_all_cores(homes, |seed| block_on_local(lived(seed)));
+    let weeks = setting("SPOT_ADVICE_WEEKS", WEEKS_OF_A_HOUSE) as u32;
+    let houses = on_all_cores(first..first + setting("SPOT_ADVICE_HOUSES", HOUSES), |seed| {
         let outcome = block_on_local(House::of(seed).lived(weeks));
         let HouseOutcome { hours_off, best_hours_off, uses_cut_off, uses, guests_harmed, .. } =
             outcome;
         eprintln!(
             "house {seed}: off {hours_off:.0} h of {best_hours_off:.0}, {uses_cut_off} of {uses} \
-             uses cut off, {guests_harmed} guests harmed"
+             uses cut off, {} begun while off, {guests_harmed} guests harmed",
+            outcome.uses_begun_while_off
         );
         outcome
     });
@@ -101,11 +109,14 @@ fn main() {
     println!("{line}");
 }
 
-fn on_all_cores<T: Send>(seeds: Range<u64>, outcome: impl Fn(u64) -> T + Sync) -> Vec<T> {
-    let next = AtomicU64::new(seeds.start);
+fn on_all_cores<T: Send>(
+    seeds: impl Iterator<Item = u64>,
+    outcome: impl Fn(u64) -> T + Sync,
+) -> Vec<T> {
+    let (seeds, next) = (Vec::from_iter(seeds), AtomicUsize::new(0));
     let work = || {
         let taken = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        Vec::from_iter(taken.take_while(|seed| *seed < seeds.end).map(&outcome))
+        Vec::from_iter(taken.map_while(|at| seeds.get(at).copied()).map(&outcome))
     };
     std::thread::scope(|scope| {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
@@ -155,6 +166,13 @@ async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
         }
     }
     let advice = WholeAdvice::proposing(&home, &answers).expect("a proposal");
+    if std::env::var_os("DBG").is_some() {
+        eprintln!(
+            "{}\n{:?}",
+            advice.proposal.as_ref().unwrap().text,
+            Vec::from_iter(advice.needs.iter().map(|it| &it.notes))
+        );
+    }
     let (trial, _) = Trial::of(&home, &advice).expect("a copy");
     (advice, trial.play(|_| {}).await)
 }
@@ -250,9 +268,22 @@ async fn lived(seed: u64) -> Outcome {
     let Outcome { forecast, saved, hours_off, hours_in_use, hours_missed, .. } = outcome;
     eprintln!(
         "home {seed} ({drawn}): off {hours_off:.0} h of {best_hours_off:.0}, saved {saved:.0} Wh of \
-         {forecast:.0} forecast, missed {hours_missed:.1} h of {hours_in_use:.0} in use, {} doors",
-        doors.len()
+         {forecast:.0} forecast, missed {hours_missed:.1} h of {hours_in_use:.0} in use, {} doors, \
+         longest wait {} s, {hours_off_lost:.1} h lost to monitors and mounts",
+        doors.len(),
+        outcome.waits.iter().max().map_or(0, Duration::as_secs)
     );
+    if std::env::var_os("DBG").is_some() {
+        eprintln!(
+            "{:?}\n{:#?}\n{}",
+            doors,
+            week.missed
+                .iter()
+                .map(|it| format!("{} {} {}", it.guest, it.from, it.until))
+                .collect::<Vec<_>>(),
+            json!(week.hosts)
+        );
+    }
     outcome
 }
 
@@ -294,6 +325,7 @@ fn summary_of_houses(all: &[HouseOutcome]) -> Value {
         "houses": all.len(),
         "uses": all.iter().map(|house| house.uses).sum::<usize>(),
         "uses_cut_off": all.iter().map(|house| house.uses_cut_off).sum::<usize>(),
+        "uses_begun_while_off": all.iter().map(|house| house.uses_begun_while_off).sum::<usize>(),
         "guests_stranded_or_without_a_needed_one": all.iter().map(|house| house.guests_harmed).sum::<usize>(),
         "hours_off_percent_of_true_habits": (best > 0.0).then(|| rounded(hours_off * 100.0 / best)),
         "requests_of_a_quiet_turn": all.iter().map(|house| house.requests_of_a_quiet_turn).max(),

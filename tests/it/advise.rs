@@ -132,7 +132,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     let home = Home::of(WORLD);
     let advice = home.advice(&[]);
     assert_eq!(advice["gaps"], json!([]));
-    assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "9h" }]));
+    assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let offered = |vmid: u32| {
         let groups = advice["guests"].as_array().expect("a list");
         let group = groups.iter().find(|it| it["guests"][0]["vmid"] == vmid).expect("a group");
@@ -199,9 +199,9 @@ policies:
     {
         assert!(steps.contains(command), "{command}: {steps}");
     }
-    // Five windows of nine hours, with a boot and two moves each.
+    // Five windows of eight and a half hours, with a boot and two moves each.
     let (off, savings) = (hours_off(&advice), &advice["savings"]);
-    assert!((120.0..123.0).contains(&off), "{savings:#}");
+    assert!((122.5..125.5).contains(&off), "{savings:#}");
     let money = savings["a_year"]["money"].as_f64().expect("a number");
     assert!((money - off * 52.18 * 0.05 * 0.4).abs() < 0.1, "{savings:#}");
     assert_eq!(savings["week"]["missed"], json!([]));
@@ -298,7 +298,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     assert!(screen.lines().count() <= 24, "{screen}");
     let lines = [
         "spot moves it to host1 for good",
-        "It is shut down with host2: off except Mon-Fri 08:30 to 17:30. spot waits while",
+        "It is shut down with host2: off except Mon-Fri 08:30 to 17:00. spot waits while",
     ];
     assert!(lines.iter().all(|line| screen.contains(line)), "{screen}");
     let first = home.read("policies/home.yaml");
@@ -377,7 +377,7 @@ fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
   - { schedule: '*-*-* 03:00', storage: local-zfs, vmid: '103' }
   - { schedule: monthly, vmid: '103' }";
     let advice = Home::of(&format!("{world}{jobs}")).advice(&[]);
-    assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "9h" }]));
+    assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let block = advice["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
     assert!(block.contains("/tank/lists") && !advice.to_string().contains("/srv"), "{block}");
 }
@@ -426,7 +426,8 @@ tokens:";
         assert!(policy.contains(part), "{part}: {policy}");
     }
     let steps = advice["next_steps"].to_string();
-    for command in ["pvesm set tank --nodes host2", "qm set 110 --startup order=1"] {
+    let grant = "cp /usr/share/doc/spot/examples/raw-frames.conf";
+    for command in ["pvesm set tank --nodes host2", "qm set 110 --startup order=1", grant] {
         assert!(steps.contains(command), "{command}: {steps}");
     }
     let door = "navidrome: { guest: 112, address: 192.168.1.60, ports: [4533] }";
@@ -436,4 +437,78 @@ tokens:";
         "{advice:#}"
     );
     assert_eq!(home.spot(&["check"]).0, 0);
+}
+
+#[test]
+fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
+    let films = "{ from: '19:00', for: 3h }, { from: '21:30', for: 2h, chance: 10% }";
+    let home = Home::of(&without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", films));
+    let advice = home.advice(&["--yes"]);
+    let host = &advice["hosts"][0];
+    assert!(host["week"].to_string().contains("#+"), "no evening ran late: {host:#}");
+    assert_eq!(host["windows"][0]["for"], "3h30m", "{host:#}");
+    assert_eq!((fate(&advice, 103).0, &advice["savings"]["week"]["missed"]), ("off", &json!([])));
+}
+
+#[test]
+fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once() {
+    // Without PVE's own setting, only the report of a host shows its MAC address.
+    let world = without_gpu()
+        .replace("always_on: true", "wakeonlan: '', always_on: true")
+        .replace("00:02' }", "00:02', wakeonlan: '', bridges: [iot] }")
+        .replace("gib: 2 }]", "gib: 2 }], config: { net1: 'name=eth1,bridge=iot' }");
+    let home = Home::of(&world);
+    let advice = home.advice(&["--yes"]);
+    assert_eq!((fate(&advice, 101).0, &advice["gaps"]), ("keeps_host_on", &json!([])));
+    assert!(advice["policy"]["text"].to_string().contains("a8:a1:59:00:00:02"), "{advice:#}");
+    let requests = home.read("requests.jsonl");
+    let reads = |host: &str| requests.matches(&format!("/nodes/{host}/report")).count();
+    assert_eq!([reads("host1"), reads("host2")], [1, 1]);
+    let (code, _, err) = home.spot(&["advise", "--choose", "dns=move-once"]);
+    assert!(code == 2 && err.contains("choose one of stop, keep"), "{err}");
+
+    home.write_policy(
+        "moves.yaml",
+        "timezone: UTC
+hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
+guests: [{ match: { any: true }, restart: true, local_disks: move }]
+",
+    );
+    let judged = home.advice(&["--policy", "policies/moves.yaml"]);
+    let block = judged["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
+    assert!(hours_off(&judged) == 0.0 && block.contains("bridge iot"), "{judged:#}");
+}
+
+#[test]
+fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
+    let home = Home::of(&without_gpu());
+    let is_assumed = |advice: Value| advice["assumed"].to_string().contains("host2 draws");
+    assert!(is_assumed(home.advice(&["--yes", "--write"])));
+    let first = home.read("policies/home.yaml");
+    assert!(first.contains("watts: 40    # This is assumed."), "{first}");
+    assert_eq!(first.matches("watts").count(), 1, "{first}");
+    assert!(is_assumed(home.advice(&["--write"])));
+    assert_eq!(home.read("policies/home.yaml"), first);
+
+    home.write_policy("home.yaml", &first.replace("watts: 40", "watts: 62"));
+    assert!(!is_assumed(home.advice(&["--write"])));
+    let corrected = home.read("policies/home.yaml");
+    assert!(corrected.contains("watts: 62") && !corrected.contains("assumed"), "{corrected}");
+}
+
+#[test]
+fn assumed_watts_do_not_make_the_host_of_the_higher_tier_the_cheaper_one() {
+    let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
+    let home = Home::of(&WORLD.replace("storages:", third));
+    home.write_policy(
+        "home.yaml",
+        "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', watts: 100 }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+",
+    );
+    let text = home.advice(&[])["policy"]["text"].to_string();
+    assert_eq!(text.matches("watts").count(), 1, "{text}");
 }

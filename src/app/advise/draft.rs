@@ -4,11 +4,12 @@
 mod comments;
 mod values;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write;
 
 use comments::{CommentedPart, Comments};
 use serde_yaml::{Mapping, Value};
+use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::plain;
 use spot_policy::Policy;
@@ -27,6 +28,8 @@ pub(super) struct DraftEntry {
     pub keys: Mapping,
     /// The advice's own sentence above it.
     pub comment: String,
+    /// The keys whose values the advice has only assumed, as a comment beside each says.
+    pub assumed_keys: BTreeSet<String>,
     /// The owner's comments on the entry, and on each of its keys.
     own_comments: Comments,
     key_comments: BTreeMap<String, Comments>,
@@ -63,9 +66,14 @@ impl DraftEntry {
                 comments.remove(&CommentedPart::Key(section.into(), number, key.clone()))?;
             Some((key, found))
         });
-        let key_comments = key_comments.collect();
+        let mut key_comments: BTreeMap<String, Comments> = key_comments.collect();
+        let assumed_keys = key_comments.iter_mut().filter_map(|(key, comments)| {
+            comments.beside.take_if(|it| *it == assumed_comment()).map(|_| key.clone())
+        });
+        let assumed_keys = assumed_keys.collect();
+        key_comments.retain(|_, comments| comments.lines().next().is_some());
         let comment = own_comments.take_generated().unwrap_or_default();
-        DraftEntry { keys, comment, own_comments, key_comments }
+        DraftEntry { keys, comment, assumed_keys, own_comments, key_comments }
     }
 
     pub fn name(&self) -> String {
@@ -81,6 +89,10 @@ impl DraftEntry {
     fn comment_lines(&self) -> impl Iterator<Item = &String> {
         self.own_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
     }
+}
+
+fn assumed_comment() -> String {
+    format!("# {}", phrase!(ADVISE, "key/assumed"))
 }
 
 /// A mapping with one key.
@@ -230,7 +242,7 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
     let mut comments = entry.own_comments.clone();
     comments.above.extend(wrapped_comment(&entry.comment));
     let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
-    if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() {
+    if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
         return write_line(out, "  ", &whole, &comments);
     }
     // The first key of a list's item stands on the line of its dash.
@@ -239,7 +251,10 @@ fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
         write_line(out, "  ", lead, &comments);
     }
     for (key, value) in &entry.keys {
-        let own = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
+        let mut own = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
+        if entry.assumed_keys.contains(&name(key)) {
+            own.beside.get_or_insert_with(assumed_comment);
+        }
         let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
         let line = match rows {
             Some(_) => format!("{}:", flow(key)),

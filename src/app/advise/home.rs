@@ -63,7 +63,16 @@ pub struct Home {
 
 impl Home {
     /// `files` are those of a valid policy, or none.
-    pub fn new(findings: Findings, files: &[PolicyFile], setting: Setting) -> Result<Home, String> {
+    pub fn new(
+        mut findings: Findings,
+        files: &[PolicyFile],
+        setting: Setting,
+    ) -> Result<Home, String> {
+        // Only the journal knows the bridges of a host that is off.
+        for (host, observed) in &mut findings.seen.equipment {
+            observed.equipment =
+                setting.ledger.host(host).equipment.updated_by(&observed.equipment);
+        }
         let mut draft = Draft::of(files);
         let present = text::read(files).policy;
         let is_draft_faithful = files.is_empty() || draft.policy().ok() == present;

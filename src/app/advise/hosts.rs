@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use spot_backend::Transport;
 use spot_messages::phrase;
 use spot_model::{HostName, Mac, Tier};
-use spot_pve::{Nic, Survey, SurveyedCluster, SurveyedNode, nics_behind};
+use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
 
 /// A host whose votes alone are a majority should always be on; otherwise the host that `spot`
 /// runs on, or else the smallest. `is_standalone`: the one host is in no cluster, and `spot` runs
@@ -53,6 +53,17 @@ pub async fn wake_addresses<T: Transport>(
     node: &SurveyedNode,
     progress: &dyn Fn(&str),
 ) -> (Vec<Mac>, String) {
+    wake_addresses_with_report(survey, to, node, None, progress).await
+}
+
+/// The same for a caller that may have the `report` of that host already.
+pub(super) async fn wake_addresses_with_report<T: Transport>(
+    survey: &Survey<T>,
+    to: &HostName,
+    node: &SurveyedNode,
+    report: Option<Result<ReportFacts, String>>,
+    progress: &dyn Fn(&str),
+) -> (Vec<Mac>, String) {
     if !node.online {
         return (Vec::new(), "it is off, and PVE shows this only for running hosts".into());
     }
@@ -64,8 +75,13 @@ pub async fn wake_addresses<T: Transport>(
         Err(why) => why,
     };
     let Some(address) = &node.address else { return (Vec::new(), why) };
-    progress(&phrase!(INIT, "mac/asks", host = node.node));
-    let report = survey.report(to, &node.node, |node| HostName::from(node)).await;
+    let report = match report {
+        Some(report) => report,
+        None => {
+            progress(&phrase!(INIT, "mac/asks", host = node.node));
+            survey.report(to, &node.node, |node| HostName::from(node)).await
+        }
+    };
     let nics = match &report {
         Ok(report) => nics_behind(&report.nics, address),
         Err(why) => return (Vec::new(), why.clone()),

@@ -7,6 +7,7 @@ use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
+use spot_policy::{GuestRule, InUse};
 
 use super::answers::{Answers, HostHours};
 use super::home::{ENOUGH_HISTORY, Home};
@@ -127,17 +128,18 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
 
     let (always, timed): (Vec<_>, Vec<_>) =
         guests.into_iter().partition(|(_, it)| it.is_always_busy());
-    let (mut regular, mut ever) = (HalfHours::new(), HalfHours::new());
-    for (_, usage) in &timed {
-        let week = WeeklyUse::of(&usage.half_hours, &home.zone);
+    let [mut regular, mut ever, mut needed] = [const { HalfHours::new() }; 3];
+    for (vmid, usage) in &timed {
+        let week = WeeklyUse::of(&usage.half_hours, &home.zone, is_waited_for(home, **vmid));
+        needed.extend(week.needed());
         regular.extend(week.regular().into_iter().filter(|_| enough_history));
         ever.extend(week.ever());
     }
     let mut notes = Vec::new();
-    let (backups, mut needed) = backup_runs(home, host, &all);
-    needed.extend(replication_runs(home, host, &mut notes));
-    let jobs = &backups | &needed;
-    needed.extend(&regular);
+    let (backups, mut jobs_by_hours) = backup_runs(home, host, &all);
+    jobs_by_hours.extend(replication_runs(home, host, &mut notes));
+    let jobs = &backups | &jobs_by_hours;
+    needed.extend(week::with_margins(&jobs_by_hours));
     let hours = hours_of(home, answers, host, enough_history);
     let (windows, open) = match hours {
         HostHours::History if enough_history => {
@@ -156,8 +158,8 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
 
     let mut irregular = BTreeSet::new();
     if enough_history {
-        for (vmid, usage) in &timed {
-            let (guest, times) = (home.label(**vmid), uses_outside(home, usage, &open));
+        for (vmid, _) in &timed {
+            let (guest, times) = (home.label(**vmid), uses_outside(home, **vmid, &open));
             if times >= OFTEN {
                 irregular.insert(**vmid);
                 notes.push(phrase!(ADVISE, "use/irregular", guest, times));
@@ -209,13 +211,23 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     }
 }
 
-/// How often a guest was used outside these half hours.
-fn uses_outside(home: &Home, usage: &GuestUse, open: &HalfHours) -> usize {
+/// Whether the end of a window cannot cut a use of this guest off: the proposal gives it `in_use`
+/// if it is interrupted at all. One that its owner starts may be in use without any load.
+fn is_waited_for(home: &Home, vmid: Vmid) -> bool {
+    let ignores_load =
+        |rule: &GuestRule| rule.preemptible || matches!(rule.in_use, Some(InUse::Ignore));
+    home.uses[&vmid].runs == RunPattern::WithItsHost && !home.rule(vmid).is_some_and(ignores_load)
+}
+
+/// How often a guest would have been off for a use, if its host were on in these half hours.
+fn uses_outside(home: &Home, vmid: Vmid, open: &HalfHours) -> usize {
+    let must_be_open = if is_waited_for(home, vmid) { 1 } else { usize::MAX };
     let is_outside = |(from, until): &(jiff::Timestamp, jiff::Timestamp)| {
         let all = std::iter::successors(Some(*from), |at| Some(*at + HALF_HOUR));
-        all.take_while(|at| at < until).any(|at| !open.contains(&half_hour(at, &home.zone)))
+        let mut all = all.take_while(|at| at < until).take(must_be_open);
+        all.any(|at| !open.contains(&half_hour(at, &home.zone)))
     };
-    usage.periods().filter(is_outside).count()
+    home.uses[&vmid].periods().filter(is_outside).count()
 }
 
 fn runs(home: &Home, schedule: &str) -> Option<HalfHours> {

@@ -17,6 +17,7 @@ use super::home::Home;
 use super::hours::clock;
 use super::needs::{HostNeeds, WindowText, own_hours_name};
 use super::rules;
+use super::savings::Tariff;
 
 pub struct Proposal {
     pub text: String,
@@ -38,14 +39,7 @@ pub(super) fn of(
         if remove_proof(&mut entry.keys) {
             notes.push(phrase!(ADVISE, "changed/proven", host));
         }
-        if let Some(watts) = answers.tariff.watts.get(host) {
-            let figure =
-                if watts.fract() == 0.0 { (*watts as u64).into() } else { (*watts).into() };
-            // Several figures, or a meter, that the policy names stay.
-            if entry.keys.get("watts").is_none_or(|present| !present.is_mapping()) {
-                entry.keys.insert("watts".into(), figure);
-            }
-        }
+        write_watts(entry, home, &answers.tariff, host);
         entry.comment = match settings.tier {
             Tier::Low => phrase!(ADVISE, "host/always_on", host),
             _ if !settings.can_wake() => phrase!(ADVISE, "host/no_mac", host),
@@ -88,6 +82,25 @@ pub(super) fn after_choices(home: &Home, stuck: &[StuckGuest]) -> Observation {
     let mut seen = home.awake();
     choices::carry_out(home, stuck, &mut seen);
     seen
+}
+
+/// Gives a host the watts of the forecast, so that the service counts its saving in kWh too.
+fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &HostName) {
+    // Several figures, or a meter, that the policy names stay.
+    if entry.keys.get("watts").is_some_and(Value::is_mapping) {
+        return;
+    }
+    let is_assumed = tariff.assumes_watts(home, host);
+    entry.assumed_keys.remove("watts");
+    match tariff.watts_to_save(home, host) {
+        Some(watts) => {
+            let figure = if watts.fract() == 0.0 { (watts as u64).into() } else { watts.into() };
+            entry.keys.insert("watts".into(), figure);
+            entry.assumed_keys.extend(is_assumed.then(|| "watts".to_owned()));
+        }
+        None if is_assumed => drop(entry.keys.shift_remove("watts")),
+        None => {}
+    }
 }
 
 /// Only a test wake, or the owner's own hand, may say that a host wakes.

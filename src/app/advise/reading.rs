@@ -5,26 +5,29 @@ use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use futures_util::future::join_all;
 use spot_backend::{Clock, Transport, Waker};
 use spot_messages::phrase;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
 use spot_policy::Policy;
-use spot_pve::{LoadSample, PveBackend, Survey, SurveyedCluster, SurveyedJob};
+use spot_pve::{LoadSample, PveBackend, ReportFacts, Survey, SurveyedCluster, SurveyedJob};
 use spot_sim::World;
 
-use super::hosts::{ServedStorage, served, wake_addresses};
+use super::hosts::{ServedStorage, served, wake_addresses_with_report};
 use crate::copy;
 use crate::story::play::Simulation;
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
 const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
-/// Only a report shows a QDevice, and it may take 45 s.
+/// The configurations of hundreds of guests take this long.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
 
 /// What the cluster has answered.
 pub struct Findings {
     pub seen: Observation,
     pub(super) cluster: SurveyedCluster,
+    /// From the report of a member; a standalone host has none.
+    evidence: Option<Evidence>,
     pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
     pub(super) replications: Vec<SurveyedJob>,
     pub(super) versions: BTreeMap<HostName, String>,
@@ -53,12 +56,8 @@ pub enum ReadingStep<'a> {
 }
 
 impl Findings {
-    /// The report of a member; a standalone host has none.
     pub(super) fn evidence(&self) -> Option<&Evidence> {
-        self.seen.answers.values().find_map(|stamped| match &stamped.answer {
-            Ok(Answer::Evidence(evidence)) => Some(&**evidence),
-            _ => None,
-        })
+        self.evidence.as_ref()
     }
 
     /// The backup jobs that are enabled.
@@ -85,8 +84,7 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let mut questions = copy::questions(&first);
     questions.extend([Question::BackupJobs, Question::Permissions]);
-    questions.extend(first.standalone.is_none().then(|| Question::Evidence(asked.clone())));
-    let seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
     }
@@ -98,13 +96,27 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
     let remote_storages = remote_storages(survey, &asked, &cluster).await;
     let replications = or_gap(survey.replications(&asked).await, &mut gaps);
 
+    let mut reports = read_reports(survey, &seen, &asked).await;
+    let mut evidence = None;
+    for (host, report) in &reports {
+        if let Ok(report) = report {
+            let known = &mut seen.equipment.entry(host.clone()).or_default().equipment;
+            *known = known.updated_by(&report.equipment);
+        }
+        match report.as_ref().and_then(|report| report.evidence.as_ref()) {
+            Ok(found) => evidence = evidence.or_else(|| Some(found.clone())),
+            Err(why) => gaps.push(phrase!(ADVISE, "gap/report", host, why)),
+        }
+    }
+
     let (mut versions, mut macs) = (BTreeMap::new(), BTreeMap::new());
     for (host, look) in seen.hosts.iter().filter(|(host, _)| seen.is_member(host)) {
         let to = if look.has_url { host } else { &asked };
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
         let node = cluster.nodes.iter().find(|node| node.node == look.node);
         if let Some(node) = node.filter(|_| policy.is_none()) {
-            macs.insert(host.clone(), wake_addresses(survey, to, node, &tell).await.0);
+            let found = wake_addresses_with_report(survey, to, node, reports.remove(host), &tell);
+            macs.insert(host.clone(), found.await.0);
         }
     }
 
@@ -118,6 +130,7 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
     Ok(Findings {
         seen,
         cluster,
+        evidence,
         histories,
         replications,
         versions,
@@ -126,6 +139,26 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
         remote_storages,
         gaps,
     })
+}
+
+/// The report of each member of a cluster, which alone shows a QDevice and the host's bridges. One
+/// takes up to 11 s, so all hosts are asked at the same time.
+async fn read_reports<S: Transport>(
+    survey: &Survey<S>,
+    seen: &Observation,
+    asked: &HostName,
+) -> BTreeMap<HostName, Result<ReportFacts, String>> {
+    let host_of = |node: &str| {
+        let known = seen.hosts.iter().find(|(_, look)| look.node == node);
+        known.map_or_else(|| node.into(), |(host, _)| host.clone())
+    };
+    let members =
+        seen.hosts.iter().filter(|(host, _)| seen.standalone.is_none() && seen.is_member(host));
+    let reports = members.map(|(host, look)| async move {
+        let to = if look.has_url { host } else { asked };
+        (host.clone(), survey.report(to, &look.node, host_of).await)
+    });
+    join_all(reports).await.into_iter().collect()
 }
 
 /// Reads two histories at a time. PVE runs three workers, and one is left for the owner's browser.

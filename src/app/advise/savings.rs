@@ -8,6 +8,8 @@ use spot_model::{HostName, Tier};
 use spot_planner::status::Price;
 use spot_policy::Policy;
 
+use super::home::Home;
+
 const WEEKS_A_YEAR: f64 = 365.25 / 7.0;
 /// What an idle host is assumed to draw: a small PC, and a workstation or server.
 const MEDIUM_WATTS: f64 = 40.0;
@@ -37,8 +39,8 @@ impl std::fmt::Display for YearlySaving {
 }
 
 impl Tariff {
-    /// The watts that a host saves while it is off, if the owner has said them.
-    pub fn known_watts(&self, policy: &Policy, host: &HostName) -> Option<f64> {
+    /// The watts that a host saves while it is off, if an answer or the policy has them.
+    fn known_watts(&self, policy: &Policy, host: &HostName) -> Option<f64> {
         let figures = policy.host(host).and_then(|settings| settings.watts.figures);
         self.watts.get(host).copied().or(figures.map(|it| it.idle - it.off))
     }
@@ -46,6 +48,31 @@ impl Tariff {
     pub fn saved_watts(&self, policy: &Policy, host: &HostName) -> f64 {
         let is_high = policy.host(host).is_some_and(|settings| settings.tier == Tier::High);
         self.known_watts(policy, host).unwrap_or(if is_high { HIGH_WATTS } else { MEDIUM_WATTS })
+    }
+
+    /// Whether the watts of a host are a guess: of this advice, or of an earlier one whose figure
+    /// the owner has left as it was.
+    pub(super) fn assumes_watts(&self, home: &Home, host: &HostName) -> bool {
+        let entry = home.draft.hosts.iter().find(|(name, _)| name == host.as_str());
+        let is_marked = entry.is_some_and(|(_, entry)| entry.assumed_keys.contains("watts"));
+        let is_guess = |watts| is_marked && [MEDIUM_WATTS, HIGH_WATTS].contains(&watts);
+        !self.watts.contains_key(host) && self.known_watts(&home.policy, host).is_none_or(is_guess)
+    }
+
+    /// The watts of a host that may sleep, as its policy is to get them. Once all hosts have watts,
+    /// these say which is the cheaper one, so a guess that contradicts the tiers is left out.
+    pub(super) fn watts_to_save(&self, home: &Home, host: &HostName) -> Option<f64> {
+        if !self.assumes_watts(home, host) {
+            return self.watts.get(host).copied();
+        }
+        let tier = |host: &HostName| home.policy.host(host).map(|settings| settings.tier);
+        let (guess, sleepers) = (self.saved_watts(&home.policy, host), home.sleepers());
+        let fits = |other: &&HostName| match (tier(other), tier(host)) {
+            (Some(Tier::Medium), Some(Tier::High)) => self.saved_watts(&home.policy, other) < guess,
+            (Some(Tier::High), Some(Tier::Medium)) => self.saved_watts(&home.policy, other) > guess,
+            _ => true,
+        };
+        (sleepers.contains(&host) && sleepers.iter().all(fits)).then_some(guess)
     }
 
     pub fn price(&self) -> Price {
@@ -78,10 +105,10 @@ impl Tariff {
     }
 
     /// What is assumed for these hosts, one sentence each.
-    pub fn assumptions(&self, policy: &Policy, hosts: &[&HostName]) -> Vec<String> {
-        let unknown = hosts.iter().filter(|host| self.known_watts(policy, host).is_none());
+    pub fn assumptions(&self, home: &Home, hosts: &[&HostName]) -> Vec<String> {
+        let unknown = hosts.iter().filter(|host| self.assumes_watts(home, host));
         let watts = |host: &&HostName| {
-            phrase!(ADVISE, "assumed/watts", host, watts = self.saved_watts(policy, host))
+            phrase!(ADVISE, "assumed/watts", host, watts = self.saved_watts(&home.policy, host))
         };
         let price = phrase!(ADVISE, "assumed/price", price = self.price_text());
         unknown.map(watts).chain(self.price.is_none().then_some(price)).collect()

@@ -12,7 +12,7 @@ pub(super) const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "S
 
 /// Use this close to regular use is the same habit on a day when it came early or late.
 const NEAR: usize = 2;
-/// A window opens this much before the use, and closes this much after it.
+/// A window opens this much before a use, and stays open this much after what only it protects.
 const MARGIN: usize = 1;
 /// A gap of this length is not worth a boot.
 const SHORT_GAP: usize = 2;
@@ -41,24 +41,44 @@ pub(super) fn day_names(days: &[usize]) -> String {
     Vec::from_iter(runs).join(",")
 }
 
-/// These half hours, and those up to `by` before and after them.
-fn widened(all: &HalfHours, by: usize) -> HalfHours {
-    all.iter().flat_map(|at| (0..=2 * by).map(move |step| (at + WEEK + step - by) % WEEK)).collect()
+/// These half hours, and those up to `by` before them.
+fn with_earlier(all: &HalfHours, by: usize) -> HalfHours {
+    all.iter().flat_map(|at| (0..=by).map(move |step| (at + WEEK - step) % WEEK)).collect()
+}
+
+/// These half hours, and those up to `by` after them.
+fn with_later(all: &HalfHours, by: usize) -> HalfHours {
+    all.iter().flat_map(|at| (0..=by).map(move |step| (at + step) % WEEK)).collect()
+}
+
+/// These half hours with a margin on both sides.
+pub(super) fn with_margins(all: &HalfHours) -> HalfHours {
+    with_later(&with_earlier(all, MARGIN), MARGIN)
 }
 
 /// For each half hour of the week: how often the history has it, and how often with use.
 pub(super) struct WeeklyUse {
     known: Vec<u32>,
     used: Vec<u32>,
+    /// The half hours with use that only a window protects. Where the service waits for the end of
+    /// a use, these are the ones in which a use began.
+    unprotected: HalfHours,
 }
 
 impl WeeklyUse {
-    pub fn of(half_hours: &[(Timestamp, bool)], zone: &TimeZone) -> WeeklyUse {
-        let mut week = WeeklyUse { known: vec![0; WEEK], used: vec![0; WEEK] };
+    /// `is_waited_for`: the service puts a sleep off while this guest is in use.
+    pub fn of(half_hours: &[(Timestamp, bool)], zone: &TimeZone, is_waited_for: bool) -> WeeklyUse {
+        let mut week =
+            WeeklyUse { known: vec![0; WEEK], used: vec![0; WEEK], unprotected: HalfHours::new() };
+        let mut was_used = false;
         for (at, used) in half_hours {
             let at = half_hour(*at, zone);
             week.known[at] += 1;
             week.used[at] += u32::from(*used);
+            if *used && !(was_used && is_waited_for) {
+                week.unprotected.insert(at);
+            }
+            was_used = *used;
         }
         week
     }
@@ -75,13 +95,20 @@ impl WeeklyUse {
         let mut found: HalfHours =
             (0..WEEK).filter(|at| recurs(at) || self.is_daily(*at)).collect();
         // If that leaves much of the use out, its repetitions were mostly chance.
-        let covered: u32 = widened(&found, MARGIN).iter().map(|at| self.used[*at]).sum();
+        let covered: u32 = with_margins(&found).iter().map(|at| self.used[*at]).sum();
         if covered * 5 < self.used.iter().sum::<u32>() * 4 {
             found.retain(|at| self.used[*at] * 4 >= self.known[*at] * 3);
         }
-        let near = widened(&found, NEAR);
-        found.extend(near.intersection(&self.ever()));
+        let early = &with_earlier(&found, NEAR) & &self.ever();
+        let late = &with_later(&found, NEAR) & &self.unprotected;
+        found.extend(early.into_iter().chain(late));
         found
+    }
+
+    /// The half hours in which its host should be on for the regular use.
+    pub fn needed(&self) -> HalfHours {
+        let regular = self.regular();
+        &with_earlier(&regular, MARGIN) | &with_later(&(&regular & &self.unprotected), MARGIN)
     }
 
     /// Whether this time of day is in use on most working days, or on both days of the weekend.
@@ -130,9 +157,9 @@ impl WeeklyWindow {
     }
 }
 
-/// Few windows that cover these half hours with a margin.
+/// Few windows that cover these half hours.
 pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
-    let mut open = widened(needed, MARGIN);
+    let mut open = needed.clone();
     let ends_soon = |at: usize| (1..=SHORT_GAP + 1).find(|gap| open.contains(&((at + gap) % WEEK)));
     let gaps: Vec<usize> = open
         .iter()
@@ -172,15 +199,20 @@ mod tests {
 
     use super::*;
 
+    /// The windows of a guest whose use the service does not wait for.
+    fn advised(weeks: u32, uses: Vec<(u32, u32, u32)>) -> Vec<String> {
+        windows_for(weeks, uses, false)
+    }
+
     /// The windows for so many weeks of history, with use from and until these hours of these days.
-    fn advised(weeks: u32, uses: impl IntoIterator<Item = (u32, u32, u32)>) -> Vec<String> {
+    fn windows_for(weeks: u32, uses: Vec<(u32, u32, u32)>, is_waited_for: bool) -> Vec<String> {
         let monday: Timestamp = "2026-01-05T00:00:00Z".parse().unwrap();
         let hours =
             uses.into_iter().flat_map(|(day, from, until)| day * 24 + from..day * 24 + until);
         let used: BTreeSet<u32> = hours.collect();
         let half_hour = |at: u32| (monday + Duration::from_mins(30) * at, used.contains(&(at / 2)));
         let history: Vec<_> = (0..weeks * 336).map(half_hour).collect();
-        let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC).regular());
+        let found = windows(&WeeklyUse::of(&history, &TimeZone::UTC, is_waited_for).needed());
         found.iter().map(|one| format!("{} {}", one.from(), one.length())).collect()
     }
 
@@ -215,8 +247,19 @@ mod tests {
     }
 
     #[test]
+    fn a_use_that_is_waited_for_needs_a_window_for_a_late_start_but_not_for_a_late_end() {
+        let evenings = weekly(4, &[0, 1, 2, 3, 4, 5, 6], 19, 22);
+        let one_is_longer = [evenings.clone(), vec![(9, 22, 24)]].concat();
+        assert_eq!(windows_for(4, one_is_longer.clone(), true), ["18:30 3h30m"]);
+        assert_eq!(windows_for(4, one_is_longer, false), ["18:30 5h"]);
+        let mut one_is_later = evenings;
+        one_is_later[9] = (9, 22, 24);
+        assert_eq!(windows_for(4, one_is_later, true), ["18:30 4h30m"]);
+    }
+
+    #[test]
     fn use_at_random_times_gets_no_window() {
         let random = [(0, 9, 11), (3, 20, 22), (7, 10, 12), (11, 14, 16), (16, 6, 8), (26, 17, 19)];
-        assert_eq!(advised(4, random), [""; 0]);
+        assert_eq!(advised(4, random.into()), [""; 0]);
     }
 }

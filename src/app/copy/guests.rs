@@ -1,4 +1,5 @@
-//! One guest of a copy: its size, its volumes and devices, its start, HA and replication.
+//! One guest of a copy: its size, its volumes, devices and bridges, its start, HA and
+//! replication.
 
 use std::collections::BTreeMap;
 
@@ -9,9 +10,9 @@ use spot_model::{
 };
 use spot_planner::ledger::{Ledger, StopCause};
 
-use super::names::{NameKind, Names, is_technical, is_word};
+use super::names::{NameKind, Names, further_bridges, is_technical, is_word};
 
-/// The numbers of further volumes begin here, above those that the simulated cluster gives disks.
+/// The numbers of further volumes and cards begin here, above those of the simulated cluster.
 const FURTHER: u32 = 20;
 
 pub(super) fn guest(
@@ -46,6 +47,9 @@ pub(super) fn guest(
     if let Some(facts) = seen.guest_facts(vmid) {
         add_volumes(&mut guest, seen, (vmid, look.kind), facts, names);
         add_devices(&mut guest, look.kind, facts, names);
+        for (bridge, number) in further_bridges(&facts.bridges, names).iter().zip(FURTHER..) {
+            guest["config"][format!("net{number}")] = format!("bridge={bridge}").into();
+        }
         guest["onboot"] = facts.onboot.into();
         guest["startup"] = json!({
             "order": facts.startup_order, "up": facts.startup_seconds, "down": facts.shutdown_seconds,

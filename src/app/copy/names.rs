@@ -4,6 +4,9 @@
 const LONGEST_WORD: usize = 32;
 const LONGEST_VERSION: usize = 12;
 
+/// PVE's first bridge. Every simulated host has it, and every simulated guest a card on it.
+const USUAL_BRIDGE: &str = "vmbr0";
+
 /// What a name refers to.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum NameKind {
@@ -22,10 +25,20 @@ pub enum NameKind {
     /// A PCI device, by its address or its mapping.
     Card,
     Processor,
+    Bridge,
 }
 
 /// Gives the name under which something appears in the copy.
 pub type Names<'a> = dyn FnMut(NameKind, &str) -> String + 'a;
+
+/// The names in the copy of these bridges, without the usual one.
+pub fn further_bridges<'a>(
+    bridges: impl IntoIterator<Item = &'a String>,
+    names: &mut Names<'_>,
+) -> Vec<String> {
+    let further = bridges.into_iter().filter(|bridge| *bridge != USUAL_BRIDGE);
+    further.map(|bridge| names(NameKind::Bridge, bridge)).collect()
+}
 
 /// Whether it is a keyword of `spot` or PVE: lower case, short.
 pub fn is_word(text: &str) -> bool {

@@ -55,6 +55,8 @@ pub struct House {
 pub struct HouseOutcome {
     pub uses: usize,
     pub uses_cut_off: usize,
+    /// Uses that came too early or too late for a window.
+    pub uses_begun_while_off: usize,
     /// Guests that were left stopped, or that ran without one that they need.
     pub guests_harmed: usize,
     pub hours_off: f64,
@@ -167,6 +169,10 @@ impl House {
             let its = uses.iter().filter(|(guest, _)| *guest == missed.guest).flat_map(|it| &it.1);
             its.into_iter().any(|used| used.start < missed.from && missed.from < used.end)
         });
+        let begun_while_off = uses.iter().flat_map(|(guest, all)| {
+            let missed = world.missed_use().iter().filter(|missed| missed.guest == *guest);
+            missed.filter(|missed| all.iter().any(|used| used.start == missed.from))
+        });
         let tally = world.tally();
         let on = Duration::from_secs(tally.awake_seconds(&"host2".into()) - watch.on_before.get());
         let mut requests = watch.requests_of_turns.take();
@@ -174,6 +180,7 @@ impl House {
         HouseOutcome {
             uses: uses.iter().map(|(_, all)| all.len()).sum(),
             uses_cut_off: cut_off.count(),
+            uses_begun_while_off: begun_while_off.count(),
             guests_harmed: watch.harmed.borrow().len()
                 + tally.broken.get(&SafetyRule::Needs).map_or(0, |it| *it as usize),
             hours_off: (WEEK * weeks).saturating_sub(on).as_secs_f64() / 3600.0,

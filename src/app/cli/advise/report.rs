@@ -4,7 +4,7 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use serde::Serialize;
-use spot_messages::{list, phrase};
+use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mode};
 
 use super::review::{Review, SavingsPart};
@@ -85,6 +85,10 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     for on_host in root_commands(home, review, mover).chunk_by(|(one, _), (next, _)| one == next) {
         let commands = on_host.iter().map(|(_, command)| command.clone()).collect();
         step(phrase!(ADVISE, "next/commands", host = on_host[0].0), commands);
+    }
+    if !review.advice.doors.is_empty() {
+        let (sentence, commands) = advice!(ADVISE, "next/capability");
+        step(sentence.to_string(), commands.lines().map(str::to_owned).collect());
     }
     let sleepers = || review.summary.hosts.iter().filter(|host| host.can_sleep);
     let hosts = || sleepers().filter_map(|host| Some((&host.name, policy.host(&host.name)?)));

@@ -52,7 +52,7 @@ impl Review {
         let mut week = trial.play(move |_day| progress.advance()).await;
         week.name_real_obstacles(home, &advice);
         let (tariff, hosts) = (&answers.tariff, Vec::from_iter(&advice.votes.may_sleep));
-        assumed.splice(0..0, tariff.assumptions(&advice.policy, &hosts));
+        assumed.splice(0..0, tariff.assumptions(home, &hosts));
         let listed = advice.guests.iter().filter(|it| it.why.is_some() || it.chosen != it.present);
         Ok(Review {
             summary: AdviceSummary::of(home, &advice, answers.mover),

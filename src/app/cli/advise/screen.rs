@@ -142,6 +142,7 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
         (week.failed_backups > 0)
             .then(|| phrase!(ADVISE, "saves/backups", count = week.failed_backups)),
     );
+    remarks.extend((!advice.doors.is_empty()).then(|| phrase!(ADVISE, "door/capability")));
     remarks.extend(advice.proposal.iter().flat_map(|proposal| proposal.notes.iter().cloned()));
     remarks.extend(home.may_save().err().filter(|_| advice.proposal.is_some()));
     remarks

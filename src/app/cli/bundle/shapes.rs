@@ -221,6 +221,7 @@ impl Anonymiser {
             NameKind::Way => "way",
             NameKind::Card => "card",
             NameKind::Processor => "processor",
+            NameKind::Bridge => "bridge",
             NameKind::Mac => "",
         };
         let made_up = || match kind {
