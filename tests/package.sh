@@ -139,8 +139,13 @@ for file in /etc/default/spot /etc/spot/spot.yaml /etc/spot/credentials/pve-toke
 done
 
 claim "it installs over what was left" inside dpkg -i /second.deb
+units=/etc/systemd/system
+mkdir -p "$root$units/spot.service.d" "$root$units/spot@lab.service.d"
+touch "$root$units"/spot{,@lab}.service.d/spot-setup-raw-frames.conf "$root$units/spot@lab.service.d/own.conf"
 claim "and is purged" inside dpkg --purge spot
-for file in /etc/default/spot /etc/spot /var/lib/spot /usr/lib/systemd/system/spot.service; do
+claim "a purge leaves the owner's drop-in" there "$units/spot@lab.service.d/own.conf"
+for file in /etc/default/spot /etc/spot /var/lib/spot /usr/lib/systemd/system/spot.service \
+    "$units/spot.service.d" "$units/spot@lab.service.d/spot-setup-raw-frames.conf"; do
     claim "a purge leaves no $file" gone "$file"
 done
 nobody() { ! inside getent passwd spot; }

@@ -318,7 +318,8 @@ impl<S: Backend> Service<S> {
             policy: PolicyView {
                 commit: in_force.map(|in_force| in_force.commit.clone()),
                 age: in_force.map(|in_force| now.since(in_force.since).as_secs()),
-                refused: self.store.ledger().policy_refused.clone(),
+                // Without a policy in force none is newer, and the trouble names the fault.
+                refused: in_force.and_then(|_| self.store.ledger().policy_refused.clone()),
                 reached: self.reached.1,
                 unreached: self.source.as_ref().and_then(|source| source.borrow().trouble.clone()),
                 ..in_force.map(|_| PolicyView::remembered(self.store.ledger())).unwrap_or_default()

@@ -243,6 +243,11 @@ pub const ROWS: &[Row] = &[
     ("rights", "GET /access/permissions, against what the policies need", ""),
     ("rights/all", "the API token has all rights that spot needs", ""),
     (
+        "rights/kept_on",
+        "the API token may not power off {hosts}, which cannot sleep as things are",
+        "`spot advise` says why; when that has changed, `spot setup` grants the right",
+    ),
+    (
         "rights/unknown",
         "the rights of the API token are not known{why}",
         "fix the problem above first",

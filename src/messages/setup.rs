@@ -79,7 +79,16 @@ pub const ROWS: &[Row] = &[
     // The advice, and the rights that follow from it.
     ("step/advise", "choose when hosts sleep", ""),
     ("advice/none", "No host can sleep as things are, so spot is not armed.", ""),
-    ("advice/no_sleeper", "The policy lets no host sleep, so there is nothing to test or arm.", ""),
+    (
+        "advice/no_sleeper",
+        "No host can sleep with this policy, so there is nothing to test or arm. `spot advise` says why.",
+        "",
+    ),
+    (
+        "advice/starter",
+        "The policy is the one that `spot init` has written. Have you reviewed it, and want to go on with it?",
+        "",
+    ),
     ("advice/command", "You must still run this as root on {host}:", ""),
     (
         "rights/grant",
@@ -90,6 +99,19 @@ pub const ROWS: &[Row] = &[
     ("rights/ask", "Run these commands?", ""),
     ("rights/kept", "The token may still power off {hosts}; `spot doctor` shows a remedy.", ""),
     ("rights/missing", "The token still lacks rights on {paths}, so nothing can be tested.", ""),
+    // Doors at the addresses of guests.
+    (
+        "doors",
+        "To start {doors} on use, spot must listen at the address of a guest that is off. That needs the capability CAP_NET_RAW, with which it could read all traffic of this machine. spot writes {file}:",
+        "",
+    ),
+    ("doors/ask", "Give the service this capability?", ""),
+    (
+        "doors/declined",
+        "Without it, using {doors} wakes nothing. `spot setup` offers it again.",
+        "",
+    ),
+    ("doors/comment", "Written by `spot setup` for doors at the addresses of guests.", ""),
     // Wake-on-LAN.
     ("step/cards", "check Wake-on-LAN", ""),
     ("cards/checks", "The checks of `spot doctor` only read; one runs `timedatectl show`.", ""),
@@ -132,6 +154,7 @@ pub const ROWS: &[Row] = &[
     ("url/odd", "It must be an address that begins with https:// or http://.", ""),
     ("page/ask", "Where the web UI listens", ""),
     ("page/odd", "Write an address and a port, such as 192.168.1.11:8010.", ""),
+    ("page/unusable", "The web UI cannot listen at {address}: {why}.", ""),
     ("page/unknown", "spot finds no address for the web UI; give one with --page", ""),
     ("arm/untested", "Hosts without a test wake stay on, also when spot is armed: {hosts}.", ""),
     ("arm/ask", "Arm spot?", ""),
@@ -163,6 +186,11 @@ pub const ROWS: &[Row] = &[
     ("end/password/file", "Its password is in {file}.", ""),
     ("end/tonight", "What happens next:", ""),
     ("end/untested", "{host} stays on until it has passed a test wake.", ""),
+    (
+        "end/kept_on",
+        "{hosts} cannot sleep as things are; `spot advise` says why. When that has changed, run `spot setup` again.",
+        "",
+    ),
     ("end/stays", "{host} stays on for now: {why}.", ""),
     ("end/is_off", "{host} is off", ""),
     ("end/goes_off", "{host} may go off at {at}", ""),

@@ -219,6 +219,7 @@ fn a_script_answers_every_question_with_options() {
     let (code, said) = home.init(&flags);
     assert_eq!(code, 0, "{said}");
     assert!(said.contains("doctor reports") && !said.contains(SECRET), "{said}");
+    assert!(said.lines().count() < 25, "its next step is not buried: {said}");
     let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
     assert!(config.contains("mode: dry-run") && config.contains("here: outside"), "{config}");
     // The cluster's own CA stays valid when certificates are renewed. host3 is off, so it could not
@@ -372,20 +373,21 @@ fn a_person_answers_at_a_terminal() {
     );
     for (question, answer) in [
         ("host's API, such as", "https://127.0.0.1:1"),
-        ("cannot be reached", home.urls[0].as_str()),
-        ("Is it the same? [y/N]", "y"),
+        ("cannot be reached … host's API, such as", home.urls[0].as_str()),
+        ("Is it the same? [y/n]", ""),
+        ("An answer is needed … Is it the same? [y/n]", "y"),
         ("The token's name [spot@pve!spot]", ""),
         ("Its secret (not shown):", "another"),
-        ("refuses this token", ""),
+        ("refuses this token … The token's name", ""),
         ("Its secret (not shown):", SECRET),
         ("The address of host2's API", &home.urls[0]),
-        ("is not host2", &home.urls[1]),
+        ("is not host2 … The address of host2's API", &home.urls[1]),
         ("The address of host3's API", &home.urls[2]),
         ("Where does spot itself run", ""),
         ("Tier of host1 (it is quorate alone)", ""),
         ("Tier of host2 (it is on now)", ""),
         ("Tier of host3 (it is off now)", "dear"),
-        ("`dear` is not a tier", ""),
+        ("`dear` is not a tier … Tier of host3", ""),
         (
             "host2 for Wake-on-LAN (from its Wake-on-LAN setting in PVE), or none [a8:a1:59:00:00:02]",
             "",
@@ -402,7 +404,7 @@ fn a_person_answers_at_a_terminal() {
         ("What does a kWh cost", "0.25 CHF"),
         ("Enter saves this as here/policies/home.yaml", ""),
     ] {
-        talk.says(question);
+        question.split(" … ").for_each(|part| talk.says(part));
         talk.answer(answer);
     }
     let (code, said) = talk.ends();
@@ -485,9 +487,13 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let said = said + &home.spot(&["doctor", "-v"]).1;
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");
-    for part in
-        ["can only read", "only 1 of these 3 hosts", "pvecm qdevice setup", "advise` finds out"]
-    {
+    for part in [
+        "can only read",
+        "only 1 of these 3 hosts",
+        "pvecm qdevice setup",
+        "The risk: if host1 fails",
+        "advise` finds out",
+    ] {
         assert!(said.contains(part), "{part}: {said}");
     }
     let path = home.path("here/spot.yaml");

@@ -34,18 +34,32 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     };
     reply(&["pveum user token add spot@pve spot", "Run these commands? [y/n]"], "");
     reply(&["An answer is needed", "Run these commands? [y/n]"], "y");
-    reply(&["runs as a dry run", "Step 2 of 5", "Enter saves this as"], "");
+    // This Enter comes before the advice, and must not accept it.
+    reply(&["runs as a dry run"], "");
+    reply(&["Step 2 of 5", "Enter saves this as"], "99");
+    reply(&["Enter saves this as"], "1");
+    reply(&["When is host2 off?"], "at night");
+    reply(&["names no hours", "When is host2 off?"], "");
+    reply(&["How many watts"], "");
+    reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["eno1 of host3 supports magic packets, but is not armed", "check again"], "");
     reply(&["eno1 of host3 supports magic packets, and is armed", "games", "Test now?"], "y");
-    reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "");
+    reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "no");
+    reply(&["It must be an address", "(Enter for none)"], "");
     reply(&["mode: act", "Arm spot? [y/n]"], "y");
     reply(&["spot is armed.", "Password: ", "pveum user delete", "End the demo"], ARROW_DOWN);
-    reply(&["Test wakes (passed: host2 and host3)", "Mode (armed)"], "");
+    reply(&["Test wakes (passed: host2 and host3)", "Mode (armed)"], &ARROW_DOWN.repeat(3));
+    reply(&["Where the web UI listens"], "203.0.113.7:8010");
+    reply(&["cannot listen at 203.0.113.7:8010", "Where the web UI listens"], "");
+    reply(&["Change it? [y/n]"], "n");
     reply(&["Its password is in", "End the demo"], "");
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
     assert!(!said.contains(SECRET) && !said.contains("/nodes/host1"), "{said}");
+    assert!(!said.contains("→ wait"), "a wait needs no remedy: {said}");
+    let woken = said.split_once("waking host3").expect("it is woken").1;
+    assert!(!woken.contains("guests leave"), "{woken}");
     assert_eq!(fs::read_dir(folder.path()).expect("it stays").count(), 0, "nothing is left");
 }
 
@@ -75,6 +89,31 @@ tokens:
         /nodes/host1: [Sys.Audit, Sys.PowerMgmt]
         /nodes/host2: [Sys.Audit, Sys.PowerMgmt]
 ";
+/// A router keeps host2 on, and host3 can sleep. The token has the rights for that.
+const WORLD_WITH_GUESTS: &str = "
+cluster: homelab
+hosts:
+  - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', version: 9.2.11 }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', version: 9.2.11 }
+storages: [{ name: local-zfs, kind: zfspool }]
+guests:
+  - { vmid: 201, kind: vm, name: router, host: host2, hostpci: ['0000:01:00.0'], disks: [{ storage: local-zfs }] }
+  - vmid: 301
+    kind: vm
+    name: desktop
+    host: host3
+    disks: [{ storage: local-zfs }]
+    habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]
+tokens:
+  - id: 'spot@pve!spot'
+    secret: '11111111-2222-3333-4444-555555555555'
+    rights:
+      by:
+        /: [Sys.Audit, Datastore.Audit, Pool.Audit]
+        /vms: [VM.Audit, VM.Migrate, VM.PowerMgmt]
+        /nodes/host3: [Sys.Audit, Sys.PowerMgmt]
+";
 const MEMBERS: &str = r#"{ "nodename": "host1", "version": 4,
   "cluster": { "name": "homelab", "version": 2, "nodes": 2, "quorate": 1 },
   "nodelist": { "host1": { "id": 1, "online": 1, "ip": "127.0.0.1" },
@@ -92,6 +131,7 @@ esac
 /// The lock `running` tells when the service has ended.
 const SYSTEMCTL: &str = r#"#!/bin/sh
 echo "systemctl $*" >> ran
+if [ "$1" = daemon-reload ]; then [ ! -e broken ]; exit; fi
 if [ "$1" = reload ]; then kill -HUP "$(cat pid)"; exit; fi
 if [ -e pid ]; then kill "$(cat pid)"; flock running true; fi
 flock --no-fork running ./spot --config etc/spot.yaml run >> log 2>&1 &
@@ -102,11 +142,17 @@ echo $! > pid
 struct Host {
     folder: TempDir,
     options: Vec<String>,
+    /// The option that confirms the certificate of host1.
+    fingerprint: String,
     _cluster: Talking,
 }
 
 impl Host {
     fn new() -> Host {
+        Host::of(WORLD)
+    }
+
+    fn of(world: &str) -> Host {
         let folder = tempfile::tempdir().expect("a folder");
         let write = |name: &str, text: &str, mode: u32| {
             let path = folder.path().join(name);
@@ -114,7 +160,7 @@ impl Host {
             fs::write(&path, text).expect("written");
             fs::set_permissions(&path, fs::Permissions::from_mode(mode)).expect("set");
         };
-        write("world.yaml", &format!("start: {:.0}{WORLD}", now()), 0o644);
+        write("world.yaml", &format!("start: {:.0}{world}", now()), 0o644);
         let mut cluster = Talking::start(
             spot()
                 .current_dir(folder.path())
@@ -122,7 +168,7 @@ impl Host {
                 .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
         );
         cluster.says("serving until");
-        let (first, second) = (cluster.word("host1 ", 1), cluster.word("host2 ", 1));
+        let first = cluster.word("host1 ", 1);
         write("pve/local/pve-ssl.pem", &certificate_of(&first), 0o640);
         write("pve/.members", MEMBERS, 0o640);
         write("secret", SECRET, 0o600);
@@ -130,13 +176,16 @@ impl Host {
         write("bin/systemctl", SYSTEMCTL, 0o755);
         std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_spot"), folder.path().join("spot"))
             .expect("linked");
-        let options = vec![
+        let mut options = vec![
             "--clock=trust".into(),
             format!("--url={first}"),
-            format!("--host=host2={second}"),
             format!("--wake-only={}", cluster.word("magic packets", 3)),
         ];
-        Host { folder, options, _cluster: cluster }
+        for host in ["host2", "host3"].into_iter().filter(|host| world.contains(host)) {
+            options.push(format!("--host={host}={}", cluster.word(&format!("{host} "), 1)));
+        }
+        let fingerprint = format!("--fingerprint={}", cluster.word("host1 ", 2));
+        Host { folder, options, fingerprint, _cluster: cluster }
     }
 
     fn path(&self, name: &str) -> PathBuf {
@@ -147,6 +196,13 @@ impl Host {
         fs::read_to_string(self.path(name)).unwrap_or_default()
     }
 
+    /// The exit code and the output of another command.
+    fn spot(&self, args: &[&str]) -> (i32, String) {
+        let mut command = spot();
+        command.current_dir(self.folder.path()).stdin(Stdio::null()).arg("--config=etc/spot.yaml");
+        exit_and_output(&command.args(args).output().expect("it runs"))
+    }
+
     /// The exit code, the output, and the commands that were run.
     fn setup(&self, answers: &[&str]) -> (i32, String, String) {
         fs::write(self.path("ran"), "").expect("written");
@@ -154,6 +210,7 @@ impl Host {
         command.current_dir(self.folder.path()).stdin(Stdio::null());
         command.env("PATH", format!("{}:/usr/bin:/bin", self.path("bin").display()));
         command.args(["--config=etc/spot.yaml", "setup", "--pve-folder=pve", "--unit=spot"]);
+        command.arg("--units-folder=units");
         let output = command.args(&self.options).args(answers).output().expect("it runs");
         let ((code, said), ran) = (exit_and_output(&output), self.text("ran"));
         let shown = said.replace('\'', "");
@@ -208,6 +265,8 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     let own = host.text("etc/spot.yaml") + "# my own comment\n";
     assert!(own.contains("\nmode: dry-run\n") && own.contains("\nhere: host1\n"), "{own}");
     fs::write(host.path("etc/spot.yaml"), &own).expect("written");
+    let (_, said) = host.spot(&["status"]);
+    assert!(said.contains("no policy is in force") && !said.contains("last valid"), "{said}");
 
     let (code, said, ran) = host.setup(&["--yes"]);
     assert_eq!(code, 0, "{said}\n{}", host.text("log"));
@@ -230,6 +289,79 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
 }
 
 #[test]
+fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
+    let host = Host::of(WORLD_WITH_GUESTS);
+    // The first run knows it from the advice, and the second from the policy.
+    for _ in 0..2 {
+        let (code, said, ran) = host.setup(&["--yes", "--test-wake=no"]);
+        assert_eq!(code, 0, "{said}");
+        assert!(!ran.contains("/nodes/") && said.contains("host2 cannot sleep"), "{said}");
+        assert!(said.contains("powers off and wakes host3,") && !said.contains("FAULT"), "{said}");
+        assert!(said.contains("Reading the history of the guests, 2 in all"), "progress: {said}");
+    }
+    let (_, said) = host.spot(&["doctor", "-v"]);
+    assert!(said.contains("may not power off host2") && !said.contains("token lacks"), "{said}");
+
+    // Now the router may be stopped, and the desktop may not.
+    let policy = "timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
+  host3: { tier: medium, mac: 'a8:a1:59:00:00:03' }
+guests: [{ match: { name: router }, otherwise: shutdown }]
+";
+    fs::write(host.path("etc/policies/home.yaml"), policy).expect("written");
+    let (_, said) = host.spot(&["doctor"]);
+    assert!(said.contains("lacks Sys.PowerMgmt on /nodes/host2"), "{said}");
+    let (_, said, ran) = host.setup(&["--grant=yes"]);
+    assert!(ran.contains("modify /nodes/host2") && ran.contains("delete /nodes/host3"), "{said}");
+}
+
+#[test]
+fn the_policy_of_init_is_not_armed_without_the_advice() {
+    let host = Host::of(WORLD_WITH_GUESTS);
+    let mut init = vec!["init", "--yes", "--token-file=secret", "--here=host1", &host.fingerprint];
+    init.extend(host.options.iter().map(String::as_str));
+    let (_, said) = host.spot(&init);
+    assert!(host.text("etc/policies/home.yaml").contains("by-day"), "{said}");
+
+    let answers = ["--connect=yes", "--grant=yes", "--test-wake=no", "--arm=yes"];
+    let (code, said, ran) = host.setup(&answers);
+    assert!(code == 2 && said.contains("--accept yes") && !ran.contains("pveum"), "{code}: {said}");
+    assert!(host.text("etc/spot.yaml").contains("\nmode: dry-run\n"));
+    let (code, said, _) = host.setup(&["--accept=yes", "--test-wake=no", "--arm=no"]);
+    assert!(code == 0 && said.contains("WHAT WILL HAPPEN"), "{code}: {said}");
+    let (code, said, _) = host.setup(&answers);
+    assert!(code == 0 && said.contains("spot is armed") && !said.contains("Step 2"), "{said}");
+}
+
+#[test]
+fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
+    const DROP_IN: &str = "units/spot.service.d/spot-setup-raw-frames.conf";
+    let host = Host::of(WORLD_WITH_GUESTS);
+    let setup = |answers: &[&str]| host.setup(&[answers, &["--test-wake=no", "--arm=no"]].concat());
+    // No interface is in this subnet, so nothing is sent there.
+    let (code, said, _) =
+        setup(&["--connect=yes", "--accept=yes", "--door=desktop=203.0.113.7:3389"]);
+    assert!(code == 2 && said.contains("--raw-frames yes"), "{code}: {said}");
+    assert!(said.contains("    AmbientCapabilities=CAP_NET_RAW\n"), "{said}");
+    let (code, said, ran) = setup(&["--raw-frames=no"]);
+    assert!(code == 0 && ran.is_empty() && !host.path("units").exists(), "{code}: {said}");
+
+    fs::write(host.path("broken"), "").expect("written");
+    let (code, said, _) = setup(&["--raw-frames=yes"]);
+    assert!(code == 2 && !host.path(DROP_IN).exists(), "{code}: {said}");
+    fs::remove_file(host.path("broken")).expect("removed");
+
+    let (code, said, ran) = setup(&["--raw-frames=yes"]);
+    assert_eq!((code, ran.as_str()), (0, "systemctl daemon-reload\nsystemctl restart spot\n"));
+    assert!(host.text(DROP_IN).contains("\nAmbientCapabilities=CAP_NET_RAW\n"), "{said}");
+    assert!(said.contains(&format!("    rm {DROP_IN};")), "{said}");
+    let (code, said, ran) = setup(&[]);
+    assert!(code == 0 && ran.is_empty(), "{code}: {said}");
+}
+
+#[test]
 fn on_a_standalone_host_nothing_is_changed() {
     let host = Host::new();
     fs::write(host.path("pve/.members"), r#"{ "nodename": "pve", "version": 0 }"#)
@@ -242,11 +374,7 @@ fn on_a_standalone_host_nothing_is_changed() {
 #[test]
 fn on_another_machine_the_commands_are_only_printed() {
     let host = Host::new();
-    let certificate = host.text("pve/local/pve-ssl.pem");
-    let certificate = certificate.lines().nth(1).expect("one line");
-    let certificate =
-        base64::engine::general_purpose::STANDARD.decode(certificate).expect("Base64");
-    let fingerprint = format!("--fingerprint={}", spot_pve::Fingerprint::of(&certificate));
+    let fingerprint = host.fingerprint.clone();
     fs::remove_dir_all(host.path("pve")).expect("removed");
     let (code, said, ran) = host.setup(&["--yes", &fingerprint]);
     assert!(code == 2 && said.contains("--token-file") && ran.is_empty(), "{code}: {said}");

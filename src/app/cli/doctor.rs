@@ -26,6 +26,7 @@ mod own_checks;
 mod quorum;
 mod rights;
 mod signals;
+mod sleepers;
 mod waking;
 
 use std::collections::BTreeMap;
@@ -34,6 +35,7 @@ use std::time::Duration;
 
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+pub use sleepers::hosts_kept_on;
 use spot_backend::RealClock;
 use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question, Tier};

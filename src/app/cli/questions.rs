@@ -2,14 +2,14 @@
 //!
 //! At a terminal, every question without a flag is asked, and Enter accepts the proposal. Without a
 //! terminal `--yes` accepts the proposals; all remaining questions are reported at once, by the
-//! names of their flags.
+//! names of their flags. Keys that were typed before a question is shown do not answer it.
 
 mod progress;
 mod terminal;
 
 use std::io::{BufRead, IsTerminal, Write};
 
-use nix::sys::termios::{self, LocalFlags, SetArg};
+use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
 pub(super) use progress::Progress;
 use spot_messages::{advice, phrase};
 use spot_pve::Secret;
@@ -163,6 +163,7 @@ impl Prompter {
         }
         let items: Vec<String> = items.iter().map(|item| plain(item)).collect();
         if terminal::can_redraw() {
+            discard_early_keys();
             prompt(&format!("{text}\n"))?;
             let picked = terminal::menu(&items, proposal)?;
             prompt(&format!("> {}\n", items[picked]))?;
@@ -179,13 +180,14 @@ impl Prompter {
         Ok(number.map_or(proposal, |number| number - 1))
     }
 
-    /// Yes or no, only by a person at a terminal.
+    /// Yes or no, only by a person at a terminal. Enter alone is no answer, because a no ends the
+    /// command.
     pub(super) fn confirm_in_person(
         &mut self,
         flag: &str,
         text: &str,
     ) -> anyhow::Result<Option<bool>> {
-        self.yes_or_no(flag, text, Some(false))
+        self.yes_or_no(flag, text, None)
     }
 
     fn yes_or_no(
@@ -257,17 +259,27 @@ pub(super) fn wrapped(text: &str) -> String {
     format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &plain(text.trim())))
 }
 
+/// An Enter that was pressed during a wait would accept the next proposal unseen. Input for
+/// questions that go to no terminal comes from a program, which need not wait for them.
+fn discard_early_keys() {
+    if std::io::stderr().is_terminal() {
+        // It fails only if the input is no terminal, and then no key waits.
+        let _ = termios::tcflush(std::io::stdin(), FlushArg::TCIFLUSH);
+    }
+}
+
 /// Asks `question`, and reads one line.
 fn line(question: &str) -> anyhow::Result<String> {
+    discard_early_keys();
     if terminal::can_redraw() {
         return terminal::line(&wrapped(question));
     }
     prompt(question)?;
-    let mut answer = String::new();
-    if std::io::stdin().lock().read_line(&mut answer)? == 0 {
+    let mut answer = Vec::new();
+    if std::io::stdin().lock().read_until(b'\n', &mut answer)? == 0 {
         anyhow::bail!(phrase!(INIT, "ended"));
     }
-    Ok(answer)
+    Ok(String::from_utf8_lossy(&answer).into_owned())
 }
 
 /// Reads one line from the terminal without echo. The terminal neither shows nor interprets input
@@ -279,6 +291,7 @@ fn unseen(question: &str) -> anyhow::Result<String> {
     let mut mute = before.clone();
     mute.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
     termios::tcsetattr(&stdin, SetArg::TCSANOW, &mute)?;
+    discard_early_keys();
     let typed = prompt(question).and_then(|()| until_enter(stdin.lock()));
     termios::tcsetattr(&stdin, SetArg::TCSANOW, &before)?;
     typed
@@ -292,7 +305,7 @@ fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
     let mut typed = Vec::new();
     for byte in from.bytes() {
         match byte? {
-            b'\n' | b'\r' => return Ok(String::from_utf8(typed)?.trim().to_owned()),
+            b'\n' | b'\r' => return Ok(String::from_utf8_lossy(&typed).trim().to_owned()),
             CTRL_C | CTRL_D => anyhow::bail!(phrase!(INIT, "given_up")),
             CTRL_U => typed.clear(),
             byte if ERASE.contains(&byte) => {

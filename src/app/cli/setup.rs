@@ -6,6 +6,7 @@
 
 mod arming;
 mod connecting;
+mod doors;
 mod interrupt;
 mod local_pve;
 mod revisiting;
@@ -22,14 +23,15 @@ use clap::Args;
 pub use interrupt::{on_interrupt, stop_now};
 pub use local_pve::{LocalPve, PveAccounts};
 use spot_messages::phrase;
+use spot_model::{HostName, Mode, Tier};
 use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
 use super::advise::{AdviseAnswers, Agreement, agree};
-use super::init::AccessArgs;
+use super::init::{AccessArgs, is_starter_policy};
 use super::output::{self, Console, Style};
 use super::questions::{self, Prompter};
-use super::{Cli, Exit, check, connect, hints};
+use super::{Cli, Exit, check, connect, doctor, hints};
 use crate::config::Config;
 use crate::io::policy_source::PolicyOrigin;
 
@@ -51,6 +53,9 @@ pub struct SetupArgs {
     /// Let the token power off the hosts that are to sleep, and no others
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub grant: Option<bool>,
+    /// Give the service the capability CAP_NET_RAW, if a door at a guest's own address needs it
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub raw_frames: Option<bool>,
     /// Power each host off and wake it once, unless it has passed that test
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub test_wake: Option<bool>,
@@ -78,6 +83,9 @@ pub struct SetupArgs {
     /// PVE's folder on this host
     #[arg(long, hide = true, value_name = "DIR")]
     pub pve_folder: Option<PathBuf>,
+    /// The folder of systemd's units and their drop-ins
+    #[arg(long, hide = true, value_name = "DIR")]
+    pub units_folder: Option<PathBuf>,
 }
 
 /// The setup ends here without a fault: the owner has said no, or must do something first.
@@ -93,6 +101,10 @@ struct Setup<'a, S> {
     args: &'a SetupArgs,
     ask: Prompter,
     yes: bool,
+    /// The hosts that are to sleep, each with its name in PVE.
+    sleepers: Vec<(HostName, String)>,
+    /// The hosts whose tier lets them sleep, but which a guest or the votes keep on.
+    kept_on: Vec<HostName>,
     /// The password of the web UI, if this run has generated it.
     password: Option<Secret>,
     /// Lines for the end, about the advice that this run has saved.
@@ -114,7 +126,17 @@ pub async fn run(
     yes: bool,
 ) -> anyhow::Result<Exit> {
     let ask = Prompter::new(yes);
-    let mut setup = Setup { system, file, args, ask, yes, password: None, reminders: Vec::new() };
+    let mut setup = Setup {
+        system,
+        file,
+        args,
+        ask,
+        yes,
+        sleepers: Vec::new(),
+        kept_on: Vec::new(),
+        password: None,
+        reminders: Vec::new(),
+    };
     match setup.take_steps().await {
         Ok(exit) => Ok(exit),
         Err(error) if error.is::<questions::Interrupted>() => stop_now(),
@@ -137,15 +159,17 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Ok(Exit::Failure);
             }
         }
-        let is_advised = has_policy(&self.config()?);
-        let has_new_answers = self.args.answers_advice();
-        if is_advised && !has_new_answers && self.ask.is_interactive() && !self.args.answers_any() {
-            self.revisit().await?;
-        } else {
-            if !is_advised || has_new_answers {
-                self.advise().await?;
-            }
+        let config = self.config()?;
+        if !has_policy(&config) || has_unseen_policy(&config) || self.args.answers_advice() {
+            self.advise().await?;
             self.finish().await?;
+        } else {
+            self.find_sleepers().await?;
+            if self.ask.is_interactive() && !self.args.answers_any() {
+                self.revisit().await?;
+            } else {
+                self.finish().await?;
+            }
         }
         self.print_summary().await?;
         Ok(Exit::Success)
@@ -154,10 +178,11 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// The steps after the advice. Each does only what is still missing.
     async fn finish(&mut self) -> anyhow::Result<()> {
         self.match_rights().await?;
-        if self.sleepers()?.is_empty() {
+        if self.sleepers.is_empty() {
             say(&phrase!(SETUP, "advice/no_sleeper"))?;
             return Err(Unfinished.into());
         }
+        self.permit_doors().await?;
         self.check_and_test(waking::Tested::Skip).await?;
         self.arm().await
     }
@@ -175,17 +200,27 @@ impl<S: LocalSystem> Setup<'_, S> {
         match agree(&self.config()?, self.file, &self.args.advice, accepts).await? {
             Agreement::Accepted(advice) => {
                 self.reminders = summary::of_advice(&advice);
+                self.set_sleepers(|host| advice.sleepers.iter().any(|(it, _)| it == host))?;
                 if advice.changed_config {
                     self.control_service(service::ServiceAction::Reload).await?;
                 }
                 Ok(())
             }
+            Agreement::Declined if self.keeps_starter_policy()? => self.find_sleepers().await,
             Agreement::Declined => Err(Unfinished.into()),
             Agreement::NoHostCanSleep => {
                 say(&phrase!(SETUP, "advice/none"))?;
                 Err(Unfinished.into())
             }
         }
+    }
+
+    /// The owner may have edited the policy of `spot init`, and prefer it to the advice.
+    fn keeps_starter_policy(&mut self) -> anyhow::Result<bool> {
+        if !self.ask.is_interactive() || !has_unseen_policy(&self.config()?) {
+            return Ok(false);
+        }
+        Ok(self.ask.decide("", &phrase!(SETUP, "advice/starter"), None)? == Some(true))
     }
 
     /// `spot.yaml` as it is now.
@@ -195,15 +230,26 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(config)
     }
 
-    /// The hosts of the cluster that the policy allows to be off, each with its name in PVE.
-    fn sleepers(&self) -> anyhow::Result<Vec<(spot_model::HostName, String)>> {
+    /// Judges the policy in force, as the advice would.
+    async fn find_sleepers(&mut self) -> anyhow::Result<()> {
+        let kept_on = doctor::hosts_kept_on(&self.config()?).await?;
+        self.set_sleepers(|host| !kept_on.contains(host))
+    }
+
+    /// Divides the hosts of the cluster that the policy allows to be off.
+    fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
         let config = self.config()?;
         let policy = check::current_policy(&config)?;
-        let sleeper = |(name, node): &(spot_model::HostName, Option<String>)| {
-            let host = policy.host(name).filter(|host| host.tier != spot_model::Tier::Low)?;
-            Some((name.clone(), node.clone().unwrap_or_else(|| host.node.clone())))
-        };
-        Ok(config.hosts.iter().filter_map(sleeper).collect())
+        (self.sleepers, self.kept_on) = (Vec::new(), Vec::new());
+        for (name, node) in &config.hosts {
+            let Some(host) = policy.host(name).filter(|it| it.tier != Tier::Low) else { continue };
+            if can_sleep(name) {
+                self.sleepers.push((name.clone(), node.as_ref().unwrap_or(&host.node).clone()));
+            } else {
+                self.kept_on.push(name.clone());
+            }
+        }
+        Ok(())
     }
 
     /// Whether the owner allows a change, by `option` or by an answer.
@@ -242,7 +288,7 @@ impl SetupArgs {
 
     /// Whether an option says what to do after the advice.
     fn answers_any(&self) -> bool {
-        let consents = [self.accept, self.grant, self.test_wake, self.arm];
+        let consents = [self.accept, self.grant, self.raw_frames, self.test_wake, self.arm];
         consents.iter().any(Option::is_some) || self.changes_page() || self.ntfy.is_some()
     }
 
@@ -254,6 +300,13 @@ impl SetupArgs {
 fn has_policy(config: &Config) -> bool {
     matches!(config.policies, PolicyOrigin::Branch(_))
         || !config.policies.in_force(&config.state).names().is_empty()
+}
+
+/// Whether the policy is the guess of `spot init`, which the owner has not armed.
+fn has_unseen_policy(config: &Config) -> bool {
+    let files = config.policies.in_force(&config.state).files;
+    let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));
+    is_starter && config.mode == Mode::DryRun && matches!(config.policies, PolicyOrigin::Folder(_))
 }
 
 fn heading(number: u8, title: &str) -> anyhow::Result<()> {

@@ -173,9 +173,14 @@ impl LocalSystem for SimulatedHost {
         Some("spot")
     }
 
+    fn units_folder(&self) -> PathBuf {
+        self.config.with_file_name("systemd")
+    }
+
     async fn run(&self, command: &ShownCommand) -> Result<String, String> {
         match &Vec::from_iter(command.0.iter().map(String::as_str))[..] {
             ["pveum", arguments @ ..] => self.pveum(arguments),
+            ["systemctl", "daemon-reload"] => Ok(String::new()),
             ["systemctl", verb, ..] => {
                 self.systemctl(verb).map(|()| String::new()).map_err(|why| why.to_string())
             }

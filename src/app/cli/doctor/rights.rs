@@ -9,16 +9,16 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use spot_messages::{advice, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
-use spot_model::{Answer, Mode, Permissions, Question, Tier};
+use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
 use spot_policy::Otherwise;
 
-use super::{DoctorContext, DoctorFindings, answer};
+use super::{DoctorContext, DoctorFindings, answer, hosts_kept_on};
 
 pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     match answer(&visit.seen, &Question::Permissions) {
         Some(Ok(Answer::Permissions(permissions))) => {
             let account = Account::of(visit).await;
-            missing(visit, permissions, &account, checks);
+            missing(visit, permissions, &account, checks).await;
             too_many(visit, permissions, &account, checks);
         }
         Some(Err(why)) => {
@@ -89,17 +89,18 @@ fn ensure_role(role: &Role) -> String {
 }
 
 /// Each missing right by path, with its purpose and the commands that grant it.
-fn missing(
+async fn missing(
     visit: &DoctorContext<'_>,
     permissions: &Permissions,
     account: &Account<'_>,
     checks: &mut DoctorFindings,
 ) {
-    let home = home(visit);
     let mut by_path: BTreeMap<String, Vec<MissingPrivilege>> = BTreeMap::new();
     // A read-only token is intended in a dry run, so only the privileges for reading are required
     // then.
     let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
+    let kept_on = if looks { Vec::new() } else { kept_on_without_right(visit, permissions).await };
+    let home = home(visit, &kept_on);
     let needed = |one: &MissingPrivilege| !looks || is_read_only(one.privilege);
     for one in home.missing(permissions).into_iter().filter(needed) {
         by_path.entry(one.path.clone()).or_default().push(one);
@@ -115,6 +116,9 @@ fn missing(
         by.good(row!(COMMANDS, "rights/read_only", hosts = home.sleepers.join(" ")));
     } else if by_path.is_empty() {
         by.good(told!("rights/all"));
+    }
+    if !kept_on.is_empty() {
+        by.good(told!("rights/kept_on", hosts = list(&kept_on)));
     }
     for (path, missing) in by_path {
         let names: Vec<&str> = missing.iter().map(|one| one.privilege).collect();
@@ -133,11 +137,29 @@ fn missing(
     }
 }
 
+/// The hosts that the token may not power off, and need not although their tier lets them sleep.
+async fn kept_on_without_right(
+    visit: &DoctorContext<'_>,
+    permissions: &Permissions,
+) -> Vec<HostName> {
+    let lacks_right = |host: &&HostName| {
+        let path = visit.seen.hosts.get(*host).map(|look| format!("/nodes/{}", look.node));
+        path.is_some_and(|path| !permissions.allow(&path, "Sys.PowerMgmt"))
+    };
+    let mut hosts = Vec::from_iter(visit.may_power_off().into_iter().filter(lacks_right).cloned());
+    if !hosts.is_empty() {
+        // If that cannot be found out, the right counts as missing.
+        let kept_on = hosts_kept_on(visit.config).await.unwrap_or_default();
+        hosts.retain(|host| kept_on.contains(host));
+    }
+    hosts
+}
+
 /// The features in use that need rights.
-fn home(visit: &DoctorContext<'_>) -> RightsScope {
+fn home(visit: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope {
     let mut home = RightsScope::default();
     for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
-        match visit.tier(name) {
+        match visit.tier(name).filter(|_| !kept_on.contains(name)) {
             Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
             Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
         }

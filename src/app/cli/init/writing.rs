@@ -248,12 +248,21 @@ impl InitPaths {
     }
 }
 
+/// The second line of a first policy. An advice puts its own title above it.
+const STARTER_MARK: &str =
+    "# Written by `spot init` as a starting point: change whatever does not fit.";
+
+/// Whether `spot init` has written this policy, and no advice has replaced it.
+pub fn is_starter_policy(text: &str) -> bool {
+    text.lines().nth(1) == Some(STARTER_MARK)
+}
+
 /// A first policy without risk: windows during the day for hosts that are on now, the others on
 /// demand.
 fn policy(draft: &InitAnswers) -> String {
     let mut out = format!(
         "# The power policy of the cluster {}. Keep this file in git; check it with `spot check`.\n\
-         # Written by `spot init` as a starting point: change whatever does not fit.\n\n\
+         {STARTER_MARK}\n\n\
          timezone: {}\n\nhosts:\n",
         quoted_comment(&draft.cluster),
         draft.timezone

@@ -1,5 +1,6 @@
 //! Step 5: `mode: act`, the web UI and notifications, as one change of `spot.yaml`.
 
+use std::io::ErrorKind;
 use std::net::{IpAddr, SocketAddr, TcpListener, ToSocketAddrs, UdpSocket};
 use std::path::Path;
 
@@ -120,7 +121,10 @@ impl<S: LocalSystem> Setup<'_, S> {
         let arms = config.mode == Mode::DryRun && args.arm != Some(false);
         let needs_page = config.page.is_none() && (arms || args.changes_page());
         let mut change = match args.page {
-            Some(listen) => ConfigEdit::of_page(&config, listen)?,
+            Some(listen) => {
+                let listen = usable_address(&config, listen).map_err(anyhow::Error::msg)?;
+                ConfigEdit::of_page(&config, listen)?
+            }
             None if needs_page => ConfigEdit::of_page(&config, proposed_address(&config)?)?,
             None => ConfigEdit::default(),
         };
@@ -143,7 +147,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
             change.ntfy = self.ask_for_topic()?;
         }
-        let (status, sleepers) = (self.status().await?, self.sleepers()?);
+        let (status, sleepers) = (self.status().await?, &self.sleepers);
         let untested = status.hosts.iter().filter(|host| !host.proven).map(|host| &host.name);
         let untested =
             Vec::from_iter(untested.filter(|it| sleepers.iter().any(|(host, _)| host == *it)));
@@ -228,6 +232,16 @@ pub fn proposed_address(config: &Config) -> anyhow::Result<SocketAddr> {
     addresses
         .find(|it| TcpListener::bind(it).is_ok())
         .with_context(|| phrase!(SETUP, "page/unknown"))
+}
+
+/// `listen`, unless the service could not listen there and would refuse its `spot.yaml`.
+pub fn usable_address(config: &Config, listen: SocketAddr) -> Result<SocketAddr, String> {
+    let is_own_port = config.page.as_ref().is_some_and(|it| it.listen.port() == listen.port());
+    match TcpListener::bind(listen) {
+        Ok(_) => Ok(listen),
+        Err(why) if why.kind() == ErrorKind::AddrInUse && is_own_port => Ok(listen),
+        Err(why) => Err(phrase!(SETUP, "page/unusable", address = listen, why)),
+    }
 }
 
 /// The address from which this machine reaches the hosts. No packet is sent to find it.

@@ -55,13 +55,15 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The lines of the menu. The first is the proposal.
     async fn choices(&self, config: &Config) -> anyhow::Result<Vec<(Choice, String)>> {
-        let (status, sleepers) = (self.status().await?, self.sleepers()?);
+        let (status, sleepers) = (self.status().await?, &self.sleepers);
         let sleepers = Vec::from_iter(sleepers.iter().map(|(host, _)| host));
         let is_proven = |name: &&_| status.hosts.iter().any(|it| it.name == **name && it.proven);
         let (passed, untested): (Vec<_>, Vec<_>) = sleepers.iter().copied().partition(is_proven);
         let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
-        let is_finished =
-            config.mode == Mode::Act && untested.is_empty() && self.rights_match().await?;
+        let is_finished = config.mode == Mode::Act
+            && untested.is_empty()
+            && self.doors_without_capability(config).is_empty()
+            && self.rights_match().await?;
 
         let mut choices = Vec::new();
         choices.extend((!is_finished).then(|| (Choice::GoOn, phrase!(SETUP, "again/go_on"))));
@@ -91,7 +93,10 @@ impl<S: LocalSystem> Setup<'_, S> {
         let (text, proposal) = (phrase!(SETUP, "page/ask"), arming::proposed_address(config)?);
         let shown = proposal.to_string();
         let question = Prompt { flag: "--page", text: &text, given: None, proposal: Some(&shown) };
-        let read = |text: &str| address::socket(text).ok_or_else(|| phrase!(SETUP, "page/odd"));
+        let read = |text: &str| {
+            let listen = address::socket(text).ok_or_else(|| phrase!(SETUP, "page/odd"))?;
+            arming::usable_address(config, listen)
+        };
         ConfigEdit::of_page(config, self.ask.text(question, read)?.unwrap_or(proposal))
     }
 }

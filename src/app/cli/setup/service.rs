@@ -72,6 +72,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         if let Some(command) = command {
             self.execute(&command).await?;
         }
+        self.wait_for_service().await
+    }
+
+    /// Waits until the service runs with `spot.yaml`.
+    pub(super) async fn wait_for_service(&self) -> anyhow::Result<()> {
         // A service that stops or starts just now may drop the connection.
         let is_current =
             async || matches!(self.outdated_settings().await, Ok(Some(None))).then_some(());

@@ -33,11 +33,15 @@ impl<S: LocalSystem> Setup<'_, S> {
             let windows = agenda.map(|agenda| agenda.windows).unwrap_or_default();
             say(&phrase!(SETUP, "end/tonight"))?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
+            let sleepers = sleepers.filter(|host| !self.kept_on.contains(&host.name));
             let limits = status.holds.iter().filter(|block| block.code.is_limit());
             let lines = sleepers.map(|host| outlook(host, &status, &windows));
             for line in lines.chain(limits.map(|block| block.sentence.to_string()).take(1)) {
                 say(&format!("  {}", console.localised(&line)))?;
             }
+        }
+        if !self.kept_on.is_empty() {
+            say(&phrase!(SETUP, "end/kept_on", hosts = list(&self.kept_on)))?;
         }
         self.reminders.iter().try_for_each(|line| say(line))?;
         say(&phrase!(SETUP, "end/next"))?;
@@ -59,11 +63,14 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 
     fn print_undo(&self, config: &Config) -> anyhow::Result<()> {
-        let sleepers = self.sleepers()?;
-        let hosts = Vec::from_iter(sleepers.iter().map(|(host, _)| host.as_str())).join(" ");
+        let hosts = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host.as_str())).join(" ");
         say(&phrase!(SETUP, "end/undo"))?;
         if !hosts.is_empty() {
             say(&hints::adapt_commands(&format!("    spot up {hosts}")))?;
+        }
+        if let Some(file) = self.drop_in().filter(|file| file.exists()) {
+            let file = hints::quoted(&file.display().to_string());
+            say(&format!("    rm {file}; systemctl daemon-reload"))?;
         }
         match self.system.unit() {
             Some(unit @ "spot") => {

@@ -15,6 +15,7 @@ use crate::io::process;
 
 /// Longer than systemd waits for the service to stop and to start.
 const COMMAND_LIMIT: Duration = Duration::from_secs(300);
+const UNITS_FOLDER: &str = "/etc/systemd/system";
 
 /// A program and its arguments. It is shown as a shell would take it, and run without one.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,6 +41,9 @@ pub trait LocalSystem {
     /// The systemd unit of the service; `None` if the owner starts `spot run`.
     fn unit(&self) -> Option<&str>;
 
+    /// Where the owner's units and drop-ins are.
+    fn units_folder(&self) -> PathBuf;
+
     /// The output of `pveum` or `systemctl`, or why it has failed.
     async fn run(&self, command: &ShownCommand) -> Result<String, String>;
 
@@ -50,6 +54,7 @@ pub trait LocalSystem {
 pub(super) struct RealSystem {
     pve_folder: PathBuf,
     unit: Option<String>,
+    units_folder: PathBuf,
 }
 
 impl RealSystem {
@@ -58,6 +63,7 @@ impl RealSystem {
         RealSystem {
             pve_folder: args.pve_folder.clone().unwrap_or_else(|| local_pve::FOLDER.into()),
             unit: args.unit.clone().or_else(usual_unit),
+            units_folder: args.units_folder.clone().unwrap_or_else(|| UNITS_FOLDER.into()),
         }
     }
 }
@@ -69,6 +75,10 @@ impl LocalSystem for RealSystem {
 
     fn unit(&self) -> Option<&str> {
         self.unit.as_deref()
+    }
+
+    fn units_folder(&self) -> PathBuf {
+        self.units_folder.clone()
     }
 
     async fn run(&self, command: &ShownCommand) -> Result<String, String> {

@@ -128,7 +128,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         say("")?;
         if !change.grants.is_empty() {
-            let hosts = list(self.sleepers()?.iter().map(|(host, _)| host));
+            let hosts = list(self.sleepers.iter().map(|(host, _)| host));
             say(&phrase!(SETUP, "rights/grant", hosts))?;
         }
         if !change.revocations.is_empty() {
@@ -185,7 +185,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(RightsChange::default());
         }
         let permissions = seen.permissions().with_context(|| check::why_no_answer(&seen))?;
-        let sleepers: Vec<String> = self.sleepers()?.into_iter().map(|(_, node)| node).collect();
+        let sleepers = Vec::from_iter(self.sleepers.iter().map(|(_, node)| node.clone()));
         Ok(RightsChange::of(permissions, &sleepers))
     }
 }

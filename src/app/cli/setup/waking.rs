@@ -27,7 +27,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         heading(4, &phrase!(SETUP, "step/test"))?;
         let (status, config) = (self.status().await?, self.config()?);
         let mut effects = Vec::new();
-        for (host, _) in self.sleepers()? {
+        for (host, _) in self.sleepers.clone() {
             let is_proven = status.hosts.iter().any(|it| it.name == host && it.proven);
             if is_proven && tested == Tested::Skip {
                 say(&phrase!(SETUP, "test/passed", host))?;
