@@ -166,13 +166,6 @@ async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
         }
     }
     let advice = WholeAdvice::proposing(&home, &answers).expect("a proposal");
-    if std::env::var_os("DBG").is_some() {
-        eprintln!(
-            "{}\n{:?}",
-            advice.proposal.as_ref().unwrap().text,
-            Vec::from_iter(advice.needs.iter().map(|it| &it.notes))
-        );
-    }
     let (trial, _) = Trial::of(&home, &advice).expect("a copy");
     (advice, trial.play(|_| {}).await)
 }
@@ -273,17 +266,6 @@ async fn lived(seed: u64) -> Outcome {
         doors.len(),
         outcome.waits.iter().max().map_or(0, Duration::as_secs)
     );
-    if std::env::var_os("DBG").is_some() {
-        eprintln!(
-            "{:?}\n{:#?}\n{}",
-            doors,
-            week.missed
-                .iter()
-                .map(|it| format!("{} {} {}", it.guest, it.from, it.until))
-                .collect::<Vec<_>>(),
-            json!(week.hosts)
-        );
-    }
     outcome
 }
 
