@@ -353,8 +353,9 @@ impl World {
             }
             Event::TokenStartsGuest(guest) => {
                 let caller = self.tokens.values().next().map(|token| token.caller());
-                let host = self.guests.get(guest).map(|there| there.host.clone());
-                if let (Some(caller), Some(host)) = (caller, host) {
+                // Another `spot` also starts no guest without one that it needs.
+                let there = self.guests.get(guest).filter(|it| self.missing_for(it).is_none());
+                if let (Some(caller), Some(host)) = (caller, there.map(|it| it.host.clone())) {
                     self.tell("another spot", format!("starts guest {guest} on {host}"));
                     // Its requests are not compared with those of `spot`.
                     self.flapping.new_reason();

@@ -73,7 +73,8 @@ impl World {
         servers.filter(|server| *server != user.vmid).collect()
     }
 
-    fn missing_for(&self, user: &Guest) -> Option<Vmid> {
+    /// A guest that `user` needs, and that is not there for it.
+    pub(crate) fn missing_for(&self, user: &Guest) -> Option<Vmid> {
         let needed = user.needs.iter().filter_map(|vmid| self.guests.get(vmid));
         let stopped = needed.filter(|needed| needed.run != GuestRunState::Running);
         let not_serving = self.storage_servers(user).into_iter().filter(|it| !self.is_serving(*it));
@@ -105,6 +106,7 @@ impl World {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::script::Event;
     use crate::task::Caller;
 
     const HOME: &str = "
@@ -142,5 +144,18 @@ guests:
             broken_by(&[stops, too_early].concat()),
             ["guest 101 was started without guest 100", "guest 102 was started without guest 101"]
         );
+    }
+
+    #[test]
+    fn a_start_by_another_program_with_the_token_breaks_no_rule() {
+        let token =
+            "tokens: [{ id: 'spot@pve!spot', secret: 11111111-2222-3333-4444-555555555555 }]";
+        let mut world = World::read(&format!("{HOME}{token}")).unwrap();
+        let events = [102, 101].map(|vmid| Event::StopGuest(Vmid(vmid)));
+        for event in events.into_iter().chain([Event::TokenStartsGuest(Vmid(102))]) {
+            world.apply_event(&event);
+            world.advance_to(world.now() + Duration::from_secs(120));
+        }
+        assert_eq!(world.tally().promises_broken, [""; 0]);
     }
 }
