@@ -229,7 +229,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "door/capability",
-        "For a door the service needs the capability CAP_NET_RAW, with which it could read all traffic of its machine. `--door GUEST=none` declines a door.",
+        "For a door the service needs the capability CAP_NET_RAW. With that it could read all traffic of its machine. `--door GUEST=none` declines a door.",
         "",
     ),
     ("price/odd", "`{text}` is not a price; write it like 0.32 or \"0.32 EUR\"", ""),

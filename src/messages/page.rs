@@ -41,7 +41,7 @@ pub const ROWS: &[Row] = &[
     ("hour/by", "the notification link", ""),
     (
         "demo/commands",
-        "Commands work too, in another terminal: SPOT_URL={place} SPOT_API_TOKEN={token} {program} history --week",
+        "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={token} {program} history --week",
         "",
     ),
     ("start_anyway", "Start anyway", ""),

@@ -102,7 +102,7 @@ pub const ROWS: &[Row] = &[
     // Doors at the addresses of guests.
     (
         "doors",
-        "To start {doors} on use, spot must listen at the address of a guest that is off. That needs the capability CAP_NET_RAW, with which it could read all traffic of this machine. spot writes {file}:",
+        "To start {doors} on use, spot must listen at the address of a guest that is off. That needs the capability CAP_NET_RAW. With it, spot could read all traffic of this machine. spot writes {file}:",
         "",
     ),
     ("doors/ask", "Give the service this capability?", ""),
