@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, StateCode, advice, phrase};
+use spot_messages::{BlockCode, ReasonCode, StateCode, Verb, advice, phrase};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::in_use;
@@ -233,9 +233,11 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             };
             alert(AlertTopic::Lost.of(host), AlertKind::Hosts, Severity::Urgent, said, A_MINUTE);
         }
-        // Only a host that `spot` wakes: another one may be frozen, or have no MAC address.
-        let rescue =
-            |reason: &&ReasonView| reason.code == ReasonCode::Rescue && host.wake.is_some();
+        // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
+        // keeps its reason during a test wake, although the others have the quorum.
+        let is_tested = host.testing_wake && status.quorate == Some(true);
+        let is_woken = host.wake.is_some() && !is_tested;
+        let rescue = |reason: &&ReasonView| reason.code == ReasonCode::Rescue && is_woken;
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
             let severity = if asked_for { Severity::Remark } else { Severity::Warning };
@@ -252,6 +254,10 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
 
 fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     let (key, kind, severity, after) = classify(hold)?;
+    // The reminder of a long drain stands for all of its guests.
+    if waits_for_undrain(hold) && !is_interrupted(hold, status) {
+        return None;
+    }
     // After a day would be too late for a host that costs power: a daily window resets the time.
     let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
     let after = if stays_on { after.min(SIX_HOURS) } else { after };
@@ -438,20 +444,32 @@ fn concerns_unneeded_host(hold: &BlockView, status: &Status, state: &StateCode) 
 }
 
 /// Whether a guest waits only because its host is off as the policy says, for example on a date in
-/// `except`. A guest that went down with its host was not meant to stop.
+/// `except`.
 fn is_intended(hold: &BlockView, status: &Status) -> bool {
-    let interrupted = |guest: &GuestView| {
-        let how = guest.put_away.as_ref().map(|stopped| stopped.how);
-        hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
-    };
     hold.code == BlockCode::GuestWaits
         && concerns_unneeded_host(hold, status, &StateCode::Off)
-        && !status.guests.iter().any(interrupted)
+        && !is_interrupted(hold, status)
+}
+
+/// Whether a guest waits for nothing but the end of a drain.
+fn waits_for_undrain(hold: &BlockView) -> bool {
+    let mut commands = hold.remedy.pieces().into_iter().filter_map(|(_, command)| command);
+    hold.code == BlockCode::GuestWaits && commands.any(|command| command.verb == Verb::Undrain)
+}
+
+/// Whether the guest of a block went down with its host or died, and so was not meant to stop.
+fn is_interrupted(hold: &BlockView, status: &Status) -> bool {
+    status.guests.iter().any(|guest| {
+        let how = guest.put_away.as_ref().map(|stopped| stopped.how);
+        hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
+    })
 }
 
 /// The alert for a blocked action; `None` if the block is intended.
 fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration)> {
-    let host = hold.host.as_ref().map(ToString::to_string);
+    // A guest that was left off is the same news on whichever host it lies.
+    let host = hold.host.as_ref().filter(|_| hold.code != BlockCode::GuestOff);
+    let host = host.map(ToString::to_string);
     let guest = hold.guest.map(|guest| guest.to_string());
     let (kind, severity, after) = match &hold.code {
         // These end by themselves or are intended; `host_missing` is sent as a lost host.
@@ -523,6 +541,26 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         severity,
         after,
     ))
+}
+
+/// Whether an alert has left the status only because `spot` no longer tries: its host was frozen or
+/// drained as it is, or its guest is not missed at this time. That is no all-clear.
+pub fn is_unmended(key: &AlertKey, status: &Status) -> bool {
+    let host = status.hosts.iter().find(|host| key.host.as_deref() == Some(host.name.as_str()));
+    let guest = status.guests.iter().find(|guest| key.guest == Some(guest.vmid.to_string()));
+    let set_aside = host.filter(|host| host.frozen || host.draining);
+    let left_down = set_aside.filter(|host| host.state.is_down());
+    match &key.topic {
+        AlertTopic::Lost | AlertTopic::Blocked(BlockCode::WakeFailing | BlockCode::LowAbsent) => {
+            left_down.is_some()
+        }
+        AlertTopic::Blocked(BlockCode::StopFailing) => set_aside.is_some() && left_down.is_none(),
+        AlertTopic::Blocked(BlockCode::GuestWaits) => {
+            left_down.zip(guest).is_some_and(|(host, guest)| guest.host == host.name)
+        }
+        AlertTopic::Blocked(BlockCode::GuestOff) => guest.is_some_and(|it| it.left_off.is_some()),
+        _ => false,
+    }
 }
 
 /// Keys of alerts that may still be current although the status does not show them, because a host

@@ -3,9 +3,10 @@
 //!
 //! Alerts that begin together are sent together: a notice includes every alert that would be due
 //! within ten minutes anyway. All alerts of one notice form an incident, and its end is sent once
-//! the last of them is over. An alert that disappears for less than [`SETTLED`] is not over. One
-//! that is over before it was due is never sent. One that returns after it was over is sent again,
-//! even while the rest of its first incident continues.
+//! the last of them is over, but no end waits longer than [`TAKEN_ALONG`] for the others. An alert
+//! that disappears for less than [`SETTLED`] is not over. One that is over before it was due is
+//! never sent. One that returns after it was over is sent again, even while the rest of its first
+//! incident continues. One that disappears although nothing was mended ends without a notice.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
@@ -16,12 +17,12 @@ use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use spot_planner::status::{LocalClock, Status};
 
-use super::alerts::{Alert, AlertKey, AlertTopic, Severity, alerts, undecided};
+use super::alerts::{Alert, AlertKey, AlertTopic, Severity, alerts, is_unmended, undecided};
 use super::{AlertKind, Channel, HourOffer, Notice, notice};
 
 /// An alert is over once it has been gone for this long.
 const SETTLED: Duration = Duration::from_secs(120);
-/// A notice includes alerts that are due within this time.
+/// A notice includes alerts that are due within this time, and so does a notice of their end.
 const TAKEN_ALONG: Duration = Duration::from_secs(600);
 /// The most sentences in one notice; further ones are only counted.
 const SENTENCES: usize = 12;
@@ -59,8 +60,15 @@ struct OpenAlert {
     alert: Alert,
     since: Timestamp,
     gone: Option<Timestamp>,
-    /// The notice that contained it, and its severity then.
-    told: Option<(u64, Severity)>,
+    told: Option<SentAlert>,
+}
+
+/// An alert as the owner has read it.
+struct SentAlert {
+    /// The notice that contained it.
+    incident: u64,
+    severity: Severity,
+    sentence: String,
 }
 
 pub struct Outbox {
@@ -71,9 +79,8 @@ pub struct Outbox {
     quiet: Option<QuietHours>,
     zone: TimeZone,
     open: BTreeMap<AlertKey, OpenAlert>,
-    /// Alerts that are over although their incident continues, by incident and key: the severity
-    /// when they were sent, and the sentence.
-    over: BTreeMap<(u64, AlertKey), (Severity, String)>,
+    /// Alerts whose end has not been sent yet, and since when they are over.
+    over: BTreeMap<AlertKey, (SentAlert, Timestamp)>,
     incidents: u64,
 }
 
@@ -124,7 +131,7 @@ impl Outbox {
         let now = status.at;
         self.follow(status, now);
         let quiet = self.quiet.is_some_and(|quiet| quiet.holds(self.zone.to_datetime(now).time()));
-        let mut contents = self.ended(quiet);
+        let mut contents = self.ended(now, quiet);
         contents.extend(self.begun(now, quiet));
         contents
     }
@@ -157,8 +164,8 @@ impl Outbox {
         let over = &mut self.over;
         self.open.retain(|key, one| {
             let settled = settled(one, now);
-            if let (true, Some((incident, severity))) = (settled && !one.alert.is_event, one.told) {
-                over.insert((incident, key.clone()), (severity, one.alert.sentence.clone()));
+            if settled && !one.alert.is_event && !is_unmended(key, status) {
+                over.extend(one.told.take().map(|told| (key.clone(), (told, now))));
             }
             !settled
         });
@@ -175,25 +182,30 @@ impl Outbox {
         }
     }
 
-    /// Incidents whose last alert is over.
-    fn ended(&mut self, quiet: bool) -> Vec<NoticeContent> {
+    /// The ends of incidents, and the ends that have waited long enough for the rest of theirs.
+    fn ended(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
         let stands = self.open.values().filter(|one| !one.alert.is_event);
-        let told = stands.filter_map(|one| one.told);
-        let standing: BTreeSet<u64> = told.map(|(incident, _)| incident).collect();
-        let incidents = self.over.keys().map(|(incident, _)| *incident);
-        let ended: BTreeSet<u64> = incidents.filter(|one| !standing.contains(one)).collect();
+        let told = stands.filter_map(|one| one.told.as_ref());
+        let standing: BTreeSet<u64> = told.map(|told| told.incident).collect();
+        // An alert that has returned is not over, even before it is due again.
+        let is_over = |key: &AlertKey| !self.open.contains_key(key);
+        let due = self.over.iter().filter(|(key, (told, since))| {
+            is_over(key) && (!standing.contains(&told.incident) || *since + TAKEN_ALONG <= now)
+        });
+        let ended: BTreeSet<u64> = due.map(|(_, (told, _))| told.incident).collect();
         let mut contents = Vec::new();
         for incident in ended {
-            let its = |key: &(u64, AlertKey)| key.0 == incident;
-            let parts = self.over.iter().filter(|(key, _)| its(key)).map(|(_, part)| part);
-            let Some(severity) = parts.clone().map(|(severity, _)| *severity).max() else {
+            let its = |key: &AlertKey, told: &SentAlert| told.incident == incident && is_over(key);
+            let parts = self.over.iter().filter(|(key, (told, _))| its(key, told));
+            let parts = parts.map(|(_, (told, _))| told);
+            let Some(severity) = parts.clone().map(|told| told.severity).max() else {
                 continue;
             };
             if quiet && severity < Severity::Urgent {
                 continue;
             }
-            let sentences = parts.map(|(_, sentence)| (sentence.clone(), String::new())).collect();
-            self.over.retain(|key, _| !its(key));
+            let sentences = parts.map(|told| (told.sentence.clone(), String::new())).collect();
+            self.over.retain(|key, (told, _)| !its(key, told));
             let (sentences, alerts) = (limit(sentences), Vec::new());
             contents.push(NoticeContent { severity, over: true, sentences, alerts });
         }
@@ -203,7 +215,7 @@ impl Outbox {
     /// One notice with all new alerts, if any of them is due.
     fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
         let due = |one: &OpenAlert, within: Duration| {
-            let news = one.told.is_none_or(|(_, severity)| one.alert.severity > severity);
+            let news = one.told.as_ref().is_none_or(|told| one.alert.severity > told.severity);
             let loud = !quiet || one.alert.severity == Severity::Urgent;
             let stood = now.duration_since(one.since);
             let left = jiff::SignedDuration::try_from(one.alert.after).unwrap_or_default() - stood;
@@ -218,7 +230,9 @@ impl Outbox {
         let mut told: Vec<&Alert> = Vec::new();
         for one in self.open.values_mut() {
             if due(one, TAKEN_ALONG) {
-                one.told = Some((incident, one.alert.severity));
+                let (severity, sentence) = (one.alert.severity, one.alert.sentence.clone());
+                one.told = Some(SentAlert { incident, severity, sentence });
+                self.over.remove(&one.alert.key);
                 told.push(&one.alert);
             }
         }

@@ -154,7 +154,7 @@ fn a_returning_alert_is_reported_again_during_its_incident() {
             "0 home: host2 would be thrown out (and 1 more)",
             "660 home: host3 went off unexpectedly",
             "1020 home: over: host3 went off unexpectedly",
-            "1320 home: over: host2 would be thrown out (and 1 more)",
+            "1320 home: over: host2 would be thrown out",
         ]
     );
 }
