@@ -444,7 +444,12 @@ pub const ROWS: &[Row] = &[
     (
         "backup_failed",
         "backup job {job} failed or left guests out, because {host} was off ({time})",
-        "[spot up {host}], then in PVE: Datacenter → Backup → Run now",
+        "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
+        "backup_failed/frozen",
+        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
         "backup_missed/disabled",

@@ -560,6 +560,12 @@ cases:
     story:
       guests: [*office]
       policy: { guests: [{ match: { vmid: [130] }, pinned: true }] }
+  causes remedy/or_shutdown:
+    at: Mon 08:05
+    then: *off
+    story:
+      guests: [{ vmid: 130, kind: vm, host: host2, hostpci: ["0000:01:00.0"], disks: [{ storage: nas }] }]
+      policy: *rule
   causes remedy/stop_now:
     at: Mon 08:15
     then: *off
@@ -652,6 +658,9 @@ not_played:
   blocked right_missing/read_only: "`spot rights` only prints commands of PVE; tests/rights shows that they suffice"
   refusals rehearsal: it is a line of spot.yaml
   refusals in_no_cluster: it is a line of spot.yaml
+  # These have several steps, of which none helps alone.
+  blocked backup_failed/frozen: &steps the story a-missed-backup-is-repeated-on-a-frozen-host carries it out
+  causes remedy/up_server: *steps
   # These are no blocks, and other tests carry them out.
   blocked door_unusable/unread: a story knows the cards of its guests; tests/wake carries it out
   causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out

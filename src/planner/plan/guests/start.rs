@@ -177,8 +177,12 @@ pub fn report_host_off(
     if !ctx.should_run(guest) || guest.preemptible() || ctx.is_coming_up(host) {
         return None;
     }
+    let off = |command: String| {
+        let lately = ctx.desired_state(host).is_some_and(|case| case.may_be_rebooting);
+        if lately { cause!("off/lately", command) } else { cause!("off", command) }
+    };
     if guest.has_schedule() {
-        let off = cause!("off", command = cause!("remedy/up_guest", vmid));
+        let off = off(cause!("remedy/up_guest", vmid));
         return Some(waits(vmid, host, cause!("window_open", host, off)));
     }
     if guest.pinned() {
@@ -190,7 +194,7 @@ pub fn report_host_off(
     let named = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
     let command = if named { cause!("remedy/up_guest", vmid) } else { cause!("remedy/up", host) };
     let wake_failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
-    let off = if wake_failed { cause!("off/failing") } else { cause!("off", command) };
+    let off = if wake_failed { cause!("off/failing") } else { off(command) };
     let why = cause!("lies_off", on, host, off);
     Some(waits(vmid, host, why))
 }

@@ -9,6 +9,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::text;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
@@ -72,19 +73,28 @@ pub fn missed_with_voters(
 /// its storage, or for guests that lie there.
 fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
+    let (Some(_), Some(storage)) = (settings, &job.storage) else { return false };
+    let waits = ctx.policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
+    let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
+    let covered = |guest: Guest<'_>| {
+        here && job.whose.includes(guest.vmid, guest.pool.as_deref()) && stays(ctx, guest)
+    };
+    (waits || ctx.policy.opening(host, at, &[]).is_some())
+        && (sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered))
+}
+
+/// Whether `host` may sleep, and the storage of a job is gone while it does.
+fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+    let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
     let waits = ctx.policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-    let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
-    let needed = |guest: Guest<'_>| {
-        let serves = guest.rule.is_some_and(|rule| rule.serves.contains(storage));
-        (serves || here && job.whose.includes(guest.vmid, guest.pool.as_deref()))
-            && stays(ctx, guest)
+    let serves = |guest: Guest<'_>| {
+        guest.rule.is_some_and(|rule| rule.serves.contains(storage)) && stays(ctx, guest)
     };
-    (waits || ctx.policy.opening(host, at, &[]).is_some())
-        && (waits && ctx.seen.is_machine(host)
-            || settings.serves.contains(&served)
-            || ctx.guests_on(host).any(needed))
+    waits && ctx.seen.is_machine(host)
+        || settings.serves.contains(&served)
+        || ctx.guests_on(host).any(serves)
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.
@@ -121,8 +131,19 @@ fn was_off(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Bl
     let left = record.since.filter(|_| !record.member)?;
     let past = ctx.ledger.backups.due_times(&job.id).filter(|at| *at + BEGINS_WITHIN <= ctx.now);
     let at = past.last().filter(|at| left < *at && ctx.now < *at + TOLD_FOR)?;
+    if !relies_on(ctx, host, job, at) {
+        return None;
+    }
+    // The server may still be on for this run, but it sleeps by the time the owner repeats it.
+    let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
+    let server = others.find(|other| sleeps_with_storage(ctx, other, job));
+    let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
     let time = format!("{at:.0}");
-    relies_on(ctx, host, job, at).then(|| blocked!("backup_failed", host, job = job.id, time))
+    Some(if record.frozen().is_some() {
+        blocked!("backup_failed/frozen", host, job = job.id, time, server)
+    } else {
+        blocked!("backup_failed", host, job = job.id, time, server)
+    })
 }
 
 /// A job that fails because the machine with its storage is off at that time.
