@@ -16,6 +16,7 @@ mod machines;
 mod manual;
 mod names;
 mod notices;
+mod notified;
 mod odd_inputs;
 mod outage;
 mod policies;

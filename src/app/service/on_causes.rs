@@ -2,18 +2,26 @@
 //! hours went. No decision depends on these entries, and a restart writes them anew.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{HostName, Mode};
-use spot_planner::ledger::{Entry, Ledger, OnCause};
+use spot_planner::ledger::{Entry, Ledger, OnCause, OnKind};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::watts::while_on;
 use spot_planner::status::week::{RESTATED_EVERY, on_cause};
 use spot_policy::Policy;
 
-/// The cause of each host that is on, and when it was journaled.
+/// A cause that rests on answers of the cluster outlasts their renewal for this long at most.
+const ANSWERED_WITHIN: Duration = Duration::from_secs(30);
+
 #[derive(Default)]
-pub(super) struct OnCauses(BTreeMap<HostName, (Timestamp, OnCause)>);
+pub(super) struct OnCauses {
+    /// The cause of each host that is on, and when it was journaled.
+    known: BTreeMap<HostName, (Timestamp, OnCause)>,
+    /// Since when the plan lacks that cause while it waits for answers.
+    in_doubt: BTreeMap<HostName, Timestamp>,
+}
 
 impl OnCauses {
     /// The entries that are due.
@@ -29,13 +37,21 @@ impl OnCauses {
         mode: Mode,
         now: Timestamp,
     ) -> Vec<Entry> {
-        self.0.retain(|host, (at, _)| {
+        self.known.retain(|host, (at, _)| {
             ledger.host(host).member && (*at..*at + RESTATED_EVERY).contains(&now)
         });
-        let mut entries = Vec::new();
+        let (mut entries, in_doubt) = (Vec::new(), std::mem::take(&mut self.in_doubt));
         for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
-            if self.0.get(host).is_none_or(|(_, known)| !known.is_same_as(&cause)) {
+            let known = self.known.get(host).map(|(_, known)| known);
+            let lapsed = known.is_some_and(|known| {
+                matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
+            });
+            let since = in_doubt.get(host).copied().unwrap_or(now);
+            let may_return = (since..since + ANSWERED_WITHIN).contains(&now);
+            if lapsed && may_return && !plan.questions.is_empty() {
+                self.in_doubt.insert(host.clone(), since);
+            } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
                 let watts = policy.host(host).and_then(|it| while_on(it, ledger.host(host)));
                 let watts = watts.map(|watts| watts.round() as u32);
                 entries.push(Entry::OnFor { host: host.clone(), cause, watts });
@@ -48,7 +64,7 @@ impl OnCauses {
     pub fn journaled(&mut self, entries: &[Entry], now: Timestamp) {
         for entry in entries {
             if let Entry::OnFor { host, cause, .. } = entry {
-                self.0.insert(host.clone(), (now, cause.clone()));
+                self.known.insert(host.clone(), (now, cause.clone()));
             }
         }
     }

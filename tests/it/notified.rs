@@ -1,0 +1,57 @@
+//! What the owner reads in notifications and in the log is true, and is said once.
+
+use spot::story::{Story, block_on_local, no_bundles, record};
+use spot_policy::text::PolicyFile;
+
+/// The lines of a story's log that contain `words`, each with its minute since the beginning.
+fn lines(story: &str, words: &str) -> Vec<(u64, String)> {
+    let path = spot_testkit::root().join(format!("tests/stories/{story}.yaml"));
+    let text = std::fs::read_to_string(path).expect("the story exists");
+    let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
+    let lines = block_on_local(record(&reading.story.expect("valid"))).lines.into_iter();
+    let lines = lines.filter(|line| line.what.contains(words));
+    lines.map(|line| (line.at.as_secs() / 60, line.what)).collect()
+}
+
+#[test]
+fn the_return_of_the_quorum_is_told_soon_and_a_freeze_is_no_all_clear() {
+    let ends = lines("notice-of-a-dead-voter-that-is-frozen", "(over)");
+    let minute = |words| ends.iter().find(|(_, what)| what.contains(words)).map(|(at, _)| *at);
+    assert!(minute("lost its quorum").is_some_and(|at| at < 35), "{ends:?}");
+    assert!(minute("host3 went off unexpectedly").is_some_and(|at| at > 75), "{ends:?}");
+    assert_eq!(minute("did not come up"), None, "{ends:?}");
+}
+
+#[test]
+fn an_end_repeats_the_sentence_that_was_sent() {
+    let ends = lines("notice-of-a-wake-that-works-at-last", "(over) host3 did not come up");
+    let [(_, end)] = &ends[..] else { panic!("{ends:?}") };
+    assert!(end.contains("after one attempt"), "{end}");
+}
+
+#[test]
+fn a_stopped_guest_is_no_news_on_another_host() {
+    let sent = lines("notice-of-a-stopped-guest-that-is-moved", ") guest 152 was shut down");
+    assert_eq!(sent.len(), 1, "{sent:?}");
+}
+
+#[test]
+fn the_remedy_for_a_missed_backup_names_every_step() {
+    let sent = lines("a-missed-backup-is-repeated-on-a-frozen-host", "Run now");
+    let [(_, warning)] = &sent[..] else { panic!("{sent:?}") };
+    let steps = "spot unfreeze host3 first; spot up host3 and spot up backup";
+    assert!(warning.contains(steps), "{warning}");
+}
+
+#[test]
+fn a_block_during_a_reboot_does_not_call_the_host_off() {
+    let blocks = lines("a-guest-returns-with-its-rebooted-host", "guest 140 waits: it cannot move");
+    assert!(!blocks.is_empty());
+    assert!(blocks.iter().all(|(_, what)| what.contains("if it stays off")), "{blocks:?}");
+}
+
+#[test]
+fn a_cause_that_lasts_is_logged_once() {
+    let causes = lines("a-late-film-keeps-the-voter-on", "host3 is on: it or one of its guests");
+    assert_eq!(causes.len(), 1, "{causes:?}");
+}
