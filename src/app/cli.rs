@@ -133,7 +133,7 @@ pub enum ClusterCommand {
     Undo(HostArgs),
     /// End your lease, a pause or a drain of a host
     Release(HostArgs),
-    /// Move all guests off a host and keep it empty
+    /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
     Drain(HostWaitArgs),
     /// End the drain of a host; its guests may return

@@ -1,22 +1,23 @@
 //! Drains: what is requested next, until a host can be powered off.
 //!
 //! The outcome of *every* guest is decided before the first one moves: a drain that cannot finish
-//! is not begun, and the guests that cannot leave are reported. Nothing is forced: a guest that
-//! does not stop keeps its host on.
+//! is not begun, unless a person asked for it, and the guests that cannot leave are reported.
+//! Nothing is forced: a guest that does not stop keeps its host on.
 
+use spot_messages::cause;
 use spot_model::request::{Move, Request};
-use spot_model::{HostName, Vmid};
+use spot_model::{HostName, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::pacing::migration;
 use super::stopping::{StopTurn, hibernation, shutdown};
 use crate::plan::constraints::affinity::kept_together;
-use crate::plan::constraints::needed::Interruption;
+use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::waits_for_dependents;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
 use crate::plan::placement::postponement::spare_guests_in_use;
-use crate::reasons::{Blocker, Guest};
+use crate::reasons::{Blocker, Guest, blocked};
 
 /// Guests shut down or hibernated at once on one host.
 const STOPS_AT_ONCE: usize = 2;
@@ -44,6 +45,13 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     // others.
     let mut booked = promised.clone();
     let mut departures = departures(ctx, &mut booked, host);
+    if ctx.drained(host) && !departures.is_empty() && starts_at_boot_are_unreported(ctx, host) {
+        let starts = blocked!("busy", host, with = cause!("startall", host));
+        return DrainStep {
+            requests: Some(Vec::new()),
+            objections: vec![Blocker::Temporary(starts)],
+        };
+    }
     spare_guests_in_use(ctx, &mut departures);
     let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
     let objections: Vec<Blocker> =
@@ -51,7 +59,11 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     let requests = if departures.is_empty() {
         has_guest_request_in_flight(ctx, host).then(Vec::new)
     } else if !objections.is_empty() {
-        ctx.drained(host).then(|| possible_migrations(ctx, host, &departures)).flatten()
+        let possible = || {
+            possible_migrations(ctx, host, &departures)
+                .or_else(|| possible_stops(ctx, host, &departures))
+        };
+        ctx.drained(host).then(possible).flatten()
     } else if departures.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
         // An answer that is still missing might show that a guest cannot leave.
         Some(Vec::new())
@@ -62,6 +74,16 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
         *promised = booked;
     }
     DrainStep { requests, objections }
+}
+
+/// Whether PVE starts the `onboot` guests of `host`, or may not have reported the last of them yet.
+/// The first to run are those that the later ones need, so none may leave before all are known.
+fn starts_at_boot_are_unreported(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let tasks = ctx.seen.tasks.iter();
+    tasks.filter(|task| task.host == *host && task.kind == TaskKind::StartAll).any(|task| {
+        // PVE's reports come at longer intervals while a host is busy with its boot.
+        task.running() || task.ended_at.is_some_and(|at| ctx.waits_until(at + 2 * REPORTED_WITHIN))
+    })
 }
 
 fn has_guest_request_in_flight(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -76,7 +98,7 @@ fn is_undecided(ctx: &PlanContext<'_>, (guest, departure): &GuestEvacuation<'_>)
 }
 
 /// For a power-off, all guests leave or none does. A host drained by command will be switched off
-/// by its owner, so every guest that can migrate leaves it, and no guest is stopped.
+/// by its owner, so every guest that can migrate leaves it.
 fn possible_migrations(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -91,6 +113,22 @@ fn possible_migrations(
         })
     });
     (!requests.is_empty() || has_outgoing_migration(ctx, host)).then_some(requests)
+}
+
+/// After those migrations, the guests that stop by their rule do so beside those that stay. While a
+/// guest only waits, they run on, so that all stop in their order.
+fn possible_stops(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    departures: &[GuestEvacuation<'_>],
+) -> Option<Vec<Request>> {
+    let mut blockers = departures.iter().filter_map(|(guest, departure)| {
+        departure.as_ref().err().filter(|_| !is_being_stopped(ctx, guest.vmid))
+    });
+    let is_decided = blockers.all(Blocker::is_lasting);
+    let requests = if is_decided { stop_requests(ctx, host, departures) } else { Vec::new() };
+    let awaits_data = departures.iter().any(|(_, it)| matches!(it, Err(Blocker::AwaitingData)));
+    (!requests.is_empty() || (awaits_data && ctx.ledger.draining(host))).then_some(requests)
 }
 
 fn must_stay(departures: &[GuestEvacuation<'_>], vmid: Vmid) -> bool {

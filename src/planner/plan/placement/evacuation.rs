@@ -159,7 +159,8 @@ pub fn departures<'a>(
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
     let mut departures = departures_by_rule(ctx, promised, host);
-    keep_needed_guests(ctx, &mut departures);
+    // A drain by command stops guests beside one that stays, so what that one needs stays too.
+    while keep_needed_guests(ctx, &mut departures) && ctx.drained(host) {}
     departures
 }
 
@@ -179,7 +180,8 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
 }
 
 /// A guest is interrupted only if everything that depends on it stops too, and so can go first.
-fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
+/// Returns whether any guest was kept.
+fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) -> bool {
     // While the departure of any guest is undecided, none is stopped.
     let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
         Ok(Departure::Unassigned { .. }) => guest.rule.is_some_and(|it| it.otherwise.interrupts()),
@@ -199,14 +201,17 @@ fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'
                 && !ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
         }
     };
+    let mut kept = false;
     for (guest, departure) in departures {
         if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
             && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &goes_first)
         {
             let undecided = ctx.needs.undecided_sleeps.contains(&guest.host);
             *departure = Err(if undecided { Blocker::AwaitingData } else { blocker });
+            kept = true;
         }
     }
+    kept
 }
 
 /// The same as [`departures`], if no guest needed another.

@@ -57,14 +57,9 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
         };
         (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
     }));
-    // If one guest stays, no other is stopped, and unless the host is drained none migrates either.
-    let drained = ctx.drained(host);
-    if outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays) {
-        for outcome in outcomes.values_mut() {
-            if !(drained && matches!(outcome, GuestOutcome::Moves(_) | GuestOutcome::Restarts(_))) {
-                *outcome = GuestOutcome::Stays;
-            }
-        }
+    // If one guest stays, all do, unless the host is drained.
+    if !ctx.drained(host) && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays) {
+        outcomes.values_mut().for_each(|outcome| *outcome = GuestOutcome::Stays);
     }
     outcomes.into_iter().collect()
 }
