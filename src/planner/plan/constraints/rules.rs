@@ -3,8 +3,8 @@
 
 use jiff::Timestamp;
 use spot_messages::{about, cause};
-use spot_model::{HostName, Tier, Vmid};
-use spot_policy::{Otherwise, Policy};
+use spot_model::{GuestFacts, GuestKind, HostName, Tier, Vmid};
+use spot_policy::{OrElse, Otherwise};
 
 use crate::ledger::{AttemptKind, Failure};
 use crate::plan::context::PlanContext;
@@ -13,11 +13,21 @@ use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
 /// its rule allows it or it has none, any other, the cheapest tier first.
 pub fn fallback_hosts<'a>(
-    policy: &'a Policy,
+    ctx: &PlanContext<'a>,
     guest: Guest<'a>,
-) -> impl Iterator<Item = (&'a HostName, u32)> {
+) -> impl Iterator<Item = (&'a HostName, u32)> + use<'a> {
+    let policy = ctx.policy;
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
-    let any = guest.rule.is_none_or(|rule| rule.otherwise == Otherwise::Migrate);
+    let any = guest.rule.is_none_or(|rule| match rule.otherwise {
+        Otherwise::Migrate => true,
+        Otherwise::Hibernate { or: OrElse::Migrate } => {
+            !pve_hibernates(guest, guest.facts(ctx.seen))
+                || could_not_stop(ctx, guest, AttemptKind::Hibernate).is_some()
+        }
+        Otherwise::Hibernate { or: OrElse::ShutDown | OrElse::KeepAwake }
+        | Otherwise::ShutDown
+        | Otherwise::KeepAwake => false,
+    });
     let tiers = [Tier::Low, Tier::Medium, Tier::High].into_iter().filter(move |_| any);
     let others = tiers.flat_map(move |tier| {
         let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
@@ -26,6 +36,14 @@ pub fn fallback_hosts<'a>(
     let last = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
     let all = preferred.iter().zip(0..).chain(others.map(move |name| (name, last)));
     all.filter(move |(host, _)| **host != guest.host)
+}
+
+/// PVE hibernates no container, no guest of the HA manager, and no device's state. Without `facts`,
+/// no device is assumed.
+pub fn pve_hibernates(guest: Guest<'_>, facts: Option<&GuestFacts>) -> bool {
+    guest.kind == GuestKind::Vm
+        && guest.ha.is_none()
+        && facts.is_none_or(|facts| facts.blocks_hibernation().is_none())
 }
 
 pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Blocked {

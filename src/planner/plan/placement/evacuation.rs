@@ -31,7 +31,9 @@ use crate::plan::constraints::migratable::{
     device_allows_stop, facts, may_ever_go, may_go, migratable, never_goes, unread,
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
-use crate::plan::constraints::rules::{backoff, could_not_stop, fallback_hosts, unlocked, waits};
+use crate::plan::constraints::rules::{
+    backoff, could_not_stop, fallback_hosts, pve_hibernates, unlocked, waits,
+};
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
@@ -98,7 +100,7 @@ pub fn reachable<'a>(
     guest: Guest<'a>,
     hosts: &BTreeSet<&HostName>,
 ) -> Candidate<'a> {
-    let open = fallback_hosts(ctx.policy, guest)
+    let open = fallback_hosts(ctx, guest)
         .filter(|(host, _)| hosts.contains(host) && may_ever_go(ctx, guest, host));
     Candidate::new(guest, open.map(|(host, rank)| (host.clone(), rank)).collect())
 }
@@ -485,7 +487,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     }
     // Its configuration need not be read: it would not leave in any case.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
-    if keeps_awake_by_rule && fallback_hosts(ctx.policy, guest).next().is_none() {
+    if keeps_awake_by_rule && fallback_hosts(ctx, guest).next().is_none() {
         return keeps_awake(guest).lasting();
     }
     let (how, local_disks) = match migratable(ctx, guest) {
@@ -520,7 +522,7 @@ fn open_targets(
     let mut open: Vec<(HostName, u32)> = Vec::new();
     let mut temporary = None;
     let mut obstacle = None;
-    for (host, rank) in fallback_hosts(ctx.policy, guest) {
+    for (host, rank) in fallback_hosts(ctx, guest) {
         if !ctx.takes_in(host) {
             // The host is coming up: no guest is stopped while it is about to be ready.
             if ctx.is_coming_up(host) {
@@ -610,8 +612,8 @@ fn apply_otherwise(
     blocked.lasting()
 }
 
-/// PVE hibernates no container, no guest of the HA manager, and no device's state.
+/// The same as [`pve_hibernates`], by a configuration that is up to date.
 fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<bool> {
     let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
-    Ok(guest.kind == GuestKind::Vm && guest.ha.is_none() && facts.blocks_hibernation().is_none())
+    Ok(pve_hibernates(guest, Some(facts)))
 }

@@ -115,7 +115,7 @@ pub fn keeps_its_place(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 fn never_migrates_live(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let hosts = fallback_hosts(ctx.policy, guest).map(|(host, _)| host);
+    let hosts = fallback_hosts(ctx, guest).map(|(host, _)| host);
     guest.kind == GuestKind::Ct || intrinsic_obstacle(ctx, guest, hosts).is_some()
 }
 

@@ -27,7 +27,7 @@ pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
         || ctx.guests_on(host).filter(|guest| guest.needs_room() && !may_stop(ctx, *guest));
     // The rules are checked first, because that needs no request to PVE.
     let stuck = may_not_stop()
-        .find(|guest| guest.pinned() || fallback_hosts(ctx.policy, *guest).next().is_none())
+        .find(|guest| guest.pinned() || fallback_hosts(ctx, *guest).next().is_none())
         .or_else(|| may_not_stop().find(|guest| cannot_migrate(ctx, *guest)))
         .or_else(|| kept_for_others(ctx, host, &|_| false));
     stuck.map(|guest| guest.vmid)
@@ -58,7 +58,7 @@ pub fn kept_for_others<'a>(
 }
 
 fn cannot_migrate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let targets = fallback_hosts(ctx.policy, guest).map(|(target, _)| target);
+    let targets = fallback_hosts(ctx, guest).map(|(target, _)| target);
     intrinsic_obstacle(ctx, guest, targets).is_some()
 }
 
@@ -108,7 +108,7 @@ fn runs_or_will_start(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<
 /// Whether neither the clock nor the sleep of a host stops a guest.
 fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>) -> bool {
     let has_refuge = || {
-        let mut others = fallback_hosts(ctx.policy, user);
+        let mut others = fallback_hosts(ctx, user);
         others.any(|(host, _)| stays_on(host) && may_ever_go(ctx, user, host))
     };
     let outlasts_sleeps = || stays_on(&user.host) || !may_stop(ctx, user) || has_refuge();

@@ -51,7 +51,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let (host, sleeps) = (guest.host.clone(), sleeps(ctx.policy, &guest.host));
     let (why, fate, need) = ctx.with_freshness(Freshness::CachedOnly, || {
         Some((
-            intrinsic_obstacle(ctx, guest, targets(ctx.policy, guest, sleeps))?,
+            intrinsic_obstacle(ctx, guest, targets(ctx, guest, sleeps))?,
             otherwise(ctx, guest),
             lasting_need(ctx, guest, &|_| false),
         ))
@@ -72,13 +72,13 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
 
 /// The hosts it may have to migrate to: any refuge if its own host sleeps, else only better ones.
 fn targets<'a>(
-    policy: &'a Policy,
+    ctx: &PlanContext<'a>,
     guest: Guest<'a>,
     sleeps: bool,
 ) -> impl Iterator<Item = &'a HostName> {
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
     let better = preferred.iter().take_while(|host| **host != guest.host).count();
-    let hosts = fallback_hosts(policy, guest).zip(0..);
+    let hosts = fallback_hosts(ctx, guest).zip(0..);
     hosts.filter(move |(_, at)| sleeps || *at < better).map(|((host, _), _)| host)
 }
 
