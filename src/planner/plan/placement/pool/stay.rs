@@ -16,6 +16,8 @@ use crate::reasons::{Reason, ReasonSource};
 
 /// A vote is handed over only for this long or more.
 pub const TURN_LASTS: Duration = Duration::from_hours(2);
+/// Two reports of the same boot differ by less.
+const SAME_BOOT_WITHIN: Duration = Duration::from_mins(1);
 
 /// How long a host is expected to stay on without a vote, from the shortest to the longest.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
@@ -25,7 +27,8 @@ pub enum ExpectedStay {
     NoReason,
     /// Its reason ends before another host could have taken the vote over.
     Briefly,
-    /// It was switched on manually, so a person may switch it off at any moment.
+    /// It was switched on manually, or rebooted during its lease, so a person may switch it off at
+    /// any moment.
     PowerButton,
     /// Its reason lasts longer than a handover takes, but is not good for two hours.
     BeyondHandover,
@@ -61,7 +64,7 @@ impl Stay {
     pub fn foresee(ctx: &PlanContext<'_>, host: &HostName, handover_takes: Duration) -> Stay {
         let own: Vec<&Reason> = ctx.reasons(host).iter().filter(|reason| is_own(reason)).collect();
         let helping = stay_as_helper(ctx, host);
-        let by_reasons = own.iter().map(|reason| stay_for(ctx, reason, handover_takes));
+        let by_reasons = own.iter().map(|reason| stay_for(ctx, host, reason, handover_takes));
         let longest = by_reasons.chain(helping).max();
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
@@ -87,11 +90,16 @@ pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// How long one reason keeps its host on.
-fn stay_for(ctx: &PlanContext<'_>, reason: &Reason, handover_takes: Duration) -> ExpectedStay {
+fn stay_for(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    reason: &Reason,
+    handover_takes: Duration,
+) -> ExpectedStay {
     let end = fixed_end(reason);
     let outlasts_handover = end.is_none_or(|end| ctx.waits_until(end - handover_takes));
     let outlasts_turn = end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
-    if is_manual(reason) {
+    if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
     } else if outlasts_turn && is_trusted(ctx, reason) {
         ExpectedStay::TwoHoursOrMore
@@ -133,6 +141,17 @@ fn is_own(reason: &Reason) -> bool {
 
 fn is_manual(reason: &Reason) -> bool {
     matches!(reason.code, ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack)
+}
+
+/// Whether `reason` is a lease during which its host has rebooted. Somebody works on it then, and
+/// each further reboot of a voter would cost the cluster its quorum.
+pub fn was_rebooted_in(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> bool {
+    let record = ctx.ledger.host(host);
+    matches!(reason.source, ReasonSource::Lease { .. })
+        && record
+            .came_up
+            .zip(record.booted)
+            .is_some_and(|(came_up, booted)| booted > reason.since.max(came_up + SAME_BOOT_WITHIN))
 }
 
 /// Whether such a reason may well end before its `until`, without anybody's command.

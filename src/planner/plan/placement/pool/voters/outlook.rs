@@ -9,7 +9,7 @@ use spot_policy::Policy;
 use super::candidates::turns_are_safe;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::pool::choice::saves;
-use crate::plan::placement::pool::stay::{TURN_LASTS, stays_indefinitely};
+use crate::plan::placement::pool::stay::{TURN_LASTS, stays_indefinitely, was_rebooted_in};
 use crate::reasons::ReasonSource;
 use crate::reasons::cost::costs;
 use crate::reasons::schedule::paused;
@@ -110,7 +110,7 @@ impl FutureVoter {
     fn new(ctx: &PlanContext<'_>, host: &HostName) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
         let booked = ctx.ledger.host(host).bookings.iter().map(|lease| (lease.since, lease.until));
-        let reasons = ctx.reasons(host).iter();
+        let reasons = ctx.reasons(host).iter().filter(|reason| !was_rebooted_in(ctx, host, reason));
         let leases = reasons.filter(|reason| matches!(reason.source, ReasonSource::Lease { .. }));
         let replaces_another = is_voter_now && !ctx.quorum_hosts.is_usual(host);
         FutureVoter {
