@@ -57,7 +57,17 @@ pub const ROWS: &[Row] = &[
     ),
     ("host_up/called", "{host} booted after spot woke it", ""),
     ("host_up/break", "{host} is back after an interruption", ""),
+    (
+        "host_up/break/lease",
+        "{host} is back after an interruption; it now stays on at least until {until}",
+        "",
+    ),
     ("host_up/power_back", "{host} is back after the power outage", ""),
+    (
+        "host_up/power_back/lease",
+        "{host} is back after the power outage; it now stays on at least until {until}",
+        "",
+    ),
     ("host_up/by_hand", "{host} was switched on manually; it stays on until {until}", ""),
     (
         "host_up/came_back",

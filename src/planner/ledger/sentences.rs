@@ -124,8 +124,14 @@ impl fmt::Display for Entry {
             Entry::HostJoined { host, .. } => entry!("host_came", host),
             Entry::HostUp { host, how, until, .. } => match (how, until) {
                 (BootCause::Woken, _) => entry!("host_up/called", host),
-                (BootCause::Reboot, _) => entry!("host_up/break", host),
-                (BootCause::PowerBack, _) => entry!("host_up/power_back", host),
+                (BootCause::Reboot, None) => entry!("host_up/break", host),
+                (BootCause::Reboot, Some(_)) => {
+                    entry!("host_up/break/lease", host, until = end(*until))
+                }
+                (BootCause::PowerBack, None) => entry!("host_up/power_back", host),
+                (BootCause::PowerBack, Some(_)) => {
+                    entry!("host_up/power_back/lease", host, until = end(*until))
+                }
                 (BootCause::Found, Some(_)) => entry!("host_up/found", host, until = end(*until)),
                 (BootCause::ByHand, Some(_)) => {
                     entry!("host_up/by_hand", host, until = end(*until))
