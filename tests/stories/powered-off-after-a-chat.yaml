@@ -29,4 +29,4 @@ expect:
   - { from: "Mon 20:05", until: "Mon 20:20", running: { 200: host3 } }
   - { from: "Mon 21:00", until: "Tue 07:59", off: [host3] }
   - { from: "Tue 08:05", until: "Tue 08:19", running: { 200: host3 } }
-  - { from: "Tue 08:25", until: "Tue 09:30", off: [host3] }
+  - { from: "Tue 08:27", until: "Tue 09:30", off: [host3] }

@@ -104,12 +104,12 @@ pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
 }
 
 /// Whether a guest may be between two bursts, of which this service could not see the first.
-pub fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     watched_from(facts, guest).is_some_and(|from| facts.now < from)
 }
 
 /// From when this service knows the bursts of a guest, if its load can delay a scheduled end.
-fn watched_from(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+pub fn watched_from(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     let delays_ends = use_settings(guest).is_some()
         || guest.record.brought_up.is_some()
         || idle_rule(facts, &guest.host).is_some();
