@@ -216,6 +216,9 @@ impl PlayedWeek {
         for host in &mut self.hosts {
             let guest = advice.guests.iter().find(|it| Some(it.vmid) == host.blocking_guest);
             if let Some((guest, why)) = guest.and_then(|it| Some((it.vmid, it.why.as_ref()?))) {
+                // The rules of a policy that is judged may have removed the first obstacle.
+                let remaining = home.immobile.get(&guest).filter(|_| advice.proposal.is_none());
+                let why = remaining.map_or(why, |forecast| &forecast.why);
                 host.blocked_by = Some(format!("{} {why}", home.label(guest)));
             }
         }

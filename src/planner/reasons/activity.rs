@@ -163,9 +163,11 @@ pub fn observe(
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let known = before.guests.get(&guest.vmid).copied();
         let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
-        let record = match guest_sample(facts, guest, &last) {
-            LoadSample::Load if is_starting(facts, guest) => load::after_look_at_start(last, now),
-            sample => load::after_look(last, sample, now),
+        let sample = guest_sample(facts, guest, &last);
+        let record = if sample == LoadSample::Load && is_starting(facts, guest) {
+            load::after_look_at_start(last, now)
+        } else {
+            load::after_look(last, sample, now)
         };
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;

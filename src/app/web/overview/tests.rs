@@ -352,7 +352,8 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
         ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
     let name = axum::extract::Path("host3".to_owned());
     let page = sent(published, past, async |web| {
-        crate::web::host::page(State(web), HeaderMap::new(), name).await
+        let query = axum::extract::RawQuery(None);
+        crate::web::host::page(State(web), HeaderMap::new(), name, query).await
     });
     let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
     for (class, title) in [
