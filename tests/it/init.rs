@@ -487,13 +487,9 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let said = said + &home.spot(&["doctor", "-v"]).1;
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");
-    for part in [
-        "can only read",
-        "only 1 of these 3 hosts",
-        "pvecm qdevice setup",
-        "The risk: if host1 fails",
-        "advise` finds out",
-    ] {
+    for part in
+        ["can only read", "only 1 of these 3 hosts", "pvecm qdevice setup", "advise` finds out"]
+    {
         assert!(said.contains(part), "{part}: {said}");
     }
     let path = home.path("here/spot.yaml");
@@ -502,4 +498,14 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     fs::write(&path, armed).expect("written");
     let (code, said) = home.spot(&["doctor"]);
     assert!(code == 1 && said.contains("Sys.PowerMgmt"), "{said}");
+}
+
+#[test]
+fn uneven_votes_are_advised_only_with_their_risk() {
+    let world = WORLD.replace("votes: 3", "votes: 1");
+    let home = Home::of(&world.replace("shared: true, kind: nfs", "shared: false, kind: dir"));
+    let (code, said) = home.init(&home.flags());
+    assert_eq!(code, 0, "{said}");
+    let (_, said) = home.spot(&["quorum", "--advise"]);
+    assert!(said.contains("The risk: if host1 fails"), "{said}");
 }
