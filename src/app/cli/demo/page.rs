@@ -16,9 +16,10 @@ use jiff::tz::TimeZone;
 use spot_backend::Backend;
 use spot_messages::phrase;
 use spot_model::HostName;
-use spot_planner::status::Price;
+use spot_planner::status::{EntryView, Price};
 use spot_pve::Secret;
-use tokio::sync::mpsc;
+use tokio::sync::broadcast::error::RecvError;
+use tokio::sync::{broadcast, mpsc};
 
 use super::super::{output, parse};
 use crate::control::ControlServer;
@@ -137,7 +138,7 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
     let control = ControlServer {
         mailbox: feed.mailbox.clone(),
         published: service.published(),
-        entries: service.entries(),
+        entries: relayed(service.entries().subscribe()),
         read_history: Arc::new(recall),
         read_past: feed.past.clone(),
         backup_took: Arc::new(|_| None),
@@ -151,6 +152,25 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
     let parsers =
         web::ValueParsers { time: parse::time, duration: parse::duration, guest: parse::guest };
     web::Api { control, tokens, parsers }
+}
+
+/// A channel of its own for the API. That outlives the service, and the demo ends only when the
+/// service's channel has closed.
+fn relayed(mut incoming: broadcast::Receiver<EntryView>) -> broadcast::Sender<EntryView> {
+    const ENTRIES_AT_MOST: usize = 1024;
+    let relay = broadcast::Sender::new(ENTRIES_AT_MOST);
+    let outgoing = relay.clone();
+    tokio::task::spawn_local(async move {
+        loop {
+            match incoming.recv().await {
+                // Sending fails while no command follows the entries.
+                Ok(entry) => drop(outgoing.send(entry)),
+                Err(RecvError::Lagged(_)) => {}
+                Err(RecvError::Closed) => return,
+            }
+        }
+    });
+    relay
 }
 
 #[cfg(test)]
