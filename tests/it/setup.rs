@@ -57,7 +57,7 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
     assert!(!said.contains(SECRET) && !said.contains("/nodes/host1"), "{said}");
-    assert!(!said.contains("→ wait"), "a wait needs no remedy: {said}");
+    assert!(!said.contains("after that →"), "a minute's wait needs no remedy: {said}");
     let woken = said.split_once("waking host3").expect("it is woken").1;
     assert!(!woken.contains("guests leave"), "{woken}");
     assert_eq!(fs::read_dir(folder.path()).expect("it stays").count(), 0, "nothing is left");
