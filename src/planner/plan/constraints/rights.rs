@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use spot_model::rights::{MissingPrivilege, RightsScope, is_read_only};
-use spot_model::{Question, Tier};
+use spot_model::{HostName, Question, Tier};
 
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocked, blocked};
@@ -18,9 +18,19 @@ const AGAIN: Duration = Duration::from_secs(24 * 3600);
 const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
 
 /// Each missing right. The rights are read when due.
-pub fn missing(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+///
+/// `spot setup` gives no right to power off a host that `is_kept_on`, so none is missed for it.
+pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) -> Vec<Blocked> {
     let permissions = ctx.seen.permissions();
-    let missing = permissions.map(|permissions| home(ctx).missing(permissions));
+    let is_needless = |one: &MissingPrivilege| {
+        let mut hosts = ctx.seen.hosts.iter();
+        one.privilege == "Sys.PowerMgmt"
+            && hosts.any(|(host, it)| one.path == format!("/nodes/{}", it.node) && is_kept_on(host))
+    };
+    let missing = permissions.map(|permissions| {
+        let all = home(ctx).missing(permissions);
+        Vec::from_iter(all.into_iter().filter(|one| !is_needless(one)))
+    });
     let amiss =
         missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !ctx.seen.is_complete();
     let again = if amiss { AGAIN_WHEN_AMISS } else { AGAIN };

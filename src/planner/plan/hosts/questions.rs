@@ -11,7 +11,7 @@ use crate::detect::READY_TWICE_APART;
 use crate::ledger::Presence;
 use crate::plan::constraints::rights;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
-use crate::plan::placement::staying::possible_disk_users;
+use crate::plan::placement::staying::{possible_disk_users, stuck};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
 use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
@@ -60,7 +60,10 @@ pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     });
     let unknown =
         |(guest, host): (spot_model::Vmid, &HostName)| blocked!("knock_unread", host, guest);
-    let mut blocked = rights::missing(ctx);
+    let mut blocked = rights::missing(ctx, |host| {
+        ctx.quorum_hosts.keeps_on(host)
+            || ctx.with_freshness(Freshness::Cached, || stuck(ctx, host)).is_some()
+    });
     super::ways::measure(ctx);
     blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, it)| it));
     blocked.extend(knock::unknown(ctx).map(unknown));
