@@ -2,8 +2,8 @@
 //!
 //! Each home is advised on one month, and then lives another week of the same habits: once under
 //! the advice, and once under a policy that is written from the true habits. Its owner has run the
-//! test wakes, lets guests be shut down, and says where the proposed doors are. The `houses` live
-//! four weeks under the proposal as it is.
+//! test wakes, lets guests be shut down, and with irregular habits says where the proposed doors
+//! are. The `houses` live four weeks under the proposal as it is.
 //!
 //! `SPOT_ADVICE_REGULAR`, `SPOT_ADVICE_IRREGULAR` and `SPOT_ADVICE_HOUSES` set how many of each
 //! kind are played, `SPOT_ADVICE_FIRST` the lowest seed, and `SPOT_ADVICE_WEEKS` the weeks of a
@@ -158,7 +158,8 @@ async fn advised(drawn: &DrawnHome) -> (WholeAdvice, PlayedWeek) {
     let stuck = unanswered.guests.iter().filter(|guest| guest.why.is_some());
     for guest in stuck.filter(|guest| guest.possible.contains(&ChoiceKind::Stop)) {
         answers.choices.insert(guest.vmid, ChoiceKind::Stop);
-        if unanswered.needs.iter().any(|host| host.irregular.contains(&guest.vmid)) {
+        let mut hosts = unanswered.needs.iter();
+        if !drawn.regular && hosts.any(|host| host.worth_a_door.contains(&guest.vmid)) {
             let address = Some(Ipv4Addr::new(192, 168, 1, guest.vmid.0 as u8));
             answers
                 .doors

@@ -440,6 +440,26 @@ tokens:";
 }
 
 #[test]
+fn a_history_too_short_to_show_habits_gets_a_door() {
+    let player = "
+  - vmid: 112
+    kind: ct
+    name: jellyfin
+    host: host2
+    onboot: true
+    disks: [{ storage: local-zfs }]
+    config: { net0: 'name=eth0,bridge=vmbr0,hwaddr=BC:24:11:00:01:12,ip=192.168.1.60/24' }
+    habits: [{ from: '19:00', for: 3h }]
+tokens:";
+    for (version, has_door) in [("9.2.11", false), ("8.4.21", true)] {
+        let home = Home::of(&without_gpu().replace("\ntokens:", player).replace("9.2.11", version));
+        let advice = home.advice(&["--yes", "--choose", "jellyfin=stop"]);
+        let doors = advice["summary"]["doors"].to_string();
+        assert_eq!(doors.contains("192.168.1.60"), has_door, "{advice:#}");
+    }
+}
+
+#[test]
 fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
     let films = "{ from: '19:00', for: 3h }, { from: '21:30', for: 2h, chance: 10% }";
     let home = Home::of(&without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", films));

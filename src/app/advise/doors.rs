@@ -1,4 +1,4 @@
-//! Doors at their own addresses, for guests that are off at hours in which they were often used.
+//! Doors at their own addresses, for guests that may well be used while they are off.
 
 use std::net::Ipv4Addr;
 
@@ -91,7 +91,7 @@ pub(super) fn proposed(
     let stopped =
         guests.iter().filter(|it| answers.takes_proposal && it.chosen == ChoiceKind::Stop);
     let unasked = stopped.map(|it| it.vmid).filter(|vmid| !answers.doors.contains_key(vmid));
-    wanted.extend(unasked.filter(|vmid| needs.iter().any(|host| host.irregular.contains(vmid))));
+    wanted.extend(unasked.filter(|vmid| needs.iter().any(|it| it.worth_a_door.contains(vmid))));
     wanted.retain(|vmid| !has_door_or_knock(home, *vmid));
     Ok(wanted.into_iter().filter_map(|vmid| possible(home, answers, vmid)).collect())
 }

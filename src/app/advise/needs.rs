@@ -1,6 +1,7 @@
 //! When each host is needed: by the use of its guests, and by PVE's backup and replication jobs.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use jiff::civil::Time;
 use serde::Serialize;
@@ -20,6 +21,8 @@ use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, hal
 const RUNS_AT_MOST: usize = 14;
 /// A guest that was used so often outside the windows has a pattern that hours do not catch.
 const OFTEN: usize = 3;
+/// A shorter history cannot tell a habit from a single use.
+const HABITS_SHOW_AFTER: Duration = Duration::from_hours(14 * 24);
 
 /// The week of a host that may sleep.
 #[derive(Clone, Debug, Serialize)]
@@ -44,6 +47,9 @@ pub struct HostNeeds {
     /// The guests that were often used outside the windows.
     #[serde(skip)]
     pub irregular: BTreeSet<Vmid>,
+    /// These, and the guests whose history is too short to show whether their windows will fit.
+    #[serde(skip)]
+    pub worth_a_door: BTreeSet<Vmid>,
 }
 
 impl HostNeeds {
@@ -156,9 +162,12 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         }
     };
 
-    let mut irregular = BTreeSet::new();
+    let (mut irregular, mut unconfirmed) = (BTreeSet::new(), BTreeSet::new());
     if enough_history {
-        for (vmid, _) in &timed {
+        for (vmid, usage) in &timed {
+            if usage.known_for() < HABITS_SHOW_AFTER && usage.periods().next().is_some() {
+                unconfirmed.insert(**vmid);
+            }
             let (guest, times) = (home.label(**vmid), uses_outside(home, **vmid, &open));
             if times >= OFTEN {
                 irregular.insert(**vmid);
@@ -207,6 +216,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         hours_a_week: open.len() as f64 / 2.0,
         notes,
         hours,
+        worth_a_door: &irregular | &unconfirmed,
         irregular,
     }
 }
