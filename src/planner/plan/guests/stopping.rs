@@ -5,10 +5,7 @@
 //! so again, the others have not been stopped for nothing.
 //!
 //! Whether a guest is shut down, is hibernated or keeps its host on is decided by `otherwise` in
-//! `plan/placement/evacuation.rs`. The tests of this module are the table of that rule.
-
-#[cfg(test)]
-mod tests;
+//! `plan/placement/evacuation.rs`, whose tests are the table of that rule.
 
 use std::collections::BTreeSet;
 

@@ -10,6 +10,9 @@
 //!    hibernated, is shut down, or keeps its host on.
 //! 6. `keep_needed_guests` lets a guest stay that would be interrupted under one that needs it.
 
+#[cfg(test)]
+mod tests;
+
 use std::collections::BTreeSet;
 use std::fmt::Display;
 use std::time::Duration;

@@ -9,8 +9,8 @@ use spot_model::{
 };
 
 use self::Outcome::{Hibernates, KeepsHostOn, ShutsDown, Undecided};
+use super::{Departure, otherwise};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
-use crate::plan::placement::evacuation::{Departure, otherwise};
 use crate::plan::{PreviousTurn, build_context};
 use crate::reasons::Blocker;
 
