@@ -1,18 +1,19 @@
-//! How a guest is stopped that no other host takes: a row for each rule and each kind of guest.
+//! What becomes of a guest when its host sleeps, with a column for each `otherwise:`. First how it
+//! is stopped if no other host takes it, then whether it moves instead.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_model::{
-    Answer, GuestFacts, GuestKind, Moment, Observation, ObservedGuest, PassthroughDevice, Question,
-    RunState, StampedAnswer, Vmid,
+    Answer, GuestFacts, GuestKind, Memory, Moment, Observation, ObservedGuest, ObservedHost,
+    PassthroughDevice, Question, RunState, StampedAnswer, Vmid,
 };
 
-use self::Outcome::{Hibernates, KeepsHostOn, ShutsDown, Undecided};
-use super::{Departure, otherwise};
+use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
+use super::{Departure, Reservations, departures, otherwise};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
-use crate::plan::{PreviousTurn, build_context};
-use crate::reasons::Blocker;
+use crate::plan::{PlanContext, PreviousTurn, build_context};
+use crate::reasons::{Blocker, May};
 
 const VMID: Vmid = Vmid(201);
 
@@ -27,6 +28,7 @@ const RULES: [&str; 5] = [
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Outcome {
+    Moves,
     ShutsDown,
     Hibernates,
     KeepsHostOn,
@@ -49,7 +51,10 @@ fn now() -> Moment {
 
 fn guest(kind: GuestKind, status: &str) -> TestGuest {
     TestGuest {
-        observed: ObservedGuest::plain(kind, "host2".into(), RunState::parse(status)),
+        observed: ObservedGuest {
+            memory_bytes: Some(2 << 30),
+            ..ObservedGuest::plain(kind, "host2".into(), RunState::parse(status))
+        },
         configuration: Some(GuestFacts::default()),
         record: GuestRecord::default(),
         serves_qdevice: false,
@@ -71,7 +76,12 @@ fn vm_that_failed(attempt: AttemptKind, minutes_ago: u64) -> TestGuest {
     TestGuest { record: GuestRecord { failures, ..GuestRecord::default() }, ..vm() }
 }
 
-fn outcome(guest: &TestGuest, rule: &str) -> Outcome {
+/// What `decide` makes of a guest under this `rule`. host1 is on, and has 16 GiB free.
+fn outcome(
+    guest: &TestGuest,
+    rule: &str,
+    decide: impl Fn(&PlanContext<'_>) -> May<Departure>,
+) -> Outcome {
     let quorum = if guest.serves_qdevice { "quorum: { qnetd: 201 }" } else { "" };
     let policy = spot_policy::text::must_read(&format!(
         "
@@ -80,11 +90,12 @@ hosts:
   host1: {{ tier: low }}
   host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02' }}
 guests:
-  - {{ match: {{ vmid: [201] }}, prefer: [host2], otherwise: {rule} }}
+  - {{ match: {{ vmid: [201] }}, {rule} }}
 {quorum}
 "
     ));
     let mut seen = Observation::blank(now());
+    seen.quorate = Some(true);
     seen.guests.insert(VMID, guest.observed.clone());
     if let Some(facts) = &guest.configuration {
         let answer = Ok(Answer::Guest(facts.clone().into()));
@@ -92,22 +103,46 @@ guests:
     }
     let mut ledger = Ledger::default();
     ledger.guests.insert(VMID, guest.record.clone());
+    for host in ["host1", "host2"] {
+        let memory = Some(Memory { total_bytes: 32 << 30, used_bytes: 16 << 30 });
+        seen.hosts
+            .insert(host.into(), ObservedHost { memory, ..ObservedHost::plain(host, Some(true)) });
+        let record = ledger.hosts.entry(host.into()).or_default();
+        let long_ago = Some(now().civil - Duration::from_hours(5));
+        (record.member, record.since, record.ready) = (true, long_ago, long_ago);
+    }
     let ctx = build_context(&policy, &seen, &ledger, now().civil, &PreviousTurn::default());
-    match otherwise(&ctx, ctx.guest(VMID).unwrap()) {
+    match decide(&ctx) {
+        Ok(Departure::Migrate { .. }) => Moves,
         Ok(Departure::ShutDown) => ShutsDown,
         Ok(Departure::Hibernate) => Hibernates,
         Err(Blocker::Lasting(_)) => KeepsHostOn,
         Err(Blocker::AwaitingData) => Undecided,
-        Ok(Departure::Migrate { .. } | Departure::Unassigned { .. } | Departure::WithPartner) => {
-            panic!("it migrates although no host takes it")
+        Ok(Departure::Unassigned { .. } | Departure::WithPartner) => {
+            panic!("it has no target")
         }
         Err(blocker @ (Blocker::Temporary(_) | Blocker::Intrinsic(_))) => panic!("{blocker:?}"),
     }
 }
 
-/// What becomes of a guest under each of the `RULES`.
+/// What becomes of a guest that no other host takes, under each of the `RULES`.
 fn row(guest: &TestGuest) -> [Outcome; 5] {
-    RULES.map(|rule| outcome(guest, rule))
+    RULES.map(|rule| {
+        let rule = format!("prefer: [host2], otherwise: {rule}");
+        outcome(guest, &rule, |ctx| otherwise(ctx, ctx.guest(VMID).unwrap()))
+    })
+}
+
+/// What the drain of host2 does with a guest under this `rule`.
+fn in_drain(guest: &TestGuest, rule: &str) -> Outcome {
+    outcome(guest, rule, |ctx| {
+        departures(ctx, &mut Reservations::default(), &"host2".into()).remove(0).1
+    })
+}
+
+/// The same under each of the `RULES`, with these further `keys`.
+fn row_in_drain(guest: &TestGuest, keys: &str) -> [Outcome; 5] {
+    RULES.map(|rule| in_drain(guest, &format!("{keys}, otherwise: {rule}")))
 }
 
 const AS_ITS_RULE_SAYS: [Outcome; 5] =
@@ -162,4 +197,41 @@ fn a_guest_of_the_ha_manager_is_never_stopped() {
 #[test]
 fn the_server_of_the_qdevice_is_never_stopped() {
     assert_eq!(row(&TestGuest { serves_qdevice: true, ..vm() }), NEVER_STOPPED);
+}
+
+#[test]
+fn a_guest_moves_to_a_host_that_it_prefers_whatever_its_otherwise_says() {
+    assert_eq!(row_in_drain(&vm(), "prefer: [host2, host1]"), [Moves; 5]);
+}
+
+#[test]
+fn only_migrate_takes_a_guest_to_a_host_that_it_does_not_prefer() {
+    let expected = [ShutsDown, Hibernates, Hibernates, KeepsHostOn, Moves];
+    assert_eq!(row_in_drain(&vm(), "prefer: [host2]"), expected);
+}
+
+#[test]
+fn a_guest_without_room_elsewhere_is_not_moved() {
+    let mut large = vm();
+    large.observed.memory_bytes = Some(20 << 30);
+    assert_eq!(row_in_drain(&large, "prefer: [host2, host1]"), AS_ITS_RULE_SAYS);
+}
+
+#[test]
+fn a_vm_with_a_pci_card_is_not_moved() {
+    let with_card = vm_with_device("hostpci0");
+    assert_eq!(row_in_drain(&with_card, "prefer: [host2, host1]"), WITHOUT_HIBERNATION);
+}
+
+#[test]
+fn a_container_moves_only_if_it_may_restart() {
+    let container = guest(GuestKind::Ct, "running");
+    assert_eq!(row_in_drain(&container, "prefer: [host2, host1]"), WITHOUT_HIBERNATION);
+    assert_eq!(row_in_drain(&container, "prefer: [host2, host1], restart: true"), [Moves; 5]);
+}
+
+#[test]
+fn a_pinned_guest_is_not_moved() {
+    assert_eq!(in_drain(&vm(), "pinned: true"), KeepsHostOn);
+    assert_eq!(in_drain(&vm(), "pinned: true, otherwise: shutdown"), ShutsDown);
 }
