@@ -1,14 +1,19 @@
 //! What becomes of each guest when its host sleeps: it migrates, is stopped, or keeps the host on.
 //!
-//! `departure` decides it for one guest, in this order:
+//! [`departures`] decides it, in this order:
 //!
-//! 1. A guest that is locked, or whose last request failed, waits.
-//! 2. A pinned or preemptible guest is not moved.
-//! 3. `migratable` says whether it can migrate at all, and `open_targets` to which hosts.
-//! 4. `assign_targets` chooses among them for all guests together, by their free memory.
-//! 5. For a guest that is left without a target, `apply_otherwise` follows its rule: it is
+//! 1. `may_leave_now`: a guest that is locked, or whose last request failed, waits.
+//! 2. `departure`: a pinned guest is not moved, nor is a preemptible one that runs.
+//! 3. `migratable` says whether it can migrate at all.
+//! 4. `fallback_hosts` says where its rule lets it go. With `otherwise: shutdown` these are only
+//!    the hosts in `prefer:`, however much room the others have.
+//! 5. `open_targets` keeps those that stay on and can run it. For one that comes up, it waits.
+//! 6. `assign_targets` chooses among them for all guests together, by their free memory.
+//! 7. For a guest that is left without a target, `apply_otherwise` follows its rule: it is
 //!    hibernated, is shut down, or keeps its host on.
-//! 6. `keep_needed_guests` lets a guest stay that would be interrupted under one that needs it.
+//! 8. `keep_needed_guests` lets a guest stay that would be interrupted under one that needs it.
+//!
+//! The drain then spares the guests that are in use (`postponement`).
 
 #[cfg(test)]
 mod tests;
@@ -108,8 +113,8 @@ pub fn reachable<'a>(
     Candidate::new(guest, open.map(|(host, rank)| (host.clone(), rank)).collect())
 }
 
-/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known: a
-/// predicate.
+/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known. The
+/// words follow the name of the guest in a sentence: `has a PCI device`.
 pub fn intrinsic_obstacle<'h>(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
@@ -194,7 +199,28 @@ fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'
         Err(blocker) => *blocker == Blocker::AwaitingData,
     });
     let may_stop_here: BTreeSet<Vmid> = may_stop_here.map(|(guest, _)| guest.vmid).collect();
-    let goes_first = |dependent: Dependent<'_>| match dependent {
+    let mut kept = false;
+    for (guest, departure) in departures {
+        if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
+            && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &|dependent| {
+                stops_first(ctx, dependent, &may_stop_here)
+            })
+        {
+            let undecided = ctx.needs.undecided_sleeps.contains(&guest.host);
+            *departure = Err(if undecided { Blocker::AwaitingData } else { blocker });
+            kept = true;
+        }
+    }
+    kept
+}
+
+/// Whether a guest or a host stops before the guest that it depends on.
+fn stops_first(
+    ctx: &PlanContext<'_>,
+    dependent: Dependent<'_>,
+    may_stop_here: &BTreeSet<Vmid>,
+) -> bool {
+    match dependent {
         Dependent::Guest(user) => {
             may_stop_here.contains(&user.vmid)
                 || ctx.needs.stopping_together.contains(&user.vmid)
@@ -205,18 +231,7 @@ fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'
             ctx.needs.sleeping_together.contains(host)
                 && !ctx.running_on(host).any(|guest| serves_other_hosts(ctx, guest))
         }
-    };
-    let mut kept = false;
-    for (guest, departure) in departures {
-        if departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
-            && let Err(blocker) = is_unneeded(ctx, *guest, Interruption::Drain, &goes_first)
-        {
-            let undecided = ctx.needs.undecided_sleeps.contains(&guest.host);
-            *departure = Err(if undecided { Blocker::AwaitingData } else { blocker });
-            kept = true;
-        }
     }
-    kept
 }
 
 /// The same as [`departures`], if no guest needed another.
@@ -234,9 +249,9 @@ pub fn departures_by_rule<'a>(
         if ctx.drained(host) { PlacementGoal::AsManyAsFit } else { PlacementGoal::AllOrNone };
     assign_targets(ctx, promised, &mut departures, goal);
     departures.retain_mut(|(guest, departure)| {
-        if let Ok(Some(stays)) = must_leave(ctx, *guest) {
+        if let Ok(Some(if_it_stays)) = must_leave(ctx, *guest) {
             if departure.as_ref().is_err_and(Blocker::is_lasting) {
-                *departure = stays.lasting();
+                *departure = if_it_stays.lasting();
             }
             return true;
         }
@@ -286,8 +301,8 @@ fn find_places(
     goal: PlacementGoal,
 ) -> Vec<Result<Placement, Option<Blocker>>> {
     // If it can be helped, the pool fills no host beyond the limits of `when_full:`.
-    let limited = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
-    if limited && candidates.first().is_some_and(|one| !kept_off(ctx, &one.guest.host)) {
+    let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
+    if has_limits && candidates.first().is_some_and(|first| !kept_off(ctx, &first.guest.host)) {
         let mut within = promised.clone().within_limits(Some(Margin::NONE));
         let placed = place_all(ctx, &mut within, &candidates).ok();
         if let Some(placed) = placed.filter(|placed| !placed.contains(&Placement::Away)) {
@@ -308,16 +323,19 @@ fn find_places(
             }
             Err(unplaced) => unplaced,
         };
-        let mut left = BTreeSet::new();
+        let mut without_place = BTreeSet::new();
         for (index, why) in unplaced {
             places[numbers[index]] = Err(Some(why));
-            left.insert(numbers[index]);
+            without_place.insert(numbers[index]);
         }
-        if goal == PlacementGoal::AllOrNone || left.is_empty() {
+        if goal == PlacementGoal::AllOrNone || without_place.is_empty() {
             break;
         }
-        (numbers, candidates) =
-            numbers.into_iter().zip(candidates).filter(|(at, _)| !left.contains(at)).unzip();
+        (numbers, candidates) = numbers
+            .into_iter()
+            .zip(candidates)
+            .filter(|(at, _)| !without_place.contains(at))
+            .unzip();
     }
     places
 }
@@ -392,15 +410,16 @@ fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>
         let mut hosts = hosts.clone();
         for (partner, departure) in &mut departures[first + 1..] {
             if let Ok(Departure::Unassigned { hosts: theirs, .. }) = departure
-                && kept_together.iter().any(|one| one.vmid == partner.vmid)
+                && kept_together.iter().any(|other| other.vmid == partner.vmid)
             {
                 hosts.retain(|(host, _)| theirs.iter().any(|(other, _)| other == host));
                 *departure = Ok(Departure::WithPartner);
             }
         }
-        let there = |host: &HostName| kept_together.iter().any(|one| one.host == *host);
-        if hosts.iter().any(|(host, _)| there(host)) {
-            hosts.retain(|(host, _)| there(host));
+        let partner_hosts: BTreeSet<&HostName> =
+            kept_together.iter().map(|partner| &partner.host).collect();
+        if hosts.iter().any(|(host, _)| partner_hosts.contains(host)) {
+            hosts.retain(|(host, _)| partner_hosts.contains(host));
         }
         if let Ok(Departure::Unassigned { hosts: open, .. }) = &mut departures[first].1 {
             *open = hosts;
@@ -417,9 +436,12 @@ fn without_target(
 ) -> May<Departure> {
     match (if_unplaced, unplaced) {
         (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
-        (obstacle @ Blocker::Intrinsic(_), _) => {
-            apply_otherwise(ctx, guest, held_by(guest, &obstacle), NotMoved::BoundToItsHost)
-        }
+        (obstacle @ Blocker::Intrinsic(_), _) => apply_otherwise(
+            ctx,
+            guest,
+            held_by_obstacle(guest, &obstacle),
+            NotMoved::BoundToItsHost,
+        ),
         (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
             waits(guest.vmid, &guest.host, why.sentence).temporary()
         }
@@ -438,7 +460,8 @@ fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -
     blocked!("guest_stays", host = guest.host, guest = guest.vmid, why).remedy(remedy)
 }
 
-fn held_by(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
+/// The guest keeps its host on because of an obstacle, whose remedy is passed on.
+fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     keeps_host_on(
         guest,
         obstacle,
@@ -446,7 +469,8 @@ fn held_by(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     )
 }
 
-fn does_not_stop(
+/// The guest keeps its host on until its failed shutdown or hibernation is tried again.
+fn held_by_failed_stop(
     guest: Guest<'_>,
     attempt: AttemptKind,
     (failed, until): (&Failure, Timestamp),
@@ -461,11 +485,12 @@ fn does_not_stop(
     keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
 
-fn in_state(guest: Guest<'_>) -> Blocked {
+fn held_by_its_state(guest: Guest<'_>) -> Blocked {
     let why = cause!("in_state", status = guest.status);
     keeps_host_on(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
 }
 
+/// What becomes of one guest, before the room on other hosts is shared out.
 fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     let vmid = guest.vmid;
     if ctx.ledger.has_request_for(vmid) || ctx.stopping.contains(&vmid) {
@@ -474,16 +499,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     if follows(ctx, guest) {
         return Ok(Departure::WithPartner);
     }
-    backoff(ctx, vmid, &guest.host)?;
-    unlocked(guest, guest.lock.as_deref())?;
-    match &guest.status {
-        RunState::Running => {}
-        RunState::Other(_) if !is_halted(guest) => {}
-        RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => {}
-        RunState::Stopped if must_leave(ctx, guest)?.is_some() => {}
-        RunState::Unknown => return Err(unreported(ctx, guest)),
-        RunState::Other(_) | RunState::Stopped => return in_state(guest).lasting(),
-    }
+    may_leave_now(ctx, guest)?;
     if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
         let pinned = keeps_host_on(guest, cause!("pinned"), cause!("remedy/stop", vmid));
         return apply_otherwise(ctx, guest, pinned, NotMoved::BoundToItsHost);
@@ -491,7 +507,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     // Its configuration need not be read: it would not leave in any case.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
     if keeps_awake_by_rule && fallback_hosts(ctx, guest).next().is_none() {
-        return keeps_awake(guest).lasting();
+        return held_by_its_rule(guest).lasting();
     }
     let (how, local_disks) = match migratable(ctx, guest) {
         Ok(way) => way,
@@ -503,6 +519,20 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
         return without_target(ctx, guest, if_unplaced, None);
     }
     Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced })
+}
+
+/// Whether neither a failure, a lock nor its state keeps a guest where it is.
+fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+    backoff(ctx, guest.vmid, &guest.host)?;
+    unlocked(guest, guest.lock.as_deref())?;
+    match &guest.status {
+        RunState::Running => Ok(()),
+        RunState::Other(_) if !is_halted(guest) => Ok(()),
+        RunState::Stopped if stuck_after_move(guest) || leaves_stopped(ctx, guest) => Ok(()),
+        RunState::Stopped if must_leave(ctx, guest)?.is_some() => Ok(()),
+        RunState::Unknown => Err(unreported(ctx, guest)),
+        RunState::Other(_) | RunState::Stopped => held_by_its_state(guest).lasting(),
+    }
 }
 
 /// PVE has had no report of the guest for 5 minutes. The host itself is asked; the gate gets the
@@ -540,8 +570,9 @@ fn open_targets(
             // Hosts that are on for a reason of their own are preferred to those that only stay on
             // for guests.
             Ok(()) => {
-                let any = !guest.preferred_hosts().contains(host) && ctx.stays.contains(host);
-                open.push((host.clone(), rank.saturating_add(any.into())));
+                let is_second_choice =
+                    !guest.preferred_hosts().contains(host) && ctx.stays.contains(host);
+                open.push((host.clone(), rank.saturating_add(is_second_choice.into())));
             }
             Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),
             Err(Blocker::Temporary(barred)) => _ = temporary.get_or_insert(barred),
@@ -561,7 +592,7 @@ fn open_targets(
     (open, nowhere)
 }
 
-fn keeps_awake(guest: Guest<'_>) -> Blocked {
+fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
     keeps_host_on(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
 }
 
@@ -586,10 +617,10 @@ fn apply_otherwise(
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
         if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
-            return in_state(guest).lasting();
+            return held_by_its_state(guest).lasting();
         }
         let allowed = device_allows_stop(ctx, vmid, Some(&guest.host));
-        allowed.or_else(|blocker| held_by(guest, &blocker).lasting())?;
+        allowed.or_else(|blocker| held_by_obstacle(guest, &blocker).lasting())?;
     }
     let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
@@ -599,7 +630,7 @@ fn apply_otherwise(
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
         return match could_not_stop(ctx, guest, AttemptKind::Stop) {
             None => Ok(Departure::ShutDown),
-            Some(failure) => does_not_stop(guest, AttemptKind::Stop, failure).lasting(),
+            Some(failure) => held_by_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
         };
     }
     let blocked = match (not_moved, failed_hibernation) {
@@ -607,9 +638,9 @@ fn apply_otherwise(
             keeps_host_on(guest, cause!("ha"), cause!("remedy/ha", vmid))
         }
         (NotMoved::NoHostTakesIt, _) if rule.otherwise == Otherwise::KeepAwake => {
-            keeps_awake(guest)
+            held_by_its_rule(guest)
         }
-        (_, Some(failure)) => does_not_stop(guest, AttemptKind::Hibernate, failure),
+        (_, Some(failure)) => held_by_failed_stop(guest, AttemptKind::Hibernate, failure),
         (_, None) => if_it_stays,
     };
     blocked.lasting()
