@@ -247,7 +247,9 @@ fn fill_preferred_hosts<'a>(
             }
             let placed = placements.and_then(|placement| match placement {
                 Placement::At(target) => Ok(target),
-                Placement::Stays | Placement::Away => Err(why_no_room(ctx, promised, preference)),
+                Placement::Stays | Placement::Stopped => {
+                    Err(why_no_room(ctx, promised, preference))
+                }
             });
             let target = match placed {
                 Ok(target) => target,

@@ -31,7 +31,7 @@ pub const SHOWN_WITHIN: Duration = Duration::from_secs(25);
 /// What a host that is off is assumed to use for itself once it is on.
 const OWN_USE_BYTES: u64 = 2 << 30;
 /// Stopping a guest ranks below any host.
-const AWAY_RANK: u32 = 1_000;
+const STOP_RANK: u32 = 1_000;
 
 /// Capacity promised to guests that the hosts' own figures do not show yet.
 #[derive(Clone, Default)]
@@ -216,7 +216,7 @@ pub struct Candidate<'a> {
     /// The rank of its present host, if it may stay there.
     pub stays: Option<u32>,
     /// It may be stopped instead.
-    pub away: bool,
+    pub may_stop: bool,
     /// It only starts where it ran before, so the host's reserve is not kept free.
     pub starts_in_place: bool,
     /// It ran there together with all guests that run there now, so there is room for it, even if
@@ -235,7 +235,7 @@ impl<'a> Candidate<'a> {
             guest,
             hosts,
             stays: None,
-            away: false,
+            may_stop: false,
             starts_in_place: false,
             had_capacity: false,
             local_disks: guest.rule.is_some_and(|rule| rule.local_disks == LocalDisks::Move),
@@ -248,7 +248,8 @@ impl<'a> Candidate<'a> {
 pub enum Placement {
     At(HostName),
     Stays,
-    Away,
+    /// It gets no host, and is stopped instead.
+    Stopped,
 }
 
 /// The candidates without a place, by their indexes, and why: for now while a figure is missing,
@@ -335,7 +336,7 @@ pub fn place_all(
     for ((place, workload), candidate) in places.into_iter().zip(&workloads).zip(candidates) {
         placements.push(match place {
             Place::Stay(_) => Placement::Stays,
-            Place::Away => Placement::Away,
+            Place::Away => Placement::Stopped,
             Place::Room(room) => {
                 let had = if candidate.had_capacity { needs(ctx, candidate).ok() } else { None };
                 promised.take(&names[room], had.unwrap_or(workload.memory_bytes));
@@ -403,8 +404,8 @@ fn workload(
     if let Some(rank) = candidate.stays {
         choices.push(PlaceOption { place: Place::Stay(number(&candidate.guest.host)), rank });
     }
-    if candidate.away {
-        choices.push(PlaceOption { place: Place::Away, rank: AWAY_RANK });
+    if candidate.may_stop {
+        choices.push(PlaceOption { place: Place::Away, rank: STOP_RANK });
     }
     match (choices.is_empty(), unknown, barred) {
         (true, Some(why), _) => return Err(why),

@@ -292,32 +292,39 @@ enum PlacementGoal {
     AsManyAsFit,
 }
 
-/// The place of each candidate, or the reason why it found no host; `None` if only the others lack
-/// a place.
+/// What the search for room has found for one guest.
+enum FoundPlace {
+    Placed(Placement),
+    NoRoom(Blocker),
+    /// It would have had a place, but another guest has none, so no guest moves.
+    OthersLackRoom,
+}
+
+/// Searches room for all candidates together. The results are in their order.
 fn find_places(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     candidates: Vec<Candidate<'_>>,
     goal: PlacementGoal,
-) -> Vec<Result<Placement, Option<Blocker>>> {
+) -> Vec<FoundPlace> {
     // If it can be helped, the pool fills no host beyond the limits of `when_full:`.
     let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
     if has_limits && candidates.first().is_some_and(|first| !kept_off(ctx, &first.guest.host)) {
         let mut within = promised.clone().within_limits(Some(Margin::NONE));
         let placed = place_all(ctx, &mut within, &candidates).ok();
-        if let Some(placed) = placed.filter(|placed| !placed.contains(&Placement::Away)) {
+        if let Some(placed) = placed.filter(|placed| !placed.contains(&Placement::Stopped)) {
             *promised = within.within_limits(None);
-            return placed.into_iter().map(Ok).collect();
+            return placed.into_iter().map(FoundPlace::Placed).collect();
         }
     }
-    let mut places: Vec<_> = candidates.iter().map(|_| Err(None)).collect();
+    let mut places: Vec<_> = candidates.iter().map(|_| FoundPlace::OthersLackRoom).collect();
     let (mut numbers, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
         candidates.into_iter().enumerate().unzip();
     while !candidates.is_empty() {
         let unplaced = match place_all(ctx, promised, &candidates) {
             Ok(placements) => {
                 for (at, place) in numbers.iter().zip(placements) {
-                    places[*at] = Ok(place);
+                    places[*at] = FoundPlace::Placed(place);
                 }
                 break;
             }
@@ -325,7 +332,7 @@ fn find_places(
         };
         let mut without_place = BTreeSet::new();
         for (index, why) in unplaced {
-            places[numbers[index]] = Err(Some(why));
+            places[numbers[index]] = FoundPlace::NoRoom(why);
             without_place.insert(numbers[index]);
         }
         if goal == PlacementGoal::AllOrNone || without_place.is_empty() {
@@ -354,7 +361,7 @@ fn assign_targets(
         let Ok(Departure::Unassigned { local_disks, hosts, .. }) = departure else { continue };
         unassigned.push(index);
         candidates.push(Candidate {
-            away: may_stop(ctx, *guest) || leaves_stopped(ctx, *guest),
+            may_stop: may_stop(ctx, *guest) || leaves_stopped(ctx, *guest),
             local_disks: *local_disks,
             along: beside(ctx, *guest),
             ..Candidate::new(*guest, hosts.clone())
@@ -363,38 +370,48 @@ fn assign_targets(
     let places = find_places(ctx, promised, candidates, goal);
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
-        let no_room = match &place {
-            Ok(Placement::Away) => true,
-            Err(Some(_)) => {
-                goal == PlacementGoal::AsManyAsFit
-                    && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays)
-            }
-            Ok(Placement::At(_) | Placement::Stays) | Err(None) => false,
-        };
-        if let Ok(Departure::Unassigned { hosts, .. }) = departure
-            && no_room
-            && hosts.iter().any(|(host, _)| room_in_doubt(ctx, *guest, host))
-        {
-            continue;
+        let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
+        *departure = undecided.and_then(|it| apply_place(ctx, *guest, it, place, goal));
+    }
+}
+
+/// What the search for room makes of the `departure` of a guest that is unassigned.
+fn apply_place(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    departure: Departure,
+    place: FoundPlace,
+    goal: PlacementGoal,
+) -> May<Departure> {
+    let Departure::Unassigned { how, local_disks, hosts, if_unplaced } = departure else {
+        return Ok(departure);
+    };
+    // No guest is stopped, or newly reported to stay, by figures that may count another one twice.
+    let needs_certain_figures = match &place {
+        FoundPlace::Placed(Placement::Stopped) => true,
+        FoundPlace::NoRoom(_) => {
+            goal == PlacementGoal::AsManyAsFit
+                && !is_reported(ctx, guest.vmid, &BlockCode::GuestStays)
         }
-        let Ok(Departure::Unassigned { how, local_disks, if_unplaced, .. }) =
-            std::mem::replace(departure, Err(Blocker::AwaitingData))
-        else {
-            continue;
-        };
-        let unplaced = match place {
-            Ok(Placement::At(to)) => {
-                *departure = Ok(Departure::Migrate { to, how, local_disks });
-                continue;
-            }
-            Ok(Placement::Stays | Placement::Away) => None,
-            // It may fit once all others have arrived.
-            Err(Some(_)) if goal == PlacementGoal::AllOrNone && arriving(ctx) => continue,
-            Err(Some(why)) => Some(why),
-            // No guest moves; this one would have had a place, so there is nothing to report of it.
-            Err(None) => continue,
-        };
-        *departure = without_target(ctx, *guest, if_unplaced, unplaced);
+        FoundPlace::Placed(Placement::At(_) | Placement::Stays) | FoundPlace::OthersLackRoom => {
+            false
+        }
+    };
+    if needs_certain_figures && hosts.iter().any(|(host, _)| room_in_doubt(ctx, guest, host)) {
+        return Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced });
+    }
+    match place {
+        FoundPlace::Placed(Placement::At(to)) => Ok(Departure::Migrate { to, how, local_disks }),
+        FoundPlace::Placed(Placement::Stays | Placement::Stopped) => {
+            without_target(ctx, guest, if_unplaced, None)
+        }
+        // It may fit once all others have arrived.
+        FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && arriving(ctx) => {
+            Err(Blocker::AwaitingData)
+        }
+        FoundPlace::NoRoom(why) => without_target(ctx, guest, if_unplaced, Some(why)),
+        // There is nothing to report of this guest.
+        FoundPlace::OthersLackRoom => Err(Blocker::AwaitingData),
     }
 }
 
