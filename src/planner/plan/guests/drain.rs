@@ -25,7 +25,7 @@ const STOPS_AT_ONCE: usize = 2;
 /// A drain in this turn. With neither requests nor objections, the host is empty.
 #[derive(Default)]
 pub struct DrainStep {
-    /// If it goes on, the next requests; none while others are in flight.
+    /// The next requests. The list is empty while the drain waits, and `None` if it does not go on.
     pub requests: Option<Vec<Request>>,
     /// Why guests do not leave.
     pub objections: Vec<Blocker>,
@@ -37,6 +37,18 @@ impl DrainStep {
         let moving = |requests| StageOutput::moving(Move::Drain(host.clone()), because, requests);
         StageOutput::objections(&self.objections).and(self.requests.map(moving).unwrap_or_default())
     }
+}
+
+/// Where a drain stands.
+enum DrainProgress {
+    Empty,
+    /// A request is in flight, or an answer is missing.
+    Waits,
+    /// A guest does not leave, so the host stays on and the others remain too.
+    Blocked,
+    /// A guest does not leave, but a person asked for the drain, so the others do.
+    SomeLeave,
+    AllLeave,
 }
 
 /// The next step of the drain of `host`.
@@ -56,19 +68,26 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
     let objections: Vec<Blocker> =
         blockers.filter(|blocker| **blocker != Blocker::AwaitingData).cloned().collect();
-    let requests = if departures.is_empty() {
-        has_guest_request_in_flight(ctx, host).then(Vec::new)
+    let progress = if departures.is_empty() {
+        if has_guest_request_in_flight(ctx, host) {
+            DrainProgress::Waits
+        } else {
+            DrainProgress::Empty
+        }
     } else if !objections.is_empty() {
-        let possible = || {
-            possible_migrations(ctx, host, &departures)
-                .or_else(|| possible_stops(ctx, host, &departures))
-        };
-        ctx.drained(host).then(possible).flatten()
+        if ctx.drained(host) { DrainProgress::SomeLeave } else { DrainProgress::Blocked }
     } else if departures.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
         // An answer that is still missing might show that a guest cannot leave.
-        Some(Vec::new())
+        DrainProgress::Waits
     } else {
-        Some(next_requests(ctx, host, &departures))
+        DrainProgress::AllLeave
+    };
+    let requests = match progress {
+        DrainProgress::Empty | DrainProgress::Blocked => None,
+        DrainProgress::Waits => Some(Vec::new()),
+        DrainProgress::SomeLeave => possible_migrations(ctx, host, &departures)
+            .or_else(|| possible_stops(ctx, host, &departures)),
+        DrainProgress::AllLeave => Some(next_requests(ctx, host, &departures)),
     };
     if requests.is_some() {
         *promised = booked;
