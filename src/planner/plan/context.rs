@@ -141,7 +141,7 @@ pub struct PlanContext<'a> {
     /// Hosts that are being woken in this plan.
     pub being_woken: BTreeSet<HostName>,
     /// Hosts that stay on for guests, whether or not they have a reason.
-    pub stays: BTreeSet<HostName>,
+    pub on_for_guests: BTreeSet<HostName>,
     /// Guests that are being shut down because a policy wants them down.
     pub stopping: BTreeSet<Vmid>,
     /// When and why the sleep of each host is due; the pool keeps this from turn to turn.
@@ -182,7 +182,7 @@ impl<'a> PlanContext<'a> {
             quorum_hosts,
             states,
             being_woken: BTreeSet::new(),
-            stays: BTreeSet::new(),
+            on_for_guests: BTreeSet::new(),
             stopping: BTreeSet::new(),
             sleep_watches: RefCell::default(),
             waited_for: BTreeSet::new(),
@@ -304,7 +304,7 @@ impl<'a> PlanContext<'a> {
         ready
             && self.state(host).serves()
             && !self.left_alone(host)
-            && !self.drained(host)
+            && !self.drained_by_command(host)
             && !self.seen.is_machine(host)
     }
 
@@ -314,9 +314,9 @@ impl<'a> PlanContext<'a> {
 
     /// Whether all guests of `host` leave, for its power-off or because it is drained. This goes by
     /// the state in this plan; [`Facts::is_leaving`] knows only the power-offs in the ledger.
-    pub fn leaving(&self, host: &HostName) -> bool {
+    pub fn is_being_emptied(&self, host: &HostName) -> bool {
         matches!(self.state(host), HostState::ShuttingDown(_))
-            || (self.drained(host) && !self.left_alone(host))
+            || (self.drained_by_command(host) && !self.left_alone(host))
     }
 
     /// Adds a reason whose end needs no announcement.
@@ -342,7 +342,7 @@ impl<'a> PlanContext<'a> {
     pub fn takes_in(&self, host: &HostName) -> bool {
         self.open_to_guests(host)
             && (self.lasts(host, Duration::ZERO)
-                || (self.stays.contains(host) && !self.is_leaving(host)))
+                || (self.on_for_guests.contains(host) && !self.is_leaving(host)))
     }
 
     /// Whether a host is ready but has not reported its memory yet. Guests that prefer it wait for
@@ -372,7 +372,9 @@ impl<'a> PlanContext<'a> {
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.
     pub fn is_coming_up(&self, host: &HostName) -> bool {
-        let open = !self.left_alone(host) && !self.drained(host) && !is_outside(self.seen, host);
+        let open = !self.left_alone(host)
+            && !self.drained_by_command(host)
+            && !is_outside(self.seen, host);
         let waking =
             matches!(self.state(host), HostState::Waking(_)) || self.being_woken.contains(host);
         open && self.wanted(host) && waking
@@ -405,7 +407,8 @@ impl<'a> PlanContext<'a> {
             .map(|(guest, _)| guest)
     }
 
-    pub fn drained(&self, host: &HostName) -> bool {
+    /// Whether a person has asked for its drain. It may still have guests.
+    pub fn drained_by_command(&self, host: &HostName) -> bool {
         self.ledger.host(host).drained().is_some()
     }
 }

@@ -52,7 +52,7 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
         let until = door.and_then(Door::in_use_until);
         let battery = held.is_some_and(|(host, lease)| {
             let guest = lease.guest.and_then(|guest| facts.guest(guest));
-            outage::of(facts, host, guest).is_some()
+            outage::affecting(facts, host, guest).is_some()
         });
         let over = battery || until.is_none_or(|until| until <= facts.now);
         over.then(|| Entry::DoorQuiet {

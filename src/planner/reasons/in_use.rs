@@ -76,7 +76,7 @@ fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
     let is_sent_off = host.drained().is_some() || host.down_since() >= Some(brought.at);
     let is_overridden = is_sent_off
         || own_window_closed_since(facts, guest, brought.at)
-        || outage::of(facts, &guest.host, Some(guest)).is_some();
+        || outage::affecting(facts, &guest.host, Some(guest)).is_some();
     let may_stop = may_be_interrupted(guest) || guest.has_schedule();
     let applies = may_stop && !has_own_limit && !guest.preemptible();
     (applies && !is_overridden && facts.seen.is_member(&guest.host)).then_some(brought)

@@ -19,7 +19,11 @@ pub struct Outage<'a> {
 }
 
 /// The outage that holds for `host`, or for a guest that is to run there.
-pub fn of<'a>(facts: &Facts<'a>, host: &HostName, guest: Option<Guest<'_>>) -> Option<Outage<'a>> {
+pub fn affecting<'a>(
+    facts: &Facts<'a>,
+    host: &HostName,
+    guest: Option<Guest<'_>>,
+) -> Option<Outage<'a>> {
     let outage = |(rule, rest): (&'a Rule, &'a RestWhen)| {
         let reading = &facts.ledger.conditions.counting(&rest.is)?.reading;
         let (policy, over_leases) = (rule.name.as_str(), rest.over_leases);
@@ -34,14 +38,14 @@ pub fn of<'a>(facts: &Facts<'a>, host: &HostName, guest: Option<Guest<'_>>) -> O
 
 /// Whether the leases of `host` are suspended.
 pub fn suspends(facts: &Facts<'_>, host: &HostName) -> bool {
-    of(facts, host, None).is_some_and(|outage| outage.over_leases)
+    affecting(facts, host, None).is_some_and(|outage| outage.over_leases)
 }
 
 /// The outage that suspends one lease: that of its host, or of the guest that it asks for. A guest
 /// that was started manually goes on.
 pub fn suspension<'a>(facts: &Facts<'a>, host: &HostName, lease: &Lease) -> Option<Outage<'a>> {
     let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Start);
-    of(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
+    affecting(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
 }
 
 /// `battery` from a NUT server, `On Battery` from Home Assistant.
@@ -121,5 +125,5 @@ pub fn against_use<'a>(
     guest: Option<Guest<'_>>,
 ) -> Option<Outage<'a>> {
     let is_off = !facts.seen.is_member(host) && !facts.ledger.host(host).member;
-    of(facts, host, guest).or_else(|| reported(facts, host, guest).filter(|_| is_off))
+    affecting(facts, host, guest).or_else(|| reported(facts, host, guest).filter(|_| is_off))
 }

@@ -31,7 +31,7 @@ pub fn may_go_off(
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
     let record = ctx.ledger.host(host);
     // The battery would cut it off, whoever uses it.
-    let on_battery = outage::of(ctx, host, None).is_some()
+    let on_battery = outage::affecting(ctx, host, None).is_some()
         && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
     if !machine.stoppable {
         blocked!(MACHINES, "no_off", host).lasting()

@@ -143,7 +143,7 @@ fn is_unmounted(
 ) -> May {
     let host = &server.host;
     // A hook before the sleep may disable the storage, so that is judged after it.
-    let is_sleep = interruption == Interruption::Drain && !ctx.drained(host);
+    let is_sleep = interruption == Interruption::Drain && !ctx.drained_by_command(host);
     if !serves_other_hosts(ctx, server) || (is_sleep && hook_to_come(ctx, host)) {
         return Ok(());
     }

@@ -112,7 +112,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
     let host = &needed.host;
     if ctx.left_alone(host) {
         return Some(cause!("host/left_alone"));
-    } else if ctx.drained(host) {
+    } else if ctx.drained_by_command(host) {
         return Some(cause!("host/drained"));
     } else if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
         return Some(cause!("host/not_for_guest"));

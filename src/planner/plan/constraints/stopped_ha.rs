@@ -37,7 +37,7 @@ pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Option<Blocked
     }
     let settings = ctx.policy.host(host);
     let minds_watchdog = settings.is_some_and(|it| !it.uninhibited.contains(&Inhibitor::Ha));
-    let holds_watchdog = minds_watchdog && status.armed(host) && !ctx.drained(host);
+    let holds_watchdog = minds_watchdog && status.armed(host) && !ctx.drained_by_command(host);
     Ok(holds_watchdog.then(|| keeps_watchdog_armed(guest)))
 }
 

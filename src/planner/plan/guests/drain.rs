@@ -57,7 +57,10 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     // others.
     let mut booked = promised.clone();
     let mut departures = departures(ctx, &mut booked, host);
-    if ctx.drained(host) && !departures.is_empty() && starts_at_boot_are_unreported(ctx, host) {
+    if ctx.drained_by_command(host)
+        && !departures.is_empty()
+        && starts_at_boot_are_unreported(ctx, host)
+    {
         let starts = blocked!("busy", host, with = cause!("startall", host));
         return DrainStep {
             requests: Some(Vec::new()),
@@ -75,7 +78,7 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
             DrainProgress::Empty
         }
     } else if !objections.is_empty() {
-        if ctx.drained(host) { DrainProgress::SomeLeave } else { DrainProgress::Blocked }
+        if ctx.drained_by_command(host) { DrainProgress::SomeLeave } else { DrainProgress::Blocked }
     } else if departures.iter().any(|evacuation| is_undecided(ctx, evacuation)) {
         // An answer that is still missing might show that a guest cannot leave.
         DrainProgress::Waits

@@ -64,7 +64,7 @@ fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
             .is_some_and(|start| start.asked || start.fetch_to.is_some() || ctx.wanted(host))
     } else {
         let comes_up = !ctx.left_alone(host)
-            && !ctx.drained(host)
+            && !ctx.drained_by_command(host)
             && (ctx.seen.is_member(host)
                 || wake_blocks::may_wake(ctx, host, ctx.reasons(host)).is_ok());
         comes_up && start::is_due_with_host(ctx, user)

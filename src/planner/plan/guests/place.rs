@@ -53,7 +53,7 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
             continue;
         }
         let runs = guest.status == RunState::Running;
-        if ctx.left_alone(&guest.host) || (runs && ctx.leaving(&guest.host)) {
+        if ctx.left_alone(&guest.host) || (runs && ctx.is_being_emptied(&guest.host)) {
             continue;
         }
         if guest.status.is_suspended() {

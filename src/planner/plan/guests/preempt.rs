@@ -42,8 +42,8 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
 
 /// Whether `host` stays on for a reason of its own, and not on battery.
 fn takes_batch_work(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let stays_on = !ctx.leaving(host) && ctx.lasts(host, Duration::ZERO);
-    stays_on && ctx.open_to_guests(host) && outage::of(ctx, host, None).is_none()
+    let stays_on = !ctx.is_being_emptied(host) && ctx.lasts(host, Duration::ZERO);
+    stays_on && ctx.open_to_guests(host) && outage::affecting(ctx, host, None).is_none()
 }
 
 /// Whether a guest may start again: since its host came up it has not ended by itself, and it was

@@ -20,7 +20,9 @@ const SEEN_WITHIN: Duration = Duration::from_secs(60);
 
 pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     let (vmid, host) = (guest.vmid, &guest.host);
-    if !(is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid)) || ctx.leaving(host) {
+    if !(is_requested(ctx, guest) || ctx.needs.to_start.contains(&vmid))
+        || ctx.is_being_emptied(host)
+    {
         return StageOutput::default();
     }
     let may_resume = backoff(ctx, vmid, host).and_then(|()| unlocked(guest, guest.busy_lock()));

@@ -55,7 +55,8 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     }
     wanted_for_itself(ctx, guest).or_else(|| {
         let is_needed = ctx.needs.to_start.contains(&guest.vmid);
-        let starts = is_needed && ctx.open_to_guests(&guest.host) && !ctx.leaving(&guest.host);
+        let starts =
+            is_needed && ctx.open_to_guests(&guest.host) && !ctx.is_being_emptied(&guest.host);
         starts.then_some(PendingStart { guest, asked: false, fetch_to: None })
     })
 }
@@ -101,7 +102,7 @@ fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c
 fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let host = &guest.host;
     // If the host stays on, the guests that were stopped there are started again.
-    let host_stays_on = !ctx.leaving(host) || was_stopped_in_vain(ctx, guest);
+    let host_stays_on = !ctx.is_being_emptied(host) || was_stopped_in_vain(ctx, guest);
     ctx.desired_state(host).is_some_and(DesiredState::brings_guests)
         || (host_stays_on && needs_no_new_reason(ctx, guest) && !awaits_mains(ctx, guest))
         || has_retreated(guest)
@@ -113,7 +114,7 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 fn awaits_mains(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
         && !ctx.wanted(&guest.host)
-        && outage::of(ctx, &guest.host, None).is_some()
+        && outage::affecting(ctx, &guest.host, None).is_some()
 }
 
 /// Whether a guest starts whenever its host is on. One that `spot` stopped for an earlier sleep of
@@ -421,7 +422,7 @@ fn had_capacity(
         return false;
     };
     let runs = ctx.seen.guests_on(host).filter(|(_, other)| other.status.may_run());
-    let mut all = runs.map(|(other, _)| *other).chain(promised.comes(host));
+    let mut all = runs.map(|(other, _)| *other).chain(promised.guests_bound_for(host));
     *how != StopCause::Died && all.all(|other| other == vmid || beside.contains(&other))
 }
 

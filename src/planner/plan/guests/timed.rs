@@ -69,7 +69,7 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
 fn outage_of_held_host<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Outage<'a>> {
     let mut reported = ctx.ledger.blocked.keys().filter(|key| key.host.as_ref() == Some(host));
     let is_held = reported.any(|key| key.code == BlockCode::OutageHeld) && !ctx.wanted(host);
-    outage::of(ctx, host, None).filter(|_| is_held && ctx.open_to_guests(host))
+    outage::affecting(ctx, host, None).filter(|_| is_held && ctx.open_to_guests(host))
 }
 
 /// The guests that the power-off of `host` would stop, and whether it would hibernate them. None

@@ -65,5 +65,5 @@ pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostN
             left_it_running && ctx.waits_until(harm.at + OLD_HOST_WAITS_FOR)
         })
     })?;
-    outage::of(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))
+    outage::affecting(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))
 }

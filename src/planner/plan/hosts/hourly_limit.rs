@@ -18,7 +18,7 @@ pub fn below_hourly_limit(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let (Some(last), Some(first)) = (past.clone().next(), past.nth(POWER_OFFS_AN_HOUR - 1)) else {
         return Ok(());
     };
-    if sent_off_since(ctx, host, last) || outage::of(ctx, host, None).is_some() {
+    if sent_off_since(ctx, host, last) || outage::affecting(ctx, host, None).is_some() {
         return Ok(());
     }
     ctx.not_before(first + Duration::from_hours(1), || {

@@ -199,7 +199,7 @@ fn one(
     let drain = drain(ctx, &mut with_guests, host);
     let objections = &drain.objections;
     if drain.requests.is_none() && !objections.is_empty() {
-        let stays = ctx.drained(host) || objections.iter().any(Blocker::is_lasting);
+        let stays = ctx.drained_by_command(host) || objections.iter().any(Blocker::is_lasting);
         return (
             StageOutput::objections(objections),
             if stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
@@ -267,7 +267,7 @@ fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
         return Ok(());
     }
     // A battery does not last through the long pause that spares the guests.
-    let again = match outage::of(ctx, host, None) {
+    let again = match outage::affecting(ctx, host, None) {
         Some(_) => declined.pause_ends(AttemptKind::Drain),
         None => declined.again,
     };
@@ -365,7 +365,7 @@ fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &De
     if let Some(card) = wake_card::disarmed_since_last_wake(ctx, host).filter(|_| !commanded) {
         return blocked!("unproven/disarmed", host, card).lasting();
     }
-    let at_once = case.commanded_off(record) || outage::of(ctx, host, None).is_some();
+    let at_once = case.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {
         ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
@@ -422,7 +422,9 @@ fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostNa
     let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
     let members = ctx.seen.members();
     let mut stay = &members - going;
-    stay.retain(|one| one != host && !ctx.drained(one) && !ctx.seen.in_maintenance.contains(one));
+    stay.retain(|one| {
+        one != host && !ctx.drained_by_command(one) && !ctx.seen.in_maintenance.contains(one)
+    });
     let Some(count) = ctx.ledger.vote_count(&stay, true) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {

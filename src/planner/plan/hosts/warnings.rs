@@ -101,7 +101,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         paused.filter(|paused| paused.by == PausedBy::Shutdown && !ctx.wanted(host))
         && !ctx.open(host).is_empty()
     {
-        let drained = ctx.drained(host);
+        let drained = ctx.drained_by_command(host);
         blocked.push(if drained {
             blocked!("off_while_emptied", host)
         } else if ctx.desired_state(host).is_some_and(|case| case.may_be_rebooting) {

@@ -89,7 +89,7 @@ impl Reservations {
         }
     }
 
-    pub fn comes(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+    pub fn guests_bound_for(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
         self.guests.get(host).into_iter().flatten().copied()
     }
 
@@ -391,7 +391,7 @@ fn workload(
             continue;
         }
         let keeps = |holder: &Guest<'_>| !gives_way(ctx, *holder, candidate.guest);
-        let holders = holders(ctx, candidate.guest.vmid, host, promised.comes(host));
+        let holders = holders(ctx, candidate.guest.vmid, host, promised.guests_bound_for(host));
         if let Some(holder) = holders.into_iter().find(keeps) {
             barred = Some(cause!("card_taken", holder = holder.vmid, host));
             continue;

@@ -170,7 +170,7 @@ pub fn departures<'a>(
 ) -> Vec<GuestEvacuation<'a>> {
     let mut departures = departures_by_rule(ctx, promised, host);
     // A drain by command stops guests beside one that stays, so what that one needs stays too.
-    while keep_needed_guests(ctx, &mut departures) && ctx.drained(host) {}
+    while keep_needed_guests(ctx, &mut departures) && ctx.drained_by_command(host) {}
     departures
 }
 
@@ -245,8 +245,11 @@ pub fn departures_by_rule<'a>(
         guest.status.may_run() || leaves || must_leave(ctx, *guest) != Ok(None)
     });
     let mut departures: Vec<_> = guests.map(|guest| (guest, departure(ctx, guest))).collect();
-    let goal =
-        if ctx.drained(host) { PlacementGoal::AsManyAsFit } else { PlacementGoal::AllOrNone };
+    let goal = if ctx.drained_by_command(host) {
+        PlacementGoal::AsManyAsFit
+    } else {
+        PlacementGoal::AllOrNone
+    };
     assign_targets(ctx, promised, &mut departures, goal);
     departures.retain_mut(|(guest, departure)| {
         if let Ok(Some(if_it_stays)) = must_leave(ctx, *guest) {
@@ -270,7 +273,7 @@ pub fn departures_by_rule<'a>(
 /// batch work that was asked to finish. So it leaves with the others if it can.
 fn leaves_stopped(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let unfinished = guest.preemptible() && guest.is_plainly_stopped() && guest.record.should_run();
-    (guest.awaits_window() || unfinished) && outage::of(ctx, &guest.host, None).is_none()
+    (guest.awaits_window() || unfinished) && outage::affecting(ctx, &guest.host, None).is_none()
 }
 
 /// Whether a guest is stopped after a failed move although its rule does not allow stopping it.
@@ -588,7 +591,7 @@ fn open_targets(
             // for guests.
             Ok(()) => {
                 let is_second_choice =
-                    !guest.preferred_hosts().contains(host) && ctx.stays.contains(host);
+                    !guest.preferred_hosts().contains(host) && ctx.on_for_guests.contains(host);
                 open.push((host.clone(), rank.saturating_add(is_second_choice.into())));
             }
             Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),

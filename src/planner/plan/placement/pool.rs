@@ -98,7 +98,7 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
     let PoolChoice { held, carriers, .. } = &pool.choice;
     let stays = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
-    ctx.stays = stays.cloned().collect();
+    ctx.on_for_guests = stays.cloned().collect();
     for (host, reason) in reasons {
         ctx.add_reason(&host, reason);
     }

@@ -231,7 +231,7 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let rests = ctx.pausing_signal(host).is_some_and(|(_, _, rest)| own_end <= Some(rest.since));
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
     let is_commanded = is_sent_off || desired.off_by_command || is_set_aside;
-    is_commanded || rests || outage::of(ctx, host, None).is_some()
+    is_commanded || rests || outage::affecting(ctx, host, None).is_some()
 }
 
 /// The guests on `host` that have load, and that its sleep might interrupt.

@@ -21,7 +21,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
         if let Some(condition) = holders.values().next() {
             told.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
         }
-        let Some(Outage { condition, .. }) = outage::of(ctx, host, None) else { continue };
+        let Some(Outage { condition, .. }) = outage::affecting(ctx, host, None) else { continue };
         let holds = |one: &&Blocked| {
             one.host.as_ref() == Some(host) && (one.code.keeps_on() || one.code.is_lasting())
         };

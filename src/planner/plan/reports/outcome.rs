@@ -58,7 +58,9 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
         (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
     }));
     // If one guest stays, all do, unless the host is drained.
-    if !ctx.drained(host) && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays) {
+    if !ctx.drained_by_command(host)
+        && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays)
+    {
         outcomes.values_mut().for_each(|outcome| *outcome = GuestOutcome::Stays);
     }
     outcomes.into_iter().collect()
