@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use spot_messages::BlockCode;
 use spot_model::{HostName, Vmid};
-use spot_policy::Inhibitor;
+use spot_policy::{Host, Inhibitor};
 
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{may_start, stayed};
@@ -189,7 +189,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             return None;
         }
         let all = self.cheapest(true);
-        saves(cost(&self.costs, &all), cost(&self.costs, on)).then_some(all)
+        saves_enough(cost(&self.costs, &all), cost(&self.costs, on)).then_some(all)
     }
 
     /// Whether the hosts that an exchange replaces can go off, and for long enough.
@@ -240,7 +240,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
 }
 
 /// Whether an exchange of hosts saves enough.
-pub fn saves(new: u64, old: u64) -> bool {
+pub fn saves_enough(new: u64, old: u64) -> bool {
     old > 0 && new * 100 <= old * (100 - SAVES_PERCENT)
 }
 
@@ -274,8 +274,13 @@ fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.is_lasting());
     has_lasted(ctx, host, keeps_host_on)
         || (!is_expected_to_wake(ctx, host) && may_take_guests(ctx, host))
-        || (!settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err())
+        || is_kept_by_tag(ctx, host, settings)
         || stuck(ctx, host).is_some()
+}
+
+/// Whether the stay tag keeps a host on.
+pub fn is_kept_by_tag(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool {
+    !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
 }
 
 /// Whether a host that is off may be woken to carry guests.

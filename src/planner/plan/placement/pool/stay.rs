@@ -5,10 +5,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_model::HostName;
-use spot_policy::Inhibitor;
 
+use super::choice::is_kept_by_tag;
 use super::overflow::helps;
-use crate::plan::constraints::inhibit::untagged;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, stuck};
 use crate::reasons::wake_card::is_expected_to_wake;
@@ -69,7 +68,7 @@ impl Stay {
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
         }
-        let expected = match (longest, is_inhibited(ctx, host)) {
+        let expected = match (longest, is_long_inhibited(ctx, host)) {
             (Some(_), true) => ExpectedStay::TwoHoursOrMore,
             (Some(longest), false) => longest,
             (None, true) => ExpectedStay::Inhibited,
@@ -86,7 +85,7 @@ impl Stay {
 /// that came up with it.
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut own = ctx.reasons(host).iter().filter(|reason| is_own(reason));
-    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason)) && is_bound(ctx, host)
+    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason)) && can_never_go_off(ctx, host)
 }
 
 /// How long one reason keeps its host on.
@@ -161,24 +160,25 @@ pub fn may_end_early(code: &ReasonCode) -> bool {
 }
 
 /// Whether a host could not go off even without any reason.
-fn is_bound(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn can_never_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     // A guest with windows of its own keeps its host on only until they close, unless another
     // one needs it.
-    let stays = || stuck(ctx, host).and_then(|guest| ctx.guest(guest));
     !is_expected_to_wake(ctx, host)
-        || !settings.uninhibited.contains(&Inhibitor::StayTag) && untagged(ctx, host).is_err()
-        || stays().is_some_and(|guest| !guest.has_schedule())
+        || is_kept_by_tag(ctx, host, settings)
+        || stuck(ctx, host)
+            .and_then(|vmid| ctx.guest(vmid))
+            .is_some_and(|guest| !guest.has_schedule())
         || kept_for_others(ctx, host, &|_| false).is_some()
 }
 
 /// Whether an inhibitor has kept a host on for two hours.
-fn is_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     use BlockCode::{Busy, GuestCannotCome, GuestStays, RestInVain, VotesShort};
     ctx.ledger.blocked.iter().any(|(key, block)| {
-        let other =
+        let is_no_inhibitor =
             matches!(key.code, Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort);
         let lasted = block.since + TURN_LASTS <= ctx.now;
-        key.host.as_ref() == Some(host) && key.code.keeps_on() && !other && lasted
+        key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor && lasted
     })
 }

@@ -1,9 +1,15 @@
 //! Which hosts are on for their votes: the cheapest set that contains those that stay on anyway,
 //! has the votes and carries the guests.
 //!
+//! Every member votes in corosync. A host "has the vote", or is a *voter*, if `spot` relies on it
+//! for the quorum and therefore keeps it on. The hosts that are always on or that `quorum.voters`
+//! names are fixed voters (`reasons/votes.rs`); only the rest are chosen here. The *usual* voters
+//! are the cheapest that suffice. A dearer host that is on anyway takes a *turn*, so that a usual
+//! voter can sleep.
+//!
 //! The choice is made in four steps, one file each:
 //!
-//! 1. `stay` foresees how long each host is on without a vote.
+//! 1. `pool/stay.rs` foresees how long each host is on without a vote.
 //! 2. `cost` says what it costs to let that host have the vote. It is the table "Turns with the
 //!    vote" of `docs/reference/policy.md`.
 //! 3. `search` finds the cheapest set among the `candidates`.

@@ -74,7 +74,7 @@ pub fn vote_cost(host: &ReadyHost, turns_allowed: bool) -> VoteCost {
         _ if host.role == Role::StandIn => VoteCost::KeepsItOn,
         // A voter keeps the vote until it is time to wake the cheaper host.
         BeyondHandover if is_voter => VoteCost::Free,
-        // The cheapest host may take the vote, however short its reason is.
+        // A usual voter needs no two hours: its reason only has to outlast a handover.
         BeyondHandover | PowerButton if host.is_usual_voter => VoteCost::Free,
         // A voter does not sleep for less than two hours before its own window.
         _ if is_voter && host.window_opens_soon => VoteCost::Free,
@@ -110,14 +110,14 @@ mod tests {
         ReadyHost { role: Role::Voter, ..bystander(stay) }
     }
 
-    fn cheapest(stay: ExpectedStay) -> ReadyHost {
+    fn usual_voter(stay: ExpectedStay) -> ReadyHost {
         ReadyHost { is_usual_voter: true, ..bystander(stay) }
     }
 
     #[test]
     fn a_host_that_is_frozen_or_was_sent_off_gets_no_vote() {
         for instruction in [Instruction::LeaveAlone, Instruction::GoOff] {
-            let host = ReadyHost { instruction: Some(instruction), ..cheapest(Indefinitely) };
+            let host = ReadyHost { instruction: Some(instruction), ..usual_voter(Indefinitely) };
             assert_eq!(vote_cost(&host, TURNS), Unsuitable);
         }
     }
@@ -169,9 +169,10 @@ mod tests {
     }
 
     #[test]
-    fn the_cheapest_host_may_take_the_vote_however_short_its_reason_is() {
-        assert_eq!(vote_cost(&cheapest(BeyondHandover), TURNS), Free);
-        assert_eq!(vote_cost(&cheapest(PowerButton), TURNS), Free);
+    fn a_usual_voter_takes_the_vote_if_its_reason_outlasts_a_handover() {
+        assert_eq!(vote_cost(&usual_voter(BeyondHandover), TURNS), Free);
+        assert_eq!(vote_cost(&usual_voter(PowerButton), TURNS), Free);
+        assert_eq!(vote_cost(&usual_voter(Briefly), TURNS), KeepsItOn);
     }
 
     #[test]

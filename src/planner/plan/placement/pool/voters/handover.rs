@@ -7,7 +7,7 @@ use spot_model::HostName;
 use super::candidates::{Candidates, HANDOVER_MARGIN, may_not_come};
 use super::search::VoterChoice;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::pool::choice::saves;
+use crate::plan::placement::pool::choice::saves_enough;
 
 pub struct Handover {
     /// `None` while the successors are late.
@@ -29,7 +29,8 @@ pub fn next_handover(
         return Some(Handover { at: successors_due(ctx, candidates, choice, own_end), successors });
     }
     let mut others = candidates.by_cost.iter().filter(|host| !choice.voters.contains(**host));
-    let cheaper = others.find(|host| saves(candidates.costs[**host], candidates.costs[voter]))?;
+    let cheaper =
+        others.find(|host| saves_enough(candidates.costs[**host], candidates.costs[voter]))?;
     own_end.map(|end| Handover { at: Some(end), successors: cheaper.to_string() })
 }
 

@@ -8,7 +8,7 @@ use spot_policy::Policy;
 
 use super::candidates::turns_are_safe;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::pool::choice::saves;
+use crate::plan::placement::pool::choice::saves_enough;
 use crate::plan::placement::pool::stay::{TURN_LASTS, stays_indefinitely, was_rebooted_in};
 use crate::reasons::ReasonSource;
 use crate::reasons::cost::costs;
@@ -51,7 +51,7 @@ impl VoteOutlook {
         // The cheapest hosts come first, but a present voter yields only to one that saves a tenth.
         order.sort_by_key(|host| {
             let mut others = by_cost.iter().filter(|other| !quorum.keeps_on(other));
-            !quorum.keeps_on(host) || others.any(|other| saves(costs[*other], costs[*host]))
+            !quorum.keeps_on(host) || others.any(|other| saves_enough(costs[*other], costs[*host]))
         });
         ctx.with_freshness(Freshness::CachedOnly, || VoteOutlook {
             named: named.filter(|host| !ctx.is_always_on(host)).cloned().collect(),

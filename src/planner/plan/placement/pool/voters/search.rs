@@ -8,7 +8,7 @@ use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
-use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves};
+use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves_enough};
 use crate::plan::placement::pool::stay::TURN_LASTS;
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
@@ -113,7 +113,11 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let regular = &self.candidates.voters - &self.candidates.stand_ins;
         let present = self.cheapest_set(Among::Ready, &(&regular - self.free));
         let best = self.cheapest_set(Among::Ready, &Hosts::new());
-        if best.is_subset(&present) || self.saves_a_tenth(&best, &present) { best } else { present }
+        if best.is_subset(&present) || self.is_worth_an_exchange(&best, &present) {
+            best
+        } else {
+            present
+        }
     }
 
     /// Calls hosts that are off if they save a tenth compared with those that are `kept_on`. A host
@@ -122,7 +126,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         for among in [Among::All, Among::ReadyOrReachable] {
             let cheaper = self.cheapest_set(among, &Hosts::new());
             let next_voters = self.voters_among(&cheaper);
-            if !self.saves_a_tenth(&cheaper, kept_on) || next_voters == choice.voters {
+            if !self.is_worth_an_exchange(&cheaper, kept_on) || next_voters == choice.voters {
                 return;
             }
             let awaited = cheaper.difference(&choice.voters).copied();
@@ -206,8 +210,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         stays_on && ctx.open_to_guests(host)
     }
 
-    fn saves_a_tenth(&self, new: &Hosts<'a>, old: &Hosts<'a>) -> bool {
-        saves(self.cost_of(new), self.cost_of(old))
+    fn is_worth_an_exchange(&self, new: &Hosts<'a>, old: &Hosts<'a>) -> bool {
+        saves_enough(self.cost_of(new), self.cost_of(old))
     }
 
     fn cost_of(&self, set: &Hosts<'a>) -> u64 {
@@ -230,11 +234,12 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
 
     fn precedence(&self, host: &HostName) -> Precedence {
         let is_voter = self.candidates.voters.contains(host);
-        let stays = self.candidates.ready.get(host).is_some_and(|stay| stay.expected.is_long());
+        let stays_long =
+            self.candidates.ready.get(host).is_some_and(|stay| stay.expected.is_long());
         let is_usual = self.ctx.quorum_hosts.is_usual(host) && self.free.contains(host);
         match (is_voter, is_usual) {
-            (true, true) if stays => Precedence::UsualVoterThatStays,
-            (true, false) if stays => Precedence::VoterThatStays,
+            (true, true) if stays_long => Precedence::UsualVoterThatStays,
+            (true, false) if stays_long => Precedence::VoterThatStays,
             (true, true) => Precedence::UsualVoterThatVotes,
             (false, true) => Precedence::UsualVoter,
             (true, false) => Precedence::Voter,
