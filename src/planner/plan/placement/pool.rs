@@ -97,8 +97,8 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     }
     output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
     let PoolChoice { held, carriers, .. } = &pool.choice;
-    let stays = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
-    ctx.on_for_guests = stays.cloned().collect();
+    let on_for_guests = held.iter().chain(carriers.keys()).filter(|host| !kept_off(ctx, host));
+    ctx.on_for_guests = on_for_guests.cloned().collect();
     for (host, reason) in reasons {
         ctx.add_reason(&host, reason);
     }
@@ -170,14 +170,14 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     let is_steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !choice_is_outdated;
     let choice_stands = (in_motion && is_recent(ctx, pool.chosen, MOVES_WITHIN))
         || (is_steady && is_recent(ctx, pool.chosen, CHOSEN_EVERY));
-    let free = hosts_without_reason(ctx);
-    if free.is_empty() {
+    let without_reason = hosts_without_reason(ctx);
+    if without_reason.is_empty() {
         (pool.choice, pool.chosen) = (PoolChoice::default(), Some(ctx.now));
-    } else if !choice_stands || !free.is_subset(&pool.choice.free) {
+    } else if !choice_stands || !without_reason.is_subset(&pool.choice.without_reason) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
-            choice::now(ctx, |host| ctx.lasts(host, GATHERING_NEEDS))
+            choice::choose_carriers(ctx, |host| ctx.lasts(host, GATHERING_NEEDS))
         });
-        (pool.choice, pool.chosen) = (PoolChoice { free, ..choice }, Some(ctx.now));
+        (pool.choice, pool.chosen) = (PoolChoice { without_reason, ..choice }, Some(ctx.now));
     }
     let outlook_stands = if in_motion {
         is_recent(ctx, pool.foreseen, MOVES_WITHIN)
@@ -246,8 +246,8 @@ fn reason_to_be_on(
     on: hysteresis::OnForPool,
 ) -> Reason {
     let hysteresis::OnForPool { need, since, until } = on;
-    let helps = overflow::helps(ctx, host);
-    let full: Vec<HostName> = helps.flat_map(|when| when.hosts.iter().cloned()).collect();
+    let helper_rules = overflow::helper_rules(ctx, host);
+    let full: Vec<HostName> = helper_rules.flat_map(|when| when.hosts.iter().cloned()).collect();
     if full.is_empty() {
         let sentence = choice
             .carriers

@@ -11,8 +11,8 @@ use spot_model::{HostName, Vmid};
 use spot_policy::{Host, Inhibitor};
 
 use super::cheapest::{cheapest, cost};
-use super::hysteresis::{may_start, stayed};
-use super::overflow::{helps, margin};
+use super::hysteresis::{is_on_for_pool, may_start};
+use super::overflow::{helper_rules, margin_without};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
@@ -40,7 +40,7 @@ const EXCHANGED_EVERY: Duration = Duration::from_hours(12);
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PoolChoice {
     /// The hosts that were on without a reason when it was made.
-    pub free: BTreeSet<HostName>,
+    pub without_reason: BTreeSet<HostName>,
     /// Hosts that stay on whatever the pool chooses, and so may take guests.
     pub held: BTreeSet<HostName>,
     pub carriers: BTreeMap<HostName, CarriedGuests>,
@@ -50,10 +50,10 @@ pub struct PoolChoice {
     pub certain: bool,
 }
 
-/// The choice for now. `stays`: whether a host is on for long by its own reasons.
-pub fn now(ctx: &PlanContext<'_>, stays: impl Fn(&HostName) -> bool) -> PoolChoice {
-    let problem = PoolProblem::new(ctx, stays, |_| true);
-    let on = problem.cheapest(false);
+/// The choice for now. `stays_on`: whether a host is on for long by its own reasons.
+pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bool) -> PoolChoice {
+    let problem = PoolProblem::new(ctx, stays_on, |_| true);
+    let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&on);
     let mut replaced = Vec::new();
     if let Some(all) = problem.exchange(&on).filter(|all| problem.exchange_lasts(&on, all)) {
@@ -63,8 +63,11 @@ pub fn now(ctx: &PlanContext<'_>, stays: impl Fn(&HostName) -> bool) -> PoolChoi
         carriers.extend(next);
     }
     let PoolProblem { held, certain, .. } = problem;
-    PoolChoice { free: BTreeSet::new(), held, carriers, replaced, certain }
+    PoolChoice { without_reason: BTreeSet::new(), held, carriers, replaced, certain }
 }
+
+/// For each of the options of a [`PoolProblem`], whether it is taken.
+type OptionSet = Vec<bool>;
 
 /// The hosts to choose from, and the guests that need room.
 pub struct PoolProblem<'s, 'a> {
@@ -87,25 +90,26 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     /// still run.
     pub fn new(
         ctx: &'s PlanContext<'a>,
-        stays: impl Fn(&HostName) -> bool,
+        stays_on: impl Fn(&HostName) -> bool,
         runs: impl Fn(Guest<'_>) -> bool,
     ) -> PoolProblem<'s, 'a> {
         // The drain has the last word: a host that it cannot empty stays on, although the pool sees
         // room for its guests. If the pool sees none either, the host remains a choice.
-        let first = PoolProblem::keeping(ctx, &stays, &runs, &BTreeSet::new());
+        let first = PoolProblem::keeping(ctx, &stays_on, &runs, &BTreeSet::new());
         let kept = |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
         if !first.options.iter().any(|host| kept(host)) {
             return first;
         }
-        let spared = first.options.iter().zip(first.cheapest(false)).filter(|(_, needed)| !needed);
+        let spared =
+            first.options.iter().zip(first.cheapest_without_wakes()).filter(|(_, needed)| !needed);
         let kept = spared.map(|(host, _)| *host).filter(|host| kept(host)).collect();
-        PoolProblem::keeping(ctx, &stays, &runs, &kept)
+        PoolProblem::keeping(ctx, &stays_on, &runs, &kept)
     }
 
     /// The problem in which the hosts of `kept` stay on in any case.
     fn keeping(
         ctx: &'s PlanContext<'a>,
-        stays: &impl Fn(&HostName) -> bool,
+        stays_on: &impl Fn(&HostName) -> bool,
         runs: &impl Fn(Guest<'_>) -> bool,
         kept: &BTreeSet<&HostName>,
     ) -> PoolProblem<'s, 'a> {
@@ -118,7 +122,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             hosts.partition(|host| ctx.state(host).serves());
         let (mut base, mut held, mut options) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
         for host in on {
-            if stays(host) && ctx.open_to_guests(host) {
+            if stays_on(host) && ctx.open_to_guests(host) {
                 base.insert(host);
             } else if !kept.contains(host) && !is_held(ctx, host) {
                 options.push(host);
@@ -152,7 +156,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         // Hosts are filled only to a margin below their limits. Otherwise they would be full at
         // once and wake their helper again.
         let on = options.iter().filter(|host| ctx.seen.is_member(host));
-        let margins = on.filter_map(|host| margin(ctx, host));
+        let margins = on.filter_map(|host| margin_without(ctx, host));
         let promised = Reservations::in_flight(ctx).within_limits(margins.max());
         let demand = demand(ctx, &promised, &candidates);
         PoolProblem { ctx, base, held: BTreeSet::new(), options, costs, guests, demand, certain }
@@ -164,13 +168,17 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     fn fits(&self, set: &[bool]) -> bool {
-        self.demand.fits(|guest| !set[self.guests[guest].1], &self.open(set))
+        self.demand.fits(|guest| !set[self.guests[guest].1], &self.open_hosts(set))
     }
 
-    /// The cheapest set of the options that are on, or of all.
-    pub fn cheapest(&self, all: bool) -> Vec<bool> {
-        let counts = |option: &usize| all || self.ctx.seen.is_member(self.options[*option]);
-        let among: Vec<usize> = (0..self.options.len()).filter(counts).collect();
+    /// The cheapest set of the options that are on.
+    pub fn cheapest_without_wakes(&self) -> OptionSet {
+        self.cheapest_among(|host| self.ctx.seen.is_member(host))
+    }
+
+    fn cheapest_among(&self, admits: impl Fn(&HostName) -> bool) -> OptionSet {
+        let among: Vec<usize> =
+            (0..self.options.len()).filter(|option| admits(self.options[*option])).collect();
         let widened = |some: &[bool]| {
             let mut set = vec![false; self.options.len()];
             among.iter().zip(some).for_each(|(option, taken)| set[*option] = *taken);
@@ -181,14 +189,14 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     /// A set with hosts that are off, if it is clearly cheaper than `on`.
-    pub fn exchange(&self, on: &[bool]) -> Option<Vec<bool>> {
+    pub fn exchange(&self, on: &[bool]) -> Option<OptionSet> {
         let taken = self.options.iter().zip(on).filter(|(_, taken)| **taken);
         let mut taken = taken.map(|(host, _)| *host).peekable();
         // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
         if taken.peek().is_none() || taken.any(|host| !may_take_guests(self.ctx, host)) {
             return None;
         }
-        let all = self.cheapest(true);
+        let all = self.cheapest_among(|_| true);
         saves_enough(cost(&self.costs, &all), cost(&self.costs, on)).then_some(all)
     }
 
@@ -217,14 +225,16 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     pub fn carriers(&self, set: &[bool]) -> BTreeMap<HostName, CarriedGuests> {
         let taken = (0..set.len())
             .filter(|option| set[*option] && may_take_guests(self.ctx, self.options[*option]));
-        taken.map(|option| (self.options[option].clone(), self.carries(set, option))).collect()
+        taken
+            .map(|option| (self.options[option].clone(), self.guests_relying_on(set, option)))
+            .collect()
     }
 
     /// The guests that would have no room without one host of a set.
-    fn carries(&self, set: &[bool], option: usize) -> CarriedGuests {
+    fn guests_relying_on(&self, set: &[bool], option: usize) -> CarriedGuests {
         let mut without = set.to_vec();
         without[option] = false;
-        let open = self.open(&without);
+        let open = self.open_hosts(&without);
         let lack = self.demand.lack(|guest| !without[self.guests[guest].1], &open);
         let mut guests: Vec<Vmid> = lack.guests.iter().map(|guest| self.guests[*guest].0).collect();
         guests.sort_unstable();
@@ -232,7 +242,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     /// The hosts that take guests if this set stays on.
-    fn open(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
+    fn open_hosts(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
         let taken = self.options.iter().zip(set).filter(|(_, taken)| **taken);
         let taken = taken.map(|(host, _)| *host).filter(|host| may_take_guests(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
@@ -316,8 +326,8 @@ fn by_cost<'a>(
         (
             cost(host),
             off,
-            !stayed(ctx, host),
-            helps(ctx, host).next().is_none(),
+            !is_on_for_pool(ctx, host),
+            helper_rules(ctx, host).next().is_none(),
             ctx.tier(host),
             *host,
         )

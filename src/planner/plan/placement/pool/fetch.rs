@@ -18,17 +18,19 @@ use crate::reasons::{Guest, GuestScope, Reason, ReasonSource};
 const FETCH_WITHIN: Duration = Duration::from_mins(30);
 
 pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
-    let reason = |guest: Guest<'_>| Some((reason(ctx, guest)?, guest.host.clone()));
     let mut reasons: Vec<(HostName, Reason)> = Vec::new();
-    for (reason, host) in ctx.guests().filter_map(reason) {
-        if !reasons.iter().any(|(other, one)| *other == host && one.guests == reason.guests) {
+    for guest in ctx.guests() {
+        let Some(reason) = reason_to_fetch(ctx, guest) else { continue };
+        let host = guest.host.clone();
+        if !reasons.iter().any(|(other, known)| *other == host && known.guests == reason.guests) {
             reasons.push((host, reason));
         }
     }
     reasons
 }
 
-fn reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
+/// The reason of its host to be on for this guest, if it has one.
+fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let (stopped, cause) = guest.record.stopped().filter(|_| !guest.preemptible())?;
     let (host, record) = (&guest.host, ctx.ledger.host(&guest.host));
     if record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
@@ -66,9 +68,9 @@ fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp>
     let better = guest.preferred_hosts().iter().take_while(|other| **other != guest.host);
     let mut better = better.filter(|other| ctx.takes(other, guest.vmid));
     let to = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
-    let brings = ctx.reasons(to).iter().filter(|one| one.brings(guest.vmid));
+    let brings = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
     brings
-        .map(|one| one.since)
+        .map(|reason| reason.since)
         .filter(|since| *since <= ctx.now)
         .max()
         .max(ctx.ledger.host(to).ready)

@@ -97,7 +97,7 @@ fn while_needed(
     }
     let is_on = is_on(ctx, host);
     let delay = match need {
-        PoolNeed::Full if !stayed(ctx, host) => {
+        PoolNeed::Full if !is_on_for_pool(ctx, host) => {
             ctx.policy.when_full_rules(host).map(|when| when.lasts).min()
         }
         PoolNeed::Room if !is_on => Some(EXCHANGE_AFTER),
@@ -129,14 +129,14 @@ fn while_spare(
     };
     let room_since = period.until.unwrap_or(since);
     let is_helper = ctx.policy.when_full_rules(host).next().is_some();
-    let stays = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
-    let until =
-        Some(gathers_at(ctx, host, room_since)).filter(|until| stays && ctx.waits_until(*until));
+    let may_linger = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
+    let until = Some(gathers_at(ctx, host, room_since))
+        .filter(|until| may_linger && ctx.waits_until(*until));
     let period_ends = period.until.is_none()
         && (until.is_none() || !ctx.waits_until(room_since + ROOM_COUNTS_AFTER));
     // If the host has been off since that period, it is now on for another reason.
     let since = period.from;
-    let until = until.filter(|_| period.until.is_none() || stayed(ctx, host));
+    let until = until.filter(|_| period.until.is_none() || is_on_for_pool(ctx, host));
     PoolVerdict {
         on: until.map(|until| OnForPool { need: PoolNeed::Past, since, until: Some(until) }),
         entry: period_ends.then(|| Entry::PoolSpares { host: host.clone(), since: room_since }),
@@ -144,7 +144,7 @@ fn while_spare(
     }
 }
 
-/// When the guests of `host` are gathered elsewhere, if they have had room there since `room`.
+/// When the guests of `host` are gathered elsewhere, if they have had room since `room_since`.
 fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> Timestamp {
     // Only a helper would be woken again.
     if ctx.policy.when_full_rules(host).next().is_none() {
@@ -166,7 +166,7 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
 }
 
 /// Whether a host is on for the pool, or has waited since then for room to last.
-pub fn stayed(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+pub fn is_on_for_pool(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     record.on_periods.last().is_some_and(|period| {
         period.until.is_none_or(|room_since| {

@@ -24,20 +24,14 @@ pub struct Carrier {
 }
 
 pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
-    let is_on_for_good = |host: &HostName| {
-        let mut reasons = ctx.reasons(host).iter();
-        reasons.any(|reason| {
-            matches!(reason.source, ReasonSource::AlwaysOn | ReasonSource::Votes)
-                && reason.until.is_none()
-        })
-    };
-    let problem = PoolProblem::new(ctx, is_on_for_good, |guest| !guest.has_schedule());
-    let on = problem.cheapest(false);
+    let problem =
+        PoolProblem::new(ctx, |host| is_on_for_good(ctx, host), |guest| !guest.has_schedule());
+    let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
     let held = problem.held.iter().filter(|host| !ctx.is_always_on(host));
     carriers.extend(held.filter_map(|host| Some(bound(host, stuck(ctx, host)?))));
     let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
-    let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(host);
+    let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(ctx, host);
     // A voter is among them, because it could not even rest while another host has the vote.
     let others = ctx.policy.hosts().keys().filter(|host| {
         ctx.open_to_guests(host) && !ctx.is_always_on(host) && !carrying.contains(*host)
@@ -48,6 +42,14 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
     let carrier =
         |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries, &stays_on), host, carries };
     carriers.into_iter().map(carrier).collect()
+}
+
+/// Whether a host is always on, or has the vote with no end in sight.
+fn is_on_for_good(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.reasons(host).iter().any(|reason| {
+        matches!(reason.source, ReasonSource::AlwaysOn | ReasonSource::Votes)
+            && reason.until.is_none()
+    })
 }
 
 /// A host with a guest that stays there whatever room the others have.

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use spot_model::HostName;
 use spot_policy::WhenFull;
 
-use super::hysteresis::{PoolNeed, may_start, stayed};
+use super::hysteresis::{PoolNeed, is_on_for_pool, may_start};
 use crate::ledger::AttemptKind;
 use crate::plan::constraints::load::{Margin, full};
 use crate::plan::context::PlanContext;
@@ -16,15 +16,20 @@ use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocker, Guest, ReasonSource};
 
 /// The limits for which `host` is woken, unless a person or a signal keeps it off.
-pub fn helps<'a>(ctx: &PlanContext<'a>, host: &HostName) -> impl Iterator<Item = &'a WhenFull> {
+pub fn helper_rules<'a>(
+    ctx: &PlanContext<'a>,
+    host: &HostName,
+) -> impl Iterator<Item = &'a WhenFull> {
     let all: Vec<&WhenFull> = ctx.policy.when_full_rules(host).collect();
     let none = all.is_empty() || kept_off(ctx, host);
     all.into_iter().filter(move |_| !none)
 }
 
 /// How far below their limits the other hosts must stay without this one, if it is a helper.
-pub fn margin(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> {
-    helps(ctx, host).next().map(|_| if stayed(ctx, host) { Margin::RETURN } else { Margin::NONE })
+pub fn margin_without(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> {
+    helper_rules(ctx, host)
+        .next()
+        .map(|_| if is_on_for_pool(ctx, host) { Margin::RETURN } else { Margin::NONE })
 }
 
 /// Whether a helper has guests of a full host, and no reason that the journal knows: older versions
@@ -34,7 +39,7 @@ pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     // The notice before a sleep is given just because no reason is known.
     let has_reason = ctx.reasons(host).iter().any(|reason| reason.source != ReasonSource::Notice);
     let unexplained = record.on_periods.last().is_none() && !has_reason && !ctx.is_leaving(host);
-    let hosts = helps(ctx, host).flat_map(|when| &when.hosts).collect();
+    let hosts = helper_rules(ctx, host).flat_map(|when| &when.hosts).collect();
     record.member && unexplained && guests_taken_over(ctx, host, &hosts).next().is_some()
 }
 
@@ -52,7 +57,7 @@ fn guests_taken_over<'a, 's>(
 
 /// Why `host` is needed as a helper, or because it was lost with guests.
 pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
-    if helps(ctx, host).any(|when| would_relieve(ctx, host, when)) {
+    if helper_rules(ctx, host).any(|when| would_relieve(ctx, host, when)) {
         return Some(PoolNeed::Full);
     }
     let record = ctx.ledger.host(host);
@@ -63,7 +68,7 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
     if lost && record.on_periods.open().is_some() {
         return Some(PoolNeed::Lost);
     }
-    helps(ctx, host).next().filter(|_| !guests_can_return(ctx, host)).map(|_| PoolNeed::Room)
+    helper_rules(ctx, host).next().filter(|_| !guests_can_return(ctx, host)).map(|_| PoolNeed::Room)
 }
 
 /// Whether `helper` would be of use: the hosts in `when` are full, a guest there may go to it, and
@@ -85,25 +90,25 @@ fn comes_first(ctx: &PlanContext<'_>, host: &HostName, when: &WhenFull) -> bool 
     let record = ctx.ledger.host(host);
     let can_be_woken = record.mark.is_none() && record.failure(AttemptKind::Wake).is_none();
     let helps_the_same_hosts =
-        |one: &WhenFull| one.hosts.iter().all(|other| when.hosts.contains(other));
-    let mut helps = helps(ctx, host);
+        |rule: &WhenFull| rule.hosts.iter().all(|other| when.hosts.contains(other));
+    let mut helper_rules = helper_rules(ctx, host);
     !ctx.seen.is_member(host)
         && can_be_woken
         && may_start(ctx, host)
-        && helps.any(|one| helps_the_same_hosts(one) && full(ctx, one))
+        && helper_rules.any(|rule| helps_the_same_hosts(rule) && full(ctx, rule))
 }
 
 /// Whether the guests that a helper has taken can return without filling their hosts again. They
 /// return even if their rule would let them stop, or if the helper stays on for another reason.
 fn guests_can_return(ctx: &PlanContext<'_>, helper: &HostName) -> bool {
-    if !stayed(ctx, helper) || !ctx.seen.is_member(helper) {
+    if !is_on_for_pool(ctx, helper) || !ctx.seen.is_member(helper) {
         return true;
     }
-    let hosts = helps(ctx, helper).flat_map(|when| &when.hosts);
+    let hosts = helper_rules(ctx, helper).flat_map(|when| &when.hosts);
     let hosts: BTreeSet<&HostName> = hosts.filter(|host| ctx.open_to_guests(host)).collect();
     let guests = guests_taken_over(ctx, helper, &hosts);
     let candidates = guests.map(|guest| reachable(ctx, guest, &hosts));
-    let candidates: Vec<_> = candidates.filter(|one| !one.hosts.is_empty()).collect();
+    let candidates: Vec<_> = candidates.filter(|candidate| !candidate.hosts.is_empty()).collect();
     let promised = Reservations::in_flight(ctx).within_limits(Some(Margin::RETURN));
     demand(ctx, &promised, &candidates).fits(|_| true, &hosts)
 }

@@ -7,7 +7,7 @@ use spot_messages::{BlockCode, ReasonCode};
 use spot_model::HostName;
 
 use super::choice::is_kept_by_tag;
-use super::overflow::helps;
+use super::overflow::helper_rules;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::staying::{kept_for_others, stuck};
 use crate::reasons::wake_card::is_expected_to_wake;
@@ -112,7 +112,7 @@ fn stay_for(
 /// How long a host stays on that relieves full hosts now. Nobody knows the end of that.
 fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
     let period = ctx.ledger.host(host).on_periods.open()?;
-    helps(ctx, host).next()?;
+    helper_rules(ctx, host).next()?;
     Some(match period.from + TURN_LASTS <= ctx.now {
         true => ExpectedStay::TwoHoursOrMore,
         false => ExpectedStay::BeyondHandover,
