@@ -12,7 +12,7 @@ use spot_messages::reason;
 use spot_model::{HostName, Tier};
 use spot_policy::Host;
 
-use super::effects::{TEN_MINUTES, near};
+use super::effects::in_same_outage;
 use super::{BOOT_MARGIN, proofs};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord,
@@ -21,6 +21,13 @@ use crate::reasons::votes::quorum_hosts;
 use crate::reasons::{
     Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
 };
+
+/// A host that was off for no longer has only been rebooted or interrupted.
+const SHORT_BREAK: Duration = Duration::from_mins(10);
+/// A host that boots this soon after a packet, or after its socket was restored, was woken by that.
+const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
+/// For this long, an always-on host may still show that a boot or a shutdown was due to an outage.
+pub(super) const OUTAGE_REPORTED_WITHIN: Duration = Duration::from_mins(10);
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
@@ -90,7 +97,7 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
     });
     let one_failed_too = others.any(|(other, _)| {
         let its_off = facts.ledger.host(other).off;
-        its_off.is_some_and(|its_off| its_off.is_unwanted() && near(its_off.at, off.at))
+        its_off.is_some_and(|its_off| its_off.is_unwanted() && in_same_outage(its_off.at, off.at))
     });
     off.by != LeaveCause::OnBattery && one_ran_on && !one_failed_too
 }
@@ -99,7 +106,7 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
 /// between the last sign that it was `alive` and when it `booted`, it lost power, or was off for
 /// longer than a reboot takes.
 pub fn own_outage(ledger: &Ledger, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
-    let reboot = !ledger.watched && booted <= alive + TEN_MINUTES;
+    let reboot = !ledger.watched && booted <= alive + SHORT_BREAK;
     // After an orderly stop, the time of the power cut is unknown.
     let from = if ledger.watched { alive } else { booted };
     (alive < booted && !reboot).then_some(Entry::PowerWasOut { from, until: booted })
@@ -165,7 +172,7 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
     let mut returns =
         outage::mains_returned(facts, host).into_iter().chain(facts.ledger.power_back);
-    let power_came_back = returns.any(|back| near(back, booted));
+    let power_came_back = returns.any(|back| in_same_outage(back, booted));
     Some(if booted + BOOT_MARGIN < off.at {
         Arrival::NeverOff
     } else if was_woken(record, off, booted) {
@@ -174,7 +181,7 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
         Arrival::Resumed(BootCause::Reboot)
     } else if off.by == LeaveCause::OnBattery || power_came_back {
         Arrival::Resumed(BootCause::PowerBack)
-    } else if facts.now < booted + TEN_MINUTES && outage_may_be_reported(facts, off) {
+    } else if facts.now < booted + OUTAGE_REPORTED_WITHIN && outage_may_be_reported(facts, off) {
         return None;
     } else if off.by == LeaveCause::BySpot && was_a_short_break(off, booted) {
         Arrival::SwitchedOn(BootCause::CameBack)
@@ -184,14 +191,14 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
 }
 
 fn was_a_short_break(off: OffRecord, booted: Timestamp) -> bool {
-    booted <= off.gone(booted) + TEN_MINUTES
+    booted <= off.gone(booted) + SHORT_BREAK
 }
 
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
     // A host that booted before its socket was restored was given its power by somebody else.
     let restored = record.socket_restored.filter(|at| *at <= booted + BOOT_MARGIN);
     let mut wakes = record.last_wake_packet.into_iter().chain(restored);
-    wakes.any(|at| at >= off.at && booted <= at + TEN_MINUTES)
+    wakes.any(|at| at >= off.at && booted <= at + WAKE_EXPLAINS_BOOT_FOR)
 }
 
 /// An always-on host that went off or came up at the same time may still report an outage.
@@ -203,7 +210,8 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
         let has_no_uptime =
             facts.seen.hosts.get(host).is_some_and(|it| it.uptime_seconds.is_none());
         let has_just_booted = has_no_uptime && record.member && !facts.seen.is_machine(host);
-        has_just_booted || record.off.is_some_and(|its| record.member || near(its.at, off.at))
+        has_just_booted
+            || record.off.is_some_and(|its| record.member || in_same_outage(its.at, off.at))
     })
 }
 

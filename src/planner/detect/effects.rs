@@ -19,14 +19,13 @@ use crate::ledger::{
     Ledger, OffRecord, Pause, RunningBackup, StopCause, Wants,
 };
 
-/// A host that was off for less has only been interrupted. What a host does this close to a wake-up
-/// packet or an outage, it does because of that.
-pub const TEN_MINUTES: Duration = Duration::from_secs(600);
+/// What a host does this close to the beginning or the end of an outage, it does because of that.
+const SAME_OUTAGE_WITHIN: Duration = Duration::from_secs(600);
 /// A service that ran for less has observed almost nothing.
 const WATCHES_AFTER: Duration = Duration::from_secs(60);
 
-pub(super) fn near(one: Timestamp, other: Timestamp) -> bool {
-    one.duration_since(other).unsigned_abs() <= TEN_MINUTES
+pub(super) fn in_same_outage(one: Timestamp, other: Timestamp) -> bool {
+    one.duration_since(other).unsigned_abs() <= SAME_OUTAGE_WITHIN
 }
 
 /// Applies an entry with its effects, and returns these.
@@ -196,13 +195,14 @@ fn lease_for_switching_on(
 fn of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
     let mut effects = Vec::new();
     for (host, record) in &ledger.hosts {
-        if let Some(off) = record.off.filter(|off| off.is_manual() && near(off.at, from)) {
+        if let Some(off) = record.off.filter(|off| off.is_manual() && in_same_outage(off.at, from))
+        {
             let lost = OffRecord { by: LeaveCause::Vanished, in_order: false, ..off };
             effects.push(Effect::Off(host.clone(), lost));
             effects.extend(end_of_manual_pause(ledger, host));
         }
         let mut leases = record.leases.clone();
-        leases.retain(|lease| !(lease.origin.is_manual() && near(lease.since, until)));
+        leases.retain(|lease| !(lease.origin.is_manual() && in_same_outage(lease.since, until)));
         if leases.len() < record.leases.len() {
             effects.push(Effect::Leases(host.clone(), leases));
         }

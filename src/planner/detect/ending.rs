@@ -5,7 +5,7 @@
 use spot_messages::{about, reason};
 use spot_model::Tier;
 
-use super::effects::TEN_MINUTES;
+use super::arrival::OUTAGE_REPORTED_WITHIN;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, door, paused, ways};
@@ -25,7 +25,8 @@ pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, record) in &facts.ledger.hosts {
         // An always-on host that went off at the same time may still report an outage, and then the
         // shutdown was not intended.
-        let off = record.off.is_some_and(|off| !lost && off.at + TEN_MINUTES <= facts.now);
+        let off =
+            record.off.is_some_and(|off| !lost && off.at + OUTAGE_REPORTED_WITHIN <= facts.now);
         let expired = |lease: &Lease| is_over(facts, lease);
         // Whether a manually started guest continues is decided when its host is back.
         let shut = |lease: &Lease| {

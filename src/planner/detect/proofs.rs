@@ -9,7 +9,6 @@ use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;
-use super::effects::TEN_MINUTES;
 use crate::ledger::{AttemptKind, Entry, Presence};
 use crate::reasons::{Facts, wake_card};
 
@@ -18,6 +17,8 @@ use crate::reasons::{Facts, wake_card};
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const STARTS_WITHIN: Duration = Duration::from_secs(360);
+/// How long a failed wake is assumed to have lasted: the default of `boot_within`.
+const WAKE_GIVEN_UP_AFTER: Duration = Duration::from_mins(10);
 
 /// What a host has proven that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
@@ -55,9 +56,8 @@ fn proven_by_abandoned_wake(
     booted: Timestamp,
 ) -> Option<String> {
     let record = facts.ledger.host(host);
-    // A wake is given up after ten minutes.
     let booted_in_time =
-        booted + TEN_MINUTES <= record.failure(AttemptKind::Wake)?.at + STARTS_WITHIN;
+        booted + WAKE_GIVEN_UP_AFTER <= record.failure(AttemptKind::Wake)?.at + STARTS_WITHIN;
     let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
         || facts.ledger.policy_in_force_since() > record.last_wake_packet;
     facts

@@ -117,7 +117,9 @@ pub struct WindowView {
 }
 
 /// How long a backup is assumed to take until one has been observed.
-const AN_HOUR: Duration = Duration::from_secs(3600);
+const ASSUMED_BACKUP: Duration = Duration::from_secs(3600);
+/// No backup is expected to take longer.
+const LONGEST_BACKUP: Duration = Duration::from_hours(24);
 const A_DAY: Duration = Duration::from_secs(24 * 3600);
 
 impl WindowView {
@@ -137,9 +139,9 @@ impl WindowView {
     /// long as these took before, and at least until `now` if it is open. One that has been open
     /// for longer than any backup takes never closes.
     pub fn drawn_until(&self, backup: Option<Duration>, now: Timestamp) -> Timestamp {
-        let usual = || match self.opens + A_DAY < now {
+        let usual = || match self.opens + LONGEST_BACKUP < now {
             true => Timestamp::MAX,
-            false => (self.opens + backup.unwrap_or(AN_HOUR)).max(now),
+            false => (self.opens + backup.unwrap_or(ASSUMED_BACKUP)).max(now),
         };
         self.closes.unwrap_or_else(usual)
     }

@@ -18,7 +18,7 @@ use crate::reasons::{Blocked, Guest, GuestScope, Reason, blocked, cheapest, sign
 /// A request that takes longer is reported.
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
 /// A host drained for longer may have been forgotten.
-const A_DAY: Duration = Duration::from_secs(24 * 3600);
+const DRAIN_FORGOTTEN_AFTER: Duration = Duration::from_secs(24 * 3600);
 /// The guests of a host stop at most this long before it is off.
 const DRAINS_WITHIN: Duration = Duration::from_mins(20);
 
@@ -57,7 +57,9 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     if ctx.seen.in_maintenance.contains(host) {
         blocked.push(blocked!("maintenance", host));
     }
-    if let Some(mark) = record.drained().filter(|mark| !ctx.waits_until(mark.since + A_DAY)) {
+    if let Some(mark) =
+        record.drained().filter(|mark| !ctx.waits_until(mark.since + DRAIN_FORGOTTEN_AFTER))
+    {
         let days = about(ctx.now.duration_since(mark.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length = days));
     }
