@@ -67,7 +67,7 @@ pub fn changes(
         signal::turned(facts),
         // Endings are written first, because one entry ends all leases of a holder and would also
         // end one that was just granted.
-        ending::over(facts),
+        ending::endings(facts),
         arrival::follows(facts, &noticed),
         activity::changed(facts),
         in_use::begun(facts),

@@ -2,75 +2,93 @@
 //!
 //! They are derived anew in every turn from the ledger, so a missed turn has no effect.
 
+use jiff::Timestamp;
 use spot_messages::{about, reason};
-use spot_model::Tier;
+use spot_model::{HostName, Tier};
 
 use super::arrival::OUTAGE_REPORTED_WITHIN;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, door, paused, ways};
 
-pub(super) fn over(facts: &Facts<'_>) -> Vec<Entry> {
+pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::quiet(facts);
-    let door = |entry: &Entry| {
-        let Entry::DoorQuiet { door, .. } = entry else { return None };
-        Some(door.clone())
-    };
-    let quiet: Vec<String> = entries.iter().filter_map(door).collect();
-    let low = facts.policy.hosts().iter().filter(|(_, settings)| settings.tier == Tier::Low);
-    let mut lost = low.map(|(name, _)| facts.ledger.host(name).off.is_some());
-    // The first complete look after a gap does not show yet which hosts were off in the meantime.
-    let blind = facts.ledger.unseen_since().is_some();
-    let lost = lost.any(|off| off) || blind || !facts.seen.is_complete();
-    for (host, record) in &facts.ledger.hosts {
-        // An always-on host that went off at the same time may still report an outage, and then the
-        // shutdown was not intended.
-        let off =
-            record.off.is_some_and(|off| !lost && off.at + OUTAGE_REPORTED_WITHIN <= facts.now);
-        let expired = |lease: &Lease| is_over(facts, lease);
-        // Whether a manually started guest continues is decided when its host is back.
-        let shut = |lease: &Lease| {
-            off && lease.origin != LeaseOrigin::Start && is_shut(facts, host, lease)
-        };
-        let over = |lease: &Lease| (expired(lease) || shut(lease)) && !quiet.contains(&lease.by);
-        entries.extend(ended(&Vec::from_iter(&record.leases), &over).map(|lease| {
-            let early = lease.until.is_none_or(|until| facts.now < until);
-            let why = match (expired(lease), lease.guest.filter(|_| early)) {
-                (false, _) => reason!("over/shut", host),
-                (true, Some(guest)) if lease.origin == LeaseOrigin::Door => {
-                    reason!("over/door", guest)
-                }
-                (true, Some(guest)) => {
-                    reason!("over/guest", guest, idle = about(stays_after(facts, guest)))
-                }
-                (true, None) => reason!("over/time"),
-            };
-            lease.ended(host, why, (!expired(lease)).then(|| BY_HAND.to_owned()))
-        }));
-        // A manual shutdown pauses the schedule only of a host that is in the policy without
-        // `enforce`.
-        let heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
-        let pause = record.pause.as_ref().filter(|pause| heeded || !pause.is_manual());
-        if pause.is_some() && paused(facts, host).is_none() {
-            entries.push(Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") });
-        }
+    let quiet_doors: Vec<String> = entries.iter().filter_map(quiet_door).collect();
+    for host in facts.ledger.hosts.keys() {
+        entries.extend(ended_leases(facts, host, &quiet_doors));
+        entries.extend(ended_pause(facts, host));
     }
-    for (host, since) in &facts.ledger.test_wakes {
-        let record = facts.ledger.host(host);
-        let proven = record.proven_at.is_some_and(|proven| proven >= *since)
-            && record.ready.is_some()
-            && !ways::test_goes_on(facts, host);
-        let late = *since + ways::PROOF_WITHIN <= facts.now;
-        let why = if proven {
-            reason!("over/proven")
-        } else if ways::test_is_through(facts, host, *since) {
-            reason!("over/unproven")
-        } else if late {
-            reason!("over/late")
-        } else {
-            continue;
-        };
-        entries.push(Entry::TestWakeEnded { host: host.clone(), why });
-    }
+    let test_wakes = facts.ledger.test_wakes.iter();
+    entries.extend(test_wakes.filter_map(|(host, since)| ended_test_wake(facts, host, *since)));
     entries
+}
+
+fn quiet_door(entry: &Entry) -> Option<String> {
+    let Entry::DoorQuiet { door, .. } = entry else { return None };
+    Some(door.clone())
+}
+
+/// The leases of `host` that have expired or were ended by its manual shutdown, except those of the
+/// `quiet_doors`.
+fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> Vec<Entry> {
+    let record = facts.ledger.host(host);
+    let is_off_on_purpose =
+        record.off.is_some_and(|off| off.at + OUTAGE_REPORTED_WITHIN <= facts.now)
+            && !may_be_an_outage(facts);
+    let has_ended = |lease: &Lease| {
+        // Whether a manually started guest continues is decided when its host is back.
+        let ends_with_host =
+            is_off_on_purpose && lease.origin != LeaseOrigin::Start && is_shut(facts, host, lease);
+        (is_over(facts, lease) || ends_with_host) && !quiet_doors.contains(&lease.by)
+    };
+    let leases = Vec::from_iter(&record.leases);
+    ended(&leases, &has_ended).map(|lease| end_of_lease(facts, host, lease)).collect()
+}
+
+/// An always-on host that is off may still report an outage, and then no shutdown was intended.
+fn may_be_an_outage(facts: &Facts<'_>) -> bool {
+    let mut always_on = facts.policy.hosts().iter().filter(|(_, host)| host.tier == Tier::Low);
+    // The first complete look after a gap does not show yet which hosts were off in the meantime.
+    let is_blind = facts.ledger.unseen_since().is_some() || !facts.seen.is_complete();
+    is_blind || always_on.any(|(host, _)| facts.ledger.host(host).off.is_some())
+}
+
+/// The entry that ends a lease, and says why.
+fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
+    if !is_over(facts, lease) {
+        return lease.ended(host, reason!("over/shut", host), Some(BY_HAND.to_owned()));
+    }
+    let is_early = lease.until.is_none_or(|until| facts.now < until);
+    let why = match lease.guest.filter(|_| is_early) {
+        Some(guest) if lease.origin == LeaseOrigin::Door => reason!("over/door", guest),
+        Some(guest) => reason!("over/guest", guest, idle = about(stays_after(facts, guest))),
+        None => reason!("over/time"),
+    };
+    lease.ended(host, why, None)
+}
+
+fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
+    let pause = facts.ledger.host(host).pause.as_ref()?;
+    // A manual shutdown pauses the schedule only of a host that is in the policy without `enforce`.
+    let is_heeded =
+        !pause.is_manual() || facts.policy.host(host).is_some_and(|settings| !settings.enforce);
+    (is_heeded && paused(facts, host).is_none())
+        .then(|| Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") })
+}
+
+fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Entry> {
+    let record = facts.ledger.host(host);
+    let is_proven = record.proven_at.is_some_and(|proven| proven >= since)
+        && record.ready.is_some()
+        && !ways::test_goes_on(facts, host);
+    let why = if is_proven {
+        reason!("over/proven")
+    } else if ways::test_is_through(facts, host, since) {
+        reason!("over/unproven")
+    } else if since + ways::PROOF_WITHIN <= facts.now {
+        reason!("over/late")
+    } else {
+        return None;
+    };
+    Some(Entry::TestWakeEnded { host: host.clone(), why })
 }
