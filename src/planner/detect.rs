@@ -97,13 +97,13 @@ pub fn notice<'a>(
     for (host, observed) in &seen.hosts {
         changes.note_host(host, observed);
     }
-    changes.equipment();
+    changes.note_equipment();
     if seen.has_part(ObservationPart::Resources) {
-        changes.guests();
+        changes.note_guests();
         changes.drop_outdated_harms();
         changes.note_inventory();
     }
-    changes.backups();
+    changes.note_backups();
     changes.note_other_instances();
     changes.settle_requests(|_| true);
     changes.end_undertakings(|_| true);
@@ -205,7 +205,7 @@ impl ChangeDetector<'_> {
         self.entries.push(entry);
     }
 
-    fn sight<'s>(&'s self, sent: &'s InFlight) -> PendingRequest<'s> {
+    fn pending_request<'s>(&'s self, sent: &'s InFlight) -> PendingRequest<'s> {
         PendingRequest { asked: sent, ledger: &self.ledger, seen: self.seen }
     }
 
@@ -246,7 +246,7 @@ impl ChangeDetector<'_> {
             })
             .collect();
         for (id, purpose, request_id, sent) in in_flight {
-            let Some(outcome) = outcome(self.sight(&sent)) else { continue };
+            let Some(outcome) = outcome(self.pending_request(&sent)) else { continue };
             let effective = outcome == Outcome::Effective;
             let failure = if let Outcome::Failed { sentence } = &outcome {
                 Some(sentence.clone())
@@ -263,9 +263,9 @@ impl ChangeDetector<'_> {
                 event: UndertakingEvent::Settled { request_id, outcome },
             });
             if effective {
-                self.effect(&purpose, &sent);
+                self.note_effect(&purpose, &sent);
             } else {
-                self.left_stopped(&sent);
+                self.note_left_stopped(&sent);
             }
             if let Some(why) = failure {
                 self.note_harm(&sent, &why);

@@ -7,7 +7,7 @@ use super::ChangeDetector;
 use crate::ledger::Entry;
 
 impl ChangeDetector<'_> {
-    pub(super) fn backups(&mut self) {
+    pub(super) fn note_backups(&mut self) {
         if let Some(Answer::BackupJobs(jobs)) = self.seen.last_answer(&Question::BackupJobs) {
             let known = &self.ledger.backups;
             if known.watched.is_none() || known.jobs != *jobs {

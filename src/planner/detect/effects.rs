@@ -49,13 +49,13 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 gone: Some(at).filter(|_| gone.is_none()),
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
-            of_leaving(ledger, host, off, *config_version)
+            effects_of_leave(ledger, host, off, *config_version)
         }
         Entry::HostUp { host, booted, how, until } => {
             let since = if *how == BootCause::Found { at } else { *booted };
             let lease =
                 until.map(|until| lease_for_switching_on(ledger, host, *how, (since, until)));
-            of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
+            effects_of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
             let expected = ledger.host(host).expected.as_ref();
@@ -76,7 +76,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 .map(|(job, at)| Effect::Begun(job, at))
                 .collect()
         }
-        Entry::PowerWasOut { from, until } => of_outage(ledger, *from, *until),
+        Entry::PowerWasOut { from, until } => effects_of_outage(ledger, *from, *until),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
             let Some(lease) = entry.lease(at) else { return Vec::new() };
             let asked = brought_up_by_lease(ledger, &lease);
@@ -106,17 +106,20 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             vec![Effect::MigrationKilledGuest(host.clone()), failed]
         }
         Entry::Progress { id, event: UndertakingEvent::Settled { request_id, outcome } } => {
-            let asked = ledger.undertakings.get(id).and_then(|one| one.in_flight.get(request_id));
+            let asked = ledger
+                .undertakings
+                .get(id)
+                .and_then(|undertaking| undertaking.in_flight.get(request_id));
             let Some(asked) = asked else { return Vec::new() };
             let unharmed = moved_unharmed(ledger, &asked.request, outcome);
-            settled(at, asked, outcome).into_iter().flatten().chain(unharmed).collect()
+            effects_of_outcome(at, asked, outcome).into_iter().flatten().chain(unharmed).collect()
         }
         _others => Vec::new(),
     }
 }
 
 /// The guests that ran on a host stop with it, and a manual shutdown pauses its schedule.
-fn of_leaving(
+fn effects_of_leave(
     ledger: &Ledger,
     host: &HostName,
     off: OffRecord,
@@ -148,7 +151,12 @@ fn of_leaving(
 
 /// The pause of a manual shutdown ends with the power button, but not with a wake by `spot` or a
 /// crash after that.
-fn of_boot(ledger: &Ledger, host: &HostName, how: BootCause, booted: Timestamp) -> Vec<Effect> {
+fn effects_of_boot(
+    ledger: &Ledger,
+    host: &HostName,
+    how: BootCause,
+    booted: Timestamp,
+) -> Vec<Effect> {
     let record = ledger.host(host);
     let was_shut_manually = record.off.is_some_and(|off| off.is_manual());
     let ends_pause = match how {
@@ -192,7 +200,7 @@ fn lease_for_switching_on(
 }
 
 /// Nobody meant the shutdowns at the beginning of an outage, nor the boots at its end.
-fn of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
+fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<Effect> {
     let mut effects = Vec::new();
     for (host, record) in &ledger.hosts {
         if let Some(off) = record.off.filter(|off| off.is_manual() && in_same_outage(off.at, from))
@@ -302,7 +310,7 @@ fn moved_unharmed(ledger: &Ledger, request: &Request, outcome: &Outcome) -> Opti
 }
 
 /// What the outcome of a request says about its guest.
-fn settled(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Effect>> {
+fn effects_of_outcome(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Effect>> {
     let guest = asked.request.guest()?;
     // These failures are counted separately, because every retry interrupts the guest, unless the
     // request never reached it.

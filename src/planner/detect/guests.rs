@@ -35,7 +35,7 @@ const RETRIED_WITHIN: Duration = Duration::from_secs(3600);
 const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
 impl ChangeDetector<'_> {
-    pub(super) fn guests(&mut self) {
+    pub(super) fn note_guests(&mut self) {
         let failed = |(host, record): (&HostName, &crate::ledger::HostRecord)| {
             Some((host.clone(), record.failure(AttemptKind::Arrival)?.at))
         };
@@ -55,12 +55,12 @@ impl ChangeDetector<'_> {
         }
         for (guest, observed) in &self.seen.guests {
             if !observed.template {
-                self.guest(*guest, observed);
+                self.note_guest(*guest, observed);
             }
         }
     }
 
-    fn guest(&mut self, guest: Vmid, observed: &ObservedGuest) {
+    fn note_guest(&mut self, guest: Vmid, observed: &ObservedGuest) {
         if is_another_guest(self.ledger.guest(guest), observed) {
             self.note(Entry::GuestGone { guest });
         }
@@ -68,8 +68,7 @@ impl ChangeDetector<'_> {
         self.start_or_stop(guest, observed).into_iter().for_each(|entry| self.note(entry));
         let known = self.ledger.guests.get(&guest);
         if let Some(record) = known
-            && (observed.name.is_some() && observed.name != record.name
-                || observed.memory_bytes.is_some() && observed.memory_bytes != record.memory_bytes)
+            && has_new_name_or_size(record, observed)
             && let name @ Some(_) = observed.name.clone().or(record.name.clone())
         {
             let memory_bytes = observed.memory_bytes.or(record.memory_bytes);
@@ -83,7 +82,7 @@ impl ChangeDetector<'_> {
         let last = record.last.as_ref();
         let ran = record.runs().is_some();
         let up_since = observed.up_since(self.at);
-        let settled = last.is_none_or(|last| self.at >= last.at + OLD_STATE_SHOWN_FOR);
+        let report_is_current = last.is_none_or(|last| self.at >= last.at + OLD_STATE_SHOWN_FOR);
         match &observed.status {
             RunState::Running
                 if !ran
@@ -92,9 +91,9 @@ impl ChangeDetector<'_> {
             {
                 // PVE starts a stopped VM for its backup, paused, and stops it again.
                 let backup = observed.locked_by_backup();
-                let anew =
+                let has_started_anew =
                     last.zip(up_since).is_some_and(|(last, up)| up + REPORTED_WITHIN > last.at);
-                if backup || !(settled || anew) {
+                if backup || !(report_is_current || has_started_anew) {
                     return None;
                 }
                 let (by_others, why) = self.start_cause(guest, observed, last);
@@ -102,11 +101,7 @@ impl ChangeDetector<'_> {
                 Some(Entry::GuestRunning { guest, why, by_others, host })
             }
             RunState::Stopped
-                if ran
-                    && settled
-                    && !self.stopped_by_migration(guest, observed)
-                    && self.seen.is_member(&observed.host)
-                    && !self.ledger.has_request_for(guest) =>
+                if ran && report_is_current && self.stop_needs_a_cause(guest, observed) =>
             {
                 self.stop_entry(guest, observed, last?)
             }
@@ -115,6 +110,14 @@ impl ChangeDetector<'_> {
                 .or_else(|| self.missed_storage(guest, &observed.host)),
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
+    }
+
+    /// Whether a guest shows as stopped on a host that is up, and neither a migration nor a request
+    /// in flight explains that.
+    fn stop_needs_a_cause(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
+        !self.stopped_by_migration(guest, observed)
+            && self.seen.is_member(&observed.host)
+            && !self.ledger.has_request_for(guest)
     }
 
     /// Whether a migration explains why a guest shows as stopped. PVE stops a container for that
@@ -182,8 +185,8 @@ impl ChangeDetector<'_> {
         last: &LastGuestEvent,
     ) -> Option<Entry> {
         let (kind, host) = (observed.kind, observed.host.clone());
-        let off = |why: String| Entry::GuestLeftAlone { guest, why };
-        let again = |how: StopCause| {
+        let stays_off = |why: String| Entry::GuestLeftAlone { guest, why };
+        let starts_again = |how: StopCause| {
             let beside = self.ran_beside(guest, &host);
             Entry::GuestStopped { guest, kind, host: host.clone(), how, beside }
         };
@@ -196,40 +199,42 @@ impl ChangeDetector<'_> {
             .max_by_key(|task| task.started);
         let moved =
             self.tasks_of(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
-        let up_since = self.ledger.host(&host).booted;
-        let with_host = || {
-            let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
-            let stopall = self.bulk_stop(&host, since..=self.at);
-            shutting_down(&self.seen.tasks, &host, up_since, self.at)
-                || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
-        };
-        let lately = |tried: AttemptKind, within: Duration| {
+        let with_host = self.stopped_with_host(guest, &host, last);
+        let failed_within = |tried: AttemptKind, within: Duration| {
             let failure = self.ledger.guest(guest).failures.get(&tried);
             failure.is_some_and(|failure| self.at < failure.at + within)
         };
         let reported =
             self.seen.hosts.get(&host).is_some_and(|observed| observed.uptime_seconds.is_some());
         Some(match task {
-            Some(task) if task.starter == TaskStarter::System => again(StopCause::WithHost),
+            Some(task) if task.starter == TaskStarter::System => starts_again(StopCause::WithHost),
             Some(task) if self.ledger.tasks.may_be_ours(task) => {
-                again(self.stopped_for(guest, &host, None))
+                starts_again(self.stopped_for(guest, &host, None))
             }
-            Some(task) if task.by_others() && !with_host() => {
-                off(cause!("shut/task", label = task.label))
+            Some(task) if task.by_others() && !with_host => {
+                stays_off(cause!("shut/task", label = task.label))
             }
-            _ if with_host() => again(StopCause::WithHost),
+            _ if with_host => starts_again(StopCause::WithHost),
             _ if observed.locked_by_migration() => {
-                again(self.cause_of_stop_on_arrival(&host, moved.unwrap_or(last.at)))
+                starts_again(self.cause_of_stop_on_arrival(&host, moved.unwrap_or(last.at)))
             }
-            _ if lately(AttemptKind::Stop, LATE_STOP_WITHIN)
-                || lately(AttemptKind::Restart, LATE_STOP_WITHIN) =>
+            _ if failed_within(AttemptKind::Stop, LATE_STOP_WITHIN)
+                || failed_within(AttemptKind::Restart, LATE_STOP_WITHIN) =>
             {
-                again(self.stopped_for(guest, &host, None))
+                starts_again(self.stopped_for(guest, &host, None))
             }
             // A host without a report may have lost power and booted between two looks.
             _ if !reported => return None,
-            Some(_) | None => off(cause!("shut/inside")),
+            Some(_) | None => stays_off(cause!("shut/inside")),
         })
+    }
+
+    /// Whether its host is shutting down, or has stopped all guests and rebooted since `last`.
+    fn stopped_with_host(&self, guest: Vmid, host: &HostName, last: &LastGuestEvent) -> bool {
+        let since = self.ledger.guest(guest).arrived().map_or(last.at, |at| at.max(last.at));
+        let stopall = self.bulk_stop(host, since..=self.at);
+        shutting_down(&self.seen.tasks, host, self.ledger.host(host).booted, self.at)
+            || stopall.is_some_and(|stopall| self.rebooted_after(stopall))
     }
 
     /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
@@ -281,10 +286,10 @@ impl ChangeDetector<'_> {
     /// The task that stopped all guests of `host` by then, if no shutdown of the host followed.
     fn stopped_in_bulk(&self, host: &HostName, by: Timestamp) -> Option<&String> {
         let up_since = self.ledger.host(host).booted.filter(|booted| *booted < by)?;
-        let stays = self.seen.is_member(host)
+        let host_stays_on = self.seen.is_member(host)
             && self.boot_is_decided(host)
             && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
-        let bulk = self.bulk_stop(host, up_since..=by).filter(|_| stays)?;
+        let bulk = self.bulk_stop(host, up_since..=by).filter(|_| host_stays_on)?;
         (!self.rebooted_after(bulk)).then_some(&bulk.label)
     }
 
@@ -310,7 +315,7 @@ impl ChangeDetector<'_> {
     }
 
     /// Guests that were stopped manually before their host went down: they did not stop with it.
-    pub(super) fn stopped_before(&mut self, host: &HostName) {
+    pub(super) fn note_stopped_before(&mut self, host: &HostName) {
         let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
             let last = record.runs().filter(|last| last.host == *host)?;
             let turns =
@@ -346,7 +351,7 @@ impl ChangeDetector<'_> {
         let before = self.ledger.guests.iter().filter_map(|(other, record)| {
             let last = record.last.as_ref().filter(|last| last.host == *host)?;
             let GuestState::Stopped { beside, .. } = &last.what else { return None };
-            let knows = |one: &Vmid| one == other || beside.contains(one);
+            let knows = |vmid: &Vmid| vmid == other || beside.contains(vmid);
             (knows(&guest) && runs.iter().all(knows)).then_some((*other, last.at, beside))
         });
         let mut beside = match before.min_by_key(|(_, at, _)| *at) {
@@ -422,7 +427,7 @@ impl ChangeDetector<'_> {
 
     /// A container that was stopped by a migration of `spot` and not started again is left to
     /// `spot` to start. So is a VM that died on arrival, as its task shows.
-    pub(super) fn left_stopped(&mut self, asked: &InFlight) {
+    pub(super) fn note_left_stopped(&mut self, asked: &InFlight) {
         let Request::Migrate { guest, kind, from, to, how, .. } = &asked.request else { return };
         let shown = self.seen.guests.get(guest).filter(|observed| observed.host == *to);
         let paused = shown.is_some_and(|observed| matches!(observed.status, RunState::Other(_)));
@@ -430,7 +435,7 @@ impl ChangeDetector<'_> {
             let (from, to, bytes, seconds, beside) = (from.clone(), to.clone(), None, None, 0);
             Entry::GuestMoved { guest: *guest, from, to, bytes, seconds, beside }
         };
-        if paused && *how == Migration::Live && failed_at(self.sight(asked)).is_some() {
+        if paused && *how == Migration::Live && failed_at(self.pending_request(asked)).is_some() {
             self.note(moved());
             return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
         }
@@ -441,7 +446,7 @@ impl ChangeDetector<'_> {
         });
         let by_us = match how {
             Migration::Restart => true,
-            Migration::Live => failed_at(self.sight(asked)).is_some(),
+            Migration::Live => failed_at(self.pending_request(asked)).is_some(),
             Migration::Offline => false,
         };
         if there && by_us {
@@ -489,7 +494,7 @@ impl ChangeDetector<'_> {
     }
 
     /// Applies a successful request to its guest.
-    pub(super) fn effect(&mut self, purpose: &Move, asked: &InFlight) {
+    pub(super) fn note_effect(&mut self, purpose: &Move, asked: &InFlight) {
         match &asked.request {
             Request::Migrate { guest, from, to, how, local_disks, .. } => {
                 let bytes = self.migrated_bytes(*guest, to, *how, *local_disks);
@@ -524,6 +529,11 @@ impl ChangeDetector<'_> {
             Request::Wake { .. } | Request::PowerOff { .. } => {}
         }
     }
+}
+
+fn has_new_name_or_size(record: &GuestRecord, observed: &ObservedGuest) -> bool {
+    (observed.name.is_some() && observed.name != record.name)
+        || (observed.memory_bytes.is_some() && observed.memory_bytes != record.memory_bytes)
 }
 
 /// Whether the number belongs to another guest now. (A new name alone is a rename.)

@@ -62,7 +62,7 @@ impl ChangeDetector<'_> {
             return false;
         };
         let gives_up = asked.requested_at + Duration::from_secs((*seconds).into());
-        failed_at(self.sight(asked)).is_some_and(|failed| failed >= gives_up)
+        failed_at(self.pending_request(asked)).is_some_and(|failed| failed >= gives_up)
     }
 
     /// The harm of the first failed start on the host to which `spot` has moved a guest.

@@ -109,7 +109,7 @@ impl ChangeDetector<'_> {
             began: shutdown_began.filter(|_| by_others),
             gone: self.unobserved_since(leaving, back),
         };
-        self.stopped_before(host);
+        self.note_stopped_before(host);
         self.note(left);
     }
 
@@ -212,7 +212,7 @@ impl ChangeDetector<'_> {
     }
 
     /// Notes what is new about the equipment of each host.
-    pub(super) fn equipment(&mut self) {
+    pub(super) fn note_equipment(&mut self) {
         for (host, observed) in &self.seen.equipment {
             let known = &self.ledger.host(host).equipment;
             let equipment = known.updated_by(&observed.equipment);
@@ -227,7 +227,8 @@ impl ChangeDetector<'_> {
         let Some((asked, readiness)) = self.seen.readiness(host, record.since) else { return };
         if record.ready.is_some() {
             let processor = readiness.processor.clone().filter(|_| readiness.api);
-            if let Some(processor) = processor.filter(|one| Some(one) != record.processor.as_ref())
+            if let Some(processor) =
+                processor.filter(|reported| Some(reported) != record.processor.as_ref())
             {
                 self.note(Entry::HostProcessor { host: host.clone(), processor });
             }

@@ -179,10 +179,11 @@ pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&
 
 fn task_named(seen: &Observation, upid: &String) -> TaskState {
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let looked_up = match seen.answers.get(&Question::Task(upid.clone())).map(|one| &one.answer) {
-        Some(Ok(Answer::Task(task))) => Some(task.as_ref()),
-        Some(Ok(_) | Err(_)) | None => None,
-    };
+    let looked_up =
+        match seen.answers.get(&Question::Task(upid.clone())).map(|stamped| &stamped.answer) {
+            Some(Ok(Answer::Task(task))) => Some(task.as_ref()),
+            Some(Ok(_) | Err(_)) | None => None,
+        };
     match (listed, looked_up) {
         (Some(task), _) if !task.running() => state_of(task),
         (_, Some(Some(task))) => state_of(task),
@@ -358,7 +359,7 @@ fn result_with_cause(
 ) -> Option<String> {
     let PendingRequest { asked, seen, .. } = pending;
     let Some(upid) = task_without_cause(pending) else { return Some(text.to_owned()) };
-    match seen.answers.get(&Question::TaskReason(upid)).map(|one| &one.answer) {
+    match seen.answers.get(&Question::TaskReason(upid)).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{text}: {reason}")),
         Some(Ok(_) | Err(_)) => Some(text.to_owned()),
         None => {
