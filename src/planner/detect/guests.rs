@@ -131,7 +131,7 @@ impl ChangeDetector<'_> {
             self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
         };
         placed.is_some_and(|placed| recent(placed.at))
-            || observed.kind == GuestKind::Ct && migrations.any(restarts)
+            || (observed.kind == GuestKind::Ct && migrations.any(restarts))
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
@@ -542,7 +542,7 @@ fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
     let size = observed.memory_bytes.zip(record.memory_bytes);
     let resized = size.is_some_and(|(is, was)| is != was);
     let moved = record.stopped().is_some_and(|(last, _)| last.host != observed.host);
-    record.kind.is_some_and(|kind| kind != observed.kind) || renamed && (resized || moved)
+    record.kind.is_some_and(|kind| kind != observed.kind) || (renamed && (resized || moved))
 }
 
 /// The duration of a request's task, by its own host's clock.

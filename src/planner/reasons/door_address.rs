@@ -117,7 +117,7 @@ fn guest_network(
         return Ok(Some(Network { cards: read.macs.clone(), addresses: read.addresses.clone() }));
     }
     let record = ledger.guest(guest);
-    if !record.macs.is_empty() || own.mac.is_some() && own.address.is_some() {
+    if !record.macs.is_empty() || (own.mac.is_some() && own.address.is_some()) {
         let addresses = record.addresses.clone();
         return Ok(Some(Network { cards: record.macs.clone(), addresses }));
     }

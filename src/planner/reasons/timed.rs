@@ -61,7 +61,7 @@ pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let started = guest.record.runs().filter(|_| guest.record.started_manually);
         let exempt = started.is_some_and(|last| last.at >= since)
-            || !rest.over_leases && asked(facts, guest);
+            || (!rest.over_leases && asked(facts, guest));
         (!exempt).then(|| reason!("timed/rested", policy = rule.name, condition = rest.is))
     })
 }

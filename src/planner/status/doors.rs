@@ -135,7 +135,7 @@ fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) 
     let start = seen.start_of(vmid, last.map(|last| last.at));
     let started = start.is_some_and(|task| !task.running());
     let runs = last.is_some_and(|last| last.what == GuestState::Runs);
-    (runs || started || last.is_none() && guest.status == RunState::Running)
+    (runs || started || (last.is_none() && guest.status == RunState::Running))
         && !guest.status.is_suspended()
 }
 

@@ -255,7 +255,7 @@ fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> May {
                 true => task.moves(),
                 false => asked.request.task() == Some(task.kind),
             };
-            asked.upid() == Some(&task.upid) || same_kind && asked.request.guest() == task.guest
+            asked.upid() == Some(&task.upid) || (same_kind && asked.request.guest() == task.guest)
         })
     };
     let mut tasks = running(ctx).filter(|task| task.forgotten_at().is_none_or(|at| ctx.now < at));

@@ -95,7 +95,8 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         }
         // While one host goes off, no other is drained for a power-off that the votes forbid.
         let refused = !under_way && was_refused(ctx, &host);
-        if sleeps && !refused || matches!(step, PowerOffStep::Passes) && ctx.runs_no_guest(&host) {
+        let goes_soon = matches!(step, PowerOffStep::Passes) && ctx.runs_no_guest(&host);
+        if (sleeps && !refused) || goes_soon {
             going.insert(host);
         }
         off.output.add(part);
@@ -261,7 +262,7 @@ fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
     // The remedy of several refusals is a line of policy.
     let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
     let changed = |on: u64| {
-        new_policy || ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger)
+        new_policy || (ctx.seen.is_complete() && on != fingerprint(host, ctx.seen, ctx.ledger))
     };
     if sent_off_since(ctx, host, declined.since) || declined.rests_on.is_some_and(changed) {
         return Ok(());

@@ -68,7 +68,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         // A host that waits for its storage is on its way too, and so is a machine that must
         // finish its shutdown first.
         let goes = matches!(ctx.state(host), HostState::ShuttingDown(_) | HostState::ShutByOthers);
-        if waits || goes && ctx.seen.is_machine(host) {
+        if waits || (goes && ctx.seen.is_machine(host)) {
             ctx.being_woken.insert(host.clone());
         }
         wakes.output.add(part);
@@ -114,7 +114,7 @@ fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, desired: &Desired
 fn last_seen_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let begun = ctx.ledger.waking(host).is_some();
-    begun || record.since.is_some() && !record.member
+    begun || (record.since.is_some() && !record.member)
 }
 
 /// The host is up: no more packets, but the undertaking stays open until it is ready.

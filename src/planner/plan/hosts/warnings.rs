@@ -158,7 +158,7 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     }
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let brings = |host: &HostName| ctx.desired_state(host).is_some_and(|case| case.brings_guests());
-    !rule.knock && (rule.otherwise == Otherwise::Migrate && !rule.pinned || hosts.any(brings))
+    !rule.knock && ((rule.otherwise == Otherwise::Migrate && !rule.pinned) || hosts.any(brings))
 }
 
 fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {

@@ -84,9 +84,9 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     // Another way may see the host off a moment before this socket does.
     let may_cut =
         now.cut.is_none() && kind == Some(PowerDeviceKind::Socket) && sees_off(&&&now.way);
-    let failed = unreached || in_vain && !off.is_empty() && !may_cut;
+    let failed = unreached || (in_vain && !off.is_empty() && !may_cut);
     let over = !ctx.waits_until(now.cut.unwrap_or(now.since) + settings.boot_within);
-    if over || failed && following.is_some() {
+    if over || (failed && following.is_some()) {
         return pass_on();
     }
     if ctx.ledger.cut_sockets.contains(&now.way) {

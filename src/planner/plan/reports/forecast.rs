@@ -112,7 +112,7 @@ pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
                 ctx.ask_facts(guest.vmid);
             }
         }
-        let due = matters && manager.is_none() || near && !manager.is_some_and(young);
+        let due = (matters && manager.is_none()) || (near && !manager.is_some_and(young));
         if guest.ha.is_some() && due {
             ctx.ask(Question::HaStatus);
         }
