@@ -276,7 +276,9 @@ impl Ledger {
 
     /// The open undertaking with this purpose.
     pub fn undertaking(&self, purpose: &Move) -> Option<&Undertaking> {
-        self.undertakings.values().find(|one| one.open() && one.purpose == *purpose)
+        self.undertakings
+            .values()
+            .find(|undertaking| undertaking.open() && undertaking.purpose == *purpose)
     }
 
     /// The open wake of `host`.
@@ -336,9 +338,9 @@ impl Ledger {
     pub fn in_flight(
         &self,
     ) -> impl Iterator<Item = (&Undertaking, RequestId, &spot_model::undertaking::InFlight)> {
-        self.undertakings
-            .values()
-            .flat_map(|one| one.in_flight.iter().map(move |(id, asked)| (one, *id, asked)))
+        self.undertakings.values().flat_map(|undertaking| {
+            undertaking.in_flight.iter().map(move |(id, asked)| (undertaking, *id, asked))
+        })
     }
 
     /// Every request in flight, without the undertaking that it belongs to.

@@ -72,23 +72,23 @@ pub fn desires(
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
     let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
     for host in hosts {
-        let mut case = DesiredState {
+        let mut state = DesiredState {
             leases: lease::active_with_ends(facts, host),
             ..DesiredState::without_reasons(facts, host)
         };
-        if facts.policy.host(host).is_some() && !case.off_by_command {
-            case.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
-            case.reasons.extend(quorum_hosts.reason(facts, host));
-            case.reasons.extend(idle::reason(facts, host));
+        if facts.policy.host(host).is_some() && !state.off_by_command {
+            state.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
+            state.reasons.extend(quorum_hosts.reason(facts, host));
+            state.reasons.extend(idle::reason(facts, host));
             let known = known_end(facts, host, before.get(host).copied());
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
-                notice::end_of_turn(facts, host, &case, known)
+                notice::end_of_turn(facts, host, &state, known)
             } else {
-                notice::announce_end(facts, host, &mut case, known)
+                notice::announce_end(facts, host, &mut state, known)
             };
             ends.insert(host.clone(), end);
         }
-        desired.insert(host.clone(), case);
+        desired.insert(host.clone(), state);
     }
     (desired, ends, quorum_hosts)
 }

@@ -148,8 +148,10 @@ impl Transitions {
         ledger: &Ledger,
         now: Timestamp,
     ) -> HostState {
-        let (record, look) = (ledger.host(host), seen.hosts.get(host));
-        let Some(member) = look.and_then(|look| look.member) else { return HostState::Unknown };
+        let (record, observed) = (ledger.host(host), seen.hosts.get(host));
+        let Some(member) = observed.and_then(|observed| observed.member) else {
+            return HostState::Unknown;
+        };
         let progress = ledger.power_off_progress(host);
         if !member {
             let called = ledger.waking(host).is_some_and(|wake| wake.wake_rounds > 0);
@@ -163,7 +165,8 @@ impl Transitions {
             };
         }
         let young = record.since.is_none_or(|since| now < since + BOOTS_WITHIN)
-            && look.and_then(|look| look.uptime_seconds) <= Some(BOOTS_WITHIN.as_secs());
+            && observed.and_then(|observed| observed.uptime_seconds)
+                <= Some(BOOTS_WITHIN.as_secs());
         let settles = record.ready.is_some_and(|ready| now < ready + SETTLES_WITHIN);
         // PVE lists a guest at its target before it has arrived.
         let leaves = |it: &Request| it.guest().is_some() && it.hosts()[0] == host;

@@ -20,21 +20,28 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         Some(_) => facts.lead(host),
         None => schedule::soon(facts, host, settings),
     };
-    let coming = bookings.iter().filter(|one| one.since <= facts.now + soon);
+    let coming = bookings.iter().filter(|booking| booking.since <= facts.now + soon);
     let reason = |booked: &Lease| {
-        let said = coded!(REASONS, "ahead/lease", by = booked.by);
+        let sentence = coded!(REASONS, "ahead/lease", by = booked.by);
         // A guest that is asked for starts with the lease itself.
         let guests = if booked.brings_guests() { GuestScope::All } else { GuestScope::None };
-        Reason { until: booked.until, guests, ..Reason::new(ReasonSource::Use, said, booked.since) }
+        Reason {
+            until: booked.until,
+            guests,
+            ..Reason::new(ReasonSource::Use, sentence, booked.since)
+        }
     };
-    coming.filter(|one| outage::suspension(facts, host, one).is_none()).map(reason).collect()
+    coming
+        .filter(|booking| outage::suspension(facts, host, booking).is_none())
+        .map(reason)
+        .collect()
 }
 
 /// The bookings whose time has come.
 pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
     for (host, record) in &facts.ledger.hosts {
-        for booked in record.bookings.iter().filter(|one| one.since <= facts.now) {
+        for booked in record.bookings.iter().filter(|booking| booking.since <= facts.now) {
             let lasts = booked.until.is_none_or(|until| facts.now < until);
             // The booking does not begin while a UPS has shut the host down: the new lease would
             // count as a command given during the outage, and wake the host.

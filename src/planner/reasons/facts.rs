@@ -141,7 +141,8 @@ impl<'a> Facts<'a> {
             let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
             Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits) }
         };
-        let guests = seen.guests.iter().filter(|(_, look)| !look.template).map(ruled).collect();
+        let guests =
+            seen.guests.iter().filter(|(_, observed)| !observed.template).map(ruled).collect();
         let leads = BTreeMap::new();
         let dependencies = Dependencies::of(policy, seen, ledger);
         Facts { policy, seen, ledger, now, backups, leads, dependencies, windows, guests }

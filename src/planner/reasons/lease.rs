@@ -72,7 +72,7 @@ pub(crate) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool
 fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     let by = &lease.by;
     let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
-    let said = match (lease.origin, lease.guest) {
+    let sentence = match (lease.origin, lease.guest) {
         (LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength, Some(guest)) => {
             coded!(REASONS, "lease_awake/guest", by, guest, because)
         }
@@ -100,7 +100,7 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         None if lease.brings_guests() => GuestScope::All,
         None => GuestScope::None,
     };
-    Reason { until: end(facts, lease), guests, ..Reason::new(source, said, lease.since) }
+    Reason { until: end(facts, lease), guests, ..Reason::new(source, sentence, lease.since) }
 }
 
 /// How long the host of `guest` stays on for it after it was shut down.

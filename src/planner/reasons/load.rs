@@ -144,8 +144,8 @@ mod tests {
     /// that cannot be read. The answer has `A`ctive, `p`aused, `u`ncertain, or a dot.
     fn judged(looks: &str) -> String {
         let mut record = LoadRecord::default();
-        let judge = |(look, minute): (char, u64)| {
-            let sample = match look {
+        let judge = |(symbol, minute): (char, u64)| {
+            let sample = match symbol {
                 '#' => LoadSample::Load,
                 'S' => LoadSample::Use,
                 '?' => LoadSample::Unmeasured,

@@ -248,8 +248,8 @@ mod tests {
         let text = format!("timezone: UTC\nhosts:\n  host1: {{ tier: low }}\n{rules}\n");
         let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
         let (mut seen, ledger) = (Observation::blank(now), Ledger::default());
-        let look = ObservedGuest::plain(kind, "host1".into(), RunState::Running);
-        seen.guests.insert(Vmid(201), look);
+        let observed = ObservedGuest::plain(kind, "host1".into(), RunState::Running);
+        seen.guests.insert(Vmid(201), observed);
         let volume = |kind: &VolumeKind| LocalVolume {
             name: "local-lvm:vm-201-disk-0".into(),
             kind: *kind,
@@ -261,7 +261,7 @@ mod tests {
             GuestFacts { local: volumes.iter().map(volume).collect(), ..GuestFacts::default() };
         let guest = Facts::new(&policy, &seen, &ledger, now.civil).guest(Vmid(201)).unwrap();
         let way = migration_method(&seen, guest, true, &config);
-        way.map(|(_, disks)| disks).map_err(|not| not.blocked().unwrap().remedy.to_string())
+        way.map(|(_, disks)| disks).map_err(|blocker| blocker.blocked().unwrap().remedy.to_string())
     }
 
     #[test]

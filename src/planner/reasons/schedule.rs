@@ -53,14 +53,14 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
 }
 
 fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
-    let (source, said) = match opening.opens <= facts.now {
+    let (source, sentence) = match opening.opens <= facts.now {
         true => (ReasonSource::Window, coded!(REASONS, "window", policy)),
         false => (ReasonSource::Ahead, coded!(REASONS, "ahead", policy)),
     };
     Reason {
         until: opening.closes,
         guests: GuestScope::All,
-        ..Reason::new(source, said, opening.opens)
+        ..Reason::new(source, sentence, opening.opens)
     }
 }
 

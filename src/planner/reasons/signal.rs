@@ -35,11 +35,11 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         let verdict = facts.ledger.conditions.counting(one.condition)?;
         let (reading, ago, holds) = describe(facts, one.condition, verdict);
         let (policy, signal, ago) = (&one.rule.name, &one.condition.signal, about(ago));
-        let said = match holds {
+        let sentence = match holds {
             true => coded!(REASONS, "signal", signal, reading, ago, policy),
             false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
         };
-        let reason = Reason::new(ReasonSource::Signal { holds }, said, verdict.since);
+        let reason = Reason::new(ReasonSource::Signal { holds }, sentence, verdict.since);
         Some(Reason { until: one.closes, guests: GuestScope::All, ..reason })
     });
     wanted.collect()

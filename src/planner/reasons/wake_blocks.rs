@@ -9,7 +9,7 @@ use super::{May, blocked, outage};
 use crate::ledger::PausedBy;
 
 pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
-    let asked_after = |at| reasons.iter().any(|one| one.commanded() && one.since > at);
+    let asked_after = |at| reasons.iter().any(|reason| reason.commanded() && reason.since > at);
     if facts.ledger.host(host).drained().is_some_and(|drained| !asked_after(drained.since)) {
         return blocked!("off_while_emptied", host).lasting();
     }

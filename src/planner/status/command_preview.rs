@@ -96,13 +96,13 @@ impl CommandPreview {
     ) -> CommandPreview {
         let name = |guest: Vmid| {
             let known = || ledger.guests.get(&guest).and_then(|record| record.name.clone());
-            seen.guests.get(&guest).and_then(|look| look.name.clone()).or_else(known)
+            seen.guests.get(&guest).and_then(|observed| observed.name.clone()).or_else(known)
         };
         let on = seen.is_member(host);
         let record = ledger.host(host);
         // A host that stays on keeps its guests, unless it is drained.
-        let case = plan.desired.get(host);
-        let stays = case.is_some_and(|case| case.wants(record) == Some(Wants::On));
+        let desired = plan.desired.get(host);
+        let stays = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
         let emptied = on && (record.drained().is_some() || !stays);
         let all =
             if emptied { outcomes(policy, seen, ledger, now, before, host) } else { Vec::new() };
@@ -111,7 +111,7 @@ impl CommandPreview {
                 .with_optional_mounts(seen)
         });
         // The reply itself names the leases that remain.
-        let reasons = case.into_iter().flat_map(|case| &case.reasons);
+        let reasons = desired.into_iter().flat_map(|desired| &desired.reasons);
         let reasons = reasons.filter(|one| !one.commanded());
         let reasons =
             reasons.map(|one| phrase!(REPLIES, "needed", host, why = one.sentence.clone()));

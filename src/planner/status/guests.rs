@@ -158,7 +158,9 @@ pub(super) fn guests(
     (ledger, plan): (&Ledger, &Plan),
 ) -> Vec<GuestView> {
     let leases = || {
-        plan.desired.iter().flat_map(|(host, case)| case.leases.iter().map(move |it| (host, it)))
+        plan.desired
+            .iter()
+            .flat_map(|(host, desired)| desired.leases.iter().map(move |it| (host, it)))
     };
     let asked_for: BTreeSet<Vmid> = leases().filter_map(|(_, lease)| lease.guest).collect();
     let matcher = policy.map(Policy::matcher);

@@ -219,11 +219,11 @@ pub(super) struct StatusInputs<'a> {
 impl StatusInputs<'_> {
     pub(super) fn host(&self, name: &HostName) -> HostView {
         let described = self.policy.and_then(|policy| policy.host(name));
-        let look = self.seen.hosts.get(name);
+        let observed = self.seen.hosts.get(name);
         let record = self.ledger.host(name);
-        let case = self.plan.desired.get(name);
-        let node = look.map(|look| look.node.clone());
-        let leases = self.plan.desired.get(name).map_or(&record.leases, |case| &case.leases);
+        let desired = self.plan.desired.get(name);
+        let node = observed.map(|observed| observed.node.clone());
+        let leases = self.plan.desired.get(name).map_or(&record.leases, |desired| &desired.leases);
         let leases = LeaseView::all(leases, record);
         let state = self.plan.state(name);
         let watts = described.and_then(|host| watts::figures(host, record));
@@ -239,11 +239,11 @@ impl StatusInputs<'_> {
             tier: described.map(|host| host.tier),
             state: state.code(),
             stage: state.stage(),
-            desired: case.and_then(|case| case.wants(record)),
+            desired: desired.and_then(|desired| desired.wants(record)),
             since: record.since,
-            reasons: case
+            reasons: desired
                 .iter()
-                .flat_map(|case| case.texts())
+                .flat_map(|desired| desired.texts())
                 .map(|text| ReasonView::of(name, text))
                 .collect(),
             holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
@@ -267,7 +267,7 @@ impl StatusInputs<'_> {
             wake: self.wake(name, described.map(|host| host.boot_within)),
             ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
-            usage: Usage::of(look, drawing),
+            usage: Usage::of(observed, drawing),
         }
     }
 

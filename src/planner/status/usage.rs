@@ -60,10 +60,10 @@ impl Usage {
         clippy::cast_sign_loss,
         reason = "watts are within 0 and some thousands"
     )]
-    pub(super) fn of(look: Option<&ObservedHost>, drawing: Option<PowerDraw>) -> Usage {
-        let up = look.filter(|look| look.member == Some(true));
-        let memory = up.and_then(|look| look.memory);
-        let cpu = up.and_then(|look| look.cpu).filter(|cpu| cpu.cores > 0);
+    pub(super) fn of(observed: Option<&ObservedHost>, drawing: Option<PowerDraw>) -> Usage {
+        let up = observed.filter(|observed| observed.member == Some(true));
+        let memory = up.and_then(|observed| observed.memory);
+        let cpu = up.and_then(|observed| observed.cpu).filter(|cpu| cpu.cores > 0);
         let percent = cpu.map(|cpu| (cpu.used_millicores / u64::from(cpu.cores) / 10).min(100));
         Usage {
             cpu_percent: percent,

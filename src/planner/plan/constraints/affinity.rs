@@ -66,7 +66,8 @@ pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         || ctx.ledger.guests.iter().any(|(other, record)| {
             record.placed.as_ref().is_some_and(|placed| {
                 let lately = ctx.now < placed.at + FOLLOWS_WITHIN;
-                let there = ctx.seen.guests.get(other).is_some_and(|look| look.host == placed.to);
+                let there =
+                    ctx.seen.guests.get(other).is_some_and(|observed| observed.host == placed.to);
                 lately && there && placed.from == guest.host && together(*other)
             })
         })

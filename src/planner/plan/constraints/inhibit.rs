@@ -104,10 +104,12 @@ fn asked(
     }
     // A block that was already reported stays until the new answer arrives. Otherwise it would be
     // lifted and reported again each time.
-    let reported =
-        |not: &Blocker| not.blocked().is_some_and(|it| ctx.ledger.blocked.contains_key(&it.key()));
+    let reported = |blocker: &Blocker| {
+        blocker.blocked().is_some_and(|it| ctx.ledger.blocked.contains_key(&it.key()))
+    };
     // An outdated finding is not reported: the question is asked again first.
-    let stands = found.as_ref().is_err_and(|not| age <= good_for + CLEAR_FOR || reported(not));
+    let stands =
+        found.as_ref().is_err_and(|blocker| age <= good_for + CLEAR_FOR || reported(blocker));
     if stands || age <= CLEAR_FOR { found } else { Err(Blocker::AwaitingData) }
 }
 
@@ -420,22 +422,22 @@ fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) 
 
 /// Services that the host provides to others, according to the policy.
 fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<May> {
-    let mut said = Vec::new();
+    let mut verdicts = Vec::new();
     for served in &settings.serves {
         match served {
             // 0: the cluster has no QDevice.
             Serves::Qnetd if matches!(ctx.ledger.device, Some((_, 0, _))) => {}
-            Serves::Qnetd => said.push(blocked!("serves_qnetd", host).lasting()),
+            Serves::Qnetd => verdicts.push(blocked!("serves_qnetd", host).lasting()),
             Serves::Storage { name, busy_when } => {
-                said.push(match busy_when {
+                verdicts.push(match busy_when {
                     BusyWhen::Guests => guests_use(ctx, host, name, empty),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
-                said.push(mounted(ctx, host, name));
+                verdicts.push(mounted(ctx, host, name));
             }
         }
     }
-    said
+    verdicts
 }
 
 /// A guest that runs on another host and uses `storage`. One that stops together with `host` delays

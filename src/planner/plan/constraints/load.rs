@@ -48,19 +48,21 @@ impl Excess {
         (memory, cpu): (Option<u32>, Option<u32>),
         margin: Margin,
     ) -> Excess {
-        let look = facts.seen.hosts.get(host);
+        let observed = facts.seen.hosts.get(host);
         // Preemptible guests are asked to finish before another host is woken.
         let batch = facts.preemptible_use(host, |_| true);
         let over = |used: u64, total: u64, percent: u32| {
             used.cast_signed() - (total / 100 * u64::from(percent)).cast_signed()
         };
         Excess {
-            bytes: memory.zip(look.and_then(|look| look.memory)).map(|(percent, it)| {
-                let used =
-                    it.used_bytes.saturating_sub(batch.0) + timed::waiting_bytes(facts, host);
-                over(used, it.total_bytes, percent.saturating_sub(margin.memory))
-            }),
-            millicores: cpu.zip(look.and_then(|look| look.cpu)).map(|(percent, it)| {
+            bytes: memory.zip(observed.and_then(|observed| observed.memory)).map(
+                |(percent, it)| {
+                    let used =
+                        it.used_bytes.saturating_sub(batch.0) + timed::waiting_bytes(facts, host);
+                    over(used, it.total_bytes, percent.saturating_sub(margin.memory))
+                },
+            ),
+            millicores: cpu.zip(observed.and_then(|observed| observed.cpu)).map(|(percent, it)| {
                 let used = it.used_millicores.saturating_sub(batch.1);
                 over(used, u64::from(it.cores) * 1000, percent.saturating_sub(margin.cpu))
             }),

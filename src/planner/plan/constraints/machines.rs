@@ -25,7 +25,7 @@ pub fn may_go_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,
-    case: &DesiredState,
+    desired: &DesiredState,
 ) -> May {
     let Some(machine) = ctx.seen.machines.get(host) else { return Ok(()) };
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
@@ -35,7 +35,7 @@ pub fn may_go_off(
         && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
     if !machine.stoppable {
         blocked!(MACHINES, "no_off", host).lasting()
-    } else if !watched && !record.woken && !on_battery && !case.commanded_off(record) {
+    } else if !watched && !record.woken && !on_battery && !desired.commanded_off(record) {
         blocked!(MACHINES, "unwatched", host).lasting()
     } else {
         Ok(())
@@ -44,8 +44,8 @@ pub fn may_go_off(
 
 /// A host is woken after the machines that serve its storages, because PVE starts its guests as it
 /// boots. It does not wait for one that fails to wake, nor when the cluster needs its votes.
-pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> May {
-    let vital = case.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital);
+pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> May {
+    let vital = desired.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital);
     let awaited = |machine: &&HostName| {
         ctx.being_woken.contains(*machine)
             && ctx.ledger.host(machine).failure(AttemptKind::Wake).is_none()

@@ -32,7 +32,7 @@ pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> 
     let host = &holder.host;
     let unused = |settings| inhibitors(ctx, host, settings, false).is_empty();
     let anyway = || {
-        ctx.reasons(host).iter().any(|one| one.guests == GuestScope::Only(guest.vmid))
+        ctx.reasons(host).iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid))
             && holder.status.can_shut_down()
             && left_over(ctx, holder)
             && may_shut_down(ctx, holder).is_ok()
@@ -45,7 +45,7 @@ pub fn gives_way(ctx: &PlanContext<'_>, holder: Guest<'_>, guest: Guest<'_>) -> 
 pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let reasons = ctx.reasons(&guest.host);
     let others =
-        |one: &Reason| matches!(one.guests, GuestScope::Only(other) if other != guest.vmid);
+        |reason: &Reason| matches!(reason.guests, GuestScope::Only(other) if other != guest.vmid);
     let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.has_schedule();
     stops && !may_be_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
 }

@@ -22,14 +22,15 @@ const AGAIN_WHEN_AMISS: Duration = Duration::from_secs(300);
 /// `spot setup` gives no right to power off a host that `is_kept_on`, so none is missed for it.
 pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) -> Vec<Blocked> {
     let permissions = ctx.seen.permissions();
-    let is_needless = |one: &MissingPrivilege| {
+    let is_needless = |lacking: &MissingPrivilege| {
         let mut hosts = ctx.seen.hosts.iter();
-        one.privilege == "Sys.PowerMgmt"
-            && hosts.any(|(host, it)| one.path == format!("/nodes/{}", it.node) && is_kept_on(host))
+        lacking.privilege == "Sys.PowerMgmt"
+            && hosts
+                .any(|(host, it)| lacking.path == format!("/nodes/{}", it.node) && is_kept_on(host))
     };
     let missing = permissions.map(|permissions| {
         let all = home(ctx).missing(permissions);
-        Vec::from_iter(all.into_iter().filter(|one| !is_needless(one)))
+        Vec::from_iter(all.into_iter().filter(|lacking| !is_needless(lacking)))
     });
     let amiss =
         missing.as_ref().is_none_or(|missing| !missing.is_empty()) || !ctx.seen.is_complete();
@@ -37,18 +38,19 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
     if ctx.seen.quorate.is_some() {
         ctx.ask_every(Question::Permissions, again);
     }
-    let blind = missing.iter().flatten().any(|one: &MissingPrivilege| is_read_only(one.privilege));
+    let blind =
+        missing.iter().flatten().any(|lacking: &MissingPrivilege| is_read_only(lacking.privilege));
     if permissions.is_some_and(|ours| ours.read_only()) && !blind {
         return vec![blocked!("right_missing/read_only", hosts = home(ctx).sleepers.join(" "))];
     }
     let token = permissions.map(|permissions| permissions.token.as_str()).unwrap_or_default();
-    let told = missing.into_iter().flatten().map(|one| {
-        let grant = one.grant(token);
+    let told = missing.into_iter().flatten().map(|lacking| {
+        let grant = lacking.grant(token);
         blocked!(
             "right_missing",
-            privilege = one.privilege,
-            path = one.path,
-            what = one.what_for,
+            privilege = lacking.privilege,
+            path = lacking.path,
+            what = lacking.what_for,
             grant
         )
     });
@@ -75,10 +77,10 @@ pub fn shows_pool(ctx: &PlanContext<'_>, pool: &str) -> bool {
 /// The features in use that need rights, as far as observed.
 fn home(ctx: &PlanContext<'_>) -> RightsScope {
     let mut home = RightsScope::default();
-    for (host, look) in ctx.seen.hosts.iter().filter(|(_, look)| look.listed) {
+    for (host, observed) in ctx.seen.hosts.iter().filter(|(_, observed)| observed.listed) {
         match ctx.policy.host(host).map(|settings| settings.tier) {
-            Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
-            Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
+            Some(Tier::Medium | Tier::High) => home.sleepers.push(observed.node.clone()),
+            Some(Tier::Low) | None => home.always_on.push(observed.node.clone()),
         }
     }
     if ctx.policy.guest_rules().iter().any(|rule| rule.otherwise.hibernates()) {

@@ -20,10 +20,10 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
         return runs_on(cause!("ha")).temporary();
     }
     unlocked(guest, guest.lock.as_deref())?;
-    if let Err(not) = device_allows_stop(ctx, vmid, None) {
+    if let Err(blocker) = device_allows_stop(ctx, vmid, None) {
         // To shut it down manually might end the quorum, so the remedy is that of the cause.
-        let remedy = not.blocked().map(|cause| cause.remedy.clone());
-        return runs_on(not.to_string()).remedy(remedy.unwrap_or_default()).temporary();
+        let remedy = blocker.blocked().map(|cause| cause.remedy.clone());
+        return runs_on(blocker.to_string()).remedy(remedy.unwrap_or_default()).temporary();
     }
     if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));

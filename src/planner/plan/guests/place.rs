@@ -132,7 +132,8 @@ fn awaited_hosts<'a>(
     let waits = !pending.asked && !guest.pinned();
     let better = guest.preferred_hosts().iter().take_while(move |host| waits && *host != next);
     better.filter(move |host| {
-        let brings = ctx.desired_state(host).is_some_and(|case| case.brings(guest.vmid, ctx.now));
+        let brings =
+            ctx.desired_state(host).is_some_and(|desired| desired.brings(guest.vmid, ctx.now));
         let failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
         brings && !failed && ctx.is_coming_up(host)
     })

@@ -179,7 +179,7 @@ pub fn report_host_off(
         return None;
     }
     let off = |command: String| {
-        let lately = ctx.desired_state(host).is_some_and(|case| case.may_be_rebooting);
+        let lately = ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting);
         if lately { cause!("off/lately", command) } else { cause!("off", command) }
     };
     if guest.has_schedule() {

@@ -59,11 +59,11 @@ pub struct PowerOffOutput {
 /// that a person drained.
 pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOffOutput {
     let mut off = PowerOffOutput::default();
-    for (host, case) in &ctx.desired {
-        let Some(drained) = case.drained.as_ref().filter(|_| ctx.seen.is_member(host)) else {
+    for (host, desired) in &ctx.desired {
+        let Some(drained) = desired.drained.as_ref().filter(|_| ctx.seen.is_member(host)) else {
             continue;
         };
-        if case.left_alone.is_some() || to_rest(ctx, host, case) {
+        if desired.left_alone.is_some() || should_be_off(ctx, host, desired) {
             continue;
         }
         off.output.add(drain(ctx, promised, host).planned(host, &drained.sentence));
@@ -71,35 +71,35 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(ctx) {
-        let (Some(settings), Some(case)) = (ctx.policy.host(&host), ctx.desired_state(&host))
+        let (Some(settings), Some(desired)) = (ctx.policy.host(&host), ctx.desired_state(&host))
         else {
             continue;
         };
-        let (part, step) = match stopping(ctx, &host) {
-            Some(part) => (part, PowerOffStep::Goes),
-            None => one(ctx, promised, &host, settings, case, &going),
+        let (output, step) = match stopping(ctx, &host) {
+            Some(output) => (output, PowerOffStep::Goes),
+            None => next_step(ctx, promised, &host, settings, desired, &going),
         };
         let under_way = ctx.ledger.power_off_progress(&host).has_begun();
         let sleeps = match step {
             PowerOffStep::Goes => true,
-            PowerOffStep::Waits | PowerOffStep::Passes => under_way,
+            PowerOffStep::Waits | PowerOffStep::WaitsBriefly => under_way,
             PowerOffStep::Stays => false,
         };
         if sleeps {
             off.sleeping.insert(host.clone());
-            let waits = part
+            let waits = output
                 .blocked
                 .first()
-                .filter(|_| matches!(step, PowerOffStep::Waits | PowerOffStep::Passes));
+                .filter(|_| matches!(step, PowerOffStep::Waits | PowerOffStep::WaitsBriefly));
             off.waits.extend(waits.map(|blocked| (host.clone(), blocked.clone())));
         }
         // While one host goes off, no other is drained for a power-off that the votes forbid.
         let refused = !under_way && was_refused(ctx, &host);
-        let goes_soon = matches!(step, PowerOffStep::Passes) && ctx.runs_no_guest(&host);
+        let goes_soon = matches!(step, PowerOffStep::WaitsBriefly) && ctx.runs_no_guest(&host);
         if (sleeps && !refused) || goes_soon {
             going.insert(host);
         }
-        off.output.add(part);
+        off.output.add(output);
     }
     off
 }
@@ -165,18 +165,18 @@ enum PowerOffStep {
     /// Something prevents it that may end …
     Waits,
     /// … or that ends by itself within minutes.
-    Passes,
+    WaitsBriefly,
     /// A guest does not leave.
     Stays,
 }
 
 /// The next step for a host without a reason to be on.
-fn one(
+fn next_step(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     host: &HostName,
     settings: &Host,
-    case: &DesiredState,
+    desired: &DesiredState,
     going: &BTreeSet<HostName>,
 ) -> (StageOutput, PowerOffStep) {
     let rest = Move::PowerOff(host.clone());
@@ -189,29 +189,31 @@ fn one(
             }
         };
     }
-    let may = may_go_off(ctx, host, settings, case).and_then(|()| votes_suffice(ctx, host, going));
+    let may =
+        may_go_off(ctx, host, settings, desired).and_then(|()| votes_suffice(ctx, host, going));
     let may = may.and_then(|()| may_try_again(ctx, host));
     let may = may.and_then(|()| below_hourly_limit(ctx, host));
-    if let Err(not) = may.and_then(|()| members_answer(ctx, host)) {
-        return (StageOutput::objections([&not]), PowerOffStep::Waits);
+    if let Err(blocker) = may.and_then(|()| members_answer(ctx, host)) {
+        return (StageOutput::objections([&blocker]), PowerOffStep::Waits);
     }
     // A guest that stays keeps its host on. Nothing else needs to be read as long as it does.
     let mut with_guests = promised.clone();
     let drain = drain(ctx, &mut with_guests, host);
     let objections = &drain.objections;
     if drain.requests.is_none() && !objections.is_empty() {
-        let stays = ctx.drained_by_command(host) || objections.iter().any(Blocker::is_lasting);
+        let guest_stays =
+            ctx.drained_by_command(host) || objections.iter().any(Blocker::is_lasting);
         return (
             StageOutput::objections(objections),
-            if stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
+            if guest_stays { PowerOffStep::Stays } else { PowerOffStep::Waits },
         );
     }
     let mut inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
     inhibitors.extend(starts_have_ended(ctx, host).err());
-    let part = StageOutput::objections(&inhibitors);
-    if !part.blocked.is_empty() {
+    let output = StageOutput::objections(&inhibitors);
+    if !output.blocked.is_empty() {
         let passes = !inhibitors.iter().any(Blocker::is_lasting);
-        return (part, if passes { PowerOffStep::Passes } else { PowerOffStep::Waits });
+        return (output, if passes { PowerOffStep::WaitsBriefly } else { PowerOffStep::Waits });
     }
     // What is under way for the host continues while answers are missing.
     if !inhibitors.is_empty() {
@@ -225,18 +227,18 @@ fn one(
     let paused = ctx.ledger.host(host).pause.as_ref();
     let explains = paused.is_none_or(|pause| ctx.now < pause.since + PAUSE_EXPLAINS_FOR);
     // A drain alone switches nothing off, so it is not named as the cause.
-    let told = DesiredState { drained: None, ..case.clone() }
+    let told = DesiredState { drained: None, ..desired.clone() }
         .texts()
         .into_iter()
         .next()
         .filter(|_| explains);
     let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
     *promised = with_guests;
-    let part = match drain.requests {
+    let output = match drain.requests {
         None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
         Some(_) => drain.planned(host, &because),
     };
-    (part, PowerOffStep::Goes)
+    (output, PowerOffStep::Goes)
 }
 
 /// The hosts that keep their stage in a turn that plans nothing.
@@ -298,8 +300,8 @@ fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> May {
     if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
 }
 
-fn to_rest(ctx: &PlanContext<'_>, host: &HostName, case: &DesiredState) -> bool {
-    case.wants(ctx.ledger.host(host)) == Some(Wants::Off)
+fn should_be_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
+    desired.wants(ctx.ledger.host(host)) == Some(Wants::Off)
 }
 
 /// Hosts that are on and should be off: those already on their way first, then the most expensive
@@ -308,7 +310,7 @@ fn candidates(ctx: &PlanContext<'_>) -> Vec<HostName> {
     let mut hosts: Vec<&HostName> = ctx
         .desired
         .iter()
-        .filter(|(host, case)| to_rest(ctx, host, case) && !ctx.is_always_on(host))
+        .filter(|(host, desired)| should_be_off(ctx, host, desired) && !ctx.is_always_on(host))
         .map(|(host, _)| host)
         .filter(|host| ctx.seen.is_member(host))
         .collect();
@@ -324,15 +326,20 @@ fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     let power_off = Request::PowerOff { host: host.clone() };
     let mut in_flight = ctx.ledger.in_flight();
     let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.requested_at;
-    let mut part =
+    let mut output =
         StageOutput::moving(Move::PowerOff(host.clone()), cause!("step/shutting_down"), vec![]);
     if !ctx.waits_until(asked + SLOW_STOP) {
-        part.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
+        output.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
     }
-    Some(part)
+    Some(output)
 }
 
-fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &DesiredState) -> May {
+fn may_go_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+) -> May {
     let record = ctx.ledger.host(host);
     let busy = |with: String| blocked!("busy", host, with).temporary();
     match ctx.state(host) {
@@ -345,8 +352,8 @@ fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &De
         | HostState::Lost
         | HostState::Unknown => {}
     }
-    crate::plan::constraints::machines::may_go_off(ctx, host, settings, case)?;
-    let commanded = case.commanded();
+    crate::plan::constraints::machines::may_go_off(ctx, host, settings, desired)?;
+    let commanded = desired.commanded();
     if let Some((guest, on)) = may_return(ctx, host) {
         return busy(cause!("arriving", guest, on));
     } else if let Some(guest) = to_be_restarted(ctx, host).filter(|_| !commanded) {
@@ -366,7 +373,7 @@ fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, case: &De
     if let Some(card) = wake_card::disarmed_since_last_wake(ctx, host).filter(|_| !commanded) {
         return blocked!("unproven/disarmed", host, card).lasting();
     }
-    let at_once = case.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
+    let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {
         ctx.not_before(since + settings.min_on, || blocked!("min_on", host))?;
     }
@@ -423,16 +430,16 @@ fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostNa
     let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
     let members = ctx.seen.members();
     let mut stay = &members - going;
-    stay.retain(|one| {
-        one != host && !ctx.drained_by_command(one) && !ctx.seen.in_maintenance.contains(one)
+    stay.retain(|other| {
+        other != host && !ctx.drained_by_command(other) && !ctx.seen.in_maintenance.contains(other)
     });
     let Some(count) = ctx.ledger.vote_count(&stay, true) else { return Ok(()) };
     let needed = count.needed.saturating_add(ctx.policy.quorum().spare);
     if count.present >= needed || voteless || ctx.seen.is_machine(host) {
         return Ok(());
     }
-    let gone = members.difference(&stay).filter(|one| *one != host);
-    let gone: String = gone.map(|one| format!(" and {one}, which is leaving,")).collect();
+    let gone = members.difference(&stay).filter(|other| *other != host);
+    let gone: String = gone.map(|other| format!(" and {other}, which is leaving,")).collect();
     let remaining = spot_model::quorum::votes(count.present);
     blocked!("votes_short", hosts = format!("{host}{gone}"), remaining, needed).host(host).lasting()
 }

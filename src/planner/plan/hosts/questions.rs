@@ -105,8 +105,8 @@ fn votes(ctx: &PlanContext<'_>) {
 /// The safety check wants the members' reports before the first guest leaves a host. They are read
 /// shortly before the host's last reason ends, so that its drain does not wait for them.
 fn before_a_drain(ctx: &PlanContext<'_>) {
-    for (host, case) in &ctx.desired {
-        let Some(from) = case.until().and_then(|end| end.checked_sub(REPORTS_AHEAD).ok()) else {
+    for (host, desired) in &ctx.desired {
+        let Some(from) = desired.until().and_then(|end| end.checked_sub(REPORTS_AHEAD).ok()) else {
             continue;
         };
         if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.waits_until(from) {
@@ -158,8 +158,8 @@ fn readiness(ctx: &PlanContext<'_>) {
 /// A host that is not a member may still be up, because its network was late. A sleeping host is
 /// not contacted, because some network cards wake on any packet.
 fn outside(ctx: &PlanContext<'_>) {
-    for (host, look) in &ctx.seen.hosts {
-        if look.member != Some(false) || !look.has_url {
+    for (host, observed) in &ctx.seen.hosts {
+        if observed.member != Some(false) || !observed.has_url {
             continue;
         }
         let record = ctx.ledger.host(host);

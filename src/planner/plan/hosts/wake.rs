@@ -43,7 +43,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
             continue;
         }
         let absent = ctx.seen.is_absent(host);
-        let part = match ctx.state(host) {
+        let host_output = match ctx.state(host) {
             HostState::Off | HostState::Lost => plan_packets(ctx, host, settings, desired),
             HostState::Waking(_) if absent => plan_packets(ctx, host, settings, desired),
             // A gap in the data neither ends a wake nor prevents one: the only host that was on may
@@ -57,12 +57,12 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
             HostState::Unknown => StageOutput::default(),
         };
         let waits = storage_first(ctx, host, desired)
-            .is_err_and(|not| part.blocked.first() == not.blocked());
-        let sends = part.moves.iter().any(|planned| !planned.requests.is_empty());
+            .is_err_and(|blocker| host_output.blocked.first() == blocker.blocked());
+        let sends = host_output.moves.iter().any(|planned| !planned.requests.is_empty());
         if sends {
             wakes.next = Some(ctx.now + FIRST_PACKETS[1]);
         }
-        if !part.moves.is_empty() {
+        if !host_output.moves.is_empty() {
             ctx.being_woken.insert(host.clone());
         }
         // A host that waits for its storage is on its way too, and so is a machine that must
@@ -71,7 +71,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         if waits || (goes && ctx.seen.is_machine(host)) {
             ctx.being_woken.insert(host.clone());
         }
-        wakes.output.add(part);
+        wakes.output.add(host_output);
     }
     wakes
 }
@@ -181,8 +181,8 @@ fn plan_packets(
     if is_outside(ctx.seen, host) {
         return up_already(ctx, host, settings, desired);
     }
-    if let Err(not) = may_wake(ctx, host, settings, desired) {
-        return StageOutput::objections([&not]);
+    if let Err(blocker) = may_wake(ctx, host, settings, desired) {
+        return StageOutput::objections([&blocker]);
     }
     let purpose = Move::Wake(host.clone());
     let open = ctx.ledger.undertaking(&purpose);
@@ -299,13 +299,13 @@ fn last_failure<'a>(
 ) -> Option<&'a Failure> {
     let failed = ctx.ledger.host(host).failure(AttemptKind::Wake)?;
     let since = failed.at;
-    let newer = |one: &Reason| {
-        one.source.urgency() != Urgency::Vital && one.since > since && one.since <= ctx.now
+    let newer = |reason: &Reason| {
+        reason.source.urgency() != Urgency::Vital && reason.since > since && reason.since <= ctx.now
     };
     // Quorum was lost with a host that has left since then.
     let mut others = ctx.ledger.hosts.iter().filter(|(other, _)| *other != host);
     let lost = ctx.seen.quorate == Some(false)
-        && others.any(|(_, one)| one.off.is_some_and(|off| off.at > since));
+        && others.any(|(_, record)| record.off.is_some_and(|off| off.at > since));
     let policy = ctx.ledger.policy_in_force_since() > Some(since);
     (!(desired.reasons.iter().any(newer) || lost || policy)).then_some(failed)
 }

@@ -30,15 +30,16 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     for host in ctx.ledger.frozen() {
         let mut seen = ctx.seen.hosts.iter();
         let known = ctx.policy.host(host).is_some()
-            || seen.any(|(name, look)| name == host || look.node == host.as_str());
+            || seen.any(|(name, observed)| name == host || observed.node == host.as_str());
         if !known && ctx.seen.is_complete() {
             blocked.push(blocked!("frozen_unknown", host));
         }
     }
     // The safety check would tell this only once a host is to be powered off.
-    let unknown = ctx.seen.hosts.iter().filter(|(_, look)| look.listed && !look.has_url);
-    blocked.extend(unknown.map(|(host, look)| {
-        let address = look.address.as_deref().unwrap_or("ADDRESS");
+    let unknown =
+        ctx.seen.hosts.iter().filter(|(_, observed)| observed.listed && !observed.has_url);
+    blocked.extend(unknown.map(|(host, observed)| {
+        let address = observed.address.as_deref().unwrap_or("ADDRESS");
         let address = if address.contains(':') { format!("[{address}]") } else { address.into() };
         blocked!("no_url", host, address)
     }));
@@ -98,7 +99,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("low_absent", host));
     }
     // Its schedule would keep it on.
-    let paused = ctx.desired_state(host).and_then(|case| case.paused.as_ref());
+    let paused = ctx.desired_state(host).and_then(|desired| desired.paused.as_ref());
     if let Some(paused) =
         paused.filter(|paused| paused.by == PausedBy::Shutdown && !ctx.wanted(host))
         && !ctx.open(host).is_empty()
@@ -106,7 +107,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let drained = ctx.drained_by_command(host);
         blocked.push(if drained {
             blocked!("off_while_emptied", host)
-        } else if ctx.desired_state(host).is_some_and(|case| case.may_be_rebooting) {
+        } else if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
             blocked!("shut_by_hand/lately", host).until(paused.until)
         } else {
             blocked!("shut_by_hand", host).until(paused.until)
@@ -157,7 +158,8 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
         return timed::down(ctx, guest).is_none();
     }
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
-    let brings = |host: &HostName| ctx.desired_state(host).is_some_and(|case| case.brings_guests());
+    let brings =
+        |host: &HostName| ctx.desired_state(host).is_some_and(|desired| desired.brings_guests());
     !rule.knock && ((rule.otherwise == Otherwise::Migrate && !rule.pinned) || hosts.any(brings))
 }
 
@@ -170,24 +172,31 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         if !left && !off && !paused {
             continue;
         }
-        let Some(look) = ctx.guest(*guest) else { continue };
+        let Some(observed) = ctx.guest(*guest) else { continue };
         // A migration that fails because its host loses power leaves its lock behind; until the
         // owner removes it, the guest cannot start.
-        let left_locked = left && look.locked_by_migration();
-        if left_locked && ctx.seen.is_member(&look.host) && !ctx.ledger.has_request_for(*guest) {
-            blocked.push(locked(look, "migrate"));
+        let left_locked = left && observed.locked_by_migration();
+        if left_locked && ctx.seen.is_member(&observed.host) && !ctx.ledger.has_request_for(*guest)
+        {
+            blocked.push(locked(observed, "migrate"));
         }
         let asked = ctx.asked_for(*guest) || ctx.needs.to_start.contains(guest);
         // Batch work that is done starts again by itself.
-        let batch = look.preemptible();
-        let stays_off = off && !asked && !batch && !ctx.should_run(look) && is_missed(ctx, look);
-        if stays_off && matches!(look.status, RunState::Stopped | RunState::Unknown) {
-            blocked.push(blocked!("guest_off", guest = *guest).host(&look.host));
+        let batch = observed.preemptible();
+        let stays_off =
+            off && !asked && !batch && !ctx.should_run(observed) && is_missed(ctx, observed);
+        if stays_off && matches!(observed.status, RunState::Stopped | RunState::Unknown) {
+            blocked.push(blocked!("guest_off", guest = *guest).host(&observed.host));
         }
-        if let RunState::Other(state) = &look.status
+        if let RunState::Other(state) = &observed.status
             && paused
         {
-            blocked.push(blocked!("guest_left_paused", host = look.host, guest = *guest, state));
+            blocked.push(blocked!(
+                "guest_left_paused",
+                host = observed.host,
+                guest = *guest,
+                state
+            ));
         }
     }
     for (_, _, asked) in ctx.ledger.in_flight() {
@@ -205,16 +214,17 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 fn short_stays(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let stays = ctx.guests().filter_map(|guest| {
         let host = guest.rule?.prefer.first().filter(|host| **host != guest.host)?;
-        let case = ctx.desired_state(host)?;
+        let desired = ctx.desired_state(host)?;
         let ready = ctx.ledger.host(host).ready?;
-        let lasted =
-            |one: &Reason| one.guests == GuestScope::All && one.lasts(one.since.max(ready));
-        let short = case.brings_guests()
-            && !case.brings(guest.vmid, ctx.now)
-            && !case.reasons.iter().any(lasted);
+        let lasted = |reason: &Reason| {
+            reason.guests == GuestScope::All && reason.lasts(reason.since.max(ready))
+        };
+        let short = desired.brings_guests()
+            && !desired.brings(guest.vmid, ctx.now)
+            && !desired.reasons.iter().any(lasted);
         let moves = guest.status.may_run() && !guest.pinned() && ctx.open_to_guests(host);
         let blocked = || blocked!("guest_cannot_come/short", host, guest = guest.vmid);
-        (short && moves).then(|| blocked().until(case.until()))
+        (short && moves).then(|| blocked().until(desired.until()))
     });
     stays.collect()
 }

@@ -148,10 +148,10 @@ fn room(
     host: &HostName,
     (reserves, preempts): (bool, bool),
 ) -> May<HostCapacity> {
-    let look = ctx.seen.hosts.get(host);
+    let observed = ctx.seen.hosts.get(host);
     let expected = |total_bytes| Memory { total_bytes, used_bytes: OWN_USE_BYTES };
     let memory = match ctx.seen.is_member(host) {
-        true => look.and_then(|look| look.memory),
+        true => observed.and_then(|observed| observed.memory),
         false => ctx.ledger.host(host).memory_bytes.map(expected),
     };
     let memory = memory.ok_or_else(|| Blocker::temporary(cause!("memory_unread", host)))?;
@@ -179,7 +179,7 @@ fn room(
         let free = storage.free_bytes.unwrap_or(u64::MAX);
         (storage.name.clone(), free.saturating_sub(taken.unwrap_or(0)))
     });
-    let cpu = look.and_then(|look| look.cpu);
+    let cpu = observed.and_then(|observed| observed.cpu);
     Ok(HostCapacity {
         free_bytes: free.saturating_sub(taken),
         most_millicores: excess.and_then(|it| it.millicores).map(below),
@@ -258,7 +258,7 @@ pub type Unplaced = Vec<(usize, Blocker)>;
 
 /// Why the first of them has no place.
 pub fn first_cause(unplaced: Unplaced) -> Blocker {
-    unplaced.into_iter().next().map_or(Blocker::AwaitingData, |(_, not)| not)
+    unplaced.into_iter().next().map_or(Blocker::AwaitingData, |(_, blocker)| blocker)
 }
 
 /// A place for each candidate, with no capacity promised yet.
@@ -380,7 +380,7 @@ fn workload(
 ) -> May<Workload> {
     let memory_bytes = if candidate.had_capacity { 0 } else { needs(ctx, candidate)? };
     let all = candidate.along.iter().chain([&candidate.guest]);
-    let millicores = all.filter_map(|look| look.cpu).map(|cpu| cpu.used_millicores).sum();
+    let millicores = all.filter_map(|observed| observed.cpu).map(|cpu| cpu.used_millicores).sum();
     let number = |host: &HostName| names.binary_search(host).expect("every host was collected");
     let mut choices = Vec::new();
     let (mut unknown, mut barred) = (None, None);

@@ -144,7 +144,7 @@ fn prefers_another_host(guest: Guest<'_>) -> bool {
 fn edge_is_near(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let near = |at: jiff::Timestamp| at > ctx.now && at <= ctx.now + BEFORE_AN_EDGE;
     let opens = ctx.next_opening(host).map(|one| one.opening.opens);
-    let ends = ctx.desired_state(host).and_then(|case| case.until());
+    let ends = ctx.desired_state(host).and_then(|desired| desired.until());
     [opens, ends].into_iter().flatten().any(near)
 }
 
@@ -172,7 +172,13 @@ guests:
 "#;
 
     /// The forecast for a guest with this tag on this host; empty if it will migrate.
-    fn said(tag: &str, kind: GuestKind, host: &str, ha: bool, facts: &GuestFacts) -> String {
+    fn forecast_for(
+        tag: &str,
+        kind: GuestKind,
+        host: &str,
+        ha: bool,
+        facts: &GuestFacts,
+    ) -> String {
         let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
         let policy = reading.policy.unwrap();
         let guest = ObservedGuest {
@@ -221,23 +227,23 @@ guests:
         };
         let (vm, ct) = (GuestKind::Vm, GuestKind::Ct);
         let table = [
-            said("desktop", vm, "host3", false, &plain),
-            said("desktop", vm, "host3", false, &disk),
-            said("render", vm, "host3", false, &pci),
-            said("render", vm, "host3", false, &plain),
-            said("render", vm, "host3", true, &plain),
-            said("game", vm, "host3", false, &plain),
-            said("game", vm, "host3", false, &pci),
-            said("pinned", vm, "host2", false, &plain),
-            said("none", ct, "host2", false, &plain),
-            said("none", ct, "host2", false, &disk),
-            said("none", vm, "host2", false, &plain),
-            said("desktop", vm, "host1", false, &pci),
-            said("none", vm, "host1", false, &pci),
-            said("none", vm, "host2", false, &kept),
-            said("desktop", vm, "host3", false, &kept_from_one),
-            said("desktop", vm, "host1", true, &plain),
-            said("desktop", vm, "host3", false, &replicated),
+            forecast_for("desktop", vm, "host3", false, &plain),
+            forecast_for("desktop", vm, "host3", false, &disk),
+            forecast_for("render", vm, "host3", false, &pci),
+            forecast_for("render", vm, "host3", false, &plain),
+            forecast_for("render", vm, "host3", true, &plain),
+            forecast_for("game", vm, "host3", false, &plain),
+            forecast_for("game", vm, "host3", false, &pci),
+            forecast_for("pinned", vm, "host2", false, &plain),
+            forecast_for("none", ct, "host2", false, &plain),
+            forecast_for("none", ct, "host2", false, &disk),
+            forecast_for("none", vm, "host2", false, &plain),
+            forecast_for("desktop", vm, "host1", false, &pci),
+            forecast_for("none", vm, "host1", false, &pci),
+            forecast_for("none", vm, "host2", false, &kept),
+            forecast_for("desktop", vm, "host3", false, &kept_from_one),
+            forecast_for("desktop", vm, "host1", true, &plain),
+            forecast_for("desktop", vm, "host3", false, &replicated),
         ];
         assert_eq!(table.join("\n"), SAID);
     }

@@ -226,8 +226,8 @@ policies:
         let civil = "2026-11-23T20:00:00Z".parse().unwrap();
         let mut seen = Observation::blank(Moment { civil, monotonic: Default::default() });
         for (host, member) in [("small", true), ("big", on)] {
-            let look = ObservedHost::plain(host, Some(member));
-            seen.hosts.insert(host.into(), look);
+            let observed = ObservedHost::plain(host, Some(member));
+            seen.hosts.insert(host.into(), observed);
         }
         for (vmid, host) in [(104, "big"), (105, "big"), (200, "small")] {
             let guest = ObservedGuest::plain(GuestKind::Ct, host.into(), RunState::Running);
