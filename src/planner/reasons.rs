@@ -76,7 +76,7 @@ pub fn desires(
             leases: lease::active_with_ends(facts, host),
             ..DesiredState::without_reasons(facts, host)
         };
-        if facts.policy.host(host).is_some() && !state.off_by_command {
+        if facts.policy.host(host).is_some() && !state.off_for_test_wake {
             state.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             state.reasons.extend(quorum_hosts.reason(facts, host));
             state.reasons.extend(idle::reason(facts, host));

@@ -25,15 +25,16 @@ pub struct DesiredState {
     pub leases: Vec<Lease>,
     /// Set if it is left exactly as it is, with the cause.
     pub left_alone: Option<ReasonText>,
-    /// Set if its guests leave and none enters.
+    /// Set if a person has asked for its drain: its guests leave and none enters.
     pub drained: Option<ReasonText>,
+    /// Set if `spot down`, a manual shutdown or idleness has paused its schedule.
     pub paused: Option<ActivePause>,
     /// It was shut down manually so recently that this may be a reboot.
     pub may_be_rebooting: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
     pub paused_by_signal: Option<ReasonText>,
-    /// A person wants it off now, whatever its reasons: a test wake begins this way.
-    pub off_by_command: bool,
+    /// A test wake needs it off now, whatever its reasons. `spot down` sets `paused` instead.
+    pub off_for_test_wake: bool,
 }
 
 /// A reason as it is shown.
@@ -90,7 +91,7 @@ impl DesiredState {
                 .shut_down_manually(host)
                 .is_some_and(|at| facts.now < at + REBOOTS_WITHIN),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
-            off_by_command: ways::test_wants_it_off(facts, host),
+            off_for_test_wake: ways::test_wants_it_off(facts, host),
         }
     }
 
@@ -115,13 +116,13 @@ impl DesiredState {
     /// Whether a person's command decides, and not the schedule.
     pub fn commanded(&self) -> bool {
         let is_sent_off = !self.wanted() && self.paused.as_ref().is_some_and(ActivePause::asked);
-        self.off_by_command || is_sent_off || self.reasons.iter().any(Reason::commanded)
+        self.off_for_test_wake || is_sent_off || self.reasons.iter().any(Reason::commanded)
     }
 
     /// Whether a person wants it off now. A `down` from before it came up was not meant for that.
     pub fn commanded_off(&self, record: &HostRecord) -> bool {
         let sent_off_since_boot = record.down_since() >= record.booted.max(record.came_up);
-        self.off_by_command || (self.commanded() && sent_off_since_boot)
+        self.off_for_test_wake || (self.commanded() && sent_off_since_boot)
     }
 
     /// Whether a reason brings `guest` along, for long enough to be worth a migration.
@@ -154,7 +155,7 @@ impl DesiredState {
         let mut texts: Vec<ReasonText> = set_aside.chain(reasons).collect();
         texts.extend(self.paused.iter().map(|pause| self.describe_pause(pause)));
         texts.extend(self.paused_by_signal.clone());
-        if self.off_by_command {
+        if self.off_for_test_wake {
             texts.push(ReasonText::new(coded!(REASONS, "proving")));
         }
         if texts.is_empty() {

@@ -125,7 +125,7 @@ fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -
 pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
     let host = &needed.host;
     let only_by_its_rule = (user.has_schedule() || user.preemptible()) && !ctx.asked_for(user.vmid);
-    let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_by_command);
+    let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_for_test_wake);
     if only_by_its_rule || is_tested {
         Some(cause!("host/not_for_guest"))
     } else if outage::against_use(ctx, host, Some(needed)).is_some() {

@@ -119,7 +119,7 @@ fn add_reasons(ctx: &mut PlanContext<'_>, reasons: Vec<(HostName, Reason)>) {
         }
     }
     for server in ctx.policy.hosts().keys().filter(|_| !hosts.is_empty()) {
-        if ctx.desired_state(server).is_some_and(|desired| !desired.off_by_command) {
+        if ctx.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
             let mut reasons = storage::reasons(ctx, server, &ctx.desired);
             reasons.retain(|reason| !ctx.reasons(server).contains(reason));
             reasons.into_iter().for_each(|reason| ctx.add_reason(server, reason));

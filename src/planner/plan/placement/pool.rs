@@ -114,7 +114,7 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
 
 fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     for server in ctx.policy.hosts().keys() {
-        if ctx.desired_state(server).is_some_and(|desired| !desired.off_by_command) {
+        if ctx.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
             for reason in storage::reasons(ctx, server, &ctx.desired) {
                 if !ctx.reasons(server).contains(&reason) {
                     ctx.add_reason(server, reason);

@@ -230,7 +230,7 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let own_end = postponed.or(watch_of(ctx, host).own_reason_at);
     let rests = ctx.pausing_signal(host).is_some_and(|(_, _, rest)| own_end <= Some(rest.since));
     let is_set_aside = desired.left_alone.is_some() || desired.drained.is_some();
-    let is_commanded = is_sent_off || desired.off_by_command || is_set_aside;
+    let is_commanded = is_sent_off || desired.off_for_test_wake || is_set_aside;
     is_commanded || rests || outage::affecting(ctx, host, None).is_some()
 }
 

@@ -267,8 +267,8 @@ pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
 fn may_take_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let off_by_command = ctx.desired_state(host).is_none_or(|desired| desired.off_by_command);
-    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !off_by_command
+    let off_for_test_wake = ctx.desired_state(host).is_none_or(|desired| desired.off_for_test_wake);
+    !kept_off(ctx, host) && ctx.ledger.host(host).mark.is_none() && !off_for_test_wake
 }
 
 /// Whether a block of this kind has stood for a while.
