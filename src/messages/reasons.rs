@@ -84,6 +84,11 @@ pub const ROWS: &[Row] = &[
     ("at_work/was", "guest {guest} was in use a moment ago", ""),
     ("at_work/may", "guest {guest} has had load lately, and may be in use", ""),
     ("at_work/unwatched", "spot has just started, and checks whether guest {guest} is in use", ""),
+    (
+        "at_work/backed_up",
+        "guest {guest} was just backed up, and spot checks whether it is in use",
+        "",
+    ),
     ("pressure", "there is not enough free memory or CPU on {hosts}", "[spot down {host}]"),
     ("pressure/lost", "it failed while it ran guests to relieve {hosts}", ""),
     ("pressure/room", "there is enough free memory and CPU on {hosts} again", ""),

@@ -52,6 +52,10 @@ pub struct LoadRecord {
     pub sample: LoadSample,
     /// The first look after the last time that was not measured.
     pub measured_since: Option<Timestamp>,
+    /// Whether the guest was being backed up at the last look.
+    pub is_backed_up: bool,
+    /// The first look after its last backup.
+    pub backup_ended: Option<Timestamp>,
     /// The present load, or the last one.
     pub stretch: Option<LoadStretch>,
     /// Until when it was in use.

@@ -1,4 +1,4 @@
-# The load of a backup begins no use, so the host sleeps when the backup has ended.
+# The load of a backup begins no use, so the host sleeps when spot has watched for six minutes after it.
 home: pair
 guests:
   - { vmid: 103, kind: ct, name: jellyfin, host: host2, memory_mib: 512, disks: [{ storage: nas }] }
@@ -17,6 +17,6 @@ events:
   - { at: "Fri 22:50", backup: { host: host2, guests: [103], for: 20m } }
   - { at: "Fri 22:50:30", load: { guest: 103, cpu: 60%, disk: 80 MB/s } }
   - { at: "Fri 23:09:50", load: { guest: 103, cpu: 1%, disk: 0 MB/s } }
-ends: Fri 23:25
+ends: Fri 23:31
 expect:
-  - { from: "Fri 23:15", off: [host2] }
+  - { from: "Fri 23:21", off: [host2] }

@@ -3,7 +3,7 @@
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
 //! ends nor prolongs it. A burst that is not yet use is known only to the service that saw it, so a
-//! new service first watches for the next one.
+//! new service first watches for the next one. So does every service after a backup of the guest.
 
 use std::time::Duration;
 
@@ -23,7 +23,7 @@ use crate::ledger::{Entry, GuestRecord, LastUse, Ledger};
 pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 /// Unless the policy says otherwise, a use is over when there has been none for this long.
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
-/// After this time a new service has seen a burst of every use: the longest pause between two, and
+/// After this time the service has seen a burst of every use: the longest pause between two, and
 /// the looks that a rate needs.
 const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
 /// A rate is that between the figures of two looks, and those are some seconds old. So it may
@@ -99,28 +99,48 @@ pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
     let state = load::state(&this_run, quiet_for(facts, guest), facts.now);
     // Missing figures begin no sleep, but do not call one off either.
     let is_awaited = record.sample == LoadSample::Awaited && use_settings(guest).is_some();
-    let is_unknown = (is_awaited || is_unwatched(facts, guest)) && !facts.is_leaving(&guest.host);
+    let is_unknown =
+        (is_awaited || is_unwatched(facts, guest, record)) && !facts.is_leaving(&guest.host);
     if is_unknown { state.max(UseState::Uncertain) } else { state }
 }
 
 /// Whether a guest may be between two bursts, of which this service could not see the first.
-fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    watched_from(facts, guest).is_some_and(|from| facts.now < from)
+fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRecord) -> bool {
+    burst_watch(facts, guest, Some(record)).is_some_and(|(until, _)| facts.now < until)
 }
 
-/// From when this service knows the bursts of a guest, if its load can delay a scheduled end.
-pub fn watched_from(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+/// Why the service may have missed a burst.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Unwatched {
+    ServiceStarted,
+    BackedUp,
+}
+
+/// Until when and why the service watches a guest for a burst, if its load can delay a scheduled
+/// end.
+pub fn burst_watch(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    record: Option<&LoadRecord>,
+) -> Option<(Timestamp, Unwatched)> {
     let delays_ends = use_settings(guest).is_some()
         || guest.record.brought_up.is_some()
         || idle_rule(facts, &guest.host).is_some();
-    let has_bursts = delays_ends && thresholds(facts, guest).is_some();
-    facts.ledger.started.filter(|_| has_bursts).map(|started| started + WATCHES_FOR)
+    if !delays_ends || thresholds(facts, guest).is_none() {
+        return None;
+    }
+    let after_start = facts.ledger.started.map(|at| (at + WATCHES_FOR, Unwatched::ServiceStarted));
+    // A backup that still runs keeps the host on by itself.
+    let backup_ended = record.and_then(|it| it.backup_ended).filter(|_| !guest.locked_by_backup());
+    after_start.max(backup_ended.map(|at| (at + WATCHES_FOR, Unwatched::BackedUp)))
 }
 
 /// From when load that is not yet use delays an interruption that is `due`. That time does not run
-/// while the guest or the service is starting, because no load could prove to be use in it.
+/// while the guest is starting or being watched, because no load could prove to be use in it.
 pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) -> Timestamp {
-    let started = measured_from(guest.record).max(watched_from(facts, guest));
+    let watched_until =
+        burst_watch(facts, guest, load_record(facts, guest)).map(|(until, _)| until);
+    let started = measured_from(guest.record).max(watched_until);
     let started = started.filter(|_| !facts.is_leaving(&guest.host));
     started.map_or(due, |started| started.min(facts.now).max(due))
 }
@@ -169,9 +189,10 @@ pub fn observe(
         } else {
             load::after_look(last, sample, now)
         };
+        let record = with_backup(record, guest);
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
-        if !is_quiet || is_unwatched(facts, guest) {
+        if !is_quiet || is_unwatched(facts, guest, &record) {
             activity.guests.insert(guest.vmid, record);
         }
     }
@@ -183,6 +204,13 @@ pub fn observe(
         activity.hosts.insert(host.clone(), load::after_look(last, sample, now));
     }
     activity
+}
+
+/// The record with the beginning or the end of a backup that hides the load of a running guest.
+fn with_backup(record: LoadRecord, guest: Guest<'_>) -> LoadRecord {
+    let is_backed_up = guest.locked_by_backup() && record.sample == LoadSample::Unmeasured;
+    let ended = (record.is_backed_up && !is_backed_up).then_some(record.looked);
+    LoadRecord { is_backed_up, backup_ended: ended.or(record.backup_ended), ..record }
 }
 
 /// Whether anything may wait for the guests of a rule.

@@ -20,7 +20,7 @@ use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
 use crate::plan::constraints::rules::{fallback_hosts, waits};
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::reasons::activity::{
-    load_record, quiet_for, spikes_count_from, use_settings, use_state, watched_from,
+    Unwatched, burst_watch, load_record, quiet_for, spikes_count_from, use_settings, use_state,
 };
 use crate::reasons::in_use::{self, SleepWatch};
 use crate::reasons::load::{SPIKES_DELAY_AT_MOST, UseState};
@@ -287,9 +287,11 @@ fn while_uncertain(
     let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
     let is_too_late = stops.any(|request| request.hosts() == [host])
         || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
-    let text = match watched_from(ctx, guest).is_some_and(|at| ctx.waits_until(at)) {
-        true => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
-        false => coded!(REASONS, "at_work/may", guest = guest.vmid),
+    let watched = burst_watch(ctx, guest, load_record(ctx, guest));
+    let text = match watched.filter(|(until, _)| ctx.waits_until(*until)).map(|(_, why)| why) {
+        Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
+        Some(Unwatched::BackedUp) => coded!(REASONS, "at_work/backed_up", guest = guest.vmid),
+        None => coded!(REASONS, "at_work/may", guest = guest.vmid),
     };
     let reason = Reason { until: Some(until), ..Reason::new(ReasonSource::Postponed, text, since) };
     (ctx.now < until && !is_too_late).then_some(reason)
