@@ -442,6 +442,11 @@ pub const ROWS: &[Row] = &[
         "[spot undrain {host}]",
     ),
     (
+        "backup_held_off/server",
+        "backup job {job} ({time}) needs guest {guest}, which is stopped while {host} is drained",
+        "[spot undrain {host}]",
+    ),
+    (
         "backup_failed",
         "backup job {job} failed or left guests out, because {host} was off ({time})",
         "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",

@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::text;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
-use spot_policy::{BusyWhen, Policy, Serves};
+use spot_policy::{BusyWhen, Serves};
 
 use super::forecast::for_guest;
 use crate::plan::context::PlanContext;
@@ -42,7 +42,7 @@ pub fn missed_with_voters(
     jobs: &[BackupJob],
     storages: &BTreeMap<String, StorageConfig>,
 ) -> Vec<Blocked> {
-    let (policy, seen, mut missed) = (ctx.policy, ctx.seen, Vec::new());
+    let (policy, mut missed) = (ctx.policy, Vec::new());
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
         // Owners disable a storage so that its server can sleep, and enable it in the job's hook.
@@ -54,17 +54,19 @@ pub fn missed_with_voters(
             missed.push(blocked!("backup_missed/untimed", job = job.id));
             continue;
         };
-        missed.extend(seen.machines.keys().filter_map(|host| server_asleep(policy, host, job, at)));
         for host in policy.hosts().keys() {
             missed.extend(was_off(ctx, host, job));
-            missed.extend(held_off(ctx, host, job, at));
-        }
-        if job.repeats {
-            continue;
+            missed.extend(
+                held_off(ctx, host, job, at).or_else(|| server_drained(ctx, host, job, at)),
+            );
         }
         let voters = voters.voters_at(policy, at);
         let others = policy.hosts().keys().filter(|host| !voters.contains(host));
-        missed.extend(others.filter_map(|host| asleep(ctx, host, job, at)));
+        for host in others.filter(|host| sleeps_through(ctx, host, job, at)) {
+            missed.extend(
+                server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
+            );
+        }
     }
     missed
 }
@@ -146,36 +148,50 @@ fn was_off(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Bl
     })
 }
 
-/// A job that fails because the machine with its storage is off at that time.
-fn server_asleep(
-    policy: &Policy,
-    host: &HostName,
-    job: &BackupJob,
-    at: Timestamp,
-) -> Option<Blocked> {
-    let settings = policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
-    let storage = job.storage.as_ref()?;
-    let busy_when = BusyWhen::Backups;
-    let serves = settings.serves.contains(&Serves::Storage { name: storage.clone(), busy_when });
-    let waits = policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
-    let (job, time) = (&job.id, format!("{at:.0}"));
-    (serves && !waits && policy.opening(host, at, &[]).is_none())
-        .then(|| blocked!(MACHINES, "backup_missed", host, job, time, storage))
-}
-
-/// The guests of `host` that a job skips because `host` is off at that time.
-fn asleep(
+/// A job that will fail, because the guest with its storage is stopped on a host that is drained.
+fn server_drained(
     ctx: &PlanContext<'_>,
     host: &HostName,
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    let policy = ctx.policy;
-    let sleeps = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
-    let here = job.node.as_ref().is_none_or(|node| node == host);
-    let waits =
+    let (record, storage) = (ctx.ledger.host(host), job.storage.as_ref()?);
+    record.drained().filter(|_| record.member && ctx.now < at + BEGINS_WITHIN)?;
+    let mut stopped = ctx.guests_on(host).filter(|guest| guest.status == RunState::Stopped);
+    let guest = stopped.find(|it| it.rule.is_some_and(|rule| rule.serves.contains(storage)))?.vmid;
+    Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
+}
+
+/// Whether neither the policy nor a person has `host` on for the run of a job at this time.
+fn sleeps_through(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
+    let (policy, record) = (ctx.policy, ctx.ledger.host(host));
+    let may_sleep = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
+    let is_kept_on = record.member && (record.drained().is_some() || record.frozen().is_some());
+    let is_woken =
         policy.backups(host).any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref());
-    if !sleeps || !here || waits || policy.opening(host, at, &[]).is_some() {
+    may_sleep && !is_kept_on && !is_woken && policy.opening(host, at, &[]).is_none()
+}
+
+/// A job that fails because `host`, or a guest that sleeps with it, serves its storage.
+fn server_asleep(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    let storage = job.storage.as_ref().filter(|_| sleeps_with_storage(ctx, host, job))?;
+    let time = format!("{at:.0}");
+    Some(blocked!(MACHINES, "backup_missed", host, job = job.id, time, storage))
+}
+
+/// The guests of `host` that a job skips because `host` is off at that time.
+fn guests_asleep(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    if job.repeats || job.node.as_ref().is_some_and(|node| node != host) {
         return None;
     }
     let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
