@@ -43,6 +43,7 @@ mod wake_card;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
+use std::time::Duration;
 
 pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
@@ -50,7 +51,9 @@ pub use conditions::{ConditionRecord, Conditions};
 pub use declined::DeclinedPowerOff;
 pub use door_clients::{DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
-pub use durations::{NOTICE_BEFORE_SLEEP, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
+pub use durations::{
+    NOTICE_BEFORE_SLEEP, QUICK_RESTART, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
+};
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
@@ -64,7 +67,7 @@ pub use host::{
     WayAttempt,
 };
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
 pub use links::{HourLink, HourLinks};
@@ -308,9 +311,13 @@ impl Ledger {
     /// Whether a service has been running from `since` until now, but for a quick restart.
     /// Otherwise the time since then measures its absence.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
-        const QUICK_RESTART: SignedDuration = SignedDuration::from_mins(1);
-        let quick = |started| self.noted_before.is_some_and(|last| started <= last + QUICK_RESTART);
-        self.started.is_none_or(|started| started <= since || quick(started))
+        const NEGLIGIBLE_ABSENCE: Duration = Duration::from_mins(1);
+        self.started_after_absence(NEGLIGIBLE_ABSENCE).is_none_or(|started| started <= since)
+    }
+
+    /// When this service started, unless that was `within` this time of the last sign of life.
+    pub fn started_after_absence(&self, within: Duration) -> Option<Timestamp> {
+        self.started.filter(|started| self.noted_before.is_none_or(|last| last + within < *started))
     }
 
     /// Since when the cluster has been reported as not seen.

@@ -19,7 +19,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_model::{HostName, Mode, Observation};
-use spot_planner::ledger::Ledger;
+use spot_planner::ledger::{Ledger, QUICK_RESTART};
 use spot_planner::plan::NeedTimer;
 use spot_planner::reasons::AnnouncedEnd;
 use spot_policy::Policy;
@@ -28,9 +28,6 @@ use super::Service;
 use super::signals::SignalHistory;
 use crate::journal::JournalError;
 
-/// Timers go on after an absence of at most this long, counted from the last sign of life, which is
-/// up to five minutes older than the end of a service.
-const QUICK_RESTART: Duration = Duration::from_mins(10);
 /// An end within this time after the last sign of life had been announced, half an hour ahead.
 const ANNOUNCED_AHEAD: Duration = Duration::from_mins(36);
 

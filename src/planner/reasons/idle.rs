@@ -15,7 +15,7 @@ use super::load::{self, UseState};
 use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{self, paused};
-use crate::ledger::{Entry, Lease, PausedBy};
+use crate::ledger::{Entry, Lease, PausedBy, QUICK_RESTART};
 
 /// The use of a host and its guests together, since the host became ready.
 struct HostUse {
@@ -92,7 +92,7 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) -> Timestamp {
     let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
     let guests_started = guests.filter_map(|guest| measured_from(guest.record));
-    let unwatched_until = facts.ledger.started.filter(|_| !facts.ledger.is_watched_since(ready));
+    let unwatched_until = facts.ledger.started_after_absence(QUICK_RESTART);
     let resumed = facts.ledger.uses.resumed.get(host).copied();
     let others = guests_started.chain(unwatched_until).chain(resumed);
     others.fold(ready + BUSY_STARTING_FOR, Timestamp::max)
