@@ -321,7 +321,7 @@ impl ScenarioRun {
             let mut has_news = self.windows_change(now);
             has_news |= self.edge_passes(service.store().ledger(), now);
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
-                has_news = true;
+                has_news |= !matches!(event, ScenarioEvent::Down { .. });
                 match event {
                     ScenarioEvent::Command { ask, by, confirmed } => {
                         let (said, answer) = oneshot::channel();
@@ -351,6 +351,9 @@ impl ScenarioRun {
                         inbox.policy = Some(news);
                     }
                     ScenarioEvent::Down { lasting } => {
+                        if has_news {
+                            stage.world().has_news();
+                        }
                         let mut store = service.into_parts().1;
                         // The skipped quiet turns would have recorded that the service was alive.
                         store.heartbeat(stage.clock.now().civil).expect("memory can be written");

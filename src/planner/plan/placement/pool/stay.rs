@@ -113,9 +113,9 @@ fn stay_for(
 fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
     let period = ctx.ledger.host(host).on_periods.open()?;
     helper_rules(ctx, host).next()?;
-    Some(match period.from + TURN_LASTS <= ctx.now {
-        true => ExpectedStay::TwoHoursOrMore,
-        false => ExpectedStay::BeyondHandover,
+    Some(match ctx.waits_until(period.from + TURN_LASTS) {
+        true => ExpectedStay::BeyondHandover,
+        false => ExpectedStay::TwoHoursOrMore,
     })
 }
 
@@ -127,7 +127,7 @@ fn fixed_end(reason: &Reason) -> Option<Timestamp> {
 /// A reason that may end at any time is trusted once it has held for two hours.
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
-    !is_open || reason.since + TURN_LASTS <= ctx.now
+    !is_open || !ctx.waits_until(reason.since + TURN_LASTS)
 }
 
 /// Whether a reason holds whichever host has the vote.
@@ -178,7 +178,7 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.ledger.blocked.iter().any(|(key, block)| {
         let is_no_inhibitor =
             matches!(key.code, Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort);
-        let lasted = block.since + TURN_LASTS <= ctx.now;
-        key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor && lasted
+        let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
+        inhibits && !ctx.waits_until(block.since + TURN_LASTS)
     })
 }
