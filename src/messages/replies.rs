@@ -144,6 +144,7 @@ pub const ROWS: &[Row] = &[
         "[spot drain {host}] moves its guests away; to let it sleep, move spot to a host that is always on",
     ),
     ("outage", "{condition} (policy {policy}), and {host} will use the battery", ""),
+    ("outage/later", "{host} is woken for a later lease only when the mains are back", ""),
     (
         "outage/refused",
         "nothing is started on {host} while {condition} (policy {policy})",

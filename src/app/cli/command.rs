@@ -181,9 +181,9 @@ pub async fn confirm_and_submit(
         let other_leases_remain = matches!(command, Command::Down { .. });
         return Ok(Submitted { reply, other_leases_remain });
     }
-    // `up` needs a confirmation only in a dry run and in an outage, which its reply then names.
+    // These need a confirmation only in a dry run and in an outage, which their reply then names.
     if !terminal
-        && matches!(command, Command::Up { .. })
+        && matches!(command, Command::Up { .. } | Command::TestWake { .. })
         && let CommandReply::Preview { plan, .. } =
             submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         && plan.mode == ModeCode::Act

@@ -177,7 +177,7 @@ impl CommandContext<'_> {
             }
             Command::Freeze { host } => self.freeze(host, by)?,
             Command::Unfreeze { host } => self.unfreeze(host, by)?,
-            Command::TestWake { host } => self.test_wake(host, by)?,
+            Command::TestWake { host } => self.test_wake(host, asker)?,
             Command::AnotherHour { host, goes_off } => self.another_hour(host, *goes_off, by)?,
             Command::MakeLink { host, goes_off, digest } => {
                 self.make_link(host, *goes_off, digest)?
@@ -477,8 +477,8 @@ impl CommandContext<'_> {
         Ok(granted)
     }
 
-    fn test_wake(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
-        let host = self.known_host(name)?;
+    fn test_wake(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
+        let (host, by) = (self.known_host(name)?, asker.by);
         self.not_low(name, host)?;
         self.unfrozen(name)?;
         self.not_here(name)?;
@@ -504,6 +504,7 @@ impl CommandContext<'_> {
         }
         let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
         let mut granted = Accepted::one(proof, reply!("prove", host = name));
+        granted.sentences.extend(self.despite_outage(name, None, asker.confirmed)?);
         let card = self.seen.wake_card(name, &host.macs);
         granted.sentences.extend(card.and_then(|card| card_warning(name, card)));
         Ok(granted.followed(id))

@@ -43,9 +43,8 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, record) in &facts.ledger.hosts {
         for booked in record.bookings.iter().filter(|booking| booking.since <= facts.now) {
             let lasts = booked.until.is_none_or(|until| facts.now < until);
-            // The booking does not begin while a UPS has shut the host down: the new lease would
-            // count as a command given during the outage, and wake the host.
-            if lasts && outage::shut_down(facts, host).is_some() {
+            // The new lease would count as a command given during the outage, and wake the host.
+            if lasts && outage::keeps_off(facts, host) {
                 continue;
             }
             // A drained host that is off may be open for repair, so a booking must not wake it.

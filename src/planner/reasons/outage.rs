@@ -124,6 +124,16 @@ pub fn against_use<'a>(
     host: &HostName,
     guest: Option<Guest<'_>>,
 ) -> Option<Outage<'a>> {
-    let is_off = !facts.seen.is_member(host) && !facts.ledger.host(host).member;
-    affecting(facts, host, guest).or_else(|| reported(facts, host, guest).filter(|_| is_off))
+    affecting(facts, host, guest)
+        .or_else(|| reported(facts, host, guest).filter(|_| is_off(facts, host)))
+}
+
+/// Whether `host` is off, and only a command given now may wake it before the mains are back.
+pub fn keeps_off(facts: &Facts<'_>, host: &HostName) -> bool {
+    shut_down(facts, host).is_some()
+        || (is_off(facts, host) && reported(facts, host, None).is_some())
+}
+
+fn is_off(facts: &Facts<'_>, host: &HostName) -> bool {
+    !facts.seen.is_member(host) && !facts.ledger.host(host).member
 }

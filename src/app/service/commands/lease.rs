@@ -89,8 +89,10 @@ impl CommandContext<'_> {
         };
         if let Some(from) = lease_request.from {
             let soon = from <= now + BEGINS_SOON;
-            let warning = soon.then(|| self.despite_outage(name, guest, lease_request.confirmed));
-            let warning = warning.transpose()?.flatten();
+            let waits = self.facts().is_some_and(|facts| outage::keeps_off(&facts, name));
+            let confirmed = lease_request.confirmed || waits;
+            let warning = soon.then(|| self.despite_outage(name, guest, confirmed)).transpose()?;
+            let warning = waits.then(|| reply!("outage/later", host = name)).or(warning.flatten());
             let mut booked = self.book_later_lease(name, lease)?;
             booked.sentences.splice(..0, warning);
             return Ok(booked);
