@@ -6,7 +6,6 @@ use jiff::Timestamp;
 use spot_messages::reason;
 use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, WolState};
-use spot_policy::Host;
 
 use super::BOOT_MARGIN;
 use crate::ledger::{AttemptKind, Entry, Presence};
@@ -17,8 +16,6 @@ use crate::reasons::{Facts, wake_card};
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const STARTS_WITHIN: Duration = Duration::from_secs(360);
-/// How long a failed wake is assumed to have lasted: the default of `boot_within`.
-const WAKE_GIVEN_UP_AFTER: Duration = Duration::from_mins(10);
 
 /// What a host has proven that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
@@ -55,16 +52,13 @@ fn proven_by_abandoned_wake(
     host: &HostName,
     booted: Timestamp,
 ) -> Option<String> {
-    let record = facts.ledger.host(host);
-    let booted_in_time =
-        booted + WAKE_GIVEN_UP_AFTER <= record.failure(AttemptKind::Wake)?.at + STARTS_WITHIN;
+    let (record, settings) = (facts.ledger.host(host), facts.policy.host(host)?);
+    let given_up = record.failure(AttemptKind::Wake)?.at;
+    // A boot after the notice of the failure may be the owner's answer to it.
+    let booted_in_time = booted <= given_up.min(given_up - settings.boot_within + STARTS_WITHIN);
     let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
         || facts.ledger.policy_in_force_since() > record.last_wake_packet;
-    facts
-        .policy
-        .host(host)
-        .filter(|_| booted_in_time && !settings_changed)
-        .map(Host::wake_fingerprint)
+    (booted_in_time && !settings_changed).then(|| settings.wake_fingerprint())
 }
 
 /// The last way of a wake has woken the host, and those before it have not.
