@@ -275,9 +275,12 @@ fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
     let used = "events:
   - { at: Mon 21:08, load: { guest: 200, cpu: 90% } }
   - { at: Mon 21:18, load: { guest: 200, cpu: 1% } }";
-    let said =
-        Said::of(&story.replace("events:", used).replace("ends: Mon 21:40", "ends: Mon 22:00"));
-    assert_eq!((said.lines("guest 200 shut down").len(), said.blocks("door_in_vain")), (3, vec![]));
+    let story = story.replace("events:", used).replace("ends: Mon 21:40", "ends: Mon 22:00");
+    for key in ["", ", in_use: { at_most: 3h }", ", in_use: ignore"] {
+        let said = Said::of(&story.replace("shutdown }", &format!("shutdown{key} }}")));
+        assert_eq!(said.lines("guest 200 shut down").len(), 3, "{key}");
+        assert_eq!(said.blocks("door_in_vain"), [], "{key}");
+    }
 }
 
 #[test]

@@ -188,7 +188,8 @@ impl<S: Backend> Service<S> {
         self.door_addresses.watches.retain(|holder, _| seen.doors.contains_key(holder));
         for (holder, door) in &seen.doors {
             let ledger = self.store.ledger();
-            plan.blocked.extend(door_address::woken_in_vain(holder, door, ledger, now.civil));
+            plan.blocked
+                .extend(door_address::woken_in_vain(holder, door, policy, seen, ledger, now.civil));
             if let Some(own) = &door.own_address {
                 self.follow_door_address(holder, (door, own), policy, plan, seen, now)?;
             }

@@ -64,7 +64,9 @@ impl DoorClients {
         {
             clients.opened_by = None;
         }
-        if let Entry::GuestInUse { guest, .. } = entry {
+        if let Entry::GuestInUse { guest, .. }
+        | Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } = entry
+        {
             self.0.values_mut().for_each(|clients| _ = clients.end_wake(*guest));
         }
         if let Entry::GuestStopped { guest, .. } = entry {

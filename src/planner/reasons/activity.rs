@@ -219,7 +219,7 @@ fn may_wait(rule: &GuestRule) -> bool {
 }
 
 /// Whether `spot` may interrupt a guest, or its host sleeps when it is idle.
-fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let host_watches = idle_rule(facts, &guest.host).is_some();
     let Some(rule) = guest.rule else { return host_watches };
     let sleeps_with_host = rule.otherwise.interrupts() && !facts.is_always_on(&guest.host);

@@ -11,7 +11,8 @@ use spot_model::door::{OwnAddress, Sleeper};
 use spot_model::{Door, DoorTarget, HostName, Mac, Observation, RunState, Tier, Vmid};
 use spot_policy::Policy;
 
-use super::Blocked;
+use super::activity::use_matters;
+use super::{Blocked, Facts};
 use crate::blocked;
 use crate::ledger::{LeaveCause, Ledger, Presence, WakesInVain};
 
@@ -153,8 +154,16 @@ fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
     all.next().filter(|_| all.next().is_none())
 }
 
-/// The clients that keep waking the guest of a door, which is then not used.
-pub fn woken_in_vain(holder: &str, door: &Door, ledger: &Ledger, now: Timestamp) -> Vec<Blocked> {
+/// The clients that keep waking the guest of a door, which is then not used. Nobody is named if
+/// the use of that guest is not watched.
+pub fn woken_in_vain(
+    holder: &str,
+    door: &Door,
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    now: Timestamp,
+) -> Vec<Blocked> {
     let (Some(number), Some(clients)) = (door.guest(), ledger.door_clients.of(holder)) else {
         return Vec::new();
     };
@@ -165,5 +174,9 @@ pub fn woken_in_vain(holder: &str, door: &Door, ledger: &Ledger, now: Timestamp)
     let told = |wakes: &WakesInVain| {
         blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
     };
-    clients.in_vain.iter().filter(is_told).map(told).collect()
+    let watched = clients.in_vain.iter().filter(is_told).filter(|_| {
+        let facts = Facts::new(policy, seen, ledger, now);
+        facts.guest(number).is_none_or(|guest| use_matters(&facts, guest))
+    });
+    watched.map(told).collect()
 }
