@@ -532,3 +532,32 @@ hosts:
     let text = home.advice(&[])["policy"]["text"].to_string();
     assert_eq!(text.matches("watts").count(), 1, "{text}");
 }
+
+#[test]
+fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
+    let guests = "
+  - { vmid: 111, kind: ct, name: frigate, host: host2, tags: [spot-stop], disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h }] }
+  - vmid: 112
+    kind: ct
+    name: navidrome
+    host: host2
+    tags: [spot-stop]
+    disks: [{ storage: local-zfs }]
+    habits: [{ from: '18:00', for: 3h, cpu: 2%, network: 40 kB/s }]
+tokens:";
+    let home = Home::of(&without_gpu().replace("\ntokens:", guests));
+    let advice = home.advice(&["--yes", "--write"]);
+    let first = home.read("policies/home.yaml");
+    let policy: Value = serde_yaml::from_str(&first).expect("YAML");
+    let rules = policy["guests"].as_array().expect("a list");
+    for (vmid, in_use) in
+        [(111, json!("ignore")), (112, json!({ "cpu": "5%", "traffic": "20 kB/s" }))]
+    {
+        let matches = json!({ "vmid": [vmid], "tag": "spot-stop" });
+        assert!(rules.iter().any(|it| it["match"] == matches && it["in_use"] == in_use), "{first}");
+    }
+    let missed = advice["savings"]["week"]["missed"].to_string();
+    assert!(first.contains("run:") && !missed.contains("112"), "{advice:#}");
+    home.advice(&["--yes", "--write"]);
+    assert_eq!(home.read("policies/home.yaml"), first, "a second run changes nothing");
+}

@@ -194,7 +194,9 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let exposed = home.immobile.values().filter(stops).filter(|it| suffers(it));
     let exposed = Vec::from_iter(exposed.map(|it| home.label(it.guest)));
     let follows_history = enough_history && hours == HostHours::History;
-    let renewed = (follows_history && exposed.is_empty()) || matches!(hours, HostHours::Off { .. });
+    let gains_windows = !windows.is_empty() && present_windows(home, host).is_empty();
+    let harms_nobody = exposed.is_empty() || gains_windows;
+    let renewed = (follows_history && harms_nobody) || matches!(hours, HostHours::Off { .. });
     if follows_history && !renewed {
         notes.push(phrase!(ADVISE, "windows/kept", guests = list(exposed)));
     }

@@ -20,6 +20,8 @@ struct ChangedRule {
     keys: Mapping,
     /// What its comment tells; `None` for a guest on a host that stays on.
     choice: Option<ChoiceKind>,
+    /// The tag by which the owner has decided this guest. Removing it must end the new rule too.
+    tag: Option<String>,
 }
 
 /// All rules of the proposal, and a sentence for each value of the owner that is not carried over.
@@ -40,10 +42,15 @@ pub(super) fn proposed(
             continue;
         }
         notes.extend(lost_values(home, vmid, &present, &keys));
-        let changed = ChangedRule { vmid, keys, choice: guest.map(|it| it.chosen) };
         let adds_only = guest.is_none_or(|it| it.chosen == it.present);
+        // What a guest serves or needs is true without its tag too.
+        let is_by_tag = adds_only && !keys.contains_key("serves") && !keys.contains_key("needs");
+        let tag = home.rule(vmid).and_then(|rule| rule.matches.tag.clone()).filter(|_| is_by_tag);
+        let changed = ChangedRule { vmid, keys, choice: guest.map(|it| it.chosen), tag };
         match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
-            Some((number, matches)) if is_its_own(matches, adds_only) => {
+            Some((number, matches))
+                if is_its_own(matches, adds_only) && matches.tag == changed.tag =>
+            {
                 rewrite(home, &mut rules[number], changed);
                 continue;
             }
@@ -52,17 +59,20 @@ pub(super) fn proposed(
             }
             Some(_) | None => {}
         }
-        let like = added
-            .iter_mut()
-            .find(|(_, it)| (&it.keys, it.choice) == (&changed.keys, changed.choice));
+        let like = added.iter_mut().find(|(_, it)| {
+            (&it.keys, it.choice, &it.tag) == (&changed.keys, changed.choice, &changed.tag)
+        });
         match like {
             Some((guests, _)) => guests.push(vmid),
             None => added.push((vec![vmid], changed)),
         }
     }
     rules.retain(|rule| rule.keys.contains_key("match"));
-    let added = added.into_iter().map(|(guests, ChangedRule { keys, choice, .. })| {
+    let added = added.into_iter().map(|(guests, ChangedRule { keys, choice, tag, .. })| {
         let mut entry = matching(&guests, keys);
+        if let Some(tag) = tag {
+            entry.keys["match"]["tag"] = tag.into();
+        }
         entry.comment = comment(home, &guests, choice);
         entry
     });
@@ -141,7 +151,9 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
         ChoiceKind::Keep => false,
     };
     let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
-    if is_interrupted && !is_batch_work && !keys.contains_key("in_use") {
+    // A plain `wait` was written before the history of the guest was known.
+    let lacks_limits = keys.get("in_use").is_none_or(|value| value == "wait");
+    if is_interrupted && !is_batch_work && lacks_limits {
         keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
     }
     keys
