@@ -186,7 +186,7 @@ mod tests {
         for key in keys {
             let said = &schema["properties"][key];
             let long = said["anyOf"].as_array().and_then(|forms| forms.last());
-            let long = long.filter(|long| long["properties"]["is"].is_object());
+            let long = long.filter(|long| long["properties"]["is"].is_object() || *key == "in_use");
             let mapping = long.or(said.get("items")).unwrap_or(said);
             // Deeper keys have a table of their own.
             let inner = mapping["properties"].as_object().filter(|_| path != "rest_when.");

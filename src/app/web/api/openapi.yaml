@@ -162,7 +162,7 @@ paths:
   /api/v1/hosts/{host}/undrain:
     post:
       tags: [commands]
-      summary: End the drain of a host.
+      summary: End the drain of a host and its pause, whoever began them.
       parameters: *plain
       responses: *outcomes
   /api/v1/hosts/{host}/freeze:
