@@ -156,18 +156,33 @@ impl AlertTopic {
 
 const AT_ONCE: Duration = Duration::ZERO;
 /// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
-const HALF_A_MINUTE: Duration = Duration::from_secs(30);
-const A_MINUTE: Duration = Duration::from_secs(60);
-const A_PAUSE: Duration = Duration::from_secs(120);
-const TEN_MINUTES: Duration = Duration::from_secs(600);
-const SIX_HOURS: Duration = Duration::from_secs(6 * 3600);
-const HALF_AN_HOUR: Duration = Duration::from_secs(1_800);
-const AN_HOUR: Duration = Duration::from_secs(3_600);
-/// A shorter lease ends without a notice.
+const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
+/// A fault that needs the owner is sent when further turns have shown it too.
+const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
+/// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
+const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
+/// A guest that should run has waited this long before the owner is told.
+const GUEST_WAITS_FOR: Duration = Duration::from_mins(30);
+/// The forecast of a missed backup changes with the voters, so it must stand for a while.
+const FORECAST_STANDS_FOR: Duration = Duration::from_hours(1);
+/// A host that should be off is reported after this time on.
+const WASTES_POWER_FOR: Duration = Duration::from_hours(6);
+/// The last policy stays in force, so its source may be away for long.
+const POLICY_UNREACHED_FOR: Duration = Duration::from_hours(6);
+/// Any other block is worth a remark after this time.
+const MINOR_BLOCK_LASTS: Duration = Duration::from_hours(24);
+/// A new service has found every reason of a host after this time.
+const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
+/// The power-off after a use is announced this far ahead …
+const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
+/// … unless the use goes on within this time.
+const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
+/// The end of a shorter lease is announced when half of it is over …
+const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
+/// … and one that is shorter than this ends without a notice.
 const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// Older events were sent before the restart.
-const NEWS_FOR: Duration = TEN_MINUTES;
-const A_DAY: Duration = Duration::from_secs(24 * 3_600);
+const NEWS_FOR: Duration = Duration::from_mins(10);
 
 /// Every alert in this status. `began` is the first turn of the running service.
 pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
@@ -183,12 +198,18 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             AlertKind::Quorum,
             Severity::Urgent,
             said,
-            HALF_A_MINUTE,
+            NEW_RING_WITHIN,
         );
     }
     if let Some(trouble) = &status.trouble {
         let said = (trouble.sentence.clone(), trouble.remedy.clone());
-        alert(AlertTopic::Trouble.of_all(), AlertKind::Service, Severity::Urgent, said, A_MINUTE);
+        alert(
+            AlertTopic::Trouble.of_all(),
+            AlertKind::Service,
+            Severity::Urgent,
+            said,
+            CONFIRMED_AFTER,
+        );
     }
     if let Some(why) = &status.policy.refused {
         let said = advice!(NOTICES, "refused", why);
@@ -197,7 +218,7 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             AlertKind::Policies,
             Severity::Warning,
             said,
-            A_MINUTE,
+            CONFIRMED_AFTER,
         );
     }
     if let Some(why) = &status.policy.unreached {
@@ -207,7 +228,7 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             AlertKind::Policies,
             Severity::Warning,
             said,
-            SIX_HOURS,
+            POLICY_UNREACHED_FOR,
         );
     }
     let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
@@ -231,7 +252,13 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             } else {
                 advice!(NOTICES, "missing", host = name)
             };
-            alert(AlertTopic::Lost.of(host), AlertKind::Hosts, Severity::Urgent, said, A_MINUTE);
+            alert(
+                AlertTopic::Lost.of(host),
+                AlertKind::Hosts,
+                Severity::Urgent,
+                said,
+                CONFIRMED_AFTER,
+            );
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
         // keeps its reason during a test wake, although the others have the quorum.
@@ -241,7 +268,7 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
             let severity = if asked_for { Severity::Remark } else { Severity::Warning };
-            alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, HALF_A_MINUTE);
+            alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, NEW_RING_WITHIN);
         }
     }
     found.extend(status.holds.iter().filter_map(|hold| block_alert(hold, status)));
@@ -260,7 +287,7 @@ fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     }
     // After a day would be too late for a host that costs power: a daily window resets the time.
     let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
-    let after = if stays_on { after.min(SIX_HOURS) } else { after };
+    let after = if stays_on { after.min(WASTES_POWER_FOR) } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
     let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.to_string());
     // What was missed stays missed when its block ends, so no notice calls it over.
@@ -345,7 +372,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         let announced = if ceased(reason) {
             // Every pause in the use would be announced otherwise.
             let is_spike = reason.since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
-            end <= status.at + TEN_MINUTES && !is_spike
+            end <= status.at + END_OF_USE_ANNOUNCED && !is_spike
         } else {
             matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
                 || is_lease_to_announce(reason, end, status.at)
@@ -380,10 +407,10 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
     let (mut said, after) = if reason.code == ReasonCode::Notice {
         // A service that has just started needs a few turns to find every reason.
-        (advice!(NOTICES, "sleeps/unneeded", host = name, until), A_MINUTE)
+        (advice!(NOTICES, "sleeps/unneeded", host = name, until), REASONS_FOUND_WITHIN)
     } else {
         // With a short `idle:`, even a brief pause comes close to the end.
-        let after = if ceased(reason) { A_PAUSE } else { AT_ONCE };
+        let after = if ceased(reason) { BRIEF_PAUSE_IN_USE } else { AT_ONCE };
         (advice!(NOTICES, "sleeps", host = name, until, why), after)
     };
     let mut rules = interrupted.iter().filter_map(|guest| guest.rule.as_ref());
@@ -400,7 +427,8 @@ fn is_lease_to_announce(reason: &ReasonView, end: Timestamp, now: Timestamp) -> 
     let Some(since) = reason.since.filter(|_| reason.code.by_person()) else { return false };
     let is_half_over = now.duration_since(since) >= end.duration_since(now);
     let is_deliberate = matches!(reason.code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
-    since + AN_HOUR <= end || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
+    since + SHORTEST_WITH_FULL_NOTICE <= end
+        || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
 }
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.
@@ -481,16 +509,16 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         | BlockCode::Busy
         | BlockCode::HostMissing
         | BlockCode::OffWhileEmptied => return None,
-        BlockCode::SignalAsleep => (AlertKind::Service, Severity::Remark, A_DAY),
-        BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, TEN_MINUTES),
-        BlockCode::Unproven => (AlertKind::Holds, Severity::Warning, SIX_HOURS),
+        BlockCode::SignalAsleep => (AlertKind::Service, Severity::Remark, MINOR_BLOCK_LASTS),
+        BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, MAY_PASS_WITHIN),
+        BlockCode::Unproven => (AlertKind::Holds, Severity::Warning, WASTES_POWER_FOR),
         BlockCode::RescueImpossible | BlockCode::RescueTold => {
             (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
         }
-        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, A_MINUTE),
-        BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, A_MINUTE),
+        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, CONFIRMED_AFTER),
+        BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER),
         BlockCode::DoorNotPermitted | BlockCode::DoorUnusable => {
-            (AlertKind::Service, Severity::Warning, TEN_MINUTES)
+            (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
         }
         BlockCode::DoorInVain => (AlertKind::Guests, Severity::Remark, AT_ONCE),
         BlockCode::SocketOff => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
@@ -498,31 +526,31 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
         BlockCode::StopFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
         BlockCode::NotSent | BlockCode::HookFailed => {
-            (AlertKind::Hosts, Severity::Warning, A_MINUTE)
+            (AlertKind::Hosts, Severity::Warning, CONFIRMED_AFTER)
         }
         BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
-            (AlertKind::Hosts, Severity::Warning, TEN_MINUTES)
+            (AlertKind::Hosts, Severity::Warning, MAY_PASS_WITHIN)
         }
         BlockCode::GuestLeftPaused => (AlertKind::Guests, Severity::Urgent, AT_ONCE),
         BlockCode::LeaseSuspended | BlockCode::HoursLost => {
             (AlertKind::Hosts, Severity::Warning, AT_ONCE)
         }
-        BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, A_MINUTE),
+        BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, CONFIRMED_AFTER),
         BlockCode::NeededNotReady => (AlertKind::Guests, Severity::Warning, AT_ONCE),
         BlockCode::NeedsCircle | BlockCode::NeedsUnknown | BlockCode::RunsWithout => {
-            (AlertKind::Guests, Severity::Warning, TEN_MINUTES)
+            (AlertKind::Guests, Severity::Warning, MAY_PASS_WITHIN)
         }
-        BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, A_MINUTE),
+        BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER),
         BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, TEN_MINUTES),
-        BlockCode::GuestWaits => (AlertKind::Guests, Severity::Warning, HALF_AN_HOUR),
+        BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, MAY_PASS_WITHIN),
+        BlockCode::GuestWaits => (AlertKind::Guests, Severity::Warning, GUEST_WAITS_FOR),
         // No host causes it: a hook script may enable the job's storage, which the API does not
         // always show. PVE itself reports a job that fails.
         BlockCode::BackupMissed if host.is_none() => {
-            (AlertKind::Service, Severity::Remark, AN_HOUR)
+            (AlertKind::Service, Severity::Remark, FORECAST_STANDS_FOR)
         }
-        BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, AN_HOUR),
-        BlockCode::BackupHeldOff => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
+        BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, FORECAST_STANDS_FOR),
+        BlockCode::BackupHeldOff => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
         BlockCode::BackupFailed => (AlertKind::Service, Severity::Warning, AT_ONCE),
         BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen
@@ -532,8 +560,8 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         | BlockCode::BackupsUnseen
         | BlockCode::SignalUnread
         | BlockCode::NoPrices
-        | BlockCode::NoUrl => (AlertKind::Service, Severity::Warning, TEN_MINUTES),
-        _ => (AlertKind::Holds, Severity::Remark, A_DAY),
+        | BlockCode::NoUrl => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
+        _ => (AlertKind::Holds, Severity::Remark, MINOR_BLOCK_LASTS),
     };
     Some((
         AlertKey { topic: AlertTopic::Blocked(hold.code.clone()), host, guest },

@@ -18,7 +18,7 @@ use super::page::{CARDS, DAYS, PageContext, percent};
 use super::{Web, card, login, now, tables, timeline};
 
 /// Shorter times are not shown as savings.
-const HOUR: Duration = Duration::from_secs(3600);
+const SHORTEST_SAVING: Duration = Duration::from_secs(3600);
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
@@ -156,7 +156,8 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
     let (total, week) = (energy(&savings.total), energy(&savings.week));
-    let off = savings.total.asleep_seconds.map(Duration::from_secs).filter(|off| *off >= HOUR);
+    let off =
+        savings.total.asleep_seconds.map(Duration::from_secs).filter(|off| *off >= SHORTEST_SAVING);
     html! {
         div.tile {
             @if let Some(off) = off {

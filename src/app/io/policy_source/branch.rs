@@ -29,7 +29,7 @@ use super::{Commit, PolicyRevision, Reachability, SourceUpdate, judged};
 const MIRROR: &str = "policies.git";
 /// The longest pause; it doubles after each failure.
 const LONGEST_PAUSE: Duration = Duration::from_secs(30 * 60);
-const A_DAY: Duration = Duration::from_secs(24 * 3600);
+const PAUSE_IF_TOO_LARGE: Duration = Duration::from_secs(24 * 3600);
 /// The size limit of a listing or a commit's description.
 const LISTING_BYTES: u64 = 1 << 20;
 /// A mirror that was fetched but could not be read this many times is recreated.
@@ -263,7 +263,7 @@ impl BranchPoller {
     /// The pause doubles after each failure, up to a limit.
     pub fn pause(&self) -> Duration {
         if self.too_large {
-            return A_DAY;
+            return PAUSE_IF_TOO_LARGE;
         }
         let doubled = self.branch.every.saturating_mul(1 << self.reach.failures.min(8));
         doubled.min(LONGEST_PAUSE.max(self.branch.every))

@@ -13,7 +13,7 @@ use spot_planner::status::{CommandView, CommandWant};
 use super::TurnSnapshot;
 
 /// Times are shown to the minute.
-const A_MINUTE: Duration = Duration::from_mins(1);
+const SHOWN_PRECISION: Duration = Duration::from_mins(1);
 /// The hosts' reports take this long, and so does PVE's report of a guest's start.
 const REPORTS_TAKE: Duration = Duration::from_secs(11);
 /// Most guests shut down within this time, and most hosts within twice as long.
@@ -68,7 +68,7 @@ impl TurnSnapshot<'_> {
         };
         let ends = self.requests(host).filter_map(|asked| self.end_of(asked));
         let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
-        if *told < minute(self.now) || told.duration_since(end).unsigned_abs() > A_MINUTE {
+        if *told < minute(self.now) || told.duration_since(end).unsigned_abs() > SHOWN_PRECISION {
             *told = end;
         }
         match *told < minute(self.now) {
@@ -115,7 +115,7 @@ impl TurnSnapshot<'_> {
         let shown = self.hosts.iter().find(|shown| shown.name == *host);
         let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
         let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
-        match (usual.filter(|usual| self.now < *usual + A_MINUTE), wake.until) {
+        match (usual.filter(|usual| self.now < *usual + SHOWN_PRECISION), wake.until) {
             (Some(at), _) => phrase!(COMMANDS, "step/usual", step, at = format!("{at:.0}")),
             (None, Some(at)) => phrase!(COMMANDS, "step/limit", step, at = format!("{at:.0}")),
             (None, None) => step,
