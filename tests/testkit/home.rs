@@ -45,7 +45,8 @@ const DAY: Duration = Duration::from_secs(24 * 3600);
 /// The door of the guest that migrates.
 pub const GUEST_DOOR: &str = "desktop";
 /// The signals of every home, with their first values.
-pub const SIGNALS: [(&str, &str); 2] = [("builds", "0"), ("mains", "online")];
+pub const SIGNALS: [(&str, &str); 4] =
+    [("builds", "0"), ("mains", "online"), ("streams", "0"), ("smb", "open")];
 /// The requests of a quiet turn.
 const LOOK: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
 

@@ -151,6 +151,12 @@ pub fn drawn(seed: u64) -> Drawn {
     if features.has(Feature::Signals) || features.has(Feature::Staged) {
         happens.extend(signals(seed));
     }
+    if features.has(Feature::InUse) {
+        happens.extend(guest_signal(seed ^ 0x57_2ea3, "streams", "0", "2"));
+    }
+    if features.has(Feature::Needs) {
+        happens.extend(guest_signal(seed ^ 0x53b, "smb", "open", "closed"));
+    }
     if features.has(Feature::Restarts) {
         happens.extend(restarts(seed));
     }
@@ -418,7 +424,12 @@ fn policies(
         written = written.replace("guests:\n", &in_use::rule(host, &mut random.clone()));
     }
     if features.has(Feature::Needs) {
-        written = needs::with_rules(&written, host, if by_night { "1-3" } else { "8-10" });
+        written = needs::with_rules(
+            &written,
+            host,
+            if by_night { "1-3" } else { "8-10" },
+            &mut random.clone().fork(),
+        );
     }
     if features.has(Feature::Fragile) && !alone {
         written = written.replace("guests:\n", fragile::RULE);
@@ -555,6 +566,25 @@ fn signals(seed: u64) -> Vec<(Duration, Event)> {
     drawn.push((back, Event::Signal { name: "mains", value: Some("online") }));
     drawn.push((STORM.as_secs(), Event::Signal { name: "builds", value: Some("0") }));
     drawn.into_iter().map(|(at, event)| (Duration::from_secs(at), event)).collect()
+}
+
+/// The signal of a guest has its `other` value for a while, or cannot be read.
+fn guest_signal(
+    seed: u64,
+    name: &'static str,
+    usual: &'static str,
+    other: &'static str,
+) -> Vec<(Duration, Event)> {
+    let mut random = Rng::with_seed(seed);
+    let mut drawn = Vec::new();
+    for _ in 0..random.usize(1..=3) {
+        let begins = Duration::from_secs(random.u64(..STORM.as_secs() - 3_600));
+        let ends = begins + Duration::from_secs(random.u64(60..3_600));
+        let value = (random.u8(..4) > 0).then_some(other);
+        drawn.push((begins, Event::Signal { name, value }));
+        drawn.push((ends, Event::Signal { name, value: Some(usual) }));
+    }
+    drawn
 }
 
 /// Lists with a price for each quarter of an hour, and leases that begin later.

@@ -6,7 +6,7 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 use spot_model::Vmid;
 use spot_sim::rhythm::Bursts;
-use spot_sim::script::{Load, Share, Span};
+use spot_sim::script::{Load, Rate, Share, Span};
 use spot_sim::{Event, Scripted};
 
 const MEDIA: Vmid = Vmid(310);
@@ -21,7 +21,14 @@ pub fn guest(disks: &Value, host: &str) -> Value {
 
 /// The key `guests` with the rule of the media server as its first.
 pub fn rule(host: &str, random: &mut Rng) -> String {
-    let forms = ["wait", "{ cpu: 20%, quiet_for: 5m }", "{ at_most: 40m }", "ignore"];
+    let forms = [
+        "wait",
+        "{ cpu: 20%, quiet_for: 5m }",
+        "{ traffic: 20 kB/s }",
+        "{ when: streams > 0 }",
+        "{ at_most: 40m }",
+        "ignore",
+    ];
     let in_use = forms[random.usize(..forms.len())];
     format!(
         "guests:\n  - {{ match: {{ name: media }}, prefer: [{host}], otherwise: shutdown, \
@@ -40,8 +47,15 @@ pub fn loads(seed: u64, within: Duration) -> Vec<Scripted> {
         let lasts = if random.u8(..4) == 0 { 60 } else { random.u64(600..LONGEST_USE.as_secs()) };
         let (every, lasting) = (Span(Duration::from_mins(4)), Span(Duration::from_mins(1)));
         let bursts = random.bool().then_some(Bursts { every, lasting });
-        let busy = Load { guest, cpu: Some(Share(0.5)), bursts, ..Load::default() };
-        let quiet = Load { guest, cpu: Some(Share(0.01)), ..Load::default() };
+        let busy = Load {
+            guest,
+            cpu: Some(Share(0.5)),
+            network: Some(Rate(400_000)),
+            bursts,
+            ..Load::default()
+        };
+        let quiet =
+            Load { guest, cpu: Some(Share(0.01)), network: Some(Rate(0)), ..Load::default() };
         lines.push(Scripted::after(begins, Event::Load(busy)));
         lines.push(Scripted::after(begins + Duration::from_secs(lasts), Event::Load(quiet)));
     }

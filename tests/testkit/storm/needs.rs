@@ -1,6 +1,7 @@
 //! A NAS in a VM on the host that comes and goes. One guest beside it mounts its share, and one on
 //! host1, which has hours of its own, has its disk on its storage.
 
+use fastrand::Rng;
 use serde_json::{Value, json};
 
 const NAS: u32 = 370;
@@ -19,10 +20,12 @@ pub(super) fn add_guests(world: &mut Value, host: &str, disks: &Value) {
 }
 
 /// The policy with the rules of these guests. `hours` are those in which windows open.
-pub(super) fn with_rules(written: &str, host: &str, hours: &str) -> String {
+pub(super) fn with_rules(written: &str, host: &str, hours: &str, random: &mut Rng) -> String {
+    let ready_when = if random.bool() { ", ready_when: smb = open" } else { "" };
     let rules = format!(
         "guests:\n  \
-         - {{ match: {{ vmid: {NAS} }}, prefer: [{host}], otherwise: shutdown, serves: vault }}\n  \
+         - {{ match: {{ vmid: {NAS} }}, prefer: [{host}], otherwise: shutdown, \
+             serves: vault{ready_when} }}\n  \
          - {{ match: {{ vmid: 371 }}, prefer: [{host}], otherwise: shutdown, needs: {NAS} }}\n  \
          - {{ match: {{ vmid: 372 }}, pinned: true, otherwise: shutdown, \
              run: [{{ from: 10 {hours} * * *, for: 25m }}] }}\n"
