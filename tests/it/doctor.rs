@@ -164,6 +164,12 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
 fn what_a_guest_would_miss_on_another_host_is_reported() {
     let guests = "guests:
   - { vmid: 201, kind: ct, name: a, host: host1, disks: [{ storage: nas }], ha: started }
+  - vmid: 203
+    kind: ct
+    name: c
+    host: host1
+    disks: [{ storage: nas }]
+    config: { lxc.mount.entry: '/dev/dri dev/dri none bind,optional,create=dir' }
   - vmid: 202
     kind: vm
     name: b
@@ -173,7 +179,8 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
 ";
     let equipped = "bridges: [vmbr1], snippets: ['local:snippets/b.sh']";
     let home = Home::of(&WORLD.replace("guests:\n", guests).replace("version: '8.1.4'", equipped));
-    let policy = POLICY.replace("prefer: [host2]", "prefer: [host2]\n    restart: true");
+    let policy = POLICY.replace("prefer: [host2]", "prefer: [host2]\n    restart: true")
+        + "\nmigrations: { bandwidth: 50 MiB/s }\n";
     fs::write(home.folder.path().join("policies/home.yaml"), policy).expect("written");
     let (_, out) = home.doctor(&[]);
     for expected in [
@@ -181,6 +188,8 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
         "cannot see which hosts have local:snippets/b.sh",
         "pveum acl modify /storage/local --roles SpotSnippets",
         "the HA manager stops container 201 hard",
+        "the HA manager ignores the `bandwidth`",
+        "container 203 mounts /dev/dri",
     ] {
         assert!(out.contains(expected), "{expected}\n{out}");
     }

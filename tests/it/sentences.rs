@@ -393,3 +393,10 @@ fn in_use_is_recommended_only_for_a_rule_without_it() {
         assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");
     }
 }
+
+#[test]
+fn a_failed_ha_migration_is_told_with_the_cause_from_the_managers_own_task() {
+    let said = Said::of_story("a-failing-ha-migration-is-warned-of-once");
+    assert_ne!(said.lines("migration aborted"), [""; 0]);
+    assert_eq!(said.lines("ended OK"), [""; 0]);
+}

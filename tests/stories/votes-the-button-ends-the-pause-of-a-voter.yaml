@@ -16,8 +16,8 @@ events:
   - { at: "Sat 14:00", up: host3, for: 30m }
   - { at: "Sat 14:10", down: host2, yes: true }
   - { at: "Sat 15:15", press: host2 }
-ends: Sun 02:00
+ends: Mon 12:00
 expect:
   - { at: "Sat 15:00", off: [host2] }
-  - { from: "Sat 15:25", until: "Sun 02:00", running: [103] }
-  - { from: "Sat 20:30", until: "Sun 02:00", off: [host3] }
+  - { from: "Sat 15:25", until: "Mon 12:00", running: [103] }
+  - { from: "Sat 20:30", until: "Mon 12:00", off: [host3] }
