@@ -62,6 +62,7 @@ pub const ROWS: &[Row] = &[
     ("needs/kept_down", "it needs guest {needed}, which is to be stopped: {because}", ""),
     ("needs/not_ready", "it needs guest {needed}, which is not ready yet: {missing}", ""),
     ("needs/not_running", "it needs guest {needed}, which does not run yet", ""),
+    ("needs/unread", "its configuration cannot be read, and it may need guest {needed}", ""),
     ("needs/stopped", "it needs guest {needed}, which was shut down manually or has crashed", ""),
     ("ready/condition", "`{condition}` does not hold", ""),
     ("ready/delay", "its startup delay is not over", ""),

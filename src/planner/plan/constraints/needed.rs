@@ -99,13 +99,18 @@ fn disk_user<'a>(
     server: Guest<'_>,
     others: impl Iterator<Item = Guest<'a>>,
 ) -> May<Option<Guest<'a>>> {
-    if !served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref())) {
+    if !serves_disks(ctx, server) {
         return Ok(None);
     }
     let others = others.filter(|other| other.vmid != server.vmid);
     storage_user(ctx, &server.host, others, |config| {
         server.served_storages().iter().any(|name| config.needed.contains(name))
     })
+}
+
+/// Whether other guests may have disks on a storage that this one serves.
+pub fn serves_disks(ctx: &PlanContext<'_>, server: Guest<'_>) -> bool {
+    served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref()))
 }
 
 /// A backup server holds no disks of guests.

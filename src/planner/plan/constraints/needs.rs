@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, cause, list, text};
 use spot_model::{HostName, Question, RunState, TaskKind};
 
-use super::needed::is_being_stopped;
+use super::needed::{is_being_stopped, serves_disks};
 use super::rules::waits;
 use crate::ledger::{GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
@@ -19,6 +19,8 @@ use crate::reasons::{Blocked, Blocker, Guest, May, blocked, for_guest, outage, t
 const READY_WITHIN: Duration = Duration::from_mins(10);
 /// Until then, the plan looks at it this often.
 const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
+/// A configuration that could not be read is asked for again after this time.
+const CONFIGURATION_RETRIED_AFTER: Duration = Duration::from_secs(15);
 
 /// Why `spot` does not start a needed guest, as a clause about its user, and what would help.
 pub struct LeftStopped {
@@ -35,7 +37,22 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
         return waits(user.vmid, &user.host, why).remedy(remedy).temporary();
     }
     let mut needed = ctx.dependencies.needs_of(user.vmid).filter_map(|vmid| ctx.guest(vmid));
-    needed.try_for_each(|needed| is_ready(ctx, needed, user))
+    needed.try_for_each(|needed| is_ready(ctx, needed, user))?;
+    possible_servers_are_ready(ctx, user)
+}
+
+/// A guest whose configuration cannot be read may have a disk on any storage that a guest serves.
+fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
+    let configuration = Question::Guest(user.vmid);
+    if ctx.seen.answers.get(&configuration).is_none_or(|read| read.answer.is_ok()) {
+        return Ok(());
+    }
+    let mut servers = ctx.guests().filter(|it| it.vmid != user.vmid && serves_disks(ctx, *it));
+    let Some(server) = servers.find(|server| is_ready(ctx, *server, user).is_err()) else {
+        return Ok(());
+    };
+    ctx.ask_every(configuration, CONFIGURATION_RETRIED_AFTER);
+    waits(user.vmid, &user.host, cause!("needs/unread", needed = server.vmid)).temporary()
 }
 
 /// A circle, or a needed guest that does not exist.

@@ -11,7 +11,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
 use crate::plan::constraints::migratable::may_ever_go;
-use crate::plan::constraints::needed::{holds_disks, mounted_by};
+use crate::plan::constraints::needed::{mounted_by, serves_disks};
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::PlanContext;
 use crate::reasons::dependencies::are_declared;
@@ -118,11 +118,8 @@ fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>
 /// The running guests that may have a disk on the storage of a guest whose host may sleep. Only
 /// their configurations show whether they need that guest.
 pub fn possible_disk_users(ctx: &PlanContext<'_>) -> Vec<Vmid> {
-    let serves_disks = |server: Guest<'_>| {
-        served_by_guest(ctx, server).any(|storage| holds_disks(storage.kind.as_deref()))
-            && !ctx.is_always_on(&server.host)
-    };
-    if !are_declared(ctx.policy) || !ctx.guests().any(serves_disks) {
+    let mut on_sleepers = ctx.guests().filter(|guest| !ctx.is_always_on(&guest.host));
+    if !are_declared(ctx.policy) || !on_sleepers.any(|guest| serves_disks(ctx, guest)) {
         return Vec::new();
     }
     let running =
