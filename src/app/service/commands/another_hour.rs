@@ -76,7 +76,8 @@ impl CommandContext<'_> {
         }
     }
 
-    /// Refuses a host that a person has frozen, drained, switched off or is testing.
+    /// Refuses a host that a person has frozen, drained, switched off or is testing. One that was
+    /// brought up again since it was switched off may stay longer; its pause goes on afterwards.
     fn not_set_aside(&self, host: &HostName) -> Result<(), CommandReply> {
         self.unfrozen(host)?;
         if self.ledger.host(host).drained().is_some() {
@@ -84,6 +85,11 @@ impl CommandContext<'_> {
         }
         if self.ledger.test_wakes.contains_key(host) {
             return Err(refused!("hour/test_wake", host));
+        }
+        let paused_at = self.ledger.host(host).pause.as_ref().map(|pause| pause.since);
+        let mut leases = self.active_leases(host).into_iter();
+        if leases.any(|lease| Some(lease.since) > paused_at) {
+            return Ok(());
         }
         match self.facts().and_then(|facts| paused(&facts, host)).map(|pause| pause.by) {
             Some(PausedBy::Command(_) | PausedBy::Shutdown) => Err(refused!("hour/paused", host)),

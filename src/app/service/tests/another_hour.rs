@@ -73,6 +73,17 @@ async fn a_link_overrides_nobody_and_is_not_used_up_by_a_refusal() {
 }
 
 #[tokio::test]
+async fn a_link_prolongs_a_lease_that_was_taken_during_a_pause_and_leaves_the_pause() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask(down("host3")).await;
+    home.later(60).await;
+    home.ask(up("host3")).await;
+    home.ask(make(None)).await;
+    assert_eq!(refusal(&mut home).await, None);
+    assert!(home.host3().pause.is_some());
+}
+
+#[tokio::test]
 async fn a_link_does_nothing_in_a_dry_run_or_on_battery() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(make(None)).await;
