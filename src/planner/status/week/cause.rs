@@ -11,7 +11,8 @@ use crate::reasons::{Reason, ReasonSource};
 pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
     let desired = plan.desired.get(host);
     let reasons = desired.iter().flat_map(|desired| &desired.reasons);
-    if let Some(reason) = reasons.min_by_key(|reason| kind_of(reason)) {
+    // A host that has another reason is not on its way for the window ahead.
+    if let Some(reason) = reasons.min_by_key(|it| (it.code == ReasonCode::Ahead, kind_of(it))) {
         return of_reason(host, reason);
     }
     // A drained host stays on whatever else blocks it, unless a person sends it off.
