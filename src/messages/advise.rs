@@ -136,7 +136,7 @@ pub const ROWS: &[Row] = &[
     ("choice/keep", "Keep {host} on for it: up to {cost} a year.", ""),
     (
         "choice/keep/voter",
-        "Keep {host} on for it. That costs little, because {host} is on for its vote most of the time anyway.",
+        "Keep {host} on for it. That costs little, because {host} is on for its vote much of the time anyway.",
         "",
     ),
     ("choice/unknown", "`{text}` is not a choice; write one of {known}", ""),

@@ -561,3 +561,18 @@ tokens:";
     home.advice(&["--yes", "--write"]);
     assert_eq!(home.read("policies/home.yaml"), first, "a second run changes nothing");
 }
+
+#[test]
+fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
+    let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
+    let games = "  - { vmid: 104, kind: vm, name: games, host: host3, disks: [{ storage: local-zfs }], habits: [{ from: '19:00', for: 3h }] }\ntokens:";
+    let world = without_gpu().replace("votes: 2, ", "").replace("storages:", third);
+    let home = Home::of(&world.replace("tokens:", games));
+    for (choice, voters) in [("games=stop", 2), ("games=keep", 0)] {
+        let advice = home.advice(&["--choose", "dns,desktop=stop", "--choose", choice]);
+        let hours = advice["summary"]["hosts"].to_string();
+        assert_eq!(hours.matches("the quorum does not need it").count(), voters, "{hours}");
+        let is_cheap = advice["guests"].to_string().contains("host2 is on for its vote");
+        assert_eq!(is_cheap, voters > 0, "{advice:#}");
+    }
+}

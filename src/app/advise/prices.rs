@@ -72,6 +72,8 @@ pub fn groups(
     let key = |one: &StuckGuest| {
         (one.host.clone(), likeness(home, one), one.possible.clone(), one.chosen, one.care)
     };
+    let holders = all.iter().filter(|guest| guest.chosen == ChoiceKind::Keep);
+    let kept_on = Vec::from_iter(holders.map(|guest| &guest.host));
     let group = |guests: Vec<&StuckGuest>| {
         let first = guests[0];
         let member = |one: &&StuckGuest| GroupMember {
@@ -94,7 +96,7 @@ pub fn groups(
             .map(|role| phrase!(ADVISE, "group/role", role = role.described()));
         let usage = Vec::from_iter([usage].into_iter().chain(care)).join(" ");
         let hours_off = 168.0 - its.map_or(0.0, |it| it.hours_a_week);
-        let priced = |kind: &ChoiceKind| priced(home, tariff, &guests, *kind, hours_off);
+        let priced = |kind: &ChoiceKind| priced(home, tariff, &guests, *kind, hours_off, &kept_on);
         GuestGroup {
             host: first.host.clone(),
             guests: guests.iter().map(member).collect(),
@@ -120,6 +122,7 @@ fn priced(
     guests: &[&StuckGuest],
     kind: ChoiceKind,
     hours: f64,
+    kept_on: &[&HostName],
 ) -> Choice {
     let (seen, host) = (&home.findings.seen, &guests[0].host);
     let is_vm = seen.guests[&guests[0].vmid].kind == GuestKind::Vm;
@@ -171,7 +174,7 @@ fn priced(
             copies(phrase!(ADVISE, "choice/move_once", target, gib, memory), minutes, commands)
         }
         ChoiceKind::Stop => free(phrase!(ADVISE, "choice/stop", host, hours = hours.round())),
-        ChoiceKind::Keep if votes::usual_voters(home).contains(host) => {
+        ChoiceKind::Keep if votes::is_on_for_vote(home, host, kept_on) => {
             free(phrase!(ADVISE, "choice/keep/voter", host))
         }
         ChoiceKind::Keep => {

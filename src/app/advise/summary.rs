@@ -124,15 +124,15 @@ fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
 
 impl Telling<'_> {
     fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
-        let holders =
-            guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
-        let holders = list(holders.map(|it| &it.label));
+        let holders = guests.iter().filter(|it| it.fate == GuestFate::KeepsHostOn);
+        let kept_on = Vec::from_iter(holders.clone().map(|it| &it.host));
+        let holders = list(holders.filter(|it| it.host == *host).map(|it| &it.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
         let hours = match self.hours.get(host) {
             None if self.home.sleepers().contains(&host) => phrase!(ADVISE, "line/voter"),
             None => phrase!(ADVISE, "line/always_on"),
             Some(_) if !can_sleep => phrase!(ADVISE, "line/held", guests = holders),
-            Some(hours) if votes::usual_voters(self.home).contains(host) => {
+            Some(hours) if votes::is_on_for_vote(self.home, host, &kept_on) => {
                 phrase!(ADVISE, "line/takes_turns", hours)
             }
             Some(hours) => hours.clone(),

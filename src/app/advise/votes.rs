@@ -38,7 +38,27 @@ pub(super) fn counted(home: &Home) -> Votes {
 
 /// The hosts that may sleep, but are on for their votes unless a more expensive one is on.
 pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
-    let (may_sleep, off_together) = allowed_by_votes(home, &sleepers(home));
+    let (hosts, voters) = by_cost(home, &sleepers(home));
+    hosts.into_iter().take(voters).map(|(host, _)| host).collect()
+}
+
+/// Whether `host` is on for its vote outside its own hours, if the `kept_on` hosts never sleep. A
+/// host that costs about as much as a usual voter keeps the vote after its windows.
+pub(super) fn is_on_for_vote(home: &Home, host: &HostName, kept_on: &[&HostName]) -> bool {
+    let mut sleepers = sleepers(home);
+    sleepers.retain(|other| other == host || !kept_on.contains(&other));
+    let (hosts, voters) = by_cost(home, &sleepers);
+    let own = hosts.iter().find(|(other, _)| other == host);
+    hosts[..voters]
+        .last()
+        .zip(own)
+        .is_some_and(|((_, usual), (_, own))| !cost::saves_enough(*usual, *own))
+}
+
+/// Those of `sleepers` whose votes can be missed, with their costs and the cheapest first, and how
+/// many of them must be on.
+fn by_cost(home: &Home, sleepers: &[HostName]) -> (Vec<(HostName, u64)>, usize) {
+    let (may_sleep, off_together) = allowed_by_votes(home, sleepers);
     let mut hosts = Vec::from_iter(&may_sleep);
     let costs = cost::by_watts_or_tier(&hosts, |host| {
         let settings = home.policy.host(host);
@@ -46,7 +66,8 @@ pub(super) fn usual_voters(home: &Home) -> Vec<HostName> {
         (watts, settings.map(|it| it.tier))
     });
     hosts.sort_by_key(|host| costs[host]);
-    hosts.into_iter().take(may_sleep.len() - off_together).cloned().collect()
+    let hosts = hosts.into_iter().map(|host| (host.clone(), costs[host]));
+    (hosts.collect(), may_sleep.len() - off_together)
 }
 
 /// The hosts that the policy lets sleep.

@@ -8,6 +8,8 @@ use super::facts::Facts;
 
 /// Without `watts:`, any number of hosts of tier `medium` costs less than one of tier `high`.
 const HIGH_TIER: u64 = 1_000;
+/// A host is replaced only by one that saves this much.
+const SAVES_PERCENT: u64 = 10;
 
 /// The cost of each of `hosts`.
 pub fn costs<'h>(facts: &Facts<'_>, hosts: &[&'h HostName]) -> BTreeMap<&'h HostName, u64> {
@@ -26,4 +28,9 @@ pub fn by_watts_or_tier<'h>(
         (_, Some(Tier::Low | Tier::Medium) | None) => 1,
     };
     hosts.iter().map(|host| (*host, cost(host))).collect()
+}
+
+/// Whether an exchange of hosts saves enough.
+pub fn saves_enough(new: u64, old: u64) -> bool {
+    old > 0 && new * 100 <= old * (100 - SAVES_PERCENT)
 }

@@ -21,7 +21,7 @@ use crate::plan::placement::demand::Demand;
 use crate::plan::placement::evacuation::reachable;
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::plan::placement::staying::{must_run, stuck};
-use crate::reasons::cost::costs;
+use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
 use crate::reasons::wake_card::is_expected_to_wake;
 use crate::reasons::{Blocker, CarriedGuests, Guest};
@@ -30,9 +30,7 @@ use crate::reasons::{Blocker, CarriedGuests, Guest};
 const LASTING_BLOCK: Duration = Duration::from_mins(30);
 /// A host that is going off, or was told to, stays only if no other set is enough.
 const COST_OF_GOING_OFF: u64 = 1 << 40;
-/// Hosts are exchanged only if that saves a tenth …
-const SAVES_PERCENT: u64 = 10;
-/// … for this long at least …
+/// Hosts are exchanged only if that saves enough for this long at least …
 const EXCHANGE_LASTS: Duration = Duration::from_hours(2);
 /// … and a host is woken for that at most once in this time, because its room is only estimated.
 const EXCHANGED_EVERY: Duration = Duration::from_hours(12);
@@ -247,11 +245,6 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let taken = taken.map(|(host, _)| *host).filter(|host| may_take_guests(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
     }
-}
-
-/// Whether an exchange of hosts saves enough.
-pub fn saves_enough(new: u64, old: u64) -> bool {
-    old > 0 && new * 100 <= old * (100 - SAVES_PERCENT)
 }
 
 /// Whether no inhibitor would keep a host on.

@@ -7,7 +7,7 @@ use spot_model::HostName;
 use super::candidates::{Candidates, HANDOVER_MARGIN, may_not_come};
 use super::search::VoterChoice;
 use crate::plan::context::PlanContext;
-use crate::plan::placement::pool::choice::saves_enough;
+use crate::reasons::cost::saves_enough;
 
 pub struct Handover {
     /// `None` while the successors are late.

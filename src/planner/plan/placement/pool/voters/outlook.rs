@@ -8,10 +8,9 @@ use spot_policy::Policy;
 
 use super::candidates::turns_are_safe;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::pool::choice::saves_enough;
 use crate::plan::placement::pool::stay::{TURN_LASTS, stays_indefinitely, was_rebooted_in};
 use crate::reasons::ReasonSource;
-use crate::reasons::cost::costs;
+use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::paused;
 use crate::reasons::votes::votes_of;
 

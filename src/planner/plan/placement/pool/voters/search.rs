@@ -8,11 +8,12 @@ use super::candidates::{Candidates, Hosts, have_enough_votes, is_called, may_not
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::arriving;
 use crate::plan::placement::pool::cheapest::cheapest;
-use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited, saves_enough};
+use crate::plan::placement::pool::choice::{PoolProblem, is_uninhibited};
 use crate::plan::placement::pool::stay::TURN_LASTS;
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
+use crate::reasons::cost::saves_enough;
 use crate::reasons::storage::keeps_server_on;
 
 pub struct VoterChoice<'a> {
