@@ -300,7 +300,7 @@ pub const ROWS: &[Row] = &[
     ("written/kept", "The file that it replaces is kept as {file}.", ""),
     (
         "written/config",
-        "{file} has got the price or the doors above. They count once the service is reloaded.",
+        "{file} has been changed as shown above. That counts once the service is reloaded.",
         "",
     ),
     (
@@ -456,7 +456,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("next/rights", "Let the token act. This prints the commands to run on any host:", ""),
-    ("next/test_wake", "Test once that each host wakes:", ""),
+    ("next/test_wake", "Test that each host wakes, unless it has passed that test before:", ""),
     (
         "next/act",
         "Write `mode: act` into spot.yaml, and reload the service (systemctl reload spot).",

@@ -165,7 +165,10 @@ impl Prompter {
         if terminal::can_redraw() {
             discard_early_keys();
             prompt(&format!("{text}\n"))?;
-            let picked = terminal::menu(&items, proposal)?;
+            // The menu puts two characters before each item, and would break lines within words.
+            let rows =
+                items.iter().map(|item| wrapped(&format!("    {item}")).trim_start().to_owned());
+            let picked = terminal::menu(&Vec::from_iter(rows), proposal)?;
             prompt(&format!("> {}\n", items[picked]))?;
             return Ok(picked);
         }

@@ -66,7 +66,8 @@ impl<S: LocalSystem> Setup<'_, S> {
             let config = Config { mode: Mode::Act, ..self.config()? };
             let found = doctor::before_first_sleep(&config).await?;
             output::raw(found.text.as_bytes())?;
-            if (found.disarmed.is_empty() && !found.has_faults) || !self.ask.is_interactive() {
+            let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
+            if (are_armed && !found.has_faults) || !self.ask.is_interactive() {
                 return Ok(found.disarmed);
             }
             let choices = [phrase!(SETUP, "cards/again"), phrase!(SETUP, "cards/go_on")];
