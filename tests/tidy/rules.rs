@@ -4,6 +4,8 @@
 //! It reads the sources as text, with a small scanner that distinguishes code from comments and
 //! strings. These are the rules that neither Cargo nor the compiler keeps.
 
+mod limits;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,0 +1,69 @@
+//! The figures of `docs/reference/limits.md` are those of the constants that set them.
+
+use std::fs;
+
+use super::{assert_none, root};
+
+/// The beginning of a row, and the file and the name of its constant.
+const LIMITS: &[(&str, &str, &str)] = &[
+    ("later leases", "app/service/commands/lease", "BOOKINGS"),
+    ("power-offs of one host", "planner/plan/hosts/hourly_limit", "POWER_OFFS_AN_HOUR"),
+    ("a host that stays on", "planner/plan/hosts/questions", "DISARMED_CARD_AGAIN"),
+    ("a test wake", "planner/reasons/ways", "PROOF_WITHIN"),
+    ("a request for a guest", "planner/detect/outcome", "EFFECT_WITHIN"),
+    ("a guest that another", "planner/plan/constraints/needs", "READY_WITHIN"),
+    ("`needs` or `serves`", "policy/needs", "MOST_ITEMS"),
+    ("the storages of a host", "planner/detect/hosts", "STORAGES_WITHIN"),
+    ("a power-off that waits", "app/service/power_off_watch", "PATIENCE"),
+    ("the watchdog", "planner/plan/constraints/inhibit", "ARMED_FOR"),
+    ("a sleep that waits for", "planner/reasons/in_use", "USUAL_WAIT_AT_MOST"),
+    ("a sleep that waits for", "planner/reasons/in_use", "LONGEST"),
+    ("a sleep that waits to see", "planner/reasons/load", "SPIKES_DELAY_AT_MOST"),
+    ("the JSONPath", "app/config/reading/signals", "BRACKETS_AT_MOST"),
+    ("moves of a guest", "planner/ledger/harm", "HARMS_AT_MOST"),
+    ("connections of TCP doors", "app/web/forward", "SHARED_PLACES"),
+    ("frames at a door", "app/service/doors", "CALLERS_A_TURN"),
+    ("clients that keep", "app/service/door_addresses", "RECONNECTING_AT_MOST"),
+    ("ARP answers", "app/service/door_addresses", "ANSWERS_AT_MOST"),
+    ("entries in `ports`", "model/door/reading", "PORT_RANGES_AT_MOST"),
+    ("requests that wait", "app/web/doors", "WAITS_AT_MOST"),
+    ("the body of an API request", "app/web/api/body", "BODY_WITHIN"),
+    ("wrong passwords", "app/web/auth", "FREE_GUESSES"),
+    ("a hook", "app/config/reading/hooks", "LONGEST_LIMIT"),
+    ("a Redfish BMC", "app/io/machines/redfish", "CONNECT_LIMIT"),
+    ("a signal", "app/io/signals", "EVERY"),
+    ("a link for another hour", "app/service/commands/another_hour", "LINK_VALID_FOR"),
+    ("sums of energy", "planner/ledger/energy", "MONTHS"),
+];
+
+/// The value of a constant as the manual writes it: `50`, `10 minutes`.
+fn in_words(code: &str, name: &str) -> Option<String> {
+    let (_, declaration) = code.split_once(&format!("const {name}:"))?;
+    let value = declaration.split(['=', ';']).nth(1)?.trim();
+    let Some((unit, number)) = value.trim_end_matches(')').split_once('(') else {
+        return Some(value.to_owned());
+    };
+    let units = [("hours", 3_600, "hours"), ("mins", 60, "minutes"), ("secs", 1, "seconds")];
+    let (_, length, _) = units.into_iter().find(|(suffix, ..)| unit.ends_with(suffix))?;
+    let seconds = number.parse::<u64>().ok()? * length;
+    let (_, length, word) =
+        units.into_iter().find(|(_, length, _)| seconds.is_multiple_of(*length))?;
+    Some(format!("{} {word}", seconds / length))
+}
+
+#[test]
+fn the_page_of_limits_has_the_values_of_the_constants() {
+    let page =
+        fs::read_to_string(root().join("docs/reference/limits.md")).expect("the page exists");
+    let mut broken = Vec::new();
+    for (beginning, file, name) in LIMITS {
+        let code = fs::read_to_string(root().join(format!("src/{file}.rs"))).expect(file);
+        let value = in_words(&code, name).expect(name);
+        let row = page.lines().find(|row| row.starts_with(&format!("| {beginning}")));
+        let limit = row.and_then(|row| row.split('|').nth(2)).expect(beginning);
+        if !limit.replace([',', ';'], " ").contains(&format!(" {value} ")) {
+            broken.push(format!("src/{file}.rs: {name} is {value}, but the page says:{limit}"));
+        }
+    }
+    assert_none(broken, "a changed limit is changed in docs/reference/limits.md too");
+}
