@@ -21,7 +21,7 @@ use spot_model::request::{Request, RequestResult};
 use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
 use spot_planner::status::Status;
-use spot_policy::{GuestRule, GuestTraits, Policy};
+use spot_policy::{GuestRule, GuestTraits, Policy, SHORT_STAY};
 use spot_pve::PveBackend;
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
@@ -710,7 +710,8 @@ impl Hooks for Recorder {
             // Nor is a change that the last turn has announced.
             let until = report.status().at + left;
             let mut announced = turns.status.iter().chain([report.status()]);
-            let goes_on = lately || announced.any(|it| changes_by(it, until));
+            let is_avoided = !turns.unrest.is_empty() && last_half_hour_begins(report.status());
+            let goes_on = lately || is_avoided || announced.any(|it| changes_by(it, until));
             if is_storm && turns.put_off < PUT_OFF_AT_MOST && goes_on {
                 lasts += PUT_OFF;
                 turns.put_off += 1;
@@ -742,6 +743,12 @@ fn changes_by(status: &Status, until: Timestamp) -> bool {
     let pauses = status.holds.iter().map(|hold| hold.until);
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
     !status.undertakings.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
+}
+
+/// Whether a host has just come so close to the end of a reason that guests now avoid it.
+fn last_half_hour_begins(status: &Status) -> bool {
+    let mut ends = status.hosts.iter().flat_map(|host| &host.reasons).filter_map(|it| it.until);
+    ends.any(|end| (status.at - A_MOMENT..=status.at).contains(&(end - SHORT_STAY)))
 }
 
 /// The actual state of the simulated cluster.
