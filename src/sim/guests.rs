@@ -337,6 +337,24 @@ impl World {
         self.local_lines(guest).iter().any(|(key, ..)| *key == "efidisk0")
     }
 
+    /// How much of the local disks of a guest a migration `to` that host copies.
+    pub(crate) fn bytes_to_copy(&self, guest: &Guest, to: &HostName) -> u64 {
+        let local: u64 = guest
+            .disks
+            .iter()
+            .filter(|disk| !self.is_shared(&disk.storage))
+            .map(|disk| disk.gib << 30)
+            .sum();
+        let local = local + if self.has_local_efi_disk(guest) { 4 << 20 } else { 0 };
+        // PVE copies a container's volume on a local storage even if it is marked as shared.
+        let lines = self.local_lines(guest).into_iter().filter(|_| guest.kind == GuestKind::Ct);
+        let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
+        let local =
+            local + sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
+        // A replica needs only the changes of the last minutes.
+        if guest.replicated_to.contains(to) { 1 } else { local }
+    }
+
     pub(crate) fn is_shared(&self, storage: &str) -> bool {
         self.storages.get(storage).is_some_and(|storage| storage.file.shared)
     }
@@ -594,13 +612,15 @@ impl World {
             ha.state = "migrate".into();
         }
         self.ha_agent_works(vmid);
+        // The HA manager always migrates with `with-local-disks`.
+        let local_bytes = self.bytes_to_copy(&self.guests[&vmid], to);
         let kind = if is_container { "vzmigrate" } else { "qmigrate" };
         self.begin(
             &from,
             kind,
             Some(vmid),
             &Caller::root(),
-            TaskAction::moved(to.clone(), 0, restart),
+            TaskAction::moved(to.clone(), local_bytes, restart),
         );
     }
 

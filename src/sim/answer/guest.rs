@@ -464,21 +464,8 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
         );
         return ha_request(asking, &guest, "hamigrate", &text, HaRequested::Migrate(to));
     }
-    let local: u64 = guest
-        .disks
-        .iter()
-        .filter(|disk| !asking.world.is_shared(&disk.storage))
-        .map(|disk| disk.gib << 30)
-        .sum();
-    let local = local + if asking.world.has_local_efi_disk(&guest) { 4 << 20 } else { 0 };
-    // PVE copies a container's volume on a local storage even if it is marked as shared.
-    let lines = asking.world.local_lines(&guest).into_iter().filter(|_| kind == GuestKind::Ct);
-    let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
-    let local =
-        local + sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
+    let local = asking.world.bytes_to_copy(&guest, &to);
     let takes_disks = with_disks || !running || kind == GuestKind::Ct;
-    // A replica needs only the changes of the last minutes.
-    let local = if guest.replicated_to.contains(&to) { 1 } else { local };
     let aim = TaskAction::Migrate {
         to,
         local_bytes: if takes_disks { local } else { 0 },
