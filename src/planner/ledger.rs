@@ -211,6 +211,9 @@ pub struct Ledger {
     pub started: Option<Timestamp>,
     /// The time of the last entry before that: until then at least, another service was running.
     pub noted_before: Option<Timestamp>,
+    /// When a service last started after more than a quick restart.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub back_from_absence: Option<Timestamp>,
     /// Whether a service is running: started, and not stopped since.
     pub watched: bool,
 }
@@ -312,12 +315,9 @@ impl Ledger {
     /// Otherwise the time since then measures its absence.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
         const NEGLIGIBLE_ABSENCE: Duration = Duration::from_mins(1);
-        self.started_after_absence(NEGLIGIBLE_ABSENCE).is_none_or(|started| started <= since)
-    }
-
-    /// When this service started, unless that was `within` this time of the last sign of life.
-    pub fn started_after_absence(&self, within: Duration) -> Option<Timestamp> {
-        self.started.filter(|started| self.noted_before.is_none_or(|last| last + within < *started))
+        let quick =
+            |started| self.noted_before.is_some_and(|last| started <= last + NEGLIGIBLE_ABSENCE);
+        self.started.is_none_or(|started| started <= since || quick(started))
     }
 
     /// Since when the cluster has been reported as not seen.

@@ -400,3 +400,10 @@ fn a_failed_ha_migration_is_told_with_the_cause_from_the_managers_own_task() {
     assert_ne!(said.lines("migration aborted"), [""; 0]);
     assert_eq!(said.lines("ended OK"), [""; 0]);
 }
+
+#[test]
+fn a_host_is_not_called_idle_while_a_backup_or_a_restart_hides_a_use() {
+    let restarted = Said::of_story("a-restart-ends-no-window-of-a-host-that-became-busy");
+    let backed_up = Said::of_story("a-backup-hides-a-film-on-a-host-that-sleeps-when-idle");
+    assert_eq!([restarted, backed_up].map(|said| said.lines("host3 is idle").len()), [0, 0]);
+}

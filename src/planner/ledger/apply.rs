@@ -19,7 +19,7 @@ use super::host::HostRecord;
 use super::learned::{LastMigration, keep};
 use super::lease::{Lease, LeaseOrigin};
 use super::off_times::RECENT;
-use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, RunningBackup};
+use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QUICK_RESTART, RunningBackup};
 
 impl Ledger {
     pub(super) fn host_mut(&mut self, host: &HostName) -> &mut HostRecord {
@@ -51,6 +51,9 @@ impl Ledger {
                 self.backups.unwatched();
                 self.hosts.values_mut().for_each(|record| record.hooks.running = None);
                 self.interrupt_off_time(last.max(*alive));
+                if last.max(*alive).is_some_and(|alive| alive + QUICK_RESTART < at) {
+                    self.back_from_absence = Some(at);
+                }
                 self.watched = true;
             }
             Entry::Stopped => self.watched = false,

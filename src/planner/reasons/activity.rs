@@ -109,6 +109,12 @@ fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRecord) -> boo
     burst_watch(facts, guest, Some(record)).is_some_and(|(until, _)| facts.now < until)
 }
 
+/// Whether a guest runs, and a backup or a restart of the service may hide that it is in use.
+pub(super) fn may_hide_a_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let record = load_record(facts, guest).filter(|_| guest.record.runs().is_some());
+    record.is_some_and(|record| record.is_backed_up || is_unwatched(facts, guest, record))
+}
+
 /// Why the service may have missed a burst.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Unwatched {

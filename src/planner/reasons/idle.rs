@@ -8,14 +8,16 @@ use spot_messages::{about, coded, reason};
 use spot_model::{HostName, LoadRecord};
 use spot_policy::Idle;
 
-use super::activity::{BUSY_STARTING_FOR, idle_rule, load_record, measured_from, quiet_for};
+use super::activity::{
+    BUSY_STARTING_FOR, idle_rule, load_record, may_hide_a_use, measured_from, quiet_for,
+};
 use super::facts::Facts;
 use super::lease::{active, ended};
 use super::load::{self, UseState};
 use super::outage;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{self, paused};
-use crate::ledger::{Entry, Lease, PausedBy, QUICK_RESTART};
+use crate::ledger::{Entry, Lease, PausedBy};
 
 /// The use of a host and its guests together, since the host became ready.
 struct HostUse {
@@ -68,6 +70,9 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     if host_use.is_active || record.mark.is_some() || facts.seen.in_maintenance.contains(host) {
         return Vec::new();
     }
+    if facts.guests_on(host).any(|guest| may_hide_a_use(facts, guest)) {
+        return Vec::new();
+    }
     let measured = idleness_counts_from(facts, host, ready);
     let is_idle_since = |since: Timestamp| {
         since.max(measured) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
@@ -88,11 +93,11 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 }
 
 /// Time that is not measured is not idle: while the host or a guest starts, and while no service
-/// runs. The idle time also begins anew when a pause of the schedule ends.
+/// runs, but for a quick restart. The idle time also begins anew when a pause of the schedule ends.
 fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) -> Timestamp {
     let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
     let guests_started = guests.filter_map(|guest| measured_from(guest.record));
-    let unwatched_until = facts.ledger.started_after_absence(QUICK_RESTART);
+    let unwatched_until = facts.ledger.back_from_absence;
     let resumed = facts.ledger.uses.resumed.get(host).copied();
     let others = guests_started.chain(unwatched_until).chain(resumed);
     others.fold(ready + BUSY_STARTING_FOR, Timestamp::max)
