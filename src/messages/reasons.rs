@@ -198,6 +198,7 @@ pub const ROWS: &[Row] = &[
     ("over/proven", "the host woke", ""),
     ("over/unproven", "the host is back, but its uptime does not show that spot woke it", ""),
     ("over/late", "it did not start within 3 hours", ""),
+    ("over/outage", "an outage has begun that overrides leases", ""),
     ("over/failed", "it failed: {why}", ""),
     ("over/ways", "its MAC address or `wake:` has changed", ""),
     ("over/wake_failed", "a wake failed: {why}", ""),

@@ -9,7 +9,7 @@ use spot_model::{HostName, Tier};
 use super::arrival::OUTAGE_REPORTED_WITHIN;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
-use crate::reasons::{Facts, door, paused, ways};
+use crate::reasons::{Facts, door, outage, paused, ways};
 
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::quiet(facts);
@@ -87,6 +87,8 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
         reason!("over/unproven")
     } else if since + ways::PROOF_WITHIN <= facts.now {
         reason!("over/late")
+    } else if outage::suspends(facts, host) {
+        reason!("over/outage")
     } else {
         return None;
     };
