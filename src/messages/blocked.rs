@@ -462,6 +462,11 @@ pub const ROWS: &[Row] = &[
         "with such a script in /etc/vzdump.conf, do nothing; otherwise `pvesm set {storage} --disable 0`, or give {job} another storage",
     ),
     (
+        "backup_missed/hours",
+        "guest {guest} on {host} serves {storage}, and is off when backup job {job} runs ({time})",
+        "give that guest a window for the job, or run the job at another time",
+    ),
+    (
         "backup_missed/untimed",
         "PVE shows no next run for backup job {job}, so no host is kept on or woken for it",
         "open {job} under Datacenter → Backup and save it once; that converts a job from before PVE 7.1",

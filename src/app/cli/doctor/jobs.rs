@@ -118,15 +118,20 @@ async fn backups(
     let mut reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
     let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
     let voters = voters_without_journal(policy, &visit.seen, evidence);
-    let mut collides = false;
+    let (mut collides, mut reported) = (false, Vec::new());
     if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
         (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
     {
         let missed = plan_without_journal(policy, &visit.seen, |ctx| {
-            missed_with_voters(ctx, &voters, jobs, storages)
+            let of_jobs = jobs.iter().flat_map(|job| {
+                let missed = missed_with_voters(ctx, &voters, std::slice::from_ref(job), storages);
+                missed.into_iter().map(|block| (job.id.clone(), block))
+            });
+            Vec::from_iter(of_jobs)
         });
-        for one in missed {
+        for (job, one) in missed {
             collides = true;
+            reported.extend(one.host.map(|host| (job, host)));
             by.add(FindingState::Warning, (one.sentence, one.remedy.into()));
         }
     }
@@ -136,7 +141,8 @@ async fn backups(
     };
     for job in jobs.iter().filter(|job| job.enabled) {
         for host in affected_hosts(visit, policy, job) {
-            if covered(policy, &voters, host, job) {
+            let is_reported = reported.iter().any(|(id, of)| *id == job.id && of == host);
+            if is_reported || covered(policy, &voters, host, job) {
                 continue;
             }
             collides = true;

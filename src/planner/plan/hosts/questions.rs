@@ -235,7 +235,11 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
         // The usual voters are on at that time too, unless another host has the vote.
         let quorum = &ctx.quorum_hosts;
         let kept_on = |host: &HostName| quorum.keeps_on(host) && quorum.is_usual(host);
-        told.extend(missed.into_iter().filter(|one| !one.host.as_ref().is_some_and(kept_on)));
+        told.extend(
+            missed
+                .into_iter()
+                .filter(|block| block.guest.is_some() || !block.host.as_ref().is_some_and(kept_on)),
+        );
     }
     StageOutput { blocked: told, ..StageOutput::default() }
 }

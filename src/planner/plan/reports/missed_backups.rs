@@ -14,6 +14,7 @@ use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Serves};
 
 use super::forecast::for_guest;
+use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::{Blocked, Guest, blocked, paused};
@@ -60,6 +61,7 @@ pub fn missed_with_voters(
                 held_off(ctx, host, job, at).or_else(|| server_drained(ctx, host, job, at)),
             );
         }
+        missed.extend(server_outside_its_hours(ctx, job, at));
         let voters = voters.voters_at(policy, at);
         let others = policy.hosts().keys().filter(|host| !voters.contains(host));
         for host in others.filter(|host| sleeps_through(ctx, host, job, at)) {
@@ -75,13 +77,14 @@ pub fn missed_with_voters(
 /// its storage, or for guests that lie there.
 fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
-    let (Some(_), Some(storage)) = (settings, &job.storage) else { return false };
-    let waits = ctx.policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
+    if settings.is_none() || job.storage.is_none() {
+        return false;
+    }
     let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
     let covered = |guest: Guest<'_>| {
         here && job.whose.includes(guest.vmid, guest.pool.as_deref()) && stays(ctx, guest)
     };
-    (waits || ctx.policy.opening(host, at, &[]).is_some())
+    (is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some())
         && (sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered))
 }
 
@@ -89,12 +92,11 @@ fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timest
 fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
-    let waits = ctx.policy.backups(host).any(|(_, wanted)| wanted.storage == *storage);
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
     let serves = |guest: Guest<'_>| {
         guest.rule.is_some_and(|rule| rule.serves.contains(storage)) && stays(ctx, guest)
     };
-    waits && ctx.seen.is_machine(host)
+    (is_on_for(ctx, host, job) && ctx.seen.is_machine(host))
         || settings.serves.contains(&served)
         || ctx.guests_on(host).any(serves)
 }
@@ -162,14 +164,35 @@ fn server_drained(
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
 }
 
+/// A job that fails because the guest with its storage runs only in windows of its own.
+fn server_outside_its_hours(
+    ctx: &PlanContext<'_>,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Option<Blocked> {
+    let storage = job.storage.as_ref()?;
+    let server =
+        ctx.guests().find(|it| it.has_schedule() && it.served_storages().contains(storage))?;
+    let (guest, host, time) = (server.vmid, &server.host, format!("{at:.0}"));
+    let is_needed = active_users(ctx, guest).next().is_some() || serves_other_hosts(ctx, server);
+    let runs = is_needed || server.rule?.window_at(at).0.is_some() || is_on_for(ctx, host, job);
+    (!runs).then(|| blocked!("backup_missed/hours", host, guest, job = job.id, time, storage))
+}
+
+/// Whether a policy with `for_backups` has `host` on for a job.
+fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+    ctx.policy.backups(host).any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref())
+}
+
 /// Whether neither the policy nor a person has `host` on for the run of a job at this time.
 fn sleeps_through(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
     let (policy, record) = (ctx.policy, ctx.ledger.host(host));
     let may_sleep = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
     let is_kept_on = record.member && (record.drained().is_some() || record.frozen().is_some());
-    let is_woken =
-        policy.backups(host).any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref());
-    may_sleep && !is_kept_on && !is_woken && policy.opening(host, at, &[]).is_none()
+    may_sleep
+        && !is_kept_on
+        && !is_on_for(ctx, host, job)
+        && policy.opening(host, at, &[]).is_none()
 }
 
 /// A job that fails because `host`, or a guest that sleeps with it, serves its storage.
