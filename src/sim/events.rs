@@ -378,12 +378,12 @@ impl World {
         }
     }
 
-    /// A running guest can only migrate to a host that is on and stays on.
+    /// A running guest can only migrate to a host that is on, has quorum and stays on.
     fn can_take(&self, guest: Vmid, to: &HostName) -> bool {
         let running =
             self.guests.get(&guest).is_some_and(|there| there.run != GuestRunState::Stopped);
         let there = &self.hosts[to];
-        !running || (there.phase.api_answers() && there.asked_off.is_none())
+        !running || (there.phase.api_answers() && self.quorate(to) && there.asked_off.is_none())
     }
 
     /// Another program or a person starts an ordinary migration.
