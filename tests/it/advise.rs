@@ -576,3 +576,11 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
         assert_eq!(is_cheap, voters > 0, "{advice:#}");
     }
 }
+
+#[test]
+fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
+    let wiki = "  - { vmid: 104, kind: ct, name: wiki, host: host2, state: stopped, onboot: true, disks: [{ storage: local-zfs }] }\ntokens:";
+    let home = Home::of(&without_gpu().replace("tokens:", wiki));
+    let advice = home.advice(&["--yes", "--choose", "wiki=stop"]);
+    assert!(fate(&advice, 104).0 == "off" && hours_off(&advice) > 100.0, "{advice:#}");
+}

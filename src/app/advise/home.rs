@@ -86,7 +86,11 @@ impl Home {
         let guests = findings.seen.guests.iter().filter(|(_, look)| !look.template);
         let uses = guests.map(|(vmid, look)| {
             let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
-            let runs = findings.seen.is_member(&look.host) && look.status.may_run();
+            // "Start at boot" starts a stopped guest with the first wake of its host.
+            let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|it| it.onboot)
+                && policy.host(&look.host).is_some_and(|host| host.tier != Tier::Low);
+            let runs =
+                starts_at_boot || (findings.seen.is_member(&look.host) && look.status.may_run());
             let known =
                 history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
             let jobs = known.map(|known| jobs::times_of_load(&findings, *vmid, &known, &zone));
