@@ -416,6 +416,11 @@ pub const ROWS: &[Row] = &[
         "turn on Wake-on-LAN in the firmware; or use another card, a BMC or a smart plug",
     ),
     (
+        "wake_card/unlisted",
+        "the report of {host} has no physical card with its MAC address, so none was checked",
+        "`ethtool IFACE` on {host} should show `Wake-on: g`",
+    ),
+    (
         "wake_card/unknown",
         "the report of {host} does not say whether its card {card} is armed for Wake-on-LAN",
         "PVE reports that since 9.2.7; `ethtool {card}` on {host} should show `Wake-on: g`",

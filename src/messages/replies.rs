@@ -33,7 +33,7 @@ pub const ROWS: &[Row] = &[
     ("others/lease", "{by}'s lease of {host}{until}{because}", ""),
     ("others/button", "the lease of its power button{until}", ""),
     ("others/door", "the use of {by} on {host}", ""),
-    ("others/guest", "guest {guest} on {host}, started manually", ""),
+    ("others/guest", "the lease of guest {guest} on {host}, which was started manually", ""),
     ("undo/lease", "{host} stays on for {lease}", ""),
     ("undo/paused", "the schedule of {host} is paused as it was before", ""),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),

@@ -4,6 +4,11 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     ("step", "Step {number} of 5: {title}", ""),
+    (
+        "connected",
+        "{file} exists, so options such as --url, --clock and --wake-only have no effect. Change them in that file.",
+        "",
+    ),
     ("goes_on", "`spot setup` goes on from here when you run it again.", ""),
     (
         "interrupted",

@@ -144,6 +144,7 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("votes", "warning", "host2 can never be off", "spot quorum --advise"),
         ("wake_mac", "warning", "PVE would wake host2 at a8:a1:59:00:00:22", "--wakeonlan"),
         ("wake_mac", "fault", "host2 has no network card a8:a1:59:00:00:0f", "a8:a1:59:00:00:02"),
+        ("wake_card", "unknown", "no physical card with its MAC", "ethtool IFACE"),
         ("wake_proven", "warning", "is not proven", "ethtool -s IFACE wol g"),
         ("busy_while", "fault", "`sessions` gives no clear answer, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),

@@ -283,6 +283,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     let policy = host.text("etc/policies/home.yaml");
     let (code, said, ran) = host.setup(&["--grant=no", "--arm=no"]);
     assert_eq!((code, ran.as_str()), (0, "systemctl reload spot\n"), "{said}");
+    assert!(said.contains("--wake-only have no effect"), "{said}");
     assert_eq!(host.text("etc/spot.yaml"), armed.replace("\nmode: act", "\nmode: dry-run"));
     assert_eq!(host.text("etc/policies/home.yaml"), policy);
     assert_eq!(host.text("etc/credentials/page-password"), password);

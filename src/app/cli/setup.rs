@@ -152,6 +152,10 @@ pub async fn run(
 impl<S: LocalSystem> Setup<'_, S> {
     async fn take_steps(&mut self) -> anyhow::Result<Exit> {
         if self.file.exists() {
+            let AccessArgs { url, here, wake_only, clock, .. } = &self.args.access;
+            if [url, here, wake_only, clock].iter().any(|option| option.is_some()) {
+                say(&phrase!(SETUP, "connected", file = self.file.display()))?;
+            }
             self.ensure_service().await?;
         } else {
             heading(1, &phrase!(SETUP, "step/connect"))?;

@@ -144,8 +144,13 @@ fn card(
     record: Option<&HostRecord>,
     checks: &mut DoctorFindings,
 ) {
-    let Some(WakeCard { name: card, wol, .. }) = reported_card(visit, name, host) else { return };
     let mut by = checks.by(told!("wake_card", host = name));
+    let Some(WakeCard { name: card, wol, .. }) = reported_card(visit, name, host) else {
+        if !host.macs.is_empty() && visit.reports.get(name).is_some_and(Result::is_ok) {
+            by.unknown(told!("wake_card/unlisted", host = name));
+        }
+        return;
+    };
     let was_armed = record.is_some_and(|record| record.card.armed_for_last_wake);
     let is_only_way = host.wake.by.iter().all(|way| way == PACKET);
     match wol {
