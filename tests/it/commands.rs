@@ -140,9 +140,13 @@ fn the_host_that_a_drain_asks_to_wake_first_keeps_the_quorum() {
 #[test]
 fn a_lease_that_begins_soon_is_booked_with_a_warning_in_an_outage() {
     let lines = "settings: { signals: { mains: battery } }\nevents: [\
-        { at: 'Mon 09:01', policy: { policies: [{ name: ups, hosts: [host3], \
+        { at: 'Mon 09:00:30', up: host2, for: 20m }, \
+        { at: 'Mon 09:01', policy: { policies: [{ name: ups, hosts: [host2, host3], \
             rest_when: mains = battery }] } }, \
-        { at: 'Mon 09:08', up: host3, from: 'Mon 09:30', for: 1h, yes: true }]";
-    let replies = format!("{:?}", played_with(lines, false).replies.take());
-    assert!(replies.contains("Accepted") && replies.contains("will use the battery"), "{replies}");
+        { at: 'Mon 09:08', up: [host2, host3], from: 'Mon 09:30', for: 1h, yes: true }]";
+    let replies = format!("{:?}", played_with(lines, false).replies.take().pop());
+    for said in ["Accepted", "host2 will use the battery", "host3 is woken for a later lease only"]
+    {
+        assert!(replies.contains(said), "{replies}");
+    }
 }
