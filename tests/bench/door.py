@@ -137,8 +137,9 @@ def traffic():
 
 
 def built():
-    subprocess.run(["cargo", "build", "--locked", "--profile", "long"], cwd=ROOT, check=True)
-    return ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "long/spot"
+    build = "cargo bench --locked --profile measured --bench latency --no-run"
+    subprocess.run(build.split(), cwd=ROOT, check=True)
+    return ROOT / os.environ.get("CARGO_TARGET_DIR", "target") / "measured/spot"
 
 
 def main():

@@ -19,7 +19,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 TARGET = Path(os.environ.get("CARGO_TARGET_DIR", ROOT / "target")).absolute()
-SPOT = TARGET / "dist/spot"
+SPOT = TARGET / "measured/spot"
 PYTHON = TARGET / "proxlb/bin/python"
 PROXLB = "2.3.0"
 SECRET = "00000000-0000-0000-0000-000000000000"
@@ -158,7 +158,7 @@ def prepare():
     def run(*command):
         subprocess.run([str(part) for part in command], cwd=ROOT, stdout=sys.stderr, check=True)
 
-    run("cargo", "build", "--locked", "--profile", "dist")
+    run("cargo", "bench", "--locked", "--profile", "measured", "--bench", "latency", "--no-run")
     if not PYTHON.exists():
         run(sys.executable, "-m", "venv", PYTHON.parents[1])
     run(PYTHON, "-m", "pip", "install", "--quiet", f"proxlb=={PROXLB}")
