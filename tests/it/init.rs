@@ -48,6 +48,8 @@ pub struct Talking {
     heard: String,
     /// How much of its output has been answered.
     past: usize,
+    /// The line of the question that was answered last.
+    question: String,
 }
 
 impl Talking {
@@ -68,11 +70,14 @@ impl Talking {
                 }
             }
         });
-        Talking { child, bytes, heard: String::new(), past: 0 }
+        Talking { child, bytes, heard: String::new(), past: 0, question: String::new() }
     }
 
     /// Waits until the output contains `text` after the part already answered.
     pub fn says(&mut self, text: &str) {
+        // A question is drawn once more with its answer, and what is typed then is discarded.
+        let question = std::mem::take(&mut self.question);
+        assert!(!question.contains(text), "wait for what stands between the two `{text}` first");
         loop {
             if let Some(at) = self.heard[self.past..].find(text) {
                 self.past += at + text.len();
@@ -93,6 +98,7 @@ impl Talking {
     }
 
     pub fn answer(&mut self, text: &str) {
+        self.question = self.heard[..self.past].lines().last().unwrap_or_default().to_owned();
         let mut stdin = self.child.stdin.as_ref().expect("piped");
         stdin.write_all(format!("{text}\n").as_bytes()).expect("it listens");
     }
@@ -369,6 +375,7 @@ fn a_person_answers_at_a_terminal() {
             .env("NO_COLOR", "1")
             .env("TZ", "UTC")
             .env("COLUMNS", "1000")
+            .env("TERM", "xterm")
             .args(["-qefc", &line, "/dev/null"]),
     );
     for (question, answer) in [
@@ -399,7 +406,7 @@ fn a_person_answers_at_a_terminal() {
         ("Enter saves this as", "1"),
         ("When is host2 off?", ""),
         ("How many watts does host2 draw", "many"),
-        ("How many watts does host2 draw", "35"),
+        ("is not a power in watts … How many watts does host2 draw", "35"),
         ("Enter saves this as", "3"),
         ("What does a kWh cost", "0.25 CHF"),
         ("Enter saves this as here/policies/home.yaml", ""),

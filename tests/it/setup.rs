@@ -37,7 +37,7 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     // This Enter comes before the advice, and must not accept it.
     reply(&["runs as a dry run"], "");
     reply(&["Step 2 of 5", "Enter saves this as"], "99");
-    reply(&["Enter saves this as"], "1");
+    reply(&["type a number from 1 to", "Enter saves this as"], "1");
     reply(&["When is host2 off?"], "at night");
     reply(&["names no hours", "When is host2 off?"], "");
     reply(&["How many watts"], "");
