@@ -187,6 +187,11 @@ impl Policy {
         rules.filter_map(|rule| Some((rule.name.as_str(), rule.for_backups.as_ref()?)))
     }
 
+    /// Whether a rule has `host` on for the backups that go to `storage`.
+    pub fn is_on_for_backups(&self, host: &HostName, storage: &str) -> bool {
+        self.backups(host).any(|(_, wanted)| wanted.storage == storage)
+    }
+
     /// Every rule that keeps `host` on depending on a signal, provided that its own windows, if
     /// any, are open now.
     pub fn signalled(

@@ -188,10 +188,8 @@ fn affected_hosts<'a>(
 
 /// Whether a window, its vote or a policy for backups keeps `host` on at the next run of the job.
 fn covered(policy: &Policy, voters: &VoteOutlook, host: &HostName, job: &SurveyedJob) -> bool {
-    let for_backups = policy.rules().iter().any(|rule| {
-        let for_this = rule.for_backups.as_ref().map(|one| &one.storage) == job.storage.as_ref();
-        rule.hosts.contains(host) && rule.for_backups.is_some() && for_this
-    });
+    let for_backups =
+        job.storage.as_ref().is_some_and(|storage| policy.is_on_for_backups(host, storage));
     let next = job.next_run.and_then(spot_model::outside_time::from_seconds);
     let votes = next.is_some_and(|at| voters.voters_at(policy, at).contains(&host));
     for_backups || votes || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())

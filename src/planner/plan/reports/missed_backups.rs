@@ -93,9 +93,7 @@ fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) 
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-    let serves = |guest: Guest<'_>| {
-        guest.rule.is_some_and(|rule| rule.serves.contains(storage)) && stays(ctx, guest)
-    };
+    let serves = |guest: Guest<'_>| guest.served_storages().contains(storage) && stays(ctx, guest);
     (is_on_for(ctx, host, job) && ctx.seen.is_machine(host))
         || settings.serves.contains(&served)
         || ctx.guests_on(host).any(serves)
@@ -160,7 +158,7 @@ fn server_drained(
     let (record, storage) = (ctx.ledger.host(host), job.storage.as_ref()?);
     record.drained().filter(|_| record.member && ctx.now < at + BEGINS_WITHIN)?;
     let mut stopped = ctx.guests_on(host).filter(|guest| guest.status == RunState::Stopped);
-    let guest = stopped.find(|it| it.rule.is_some_and(|rule| rule.serves.contains(storage)))?.vmid;
+    let guest = stopped.find(|it| it.served_storages().contains(storage))?.vmid;
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
 }
 
@@ -181,7 +179,7 @@ fn server_outside_its_hours(
 
 /// Whether a policy with `for_backups` has `host` on for a job.
 fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
-    ctx.policy.backups(host).any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref())
+    job.storage.as_ref().is_some_and(|storage| ctx.policy.is_on_for_backups(host, storage))
 }
 
 /// Whether neither the policy nor a person has `host` on for the run of a job at this time.
