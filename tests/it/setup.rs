@@ -2,6 +2,8 @@
 //! `pveum`, `systemctl` and `/etc/pve` are stand-ins in a temporary folder.
 
 use std::fs;
+use std::io::{BufRead, BufReader, Write};
+use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::PermissionsExt;
 use std::path::PathBuf;
 use std::process::{Command, Stdio};
@@ -316,6 +318,41 @@ guests: [{ match: { name: router }, otherwise: shutdown }]
     assert!(said.contains("lacks Sys.PowerMgmt on /nodes/host2"), "{said}");
     let (_, said, ran) = host.setup(&["--grant=yes"]);
     assert!(ran.contains("modify /nodes/host2") && ran.contains("delete /nodes/host3"), "{said}");
+}
+
+/// The address of a signal that always reads `battery`.
+fn ups_on_battery() -> SocketAddr {
+    let server = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let at = server.local_addr().expect("it is bound");
+    std::thread::spawn(move || {
+        for peer in server.incoming().map_while(Result::ok) {
+            let head = BufReader::new(&peer).lines().map_while(Result::ok);
+            head.take_while(|line| !line.is_empty()).for_each(drop);
+            // The service may have ended.
+            let _gone = (&peer).write_all(b"HTTP/1.0 200 OK\r\nContent-Length: 7\r\n\r\nbattery");
+        }
+    });
+    at
+}
+
+#[test]
+fn the_question_about_a_test_wake_names_an_outage() {
+    let host = Host::of(WORLD_WITH_GUESTS);
+    let answers = ["--yes", "--test-wake=no", "--arm=no"];
+    let (code, said, _) = host.setup(&answers);
+    assert!(code == 0 && !said.contains("battery") && !said.contains("woken once"), "{said}");
+
+    let signal = format!("signals: {{ mains: {{ url: 'http://{}/' }} }}\n", ups_on_battery());
+    fs::write(host.path("etc/spot.yaml"), host.text("etc/spot.yaml") + &signal).expect("written");
+    let rest = "rest_when: { is: 'mains = battery', for: 1s }";
+    let policy = format!("policies: [{{ name: ups, hosts: [host3], {rest} }}]");
+    fs::write(host.path("etc/policies/ups.yaml"), policy).expect("written");
+    let mut systemctl = Command::new(host.path("bin/systemctl"));
+    systemctl.current_dir(host.path("")).arg("restart").status().expect("it runs");
+    let mut log = Talking::start(Command::new("tail").args(["-fn", "+1"]).arg(host.path("log")));
+    log.says("mains is battery");
+    let (_, said, _) = host.setup(&answers);
+    assert!(said.contains("(policy ups), and host3 will use the battery"), "{said}");
 }
 
 #[test]

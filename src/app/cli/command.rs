@@ -16,6 +16,7 @@ use anyhow::Context;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_messages::{Text, advice, phrase, reply};
+use spot_model::HostName;
 use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
@@ -257,12 +258,23 @@ async fn preview(
     Ok(seen)
 }
 
-/// What a command would do to the guests of each host; nothing if it would be refused.
-pub async fn effects(
-    command: &Command,
+/// What a person must know before agreeing to the test wake of one host.
+pub struct TestWakePreview {
+    pub effect: CommandPreview,
+    /// What speaks against the test, such as a UPS on battery.
+    pub warnings: Vec<Text>,
+}
+
+/// `None` if the test would be refused.
+pub async fn preview_test_wake(
+    host: &HostName,
     submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
-) -> anyhow::Result<Vec<CommandPreview>> {
-    Ok(preview(command, submit).await?.map(|shown| shown.effects).unwrap_or_default())
+) -> anyhow::Result<Option<TestWakePreview>> {
+    let test = Command::TestWake { host: host.clone() };
+    let Some(mut shown) = preview(&test, submit).await? else { return Ok(None) };
+    let of_every_test = [reply!("prove", host), reply!("dry/acts")];
+    shown.sentences.retain(|sentence| !of_every_test.contains(sentence));
+    Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
 }
 
 /// Waits until the service has read whether the host's network card is armed.

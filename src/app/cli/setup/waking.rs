@@ -4,10 +4,10 @@ use std::collections::BTreeSet;
 
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::{CommandPreview, OutcomeCode};
+use spot_planner::status::OutcomeCode;
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
-use crate::cli::command::{self, ProgressPrinter};
+use crate::cli::command::{self, ProgressPrinter, TestWakePreview};
 use crate::cli::query::{connect_service, with_remedy};
 use crate::cli::{Exit, doctor, output};
 use crate::config::Config;
@@ -26,7 +26,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let disarmed = self.check_cards().await?;
         heading(4, &phrase!(SETUP, "step/test"))?;
         let (status, config) = (self.status().await?, self.config()?);
-        let mut effects = Vec::new();
+        let mut tests = Vec::new();
         for (host, _) in self.sleepers.clone() {
             let is_proven = status.hosts.iter().any(|it| it.name == host && it.proven);
             if is_proven && tested == Tested::Skip {
@@ -34,21 +34,23 @@ impl<S: LocalSystem> Setup<'_, S> {
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
                 say(&phrase!(SETUP, "test/disarmed/later", host))?;
             } else {
-                effects.extend(preview(&config, &host).await?);
+                tests.extend(preview(&config, &host).await?);
             }
         }
-        if effects.is_empty() {
+        if tests.is_empty() {
             return Ok(());
         }
-        if !self.agrees_to_test(&effects)? {
+        if !self.agrees_to_test(&tests)? {
             return say(&phrase!(SETUP, "test/later"));
         }
-        let agreed: BTreeSet<Vmid> = effects.iter().flat_map(interrupted).collect();
-        for CommandPreview { host, .. } in &effects {
-            // Guests may have been started or moved since the question.
-            let Some(effect) = preview(&config, host).await? else { continue };
-            let has_changed = interrupted(&effect).any(|guest| !agreed.contains(&guest));
-            if !has_changed || self.agrees_to_test(&[effect])? {
+        let agreed: BTreeSet<Vmid> = tests.iter().flat_map(interrupted).collect();
+        for shown in &tests {
+            let host = &shown.effect.host;
+            // Since the question, guests may have been started or moved, or the mains have failed.
+            let Some(test) = preview(&config, host).await? else { continue };
+            let has_changed = interrupted(&test).any(|guest| !agreed.contains(&guest))
+                || test.warnings.iter().any(|warning| !shown.warnings.contains(warning));
+            if !has_changed || self.agrees_to_test(&[test])? {
                 test_wake(&config, host).await?;
             }
         }
@@ -87,21 +89,22 @@ impl<S: LocalSystem> Setup<'_, S> {
         Ok(self.ask.decide("--test-disarmed", &question, None)? == Some(true))
     }
 
-    fn agrees_to_test(&mut self, effects: &[CommandPreview]) -> anyhow::Result<bool> {
-        say(&phrase!(SETUP, "test/what", hosts = list(effects.iter().map(|it| &it.host))))?;
-        for effect in effects {
+    fn agrees_to_test(&mut self, tests: &[TestWakePreview]) -> anyhow::Result<bool> {
+        say(&phrase!(SETUP, "test/what", hosts = list(tests.iter().map(|it| &it.effect.host))))?;
+        for TestWakePreview { effect, warnings } in tests {
             let empty = || phrase!(SETUP, "test/no_guests", host = effect.host);
             say(&format!("  {}", effect.of_guests().unwrap_or_else(empty)))?;
+            warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
         }
         self.consent("--test-wake", self.args.test_wake, &phrase!(SETUP, "test/ask"))
     }
 }
 
-/// What a test wake would do to the guests; `None`, with the reason printed, if it cannot succeed.
-async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<CommandPreview>> {
+/// What a test wake would do; `None`, with the reason printed, if it cannot succeed.
+async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<TestWakePreview>> {
     let test = Command::TestWake { host: host.clone() };
     let submit = async |command: Command, confirmed: bool| submit(config, command, confirmed).await;
-    let Some(effect) = command::effects(&test, &submit).await?.pop() else {
+    let Some(shown) = command::preview_test_wake(host, &submit).await? else {
         if let CommandReply::Refused { sentence, remedy } =
             submit(Command::Preview { of: Box::new(test) }, false).await?
         {
@@ -109,15 +112,16 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Comm
         }
         return Ok(None);
     };
+    let effect = &shown.effect;
     if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
         say(&phrase!(SETUP, "test/refused", host, why = effect.sentences().join("; ")))?;
         return Ok(None);
     }
-    Ok(Some(effect))
+    Ok(Some(shown))
 }
 
-fn interrupted(effect: &CommandPreview) -> impl Iterator<Item = Vmid> {
-    effect.guests.iter().filter(|guest| guest.interrupted()).map(|guest| guest.guest)
+fn interrupted(test: &TestWakePreview) -> impl Iterator<Item = Vmid> {
+    test.effect.guests.iter().filter(|guest| guest.interrupted()).map(|guest| guest.guest)
 }
 
 async fn submit(
