@@ -127,6 +127,9 @@ impl ChangeDetector<'_> {
         } else if self.is_standalone_in_an_outage(host) {
             // No other host keeps the tasks of a standalone one, so only the UPS explains its end.
             LeaveCause::OnBattery
+        } else if self.is_standalone(host) && self.ledger.host(host).drained().is_some() {
+            // Its owner has drained it to shut it down or to reboot it.
+            LeaveCause::ByOthers
         } else {
             LeaveCause::Vanished
         }
@@ -184,9 +187,12 @@ impl ChangeDetector<'_> {
         (!needed || self.on_battery(host)).then_some(self.at)
     }
 
-    fn is_standalone_in_an_outage(&self, host: &HostName) -> bool {
+    fn is_standalone(&self, host: &HostName) -> bool {
         self.seen.standalone.as_ref().is_some_and(|standalone| standalone.host == *host)
-            && (self.on_battery(host) || outage::any_ups_on_battery(self.seen))
+    }
+
+    fn is_standalone_in_an_outage(&self, host: &HostName) -> bool {
+        self.is_standalone(host) && (self.on_battery(host) || outage::any_ups_on_battery(self.seen))
     }
 
     fn on_battery(&self, host: &HostName) -> bool {
