@@ -5,6 +5,7 @@
 
 mod announced;
 mod another_hour;
+mod guests_in_use;
 mod one_subject;
 mod outlook;
 mod public_certificate;

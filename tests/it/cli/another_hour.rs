@@ -40,7 +40,7 @@ fn ntfy() -> (SocketAddr, Receiver<Value>) {
     (at, messages)
 }
 
-fn request(page: SocketAddr, method: &str, path: &str) -> String {
+pub fn request(page: SocketAddr, method: &str, path: &str) -> String {
     let mut stream = TcpStream::connect(page).expect("it listens");
     stream.set_read_timeout(Some(LIMIT)).expect("a limit");
     let head = "Host: spot.example.org\r\nConnection: close\r\nContent-Length: 0";

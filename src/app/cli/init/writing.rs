@@ -349,3 +349,41 @@ fn quoted(path: &Path) -> String {
     let plain = |b: u8| b.is_ascii_alphanumeric() || b"/._-".contains(&b);
     if text.bytes().all(plain) { text } else { format!("'{}'", text.replace('\'', "''")) }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_public_certificate_is_named_and_not_pinned() {
+        let pin = ["AB"; 32].join(":");
+        let host = |name: &str, certificate_name: Option<&str>| HostAnswers {
+            name: name.into(),
+            url: format!("https://{name}:8006"),
+            pin: pin.parse().ok(),
+            certificate_name: certificate_name.map(str::to_owned),
+            tier: Tier::Low,
+            macs: Vec::new(),
+            enforce: false,
+            online: true,
+            votes: Some(1),
+            serves: Vec::new(),
+        };
+        let answers = InitAnswers {
+            cluster: "homelab".into(),
+            standalone: false,
+            hosts: vec![host("host1", Some("pve1.example.org")), host("host2", None)],
+            authority: None,
+            token: "spot@pve!spot".into(),
+            here: SpotLocation::Outside,
+            wake_only: None,
+            clock_trusted: false,
+            timezone: "UTC".into(),
+        };
+        let text = InitPaths::of(Path::new("spot.yaml"), None, None).spot_yaml(&answers);
+        let written: serde_yaml::Value = serde_yaml::from_str(&text).unwrap();
+        let hosts = &written["hosts"];
+        assert_eq!(hosts["host1"]["certificate_name"], "pve1.example.org");
+        assert!(hosts["host1"]["pins"].is_null() && hosts["host2"]["pins"][0] == pin, "{text}");
+    }
+}
