@@ -1,5 +1,6 @@
 //! The hosts from which the voters are chosen, and whether hosts may take turns at all.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -84,11 +85,10 @@ impl<'a> Candidates<'a> {
     /// are free. The other hosts remain candidates only if they may be called.
     fn weigh(&mut self, ctx: &PlanContext<'a>, on: &[&'a HostName]) {
         let turns_allowed = turns_are_safe(ctx);
-        for &host in on {
-            let stay = Stay::foresee(ctx, host, self.handover_takes);
-            if self.only_stands_in(ctx, host, stay, on) {
-                self.stand_ins.insert(host);
-            }
+        let stays = on.iter().map(|&host| (host, Stay::foresee(ctx, host, self.handover_takes)));
+        let stays = Vec::from_iter(stays);
+        self.stand_ins = self.find_stand_ins(ctx, &stays);
+        for (host, stay) in stays {
             match vote_cost(&self.describe(ctx, host, stay), turns_allowed) {
                 VoteCost::Unsuitable => continue,
                 VoteCost::Free => _ = self.free.insert(host),
@@ -101,23 +101,28 @@ impl<'a> Candidates<'a> {
         });
     }
 
-    /// Whether `host` has the vote in place of a usual voter that is `on` and could have it, and
-    /// did not take it for a turn of two hours.
-    fn only_stands_in(
-        &self,
-        ctx: &PlanContext<'_>,
-        host: &HostName,
-        stay: Stay,
-        on: &[&HostName],
-    ) -> bool {
+    /// The hosts that have the vote in place of a usual voter that is `on` and could have it, and
+    /// did not take it for a turn of two hours. No more votes are given back than have returned.
+    fn find_stand_ins(&self, ctx: &PlanContext<'_>, on: &[(&'a HostName, Stay)]) -> Hosts<'a> {
         let quorum = &ctx.quorum_hosts;
-        let mut replaced = on.iter().filter(|other| {
-            let stays_in_service = !kept_off(ctx, other) && !ctx.is_leaving(other);
-            quorum.is_usual(other) && !self.voters.contains(**other) && stays_in_service
-        });
-        self.voters.contains(host)
-            && !quorum.is_usual(host)
-            && replaced.any(|usual| !rests_for_a_turn(ctx, usual, stay))
+        let returned = Vec::from_iter(on.iter().map(|(host, _)| *host).filter(|host| {
+            let stays_in_service = !kept_off(ctx, host) && !ctx.is_leaving(host);
+            quorum.is_usual(host) && !self.voters.contains(host) && stays_in_service
+        }));
+        let mut dearer_voters = on.to_vec();
+        dearer_voters.retain(|(host, _)| self.voters.contains(host) && !quorum.is_usual(host));
+        // The dearest host that could soon go off is relieved first.
+        dearer_voters
+            .sort_by_key(|(host, stay)| (stay.expected.is_long(), Reverse(self.costs[host])));
+        let (mut stand_ins, mut votes_given_back) = (Hosts::new(), 0);
+        for (host, stay) in dearer_voters {
+            let replaced = returned.iter().filter(|usual| !rests_for_a_turn(ctx, usual, stay));
+            if votes_given_back < replaced.map(|usual| votes_of(ctx, usual)).sum() {
+                votes_given_back += votes_of(ctx, host);
+                stand_ins.insert(host);
+            }
+        }
+        stand_ins
     }
 
     /// The facts about a host by which [`vote_cost`] decides.
