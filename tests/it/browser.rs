@@ -16,6 +16,7 @@ use fantoccini::wd::{Capabilities, WebDriverCompatibleCommand};
 use fantoccini::{Client, ClientBuilder, Locator};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 use url::{ParseError, Url};
@@ -88,9 +89,7 @@ impl Home {
         let yaml: Vec<&str> =
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
         // The page must have the same address after a restart, so its port is chosen once.
-        let free = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let address = free.local_addr().expect("it is bound").to_string();
-        drop(free);
+        let address = free_address().to_string();
         let page = format!("page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}");
         write("spot.yaml", &format!("{}\n{page}\n", yaml.join("\n")));
         let mut home = Home { folder, _cluster: cluster, service: None, address };
@@ -226,9 +225,16 @@ impl Browser {
         panic!("never said {text}: {}", shown.as_str().unwrap_or_default());
     }
 
+    /// A live update may replace the element between finding and clicking it.
     async fn click(&self, selector: &str) {
-        let element = self.client.find(Locator::Css(selector)).await.expect(selector);
-        element.click().await.expect(selector);
+        for _ in 0..10 {
+            let element = self.client.find(Locator::Css(selector)).await.expect(selector);
+            match element.click().await {
+                Err(error) if error.is_stale_element_reference() => {}
+                clicked => return clicked.expect(selector),
+            }
+        }
+        panic!("{selector} is replaced before each click");
     }
 
     async fn log_in(&self, home: &Home) {

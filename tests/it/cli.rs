@@ -284,7 +284,7 @@ fn a_host_is_woken_and_powered_off_by_commands() {
 #[test]
 fn a_lease_is_booked_for_later_and_released() {
     let home = Home::new();
-    let later = ["up", "host3", "--from", "23:00", "--until", "01:00"];
+    let later = ["up", "host3", "--from", "tomorrow 23:00", "--until", "01:00"];
     let (code, _, err) = home.spot(&later);
     assert!(code == 2 && err.contains("no service runs"), "{code}: {err}");
     // A time of day is typed by the real clock.

@@ -15,6 +15,7 @@ use std::sync::mpsc::channel;
 use std::time::Duration;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
@@ -505,11 +506,7 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     assert!(repository.commit("as it was").0);
     let home = Home::new("");
     let config = home.folder.path().join("spot.yaml");
-    let page = {
-        // The port was free a moment ago, and no other process takes one here.
-        let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
-        listener.local_addr().expect("bound")
-    };
+    let page = free_address();
     let text = fs::read_to_string(&config).expect("there");
     let git = format!(
         "policies:\n  git: {}\n  every: 1h\n  hook: {{ env: HOOK_SECRET }}\n\

@@ -217,7 +217,7 @@ fn a_renewed_certificate_is_reported_with_the_line_to_add() {
         line.split('"').nth(3).expect("a pin").to_owned()
     };
     let (first, second) = (pin("  host1:"), pin("  host2:"));
-    let old = format!("{}:AB", &second[..92]);
+    let old = ["AB"; 32].join(":");
     home.configure(&home.config.replace(&second, &old));
     let (code, said) = home.doctor(&[]);
     assert_eq!(code, 1, "{said}");

@@ -24,6 +24,7 @@ use spot_backend::Clock;
 use spot_planner::ledger::Entry;
 use spot_planner::status::DoorState;
 use spot_policy::text::PolicyFile;
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
@@ -99,7 +100,7 @@ impl Home {
         let yaml: Vec<&str> =
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
         assert!(yaml.iter().any(|line| line.starts_with("wake_only")), "{yaml:?}");
-        let spot_at = free();
+        let spot_at = free_address();
         let more = format!(
             "page: {{ listen: '{spot_at}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}"
         );
@@ -145,11 +146,6 @@ fn spot(folder: &Path) -> Command {
     let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
     command.current_dir(folder).env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
     command
-}
-
-fn free() -> SocketAddr {
-    let free = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-    free.local_addr().expect("it is bound")
 }
 
 /// The service in the guest.
@@ -282,7 +278,7 @@ fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> Strin
 }
 
 fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
-    let (at, folder) = (free(), home.folder.path());
+    let (at, folder) = (free_address(), home.folder.path());
     let scratch: String = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"]
         .map(|kind| format!("{kind}_temp_path {}/{kind};\n", folder.display()))
         .concat();
@@ -299,7 +295,7 @@ fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
 }
 
 fn caddy(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
-    let (at, folder) = (free(), home.folder.path());
+    let (at, folder) = (free_address(), home.folder.path());
     let text = format!("{{\n    admin off\n}}\n{}", lines("caddyfile", at, home, model));
     fs::write(folder.join("Caddyfile"), text).expect("written");
     let mut command = Command::new("/usr/bin/caddy");
@@ -487,7 +483,7 @@ fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: 
 
 #[test]
 fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
-    let (listen, model) = (free(), Model::start());
+    let (listen, model) = (free_address(), Model::start());
     let home = Home::with(&format!(
         "llm: {{ guest: 200, token: {{ env: DOOR_TOKEN }}, ignore: 192.0.2.0/29 }}, \
          raw: {{ guest: 200, listen: '{listen}', to: '{}', ignore: 127.0.0.1 }}",
@@ -542,7 +538,7 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
         let answer = get(home.spot, path, &token);
         assert!([403, 404].contains(&answer.status), "{path} {token}: {}", answer.head);
     }
-    assert_eq!(home.look(&["status"])["doors"][0]["state"], "closed");
+    assert_eq!(home.until(|status| status["quorate"] == true)["doors"][0]["state"], "closed");
     assert_eq!(home.count("lease_granted"), 0);
     let odd = get(home.spot, &format!("/door/llm?token={TOKEN}&wait=soon"), "");
     assert_eq!((odd.status, home.count("lease_granted")), (400, 0), "{}", odd.body);
@@ -556,7 +552,7 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
 
 #[test]
 fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
-    let (listen, to) = (free(), free());
+    let (listen, to) = (free_address(), free_address());
     let home =
         Home::with(&format!("ssh: {{ host: host3, listen: '{listen}', to: '{to}', idle: 1m }}"));
     assert_eq!(get(home.spot, "/door/ssh?token=", "").status, 403, "it has no route");
@@ -590,7 +586,8 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
 
 #[test]
 fn a_door_whose_service_is_down_closes_no_other() {
-    let (dead, healthy, nobody, model) = (free(), free(), free(), Model::start());
+    let (dead, healthy, nobody, model) =
+        (free_address(), free_address(), free_address(), Model::start());
     let door =
         |name, listen, to| format!("{name}: {{ host: host1, listen: '{listen}', to: '{to}' }}");
     let mut home =
@@ -643,7 +640,7 @@ fn in_a_dry_run_a_door_promises_no_start() {
 
 #[test]
 fn a_door_waits_until_its_service_answers() {
-    let service = free();
+    let service = free_address();
     let door = |name, answers: String| {
         format!("{name}: {{ guest: 200, token: {{ env: DOOR_TOKEN }}, answers: '{answers}' }}")
     };

@@ -28,6 +28,7 @@ use spot_model::{HostName, Moment, Observation, Question};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Status};
 use spot_policy::text::PolicyFile;
+use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 
 const DAY: Duration = Duration::from_secs(24 * 3600);
@@ -202,8 +203,7 @@ async fn shows(link: &RealLink, setup: &MachinesConfig, way: &str, off: bool) {
 #[ignore = "needs sushy-tools; tests/run installs it"]
 async fn redfish_switches_on_a_system_of_sushy() {
     let folder = TempDir::new().expect("a folder");
-    let port =
-        TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("a port").port();
+    let port = free_address().port();
     let users = write(
         &folder,
         "users",
@@ -700,7 +700,7 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
         fs::remove_file(folder.path().join("state/journal.db.lock")).expect("it is there");
         fs::create_dir(folder.path().join(obstacle)).expect("the folder is ours");
 
-        let silent = TcpListener::bind("127.0.0.1:0").and_then(|it| it.local_addr()).expect("port");
+        let silent = free_address();
         let (pin, url) = ("00".repeat(32), &socket.url);
         let config = format!(
             "hosts: {{ host1: {{ url: 'https://{silent}', pins: ['{pin}'] }} }}\n\

@@ -11,6 +11,7 @@ use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 
 /// Longer than any step takes, even on a busy machine.
@@ -105,9 +106,7 @@ fn names_are_escaped_in_terminal_page_log_and_metrics() {
     cluster.says("serving until");
     let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
     let yaml: Vec<&str> = yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-    let free = std::net::TcpListener::bind("127.0.0.1:0").expect("a port is free");
-    let address = free.local_addr().expect("it is bound").to_string();
-    drop(free);
+    let address = free_address().to_string();
     write("spot.yaml", &format!("{}\npage: {{ listen: '{address}' }}\n", yaml.join("\n")));
     let clock = format!("{START}@{SPEED}");
     let mut service = Running::start(spot(folder.path()).args([

@@ -10,6 +10,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 
 /// Debian's own program, whichever `python3` is first on the path.
@@ -23,9 +24,7 @@ struct Server {
 impl Server {
     /// Starts a server that stores its mails in `post`; it answers once this returns.
     fn start(folder: &Path, arguments: &[&str]) -> Server {
-        let free = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let port = free.local_addr().expect("it is bound").port();
-        drop(free);
+        let port = free_address().port();
         let post = fs::File::create(folder.join("post")).expect("a file");
         let child = Command::new(SERVER)
             .current_dir(folder)

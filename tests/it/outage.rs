@@ -6,7 +6,7 @@
 //! test prints a message, and `tests/run` counts it as skipped.
 
 use std::fs;
-use std::net::{SocketAddr, TcpListener};
+use std::net::SocketAddr;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::process::CommandExt;
 use std::path::Path;
@@ -18,6 +18,7 @@ use spot::config::Config;
 use spot::story::{Story, block_on_local, judge, no_bundles, record};
 use spot_model::SignalValues;
 use spot_policy::text::PolicyFile;
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
@@ -41,8 +42,7 @@ struct Ups {
 
 impl Ups {
     fn new() -> Ups {
-        let free = TcpListener::bind("127.0.0.1:0").expect("a port is free");
-        let at = free.local_addr().expect("it is bound");
+        let at = free_address();
         let ups = Ups { folder: tempfile::tempdir().expect("a folder"), at };
         let folder = ups.folder.path();
         fs::set_permissions(folder, fs::Permissions::from_mode(0o777)).expect("it is ours");

@@ -9,7 +9,7 @@
 
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{TcpListener, TcpStream};
+use std::net::TcpStream;
 use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
@@ -17,6 +17,7 @@ use std::process::{Command, Output, Stdio};
 use std::sync::mpsc::channel;
 use std::time::Duration;
 
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
@@ -167,8 +168,7 @@ impl Home {
         let yaml = self.cluster.seen.iter().skip_while(|line| *line != "hosts:");
         let lines: Vec<&str> =
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        let unused = TcpListener::bind("127.0.0.1:0").expect("a port");
-        let unused = unused.local_addr().expect("bound");
+        let unused = free_address();
         let git = format!(
             "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
             self.path("repository").display()

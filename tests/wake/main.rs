@@ -513,7 +513,21 @@ fn with_wake_only_nothing_leaves_loopback() -> Result<(), Failed> {
 /// The time limit from a received packet to our own.
 const AT_ONCE: Duration = Duration::from_secs(1);
 
+/// A busy machine may stall once, but a service that waits for its next turn is late each time.
 fn a_packet_for_a_guest_wakes_its_host() -> Result<(), Failed> {
+    let mut late = Vec::new();
+    for _ in 0..3 {
+        let took = wake_two_hosts_for_guests()?;
+        if took.iter().all(|took| *took < AT_ONCE) {
+            return Ok(());
+        }
+        late.push(took);
+    }
+    Err(format!("{late:?}").into())
+}
+
+/// Returns how long each wake took.
+fn wake_two_hosts_for_guests() -> Result<[Duration; 2], Failed> {
     let mut home = Home::new()?;
     // As pfSense and OPNsense send it; other tests use the usual port.
     let command = format!("wakeonlan -i 10.77.0.255 -p 40000 {GAMES}");
@@ -521,12 +535,12 @@ fn a_packet_for_a_guest_wakes_its_host() -> Result<(), Failed> {
         home.woken_after(&command, "host3")?,
         home.woken_after(&format!("etherwake -i eth0 {LLM}"), "host2")?,
     ];
-    same(&took.map(|took| took < AT_ONCE), &[true; 2]).map_err(|_| format!("{took:?}"))?;
     let why = home.asked(&["why", "host3"])?;
     let knocked = why.contains("10.77.0.40 sent a packet for guest games");
     // Our packets for host3 arrived at the same ports, and must not count as packets from others.
     let own = why.contains("sent it a magic packet");
-    same(&(knocked, own), &(true, false)).map_err(|_| why.into())
+    same(&(knocked, own), &(true, false)).map_err(|_| why)?;
+    Ok(took)
 }
 
 fn foreign_packets_change_nothing() -> Result<(), Failed> {

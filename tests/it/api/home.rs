@@ -2,12 +2,13 @@
 
 use std::fs;
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpListener, TcpStream};
+use std::net::{SocketAddr, TcpStream};
 use std::path::Path;
 use std::process::Command;
 use std::time::Duration;
 
 use serde_json::{Value, json};
+use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
 
@@ -86,8 +87,7 @@ impl Home {
             yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
         let yaml = yaml.join("\n");
         assert!(yaml.contains("wake_only"), "{yaml}");
-        let free = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr());
-        let address = free.expect("a port is free");
+        let address = free_address();
         let page = format!(
             "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  private: true\n  \
              tokens:\n    anna: {{ env: OF_ANNA }}\n    ci: {{ env: OF_CI }}\n    \

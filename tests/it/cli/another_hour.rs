@@ -7,6 +7,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use serde_json::Value;
+use spot_testkit::ports::free_address;
 
 use super::{Home, WORLD};
 
@@ -54,7 +55,7 @@ pub fn request(page: SocketAddr, method: &str, path: &str) -> String {
 fn the_link_of_a_notification_keeps_its_host_on_once_and_is_shown_nowhere_else() {
     let home = Home::of(&WORLD.replacen(", state: off", "", 1), POLICY);
     let (ntfy, messages) = ntfy();
-    let page = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
+    let page = free_address();
     home.configure(|config| {
         format!(
             "{config}page: {{ listen: '{page}', url: 'https://spot.example.org' }}\n\

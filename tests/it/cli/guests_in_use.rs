@@ -1,6 +1,6 @@
 //! What the commands and the web UI say of a guest that is in use, and of the one that it needs.
 
-use std::net::TcpListener;
+use spot_testkit::ports::free_address;
 
 use super::Home;
 use super::another_hour::request;
@@ -34,7 +34,7 @@ guests:
 #[test]
 fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     let home = Home::of(WORLD, POLICY);
-    let page = TcpListener::bind("127.0.0.1:0").and_then(|free| free.local_addr()).expect("a port");
+    let page = free_address();
     home.configure(|config| {
         format!("{config}page: {{ listen: '{page}', url: 'https://spot.example.org' }}\n")
     });

@@ -9,6 +9,7 @@ use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
 use serde_json::Value;
+use spot_testkit::ports::free_address;
 
 use super::{Home, POLICY, Shape, WORLD};
 
@@ -37,7 +38,8 @@ fn metrics(mut stream: &TcpStream, password: &str) -> String {
 #[test]
 fn a_reload_keeps_leases_and_connections_at_doors() {
     let home = Home::new();
-    let ((behind, to), page, door, added) = (listener(), listener().1, listener().1, listener().1);
+    let ((behind, to), page, door, added) =
+        (listener(), free_address(), free_address(), free_address());
     let configure = |password: &str, doors: &[SocketAddr]| {
         fs::write(home.path("password"), password).expect("written");
         fs::set_permissions(home.path("password"), fs::Permissions::from_mode(0o600)).expect("set");
@@ -107,7 +109,7 @@ fn a_faulty_file_changes_nothing_and_commands_still_work() {
 
 #[test]
 fn a_token_whose_file_was_deleted_stops_working_and_a_failed_reload_says_so() {
-    let (home, page) = (Home::new(), listener().1);
+    let (home, page) = (Home::new(), free_address());
     let tokens = ["ci", "phone", "tablet"];
     for name in tokens {
         fs::write(home.path(name), format!("the-secret-of-the-{name}")).expect("written");
@@ -224,7 +226,7 @@ hosts:
   host2: { tier: high, mac: 'a8:a1:59:00:00:02', busy_while: [used], after_on: back }
 ";
     let home = Home::of(WORLD, POLICY);
-    let ((web, paths), page) = (web_server(), listener().1);
+    let ((web, paths), page) = (web_server(), free_address());
     let configure = |version: &str| {
         let ((broker, at), token) = (listener(), format!("the-{version}-token-of-ci"));
         fs::write(home.path("ci"), token).expect("written");
