@@ -398,6 +398,22 @@ hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00',
 }
 
 #[test]
+fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
+    let guests = "
+  - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
+  - { vmid: 112, kind: ct, name: film, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
+tokens:";
+    let home = Home::of(&without_gpu().replace("\ntokens:", guests));
+    let options = ["--yes", "--choose", "truenas=stop", "--needed-by", "truenas=film"];
+    let summary = home.advice(&options)["summary"].to_string();
+    assert!(!summary.contains("moved_once"), "{summary}");
+    assert!(summary.contains("It could sleep with `--choose 112=stop`."), "{summary}");
+
+    let followed = home.advice(&[&options[..], &["--choose", "112=stop"]].concat());
+    assert!(hours_off(&followed) > 100.0, "{followed:#}");
+}
+
+#[test]
 fn a_nas_a_player_and_a_recorder_get_their_rules_commands_and_door() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }

@@ -62,9 +62,17 @@ pub struct StuckGuest {
     pub declines_proposal: bool,
     /// It is left as it is only because its host stays on anyway.
     pub is_left_alone: bool,
+    /// It needs a guest that is to stop with its host. Elsewhere it would keep both running.
+    pub needs_guest_that_stops: bool,
 }
 
 impl StuckGuest {
+    /// Whether a choice is possible, and the guest no longer keeps its host on after it.
+    pub fn frees_host_by(&self, kind: ChoiceKind) -> bool {
+        let is_in_vain = self.needs_guest_that_stops && kind != ChoiceKind::Stop;
+        self.possible.contains(&kind) && kind != ChoiceKind::Keep && !is_in_vain
+    }
+
     pub fn is_moved_by_spot(&self, mover: Mover) -> bool {
         let has_its_rule = self.present == ChoiceKind::MoveOnce;
         self.chosen == ChoiceKind::MoveOnce && (has_its_rule || mover == Mover::Spot)
@@ -107,6 +115,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
         chosen: present,
         declines_proposal: false,
         is_left_alone: false,
+        needs_guest_that_stops: false,
     }
 }
 

@@ -11,6 +11,7 @@ use spot_model::{HostName, Vmid};
 
 use super::answers::{Answers, ChoiceKind, Mover};
 use super::choices::{self, Care, StuckGuest};
+use super::dependencies::DeclaredNeeds;
 use super::home::{Home, forecasts};
 use super::needs::HostNeeds;
 use super::roles::EssentialRole;
@@ -56,6 +57,7 @@ pub(super) struct Deciding<'a> {
     pub home: &'a Home,
     pub answers: &'a Answers,
     pub needs: &'a [HostNeeds],
+    pub dependencies: &'a DeclaredNeeds,
     pub votes: &'a VoteAdvice,
 }
 
@@ -63,6 +65,7 @@ impl Deciding<'_> {
     /// Sets the choice of every guest.
     pub fn decide(&self, all: &mut [StuckGuest]) -> Result<(), String> {
         let answered = self.apply_answers(all)?;
+        self.dependencies.mark_users_of_stopped_guests(all);
         if !self.answers.takes_proposal {
             return Ok(());
         }
@@ -174,7 +177,7 @@ impl Deciding<'_> {
             None => &[MoveOnce],
         };
         let mut allowed = in_order.iter().filter(|kind| may_move_for_good || **kind != MoveOnce);
-        allowed.find(|kind| guest.possible.contains(kind)).copied().unwrap_or(Keep)
+        allowed.find(|kind| guest.frees_host_by(**kind)).copied().unwrap_or(Keep)
     }
 }
 

@@ -141,6 +141,16 @@ impl DeclaredNeeds {
         self.needs.iter().filter(|(_, it)| it.contains(&server)).map(|(vmid, _)| *vmid).collect()
     }
 
+    /// Sets `needs_guest_that_stops` by the choices that have been made so far.
+    pub(super) fn mark_users_of_stopped_guests(&self, guests: &mut [StuckGuest]) {
+        let stopped = guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
+        let hosts = BTreeMap::from_iter(stopped.map(|guest| (guest.vmid, guest.host.clone())));
+        for guest in guests {
+            let mut needed = self.needs.get(&guest.vmid).into_iter().flatten();
+            guest.needs_guest_that_stops = needed.any(|vmid| hosts.get(vmid) == Some(&guest.host));
+        }
+    }
+
     /// The NFS and SMB storages that would keep their stopped server running, because other hosts
     /// mount them. Each comes with the host of its server.
     pub(super) fn mounted_elsewhere<'a>(

@@ -257,7 +257,7 @@ impl Telling<'_> {
             [ChoiceKind::MoveOnce, ChoiceKind::Stop, ChoiceKind::Move, ChoiceKind::Restart];
         let mut changes: BTreeMap<ChoiceKind, Vec<String>> = BTreeMap::new();
         for guest in holders {
-            match MILDEST_FIRST.into_iter().find(|kind| guest.possible.contains(kind)) {
+            match MILDEST_FIRST.into_iter().find(|kind| guest.frees_host_by(*kind)) {
                 Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
                 None => {
                     return phrase!(

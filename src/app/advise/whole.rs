@@ -35,6 +35,7 @@ impl WholeAdvice {
         let dependencies = DeclaredNeeds::of(home, &answers);
         let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
         deciding::find_possible(home, &mut guests);
+        dependencies.mark_users_of_stopped_guests(&mut guests);
         let needs = needs::of(home, &answers, &choices::moved(&guests));
         let policy = home.policy.clone();
         WholeAdvice {
@@ -54,7 +55,8 @@ impl WholeAdvice {
         let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
         deciding::find_possible(home, &mut guests);
         let needs = needs::of(home, answers, &Default::default());
-        Deciding { home, answers, needs: &needs, votes: &votes }.decide(&mut guests)?;
+        Deciding { home, answers, needs: &needs, dependencies: &dependencies, votes: &votes }
+            .decide(&mut guests)?;
         dependencies.add_likely_users(home, answers, &guests);
         let needs = needs::of(home, answers, &choices::moved(&guests));
         let doors = doors::proposed(home, answers, &needs, &guests)?;
