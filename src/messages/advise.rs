@@ -106,7 +106,7 @@ pub const ROWS: &[Row] = &[
         "The history shows no load. A quiet service such as DNS may still be needed all the time.",
         "",
     ),
-    ("group/together", "The figures are for all {count} together.", ""),
+    ("group/together", "The figures are for these {count} guests together.", ""),
     ("choice/move", "Move it with its disks: {gib} GiB and about {minutes} min each way.", ""),
     (
         "choice/replicate",
@@ -341,7 +341,7 @@ pub const ROWS: &[Row] = &[
     ("line/held", "kept on by {guests}", ""),
     ("line/takes_turns", "{hours}, as long as the quorum does not need it", ""),
     ("line/runs_on", "It keeps running on {host}.", ""),
-    ("line/left_alone", "It keeps running, because {host} stays on anyway.", ""),
+    ("line/left_alone", "It is left as it is, because {host} stays on anyway.", ""),
     ("line/on_demand", "It runs when you start it, and {host} stays on while you use it.", ""),
     ("line/keeps_on", "It keeps running, and keeps {host} on.", ""),
     ("line/off", "It is shut down with {host}: {hours}.", ""),
@@ -375,7 +375,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "obstacle/users",
-        "{guest} keeps running for {users}. It stops only if they are stopped too.",
+        "{guest} keeps running for {users}. It stops only when no running guest needs it.",
         "",
     ),
     (

@@ -135,7 +135,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "sleep_postponed/may",
-        "{host} stays on for some minutes, to see whether guest {guest} is in use",
+        "{host} stays on for some minutes, to see whether its guests are in use",
         "",
     ),
     ("postponement_ended", "the power-off of {host} no longer waits for a guest in use", ""),
@@ -185,7 +185,7 @@ pub const ROWS: &[Row] = &[
         "guest {guest} may move to {to} again: its configuration or PVE has changed",
         "",
     ),
-    ("guest_known", "guest {guest} is called {name}", ""),
+    ("guest_known", "the guest with ID {guest} is called {name}", ""),
     ("guest_known/none", "guest {guest} has no name", ""),
     ("signal_turned", "{signal} is {reading}: `{condition}` applies from now on", ""),
     ("signal_turned/over", "{signal} is {reading}: `{condition}` no longer counts", ""),

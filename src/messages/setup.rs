@@ -134,7 +134,7 @@ pub const ROWS: &[Row] = &[
     ("test/refused", "{host} cannot be tested now: {why}.", ""),
     (
         "test/what",
-        "spot lets a host sleep only after it has seen it wake. So it now powers off and wakes {hosts}. Only one host is tested at a time, for about five minutes. Stopped guests start again afterwards. If a host does not wake, you must press its power button.",
+        "spot lets a host sleep only after it has seen it wake. So it now powers off and wakes {hosts}. Only one host is tested at a time, for about five minutes. The first may have to wait up to ten minutes more. Stopped guests start again afterwards, as does every guest with \"Start at boot\". If a host does not wake, you must press its power button.",
         "",
     ),
     ("test/no_guests", "no guest runs on {host}", ""),

@@ -246,8 +246,8 @@ impl fmt::Display for Entry {
             Entry::SleepPostponed { host, guest, is_in_use: true, until, .. } => {
                 entry!("sleep_postponed", host, guest, until = end(Some(*until)))
             }
-            Entry::SleepPostponed { host, guest, is_in_use: false, .. } => {
-                entry!("sleep_postponed/may", host, guest)
+            Entry::SleepPostponed { host, is_in_use: false, .. } => {
+                entry!("sleep_postponed/may", host)
             }
             Entry::PostponementEnded { host } => entry!("postponement_ended", host),
             Entry::GuestStartFailed { guest, host, why } => {
@@ -283,8 +283,7 @@ impl fmt::Display for Entry {
             }
             Entry::GuestKnown { guest, name: None, .. } => entry!("guest_known/none", guest),
             Entry::GuestCards { guest, macs, .. } => {
-                let macs: Vec<String> = macs.iter().map(ToString::to_string).collect();
-                entry!("guest_cards", guest, macs = macs.join(" and "))
+                entry!("guest_cards", guest, macs = list(macs))
             }
             Entry::ConditionChanged { condition, counts, reading } => {
                 let signal = condition.split(' ').next().unwrap_or_default();

@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{about, reason};
+use spot_messages::{about, list, reason};
 use spot_model::{BackupRun, HostName, Hours, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
@@ -91,8 +91,7 @@ impl OnDemandView {
                 .filter(|rule| rule.prefer.contains(name))
                 .map(|rule| reason!("demand/preemptible", guests = guests_matching(&rule.matches)));
             let pressure = policy.when_full_rules(name).map(|full| {
-                let hosts: Vec<&str> = full.hosts.iter().map(HostName::as_str).collect();
-                reason!("demand/pressure", hosts = hosts.join(" and "), limits = full.limits())
+                reason!("demand/pressure", hosts = list(&full.hosts), limits = full.limits())
             });
             let others = batch.chain(pressure).chain(idle).chain(signals);
             let sentences = knock.into_iter().chain(guests).chain(others);

@@ -157,7 +157,7 @@ impl CommandPreview {
             alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
         }
         let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
-            let (guests, to) = (guests.join(" and "), to.map(HostName::as_str).unwrap_or_default());
+            let (guests, to) = (list(guests), to.map(HostName::as_str).unwrap_or_default());
             match outcome {
                 OutcomeCode::Moves => phrase!(REPLIES, "leave/moves", guests, to),
                 OutcomeCode::Restarts => phrase!(REPLIES, "leave/restarts", guests, to),

@@ -61,10 +61,7 @@ impl CommandContext<'_> {
         match found[..] {
             [one] => Ok(one),
             [] => Err(refused!("no_guest_called", name)),
-            _ => {
-                let numbers: Vec<String> = found.iter().map(ToString::to_string).collect();
-                Err(refused!("same_name", name, guests = numbers.join(" and ")))
-            }
+            _ => Err(refused!("same_name", name, guests = list(&found))),
         }
     }
 

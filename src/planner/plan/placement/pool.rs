@@ -255,7 +255,7 @@ fn reason_to_be_on(
             .map_or_else(|| coded!(REASONS, "pool/room"), CarriedGuests::coded);
         return Reason { until, ..Reason::new(ReasonSource::Pool, sentence, since) };
     }
-    let hosts = Vec::from_iter(full.iter().map(HostName::as_str)).join(" and ");
+    let hosts = list(full.iter());
     let sentence = match need {
         PoolNeed::Full | PoolNeed::Room => coded!(REASONS, "pressure", hosts),
         PoolNeed::Lost => coded!(REASONS, "pressure/lost", hosts),
