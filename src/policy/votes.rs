@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
+use spot_messages::list;
 use spot_model::{HostName, Tier};
 
 use super::calendar::Opening;
@@ -47,10 +48,8 @@ impl NeverOff {
         let names: Vec<&str> = self.hosts.iter().map(HostName::as_str).collect();
         let can = match names.as_slice() {
             [one] => format!("{one} can never be off"),
-            [first @ .., last] => {
-                format!("{} and {last} can never be off together", first.join(", "))
-            }
             [] => "no host can ever be off".to_owned(),
+            several => format!("{} can never be off together", list(several)),
         };
         let NeverOff { remaining, needed, .. } = self;
         let stay = if *remaining == 1 {
