@@ -62,7 +62,8 @@ pub struct StuckGuest {
     pub declines_proposal: bool,
     /// It is left as it is only because its host stays on anyway.
     pub is_left_alone: bool,
-    /// It needs a guest that is to stop with its host. Elsewhere it would keep both running.
+    /// It needs a guest on the same host for which `stop` is chosen. If it moved away, it would
+    /// keep that guest running, and so the host would stay on.
     pub needs_guest_that_stops: bool,
 }
 
