@@ -5,34 +5,29 @@
 //! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
 //! (2). A closed output pipe counts as success, because its reader has read enough.
 
-mod advise;
+pub(crate) mod advise;
 mod agenda;
 mod bundle;
-mod check;
-mod command;
+pub(crate) mod check;
+pub(crate) mod command;
 mod completions;
 mod config_path;
-mod connect;
 mod demo;
-mod doctor;
-mod files;
-mod hints;
-mod init;
-mod local_machine;
+pub(crate) mod files;
+pub(crate) mod hints;
+pub(crate) mod init;
 mod manual;
 mod narrow;
-mod notify;
-mod output;
-mod parse;
-mod query;
-mod questions;
+pub(crate) mod notify;
+pub(crate) mod output;
+pub(crate) mod parse;
+pub(crate) mod query;
+pub(crate) mod questions;
 mod quorum;
 mod reference;
 mod reload;
 mod rights;
-mod run;
 mod schema;
-mod setup;
 mod show;
 mod simulate;
 mod target;
@@ -52,9 +47,10 @@ use output::OutputError;
 pub use reference::reference;
 use spot_messages::advice;
 use spot_model::HostName;
+use spot_service::{Command, GuestRef};
 use target::{Remote, Target};
 
-use crate::service::{Command, GuestRef};
+use crate::{connect, daemon, doctor, setup};
 
 /// Switches the hosts of a Proxmox VE cluster on when they are needed, and off when they are not
 #[derive(Debug, Parser)]
@@ -66,7 +62,7 @@ pub struct Cli {
     pub config: Option<PathBuf>,
     /// Where that is
     #[arg(skip)]
-    place: ConfigPath,
+    pub(crate) place: ConfigPath,
     /// Answer yes to every question
     #[arg(long, short, global = true)]
     pub yes: bool,
@@ -460,7 +456,7 @@ pub fn main() -> ExitCode {
 
 /// The wall clock, for commands that end at once. Longer ones take their time from a backend.
 #[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
-fn now() -> Timestamp {
+pub(crate) fn now() -> Timestamp {
     Timestamp::now()
 }
 
@@ -574,7 +570,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         ClusterCommand::Advise(args) => advise::advise(config()?, place, args, cli.yes).await,
         ClusterCommand::Quorum(args) => quorum::quorum(config()?, args).await,
         ClusterCommand::Reload(_) => reload::reload(config()?).await,
-        ClusterCommand::Run(args) => run::run(place, config()?, args).await,
+        ClusterCommand::Run(args) => daemon::run(place, config()?, args).await,
     }
 }
 

@@ -30,20 +30,19 @@ use discretion::Discretion;
 pub use page::*;
 use reading::ConfigReader;
 pub use reading::LONGEST_CURRENCY;
+use spot_io::checks::{BusyCheck, CheckMethod};
+use spot_io::hooks::HostHook;
+use spot_io::machines::MachinesConfig;
+use spot_io::policy_source::PolicyOrigin;
+use spot_io::signals;
 use spot_messages::advice;
 use spot_model::{Here, HostName, Mode};
 use spot_planner::status::Price;
 use spot_pve::{Access, Endpoint, Endpoints, Secret};
+use spot_remote::home_assistant;
+use spot_remote::notify::Channel;
 use spot_yaml::diagnostic::{Diagnostic, Severity};
 use spot_yaml::text::{HELP, decoded};
-
-use crate::home_assistant;
-use crate::io::checks::{BusyCheck, CheckMethod};
-use crate::io::hooks::HostHook;
-use crate::io::machines::MachinesConfig;
-use crate::io::policy_source::PolicyOrigin;
-use crate::io::signals;
-use crate::notify::Channel;
 
 /// The default path of `spot.yaml`.
 pub const DEFAULT_FILE: &str = "/etc/spot/spot.yaml";

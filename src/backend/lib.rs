@@ -10,12 +10,15 @@
 
 pub mod connection_error;
 pub mod link;
+pub mod revision;
+mod secret;
 
 use std::collections::BTreeMap;
 use std::future::Future;
 use std::time::Duration;
 
 use jiff::Timestamp;
+pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};
 use spot_model::{HostName, Moment, Observation, Question};
 

@@ -23,13 +23,13 @@ use http::header::{
 use jiff::fmt::rfc2822;
 pub(super) use public::public_name;
 use public::{NotPublic, PublicAuthorities};
-use ring::hmac;
 use rustls::client::WebPkiServerVerifier;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::CryptoProvider;
 use rustls::pki_types::pem::PemObject;
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, OtherError, RootCertStore, SignatureScheme};
+pub use spot_backend::Secret;
 use spot_backend::connection_error::{certificate, find};
 use spot_backend::{Call, Method, Reply, Transport, TransportError};
 use spot_model::HostName;
@@ -41,34 +41,6 @@ const CONNECT_LIMIT: Duration = Duration::from_secs(5);
 const IDLE_LIMIT: Duration = Duration::from_secs(4);
 /// `/cluster/resources` of 10,000 guests is about 4 MiB; a report is well below 1 MiB.
 const BODY_LIMIT_BYTES: usize = 16 << 20;
-
-/// A string that is never printed.
-#[derive(Clone, PartialEq, Eq)]
-pub struct Secret(String);
-
-impl Secret {
-    pub fn new(text: impl Into<String>) -> Secret {
-        Secret(text.into())
-    }
-
-    /// The secret itself, for the one place that sends it.
-    pub fn reveal(&self) -> &str {
-        &self.0
-    }
-
-    /// Whether `given` is this secret. The time that it takes tells nothing about either.
-    pub fn is(&self, given: &str) -> bool {
-        let key = hmac::Key::new(hmac::HMAC_SHA256, b"spot");
-        let own = hmac::sign(&key, self.0.as_bytes());
-        hmac::verify(&key, given.as_bytes(), own.as_ref()).is_ok()
-    }
-}
-
-impl fmt::Debug for Secret {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("Secret(not shown)")
-    }
-}
 
 /// The SHA-256 fingerprint of a certificate, as PVE shows it: `AB:CD:…`.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]

@@ -22,12 +22,12 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use fastrand::Rng;
-use spot::service::PolicyUpdate;
-use spot::story::block_on_local;
-use spot::story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
 use spot_model::{Here, Mode};
 use spot_policy::text::must_read;
+use spot_service::PolicyUpdate;
 use spot_sim::World;
+use spot_story::block_on_local;
+use spot_story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
 
 const DAYS: u64 = 30;
 const HOUR: u64 = 3600;

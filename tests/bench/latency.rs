@@ -10,13 +10,13 @@ use std::cell::{Cell, OnceCell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot::service::Submission;
-use spot::story::play::{CompletedTurn, Hooks, Simulation};
-use spot::story::{LogLine, Story, block_on_local, no_bundles, record_beside};
 use spot_backend::{Call, Clock};
 use spot_model::request::{Request, RequestResult};
 use spot_policy::text::{PolicyFile, render};
+use spot_service::Submission;
 use spot_sim::LeapClock;
+use spot_story::play::{CompletedTurn, Hooks, Simulation};
+use spot_story::{LogLine, Story, block_on_local, no_bundles, record_beside};
 
 /// How long the report of one host takes.
 const REPORT: f64 = 8.0;

@@ -14,9 +14,6 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
-use spot::journal::Journal;
-use spot::service::{Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission};
-use spot::story::block_on_local;
 use spot_backend::{Backend, Clock};
 use spot_model::{Here, Mode};
 use spot_planner::ledger::Ledger;
@@ -24,7 +21,10 @@ use spot_planner::plan;
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_service::journal::Journal;
+use spot_service::{Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission};
 use spot_sim::{LeapClock, MemoryTransport, MemoryWaker, World};
+use spot_story::block_on_local;
 
 /// Turns measured, after the first few in which everything is new.
 const TURNS: u32 = 30;

@@ -24,18 +24,18 @@ use nix::sys::socket::{
     AddressFamily, MsgFlags, SockFlag, SockProtocol, SockType, recv, setsockopt, socket,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot::io::wol::NetworkWaker;
-use spot::journal::Journal;
-use spot::service::{
-    Command, Inbox, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
-};
 use spot_backend::Clock;
+use spot_io::wol::NetworkWaker;
 use spot_model::{Here, HostName, Mode};
 use spot_planner::status::{EntryView, Published};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_pve::{
     Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
+};
+use spot_service::journal::Journal;
+use spot_service::{
+    Command, Inbox, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
 };
 use spot_sim::{
     Event, Log, Phase, RequestLine, RunningServer, ScaledClock, Scripted, SharedWorld, World, serve,

@@ -1,6 +1,6 @@
 //! Tests in homes with real corosync daemons: the main task, and the difficult cases.
 
-use spot::service::Command;
+use spot_service::Command;
 use spot_sim::{Event, Phase};
 
 use crate::cluster::Device;

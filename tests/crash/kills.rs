@@ -14,7 +14,7 @@ use std::time::{Duration, Instant};
 use fastrand::Rng;
 use jiff::Timestamp;
 use rusqlite::{Connection, OpenFlags};
-use spot::journal::Journal;
+use spot_service::journal::Journal;
 use spot_testkit::running::Running;
 
 /// Longer than any step takes, even on a busy machine.

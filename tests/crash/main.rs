@@ -19,7 +19,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot::story::Story;
+use spot_story::Story;
 use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
 use spot_testkit::{files, home, log, sample, storm};
@@ -103,7 +103,7 @@ fn setting(name: &str) -> Option<u64> {
     Some(text.to_str().and_then(|text| text.parse().ok()).expect("a whole number"))
 }
 
-/// Plays a story without a stop, and judges it as `tests/stories.rs` does.
+/// Plays a story without a stop, and judges it as the suite `stories` does.
 fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
     let (played, verdicts) = home::play_story(story, None);
     let faults = [files::failed(&verdicts), played.unexpected_warnings.clone()].concat();

@@ -12,9 +12,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot::control::{ClientEnvelope, ClientMessage, Query};
-use spot::service::{SearchResults, Submission};
-use spot::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
 use spot_backend::{Call, Reply, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{Here, Mode, Moment};
@@ -23,6 +20,9 @@ use spot_planner::status::{Agenda, ClusterHistory, Published, ServiceState, plai
 use spot_policy::text::{PolicyFile, read};
 use spot_pve::client::Client;
 use spot_pve::wire;
+use spot_remote::control::{ClientEnvelope, ClientMessage, Query};
+use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot_service::{SearchResults, Submission};
 use spot_sim::World;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::sync::{mpsc, watch};

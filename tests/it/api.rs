@@ -42,7 +42,7 @@ fn every_route_is_described_and_answers_as_described() {
     let home = Home::start();
     let paths = home.description["paths"].as_object().expect("paths");
     let mut routes = BTreeSet::new();
-    routed(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/app"), &mut routes);
+    routed(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/remote"), &mut routes);
     assert!(routes.len() > 20, "{routes:?}");
     for route in routes.iter().filter(|route| !route.contains("{*")) {
         assert!(paths.contains_key(&route.replace("{command}", "up")), "{route} is not described");

@@ -62,8 +62,12 @@ struct Shape(jsonschema::Validator);
 
 impl Shape {
     fn named(name: &str) -> Shape {
-        let folder = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/shapes");
-        let text = fs::read_to_string(folder.join(format!("{name}.schema.json"))).expect(name);
+        // The schemas that the HTTP API serves are beside its code.
+        let text = ["src/remote/web/api/schemas", "tests/shapes"]
+            .iter()
+            .map(|folder| spot_testkit::root().join(format!("{folder}/{name}.schema.json")))
+            .find_map(|path| fs::read_to_string(path).ok())
+            .expect(name);
         let schema: Value = serde_json::from_str(&text).expect("a schema is JSON");
         Shape(jsonschema::validator_for(&schema).expect("a schema"))
     }
@@ -479,7 +483,8 @@ fn without_the_service_a_lease_that_a_manual_shutdown_ended_is_not_shown() {
     use spot_planner::ledger::{Entry, Lease, LeaveCause};
     let home = Home::new();
     fs::create_dir(home.path("state")).expect("made");
-    let journal = spot::journal::Journal::open(&home.path("state/journal.db"), "homelab", "test");
+    let journal =
+        spot_service::journal::Journal::open(&home.path("state/journal.db"), "homelab", "test");
     let mut journal = journal.expect("a new journal");
     let lease = |host: &str| Lease { by: "anna".into(), ..Lease::default() }.granted(&host.into());
     let (began, gone, config_version, seconds) = Default::default();

@@ -4,11 +4,11 @@ use std::cell::{Cell, RefCell};
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot::service::{Command, CommandReply, Submission};
-use spot::story::play::{Hooks, ScenarioEvent, Simulation, play};
-use spot::story::{Story, block_on_local, no_bundles};
 use spot_backend::{Call, Clock};
 use spot_policy::text::PolicyFile;
+use spot_service::{Command, CommandReply, Submission};
+use spot_story::play::{Hooks, ScenarioEvent, Simulation, play};
+use spot_story::{Story, block_on_local, no_bundles};
 
 const HOME: &str = r#"
 home: reference

@@ -17,13 +17,13 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
-use spot::journal::StoredEntry;
-use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
-use spot::story::{Story, block_on_local, no_bundles};
 use spot_backend::Clock;
 use spot_planner::ledger::Entry;
 use spot_planner::status::DoorState;
 use spot_policy::text::PolicyFile;
+use spot_service::journal::StoredEntry;
+use spot_story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot_story::{Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;

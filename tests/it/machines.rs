@@ -13,21 +13,21 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use spot::config::Config;
-use spot::io::machines::{
-    MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
-};
-use spot::io::signals::{self, SignalProtocol};
-use spot::journal::Journal;
-use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
-use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
 use spot_backend::{Backend, TransportError};
+use spot_io::machines::{
+    MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
+};
+use spot_io::signals::{self, SignalProtocol};
 use spot_model::request::{Move, Request, RequestResult, WakeStep};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{HostName, Moment, Observation, Question};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Status};
 use spot_policy::text::PolicyFile;
+use spot_service::journal::Journal;
+use spot_story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot_story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 

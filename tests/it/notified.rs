@@ -1,7 +1,7 @@
 //! What the owner reads in notifications and in the log is true, and is said once.
 
-use spot::story::{Story, block_on_local, no_bundles, record};
 use spot_policy::text::PolicyFile;
+use spot_story::{Story, block_on_local, no_bundles, record};
 
 /// The lines of a story's log that contain `words`, each with its minute since the beginning.
 fn lines(story: &str, words: &str) -> Vec<(u64, String)> {

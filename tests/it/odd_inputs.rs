@@ -187,7 +187,8 @@ proptest! {
 fn a_corrupted_journal_opens_or_names_the_damage() {
     let folder = tempfile::tempdir().expect("a folder");
     let path = folder.path().join("journal.db");
-    let mut store = spot::journal::Journal::open(&path, "home", "test").expect("a new journal");
+    let mut store =
+        spot_service::journal::Journal::open(&path, "home", "test").expect("a new journal");
     let text = corpus(&["fuzz/corpus/rows"]).remove(0);
     let text = String::from_utf8(text).expect("rows are text");
     let entries: Vec<spot_planner::ledger::Entry> =
@@ -211,7 +212,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
             bytes[place] = random.u8(..);
         }
         std::fs::write(&path, &bytes).expect("written");
-        match spot::journal::Journal::open(&path, "home", "test") {
+        match spot_service::journal::Journal::open(&path, "home", "test") {
             Ok(_) => opened += 1,
             Err(fault) => assert!(!fault.sentence().is_empty() && !fault.remedy().is_empty()),
         }

@@ -15,9 +15,9 @@ use std::process::Command;
 use jiff::Timestamp;
 use nix::unistd::Uid;
 use spot::config::Config;
-use spot::story::{Story, block_on_local, judge, no_bundles, record};
 use spot_model::SignalValues;
 use spot_policy::text::PolicyFile;
+use spot_story::{Story, block_on_local, judge, no_bundles, record};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
 use tempfile::TempDir;
@@ -117,7 +117,7 @@ impl Ups {
         let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
         let runtime = runtime.expect("a runtime");
         let read = |name: &str| match runtime
-            .block_on(spot::io::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
+            .block_on(spot_io::signals::read(&signals[name], Timestamp::UNIX_EPOCH))
         {
             Ok(SignalValues::One(value)) => Some(value),
             Ok(SignalValues::List(_)) | Err(_) => None,

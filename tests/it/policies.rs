@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
-use spot::io::policy_source::read_folder;
+use spot_io::policy_source::read_folder;
 use spot_model::HostName;
 use spot_policy::schema::schema;
 use spot_policy::votes::{Votes, never_off};

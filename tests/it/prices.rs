@@ -83,7 +83,7 @@ fn read(heading: &str, server: SocketAddr) -> Result<String, String> {
     let config = Config::read(home.path().join("spot.yaml")).expect("the lines are valid");
     let source = config.signals.values().next().expect("one signal");
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
-    let read = spot::io::signals::read(source, NOW.parse().expect("an instant"));
+    let read = spot_io::signals::read(source, NOW.parse().expect("an instant"));
     let SignalValues::List(list) = runtime.expect("a runtime").block_on(read)? else {
         panic!("no list")
     };

@@ -36,7 +36,7 @@ fn the_schema_of_spot_yaml_follows_from_its_keys() {
 
 #[test]
 fn the_reference_of_the_routes_follows_from_their_description() {
-    let text = include_str!("../../src/app/web/api/openapi.yaml");
+    let text = include_str!("../../src/remote/web/api/openapi.yaml");
     let api: serde_yaml::Value = serde_yaml::from_str(text).expect("it is YAML");
     let words = |value: &serde_yaml::Value| value.as_str().unwrap_or_default().trim().to_owned();
     let mut page = format!(

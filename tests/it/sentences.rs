@@ -4,10 +4,10 @@ use std::cell::RefCell;
 use std::rc::Rc;
 use std::time::Duration;
 
-use spot::story::play::{CompletedTurn, Hooks, Simulation};
-use spot::story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
 use spot_planner::status::{Agenda, BlockView, Status};
 use spot_policy::text::PolicyFile;
+use spot_story::play::{CompletedTurn, Hooks, Simulation};
+use spot_story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
 
 /// The policy is open at its end, so that a day can add to it.
 const HOSTS: &str = r#"
@@ -387,7 +387,7 @@ fn in_use_is_recommended_only_for_a_rule_without_it() {
              guests: [{{ match: {{ any: true }}, otherwise: shutdown{key} }}]\n"
         );
         let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
-        let lines = block_on_local(spot::story::record(&reading.story.expect("valid"))).lines;
+        let lines = block_on_local(spot_story::record(&reading.story.expect("valid"))).lines;
         let notice = lines.iter().find(|line| line.what.contains("will be powered off"));
         let notice = &notice.expect("the power-off is announced").what;
         assert_eq!(notice.contains("`in_use: wait`"), is_recommended, "{notice}");

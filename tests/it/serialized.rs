@@ -3,9 +3,9 @@
 
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
-use spot::service::Command;
 use spot_model::request::Move;
 use spot_planner::ledger::{Entry, Wants};
+use spot_service::Command;
 
 const ENTRIES: &str = "\
     started stopped lease_granted lease_booked booking_ended lease_ended door_quiet \

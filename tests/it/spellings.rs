@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output, Stdio};
 
 use spot::config::Config;
-use spot::io::policy_source::read_folder;
+use spot_io::policy_source::read_folder;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, ParsedPolicy, PolicyFile, Severity, read};
 

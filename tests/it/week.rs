@@ -5,12 +5,12 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot::story::play::{self, CompletedTurn, Hooks, Simulation};
-use spot::story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_planner::ledger::OnKind;
 use spot_planner::status::Published;
 use spot_planner::status::week::{HostWeek, OnTimes, Week, WeekPeriod};
 use spot_policy::text::{PolicyFile, render};
+use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
+use spot_story::{STRIDE, Story, block_on_local, no_bundles};
 
 #[derive(Default)]
 struct Reader {

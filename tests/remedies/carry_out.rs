@@ -12,14 +12,14 @@ use std::time::Duration;
 use libtest_mimic::{Failed, Trial};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use spot::journal::{Journal, JournalStore};
-use spot::story::play::{CompletedTurn, Hooks, Simulation};
-use spot::story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
 use spot_messages::{BlockCode, Row, TABLES, Verb};
 use spot_model::Moment;
 use spot_planner::ledger::Entry;
 use spot_planner::status::BlockView;
 use spot_policy::text::{PolicyFile, render};
+use spot_service::journal::{Journal, JournalStore};
+use spot_story::play::{CompletedTurn, Hooks, Simulation};
+use spot_story::{STRIDE, Story, block_on_local, judge, no_bundles, record_beside};
 use spot_testkit::files;
 
 /// The tables whose rows appear in blocks.

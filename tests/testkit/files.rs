@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::path::PathBuf;
 
-use spot::story::{Story, Verdict, no_bundles};
 use spot_policy::text::{PolicyFile, render};
+use spot_story::{Story, Verdict, no_bundles};
 
 pub struct File {
     pub name: String,

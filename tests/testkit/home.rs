@@ -1,4 +1,4 @@
-//! Plays the events of a [`Scenario`] like `spot::story`, with an observer that counts.
+//! Plays the events of a [`Scenario`] like `spot_story`, with an observer that counts.
 //!
 //! The service can be stopped at any request, and restarts with the same journal as after a crash.
 //! The journal is therefore a file.
@@ -10,12 +10,6 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot::journal::{HistoryFilter, Journal, JournalStore};
-use spot::service::{
-    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
-};
-use spot::story::play::{self, CompletedTurn, Hooks, Simulation};
-use spot::story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use spot_backend::{Backend, Call, Clock, Method};
 use spot_model::request::{Request, RequestResult};
 use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
@@ -23,8 +17,14 @@ use spot_planner::ledger::Entry;
 use spot_planner::status::Status;
 use spot_policy::{GuestRule, GuestTraits, Policy, SHORT_STAY};
 use spot_pve::PveBackend;
+use spot_service::journal::{HistoryFilter, Journal, JournalStore};
+use spot_service::{
+    Command, Inbox, PolicyUpdate, Service, ServiceSettings, Submission, entry_view,
+};
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
+use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
+use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use tokio::sync::Notify;
 
 use crate::log::{self, Line};
@@ -308,7 +308,7 @@ pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     let recorder = Recorder { name, policies, turn_interval, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
     let (record, stage) = block_on_local(record_beside(story, &recorder));
-    let unexpected_warnings = spot::story::unexpected_warnings(story, &record);
+    let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
     (Played { unexpected_warnings, ..recorder.result(&stage) }, judge(story, &record))
 }
 

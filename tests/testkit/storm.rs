@@ -15,10 +15,10 @@ use std::time::Duration;
 use fastrand::Rng;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot::service::Command;
 use spot_model::{Here, HostName, Mode, Period, Vmid};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
+use spot_service::Command;
 use spot_sim::script::{Load, Share, Subject, Wrong};
 use spot_sim::{Event as Fault, FaultScope, Scripted, World, draw_faults, draw_machine_faults};
 

@@ -11,11 +11,11 @@ use std::path::{Path, PathBuf};
 
 use jiff::{SignedDuration, Timestamp};
 use rusqlite::{Connection, OpenFlags};
-use spot::service::{Command, GuestRef};
 use spot_model::request::{Migration, Request};
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{HostView, Published, StateCode, Status};
+use spot_service::{Command, GuestRef};
 
 /// A turn has far fewer intents than this.
 const INTENTS_OF_A_TURN: u32 = 64;

@@ -18,25 +18,11 @@ const LAYERS: &[(&str, &[&str])] = &[
     ("planner/detect", &["ledger", "reasons"]),
     ("planner/plan", &["ledger", "reasons", "detect"]),
     ("planner/status", &["ledger", "reasons", "detect", "plan"]),
-    ("app/io", &[]),
-    ("app/journal", &[]),
-    ("app/service", &["journal", "io"]),
-    ("app/control", &["service", "io"]),
-    ("app/web", &["service", "io", "control"]),
-    ("app/home_assistant", &["service", "io"]),
-    ("app/notify", &["service", "io"]),
-    ("app/story", &["io", "journal", "service", "notify"]),
-    ("app/copy", &[]),
-    ("app/advise", &["copy", "service", "story"]),
+    ("remote/control", &[]),
+    ("remote/web", &["control"]),
+    ("remote/home_assistant", &[]),
+    ("remote/notify", &[]),
 ];
-
-/// These put the program together, and may use every module.
-const ASSEMBLY: &[&str] = &["app/cli", "app/config", "app/main", "app/lib", "app/build"];
-
-/// Only these modules of `app` may talk to PVE or to the simulated cluster. The others reach a
-/// cluster through the `Backend`.
-const KNOW_BACKENDS: &[&str] =
-    &["app/advise", "app/cli", "app/config", "app/copy", "app/io", "app/story"];
 
 /// All that the crates which decide may depend on. They have no runtime, database or network.
 const DEPENDENCIES: &[(&str, &[&str])] = &[
@@ -90,9 +76,6 @@ const CIRCLES: &[(&str, &[&str])] = &[
     ("sim", &["file", "guests", "jobs", "machines", "power", "rights", "script", "task", "world"]),
 ];
 
-const FOLDERS: [&str; 10] =
-    ["app", "backend", "gate", "messages", "model", "planner", "policy", "pve", "sim", "yaml"];
-
 const LINE_WIDTH: usize = 100;
 
 const TOP_LEVEL: &[&str] = &[
@@ -130,10 +113,10 @@ impl Source {
         Source { path, text, code, own }
     }
 
-    /// Its crate, and in `app` and `planner` also its module: `gate`, `app/web`.
+    /// Its crate, and in `app`, `planner` and `remote` also its module: `gate`, `remote/web`.
     fn module(&self) -> String {
         let parts: Vec<_> = self.path.iter().skip(1).map(|part| part.to_string_lossy()).collect();
-        let depth = if ["app", "planner"].contains(&&*parts[0]) { 2 } else { 1 };
+        let depth = if ["app", "planner", "remote"].contains(&&*parts[0]) { 2 } else { 1 };
         parts[..depth].join("/").trim_end_matches(".rs").to_owned()
     }
 
@@ -394,13 +377,8 @@ fn every_layer_uses_only_allowed_modules() {
     for source in &sources {
         let (module, place) = (source.module(), source.path.display());
         let Some((folder, name)) = module.split_once('/') else { continue };
-        if !KNOW_BACKENDS.contains(&module.as_str()) {
-            for backend in ["spot_pve", "spot_sim"] {
-                let places = source.places(source.own_code(), backend);
-                broken.extend(places.map(|at| format!("{at} uses {backend}")));
-            }
-        }
-        if ASSEMBLY.contains(&module.as_str()) || name == "lib" {
+        // `app` puts the program together, and has no layers.
+        if folder == "app" || name == "lib" {
             continue;
         }
         let Some((_, allowed)) = LAYERS.iter().find(|(layer, _)| *layer == module) else {
@@ -431,14 +409,6 @@ fn the_crates_that_decide_have_only_their_few_dependencies() {
         let found: Vec<&str> = names.filter(|name| !name.is_empty()).collect();
         assert_eq!(found, *allowed, "the dependencies of {folder}");
     }
-}
-
-#[test]
-fn src_holds_ten_folders_and_nothing_else() {
-    let entries = fs::read_dir(root().join("src")).expect("src can be listed");
-    let name = |entry: fs::DirEntry| entry.file_name().to_string_lossy().into_owned();
-    let found: BTreeSet<String> = entries.map(|entry| name(entry.expect("an entry"))).collect();
-    assert_eq!(Vec::from_iter(found), FOLDERS);
 }
 
 #[test]

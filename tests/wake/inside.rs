@@ -14,8 +14,8 @@ use nix::sys::socket::{
     setsockopt, socket, sockopt,
 };
 use nix::sys::time::{TimeVal, TimeValLike};
-use spot::io::wol::{NetworkWaker, magic_packet};
 use spot_backend::Waker;
+use spot_io::wol::{NetworkWaker, magic_packet};
 use spot_model::{Mac, WolTarget};
 
 use super::guest;

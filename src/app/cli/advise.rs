@@ -25,21 +25,22 @@ use report::{NextStep, PolicyPart, Report};
 use review::Review;
 use saving::ConfigAdditions;
 use screen::AdviceScreen;
+use spot_advise::answers::Answers;
+use spot_advise::reading::{self, ReadingStep};
+use spot_advise::{Home, Setting, WholeAdvice};
 use spot_backend::RealClock;
+use spot_io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
 use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::Price;
 use spot_pve::{Survey, TlsTransport};
+use spot_service::journal::Journal;
 
 use super::output::{self, Console};
 use super::questions::{Progress, Prompter};
-use super::{Exit, OutputArgs, check, connect, files};
-use crate::advise::answers::Answers;
-use crate::advise::reading::{self, ReadingStep};
-use crate::advise::{Home, Setting, WholeAdvice};
+use super::{Exit, OutputArgs, check, files};
 use crate::config::Config;
-use crate::io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
-use crate::journal::Journal;
+use crate::connect;
 
 #[derive(Debug, Default, Args)]
 pub struct AdviseArgs {

@@ -14,12 +14,13 @@ use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::HostName;
 use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
+use spot_remote::control::Query;
 
 use super::config_path::ConfigPath;
 use super::output::{Console, Style, plain, table};
 use super::target::{Remote, Target};
-use super::{AgendaArgs, Exit, check, connect, output, query};
-use crate::control::Query;
+use super::{AgendaArgs, Exit, check, output, query};
+use crate::connect;
 
 /// If there are more days than this, they are listed without a chart.
 const DRAWN_DAYS: u32 = 31;

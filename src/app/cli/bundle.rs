@@ -31,6 +31,7 @@ use serde_json::{Map, Value, json};
 use shapes::Anonymiser;
 use snapshot::{bundle_state, world};
 use spot_backend::{Backend, RealClock};
+use spot_io::policy_source::PolicyRevision;
 use spot_model::{GuestKind, Here, HostName, Mode, Observation, Vmid};
 use spot_planner::ledger::{
     BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, StopCause, Wants,
@@ -39,14 +40,14 @@ use spot_planner::status::{HereCode, ModeCode, Status, here_word, mode_word};
 use spot_policy::Policy;
 use spot_policy::text::{self, PolicyFile};
 use spot_pve::{Survey, TlsTransport};
+use spot_service::journal::{HistoryFilter, Journal, StoredEntry};
+use spot_story::BundledHome;
+use spot_story::copy::{self, NameKind};
 
 use super::output::plain;
-use super::{Exit, connect, output, query};
+use super::{Exit, output, query};
 use crate::config::Config;
-use crate::copy::{self, NameKind};
-use crate::io::policy_source::PolicyRevision;
-use crate::journal::{HistoryFilter, Journal, StoredEntry};
-use crate::story::BundledHome;
+use crate::connect;
 
 const VERSION: u32 = 1;
 /// The number of newest journal entries; a few weeks for an ordinary home.
@@ -154,7 +155,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     connect::complete_standalone(config, &mut seen);
     config.beside.describe(&mut seen);
     let status: Option<Status> =
-        query::query_service(config, crate::control::Query::Status).await?;
+        query::query_service(config, spot_remote::control::Query::Status).await?;
     let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {
         Ok(journal) => {
             let newest = HistoryFilter { limit: Some(ENTRIES), ..HistoryFilter::default() };

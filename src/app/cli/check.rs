@@ -16,15 +16,16 @@ use cluster::ClusterComparison;
 pub use cluster::why_no_answer;
 use jiff::tz::TimeZone;
 use serde::Serialize;
+use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
 use spot_messages::phrase;
 use spot_policy::Policy;
 use spot_policy::text::{self, Diagnostic, PolicyFile, Severity};
 
 use super::config_path::ConfigPath;
 use super::output::{Console, plain};
-use super::{CheckArgs, Exit, connect, output};
+use super::{CheckArgs, Exit, output};
 use crate::config::Config;
-use crate::io::policy_source::{self, PolicyOrigin, PolicyRevision};
+use crate::connect;
 
 /// The folder of the policies if neither the command line nor `spot.yaml` names one: a checkout of
 /// the owner's repository, where pre-commit hooks and CI run.

@@ -20,12 +20,12 @@ use spot_model::HostName;
 use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
+use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
+use spot_service::{Command, CommandReply};
 
 use super::questions::Progress;
 use super::target::Target;
 use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, without_service};
-use crate::control::{CommandTracker, ControlError, FeedEvent, Subscription};
-use crate::service::{Command, CommandReply};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);

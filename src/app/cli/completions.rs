@@ -11,10 +11,10 @@ use std::time::Duration;
 
 use clap_complete::Shell;
 use spot_planner::status::Status;
+use spot_remote::control::Query;
 
 use super::{Exit, check, output, query};
 use crate::config::Config;
-use crate::control::Query;
 
 /// A completion that takes longer is no help.
 const LIMIT: Duration = Duration::from_millis(500);

@@ -24,6 +24,7 @@ use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use narrator::{EventPrinter, Narrator};
 use spot_backend::{Backend, Clock, WorkGuard};
+use spot_io::wol::NetworkWaker;
 use spot_messages::{list, phrase};
 use spot_model::{Here, HostName, Mode, Tier};
 use spot_policy::text::{self, PolicyFile};
@@ -31,6 +32,8 @@ use spot_policy::{GuestTraits, Policy};
 use spot_pve::{
     Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
 };
+use spot_service::journal::Journal;
+use spot_service::{Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission};
 use spot_sim::{LeapClock, RunningServer, Scripted, World, draw_faults, serve};
 use summary::DemoSummary;
 use tokio::sync::{Notify, mpsc, oneshot};
@@ -38,11 +41,6 @@ use tokio::sync::{Notify, mpsc, oneshot};
 use super::bundle::Bundle;
 use super::output::{self, Console, Style};
 use super::{DemoArgs, Exit, check, simulate};
-use crate::io::wol::NetworkWaker;
-use crate::journal::Journal;
-use crate::service::{
-    self, Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission,
-};
 
 /// The defaults without `--policies` and `--world`: three hosts with equal votes on a working day.
 const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
@@ -119,7 +117,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         .map_err(anyhow::Error::msg)?;
     let backend = backend(&policy, &serving, clock.clone())?;
     let backend = backend.standalone(standalone);
-    let backend = crate::story::with_machines(backend, &world);
+    let backend = spot_story::with_machines(backend, &world);
     // Without `--page` the web page is optional: if its journal folder cannot be created, the demo
     // runs without it.
     let folder = match args.page {
@@ -172,7 +170,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
             _ = ended => {}
             () = broken.notified() => {}
             // Without a journal to remove, Ctrl-C simply ends the process.
-            _ = service::terminated(), if folder.is_some() => {}
+            _ = spot_service::terminated(), if folder.is_some() => {}
         }
     };
     let (_site, _books) = service.run(InboxReceivers::new(asks, policies), stop).await;

@@ -31,8 +31,9 @@ use writing::{HostAnswers, InitAnswers, InitPaths};
 
 use super::advise::{AdviseArgs, advise};
 use super::questions::{self, Prompt, Prompter};
-use super::{Cli, Exit, OutputArgs, QuorumArgs, check, connect, doctor, hints, output, quorum};
+use super::{Cli, Exit, OutputArgs, QuorumArgs, check, hints, output, quorum};
 use crate::config::{Config, address};
+use crate::{connect, doctor};
 
 /// The name of user and token in the README.
 const USUAL_TOKEN: &str = "spot@pve!spot";

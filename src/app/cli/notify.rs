@@ -1,10 +1,12 @@
 //! `spot notify`: sends a test notification by every channel in `notices:`, so that problems show
 //! before they matter.
 
-use super::{Exit, connect, output};
+use spot_remote::notify::{self, Provider};
+use spot_service::journal::Journal;
+
+use super::{Exit, output};
 use crate::config::Config;
-use crate::journal::Journal;
-use crate::notify::{self, Provider};
+use crate::connect;
 
 pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
     if config.notices.is_empty() {

@@ -8,8 +8,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars::time_of_day;
-
-use crate::service::GuestRef;
+use spot_service::GuestRef;
 
 /// PVE's own limits for VMIDs.
 const VMIDS: std::ops::RangeInclusive<u32> = 100..=999_999_999;

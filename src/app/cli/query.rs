@@ -15,14 +15,15 @@ use spot_planner::status::{
     Status, StoppedBySpotView, UndertakingView, Usage, VotesView, WhyView, about, guest_names,
 };
 use spot_policy::Policy;
+use spot_remote::control::{ControlClient, ControlError, HistoryDocument, Query};
+use spot_service::entry_view;
+use spot_service::journal::{self, HistoryFilter, Journal, JournalError};
 
 use super::output::{self, Console, plain};
 use super::target::Target;
 pub use super::target::with_remedy;
-use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, connect, narrow, show, watch};
-use crate::control::{ControlClient, ControlError, HistoryDocument, Query};
-use crate::journal::{self, HistoryFilter, Journal, JournalError};
-use crate::service::entry_view;
+use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, narrow, show, watch};
+use crate::connect;
 
 /// Connects to the service; `None` if there is no socket, which is no error for commands that work
 /// without a service.
@@ -232,7 +233,7 @@ fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
     })
 }
 
-pub fn journal_error(fault: crate::journal::JournalError) -> anyhow::Error {
+pub fn journal_error(fault: spot_service::journal::JournalError) -> anyhow::Error {
     anyhow::anyhow!("{}; {}", fault.sentence(), fault.remedy())
 }
 

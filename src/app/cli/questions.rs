@@ -10,7 +10,7 @@ mod terminal;
 use std::io::{BufRead, IsTerminal, Write};
 
 use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
-pub(super) use progress::Progress;
+pub use progress::Progress;
 use spot_messages::{advice, phrase};
 use spot_pve::Secret;
 
@@ -22,16 +22,16 @@ const SECRET_AT_MOST_BYTES: usize = 4_096;
 /// The user has pressed Ctrl-C at a question.
 #[derive(Debug, thiserror::Error)]
 #[error("{}", phrase!(INIT, "interrupted"))]
-pub(super) struct Interrupted;
+pub struct Interrupted;
 
-pub(super) struct Prompter {
+pub struct Prompter {
     terminal: bool,
     yes: bool,
     missing: Vec<String>,
 }
 
 #[derive(Clone, Copy)]
-pub(super) struct Prompt<'a> {
+pub struct Prompt<'a> {
     pub flag: &'a str,
     pub text: &'a str,
     /// The value of the flag.
@@ -40,29 +40,29 @@ pub(super) struct Prompt<'a> {
 }
 
 impl Prompter {
-    pub(super) fn new(yes: bool) -> Prompter {
+    pub fn new(yes: bool) -> Prompter {
         Prompter { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
     }
 
     /// Whether questions can be asked at a terminal.
-    pub(super) fn is_interactive(&self) -> bool {
+    pub fn is_interactive(&self) -> bool {
         self.terminal && !self.yes
     }
 
-    pub(super) fn has_terminal(&self) -> bool {
+    pub fn has_terminal(&self) -> bool {
         self.terminal
     }
 
-    pub(super) fn missing(&mut self, flag: &str) {
+    pub fn missing(&mut self, flag: &str) {
         self.missing.push(flag.to_owned());
     }
 
-    pub(super) fn unanswered(&self) -> bool {
+    pub fn unanswered(&self) -> bool {
         !self.missing.is_empty()
     }
 
     /// Ends the command with exit code 2 if questions without an answer remain.
-    pub(super) fn all_answered(&self) -> anyhow::Result<()> {
+    pub fn all_answered(&self) -> anyhow::Result<()> {
         if self.missing.is_empty() {
             return Ok(());
         }
@@ -71,7 +71,7 @@ impl Prompter {
     }
 
     /// `None`: there was no answer, which [`Prompter::all_answered`] reports later.
-    pub(super) fn text<T>(
+    pub fn text<T>(
         &mut self,
         question: Prompt<'_>,
         read: impl Fn(&str) -> Result<T, String>,
@@ -107,7 +107,7 @@ impl Prompter {
     }
 
     /// A question at a terminal that may be left without an answer.
-    pub(super) fn optional<T>(
+    pub fn optional<T>(
         &mut self,
         text: &str,
         read: impl Fn(&str) -> Result<T, String>,
@@ -123,12 +123,12 @@ impl Prompter {
 
     /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
     /// command.
-    pub(super) fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
+    pub fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
         if given || !self.is_interactive() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
     }
 
     /// A yes-or-no choice; `--yes` accepts the proposal, which is no.
-    pub(super) fn decide(
+    pub fn decide(
         &mut self,
         flag: &str,
         text: &str,
@@ -142,22 +142,17 @@ impl Prompter {
     }
 
     /// A yes-or-no choice whose proposal is yes, which Enter and `--yes` accept.
-    pub(super) fn accept(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+    pub fn accept(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
         if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, Some(true)) }
     }
 
     /// Asks before something is changed. Enter alone is no answer; `--yes` is.
-    pub(super) fn consent(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+    pub fn consent(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
         if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, None) }
     }
 
     /// The index of one of `items`, which the user picks at a terminal. Enter takes `proposal`.
-    pub(super) fn menu(
-        &mut self,
-        text: &str,
-        items: &[String],
-        proposal: usize,
-    ) -> anyhow::Result<usize> {
+    pub fn menu(&mut self, text: &str, items: &[String], proposal: usize) -> anyhow::Result<usize> {
         if !self.is_interactive() {
             return Ok(proposal);
         }
@@ -185,11 +180,7 @@ impl Prompter {
 
     /// Yes or no, only by a person at a terminal. Enter alone is no answer, because a no ends the
     /// command.
-    pub(super) fn confirm_in_person(
-        &mut self,
-        flag: &str,
-        text: &str,
-    ) -> anyhow::Result<Option<bool>> {
+    pub fn confirm_in_person(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
         self.yes_or_no(flag, text, None)
     }
 
@@ -222,7 +213,7 @@ impl Prompter {
     }
 
     /// Reads a secret without echo.
-    pub(super) fn secret(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<Secret>> {
+    pub fn secret(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<Secret>> {
         if !self.terminal {
             self.missing(flag);
             return Ok(None);
@@ -237,7 +228,7 @@ impl Prompter {
     }
 }
 
-pub(super) fn yes_or_no(text: &str) -> Result<bool, String> {
+pub fn yes_or_no(text: &str) -> Result<bool, String> {
     match text.to_lowercase().as_str() {
         "y" | "yes" => Ok(true),
         "n" | "no" => Ok(false),
@@ -253,7 +244,7 @@ fn prompt(text: &str) -> anyhow::Result<()> {
 
 /// One line, wrapped between words at the terminal's width. Trailing whitespace is kept: a line
 /// break, or the space before the answer. Names from the cluster may contain anything.
-pub(super) fn wrapped(text: &str) -> String {
+pub fn wrapped(text: &str) -> String {
     let end = &text[text.trim_end().len()..];
     let text = text.trim_end();
     let (empty_lines, text) = text.split_at(text.len() - text.trim_start_matches('\n').len());

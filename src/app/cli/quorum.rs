@@ -27,14 +27,15 @@ use spot_model::{Answer, Evidence, EvidenceKind, HostName, Observation, Question
 use spot_planner::ledger::Ledger;
 use spot_planner::status::EvidenceCode;
 use spot_policy::Policy;
+use spot_service::journal::{Journal, JournalError};
+use spot_service::{ServiceSettings, bounds};
 pub use whatif::LANGUAGE as WHAT_IF;
 
 use super::config_path::ConfigPath;
 use super::output::Console;
-use super::{Exit, QuorumArgs, check, connect, output};
+use super::{Exit, QuorumArgs, check, output};
 use crate::config::Config;
-use crate::journal::{Journal, JournalError};
-use crate::service::{ServiceSettings, bounds};
+use crate::connect;
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
 const MEMBERS_WITHIN: Duration = Duration::from_secs(12);

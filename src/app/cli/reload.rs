@@ -3,10 +3,10 @@
 
 use spot_messages::{advice, phrase};
 use spot_planner::status::ServiceTrouble;
+use spot_remote::control::{ControlError, Upkeep};
 
 use super::{Exit, hints, output, query};
 use crate::config::Config;
-use crate::control::{ControlError, Upkeep};
 
 pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
     let Some(mut client) = query::connect_service(config).await? else {

@@ -6,11 +6,11 @@
 use std::time::Duration;
 
 use spot_backend::link::Program;
+use spot_io::process;
 use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::{Exit, block_on, output, parse};
-use crate::io::process;
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
 /// The script only prints, so this is reached only on a machine that hangs.

@@ -9,6 +9,7 @@ use std::sync::{Arc, Mutex};
 
 use anyhow::Context;
 use spot_backend::Clock;
+use spot_service::terminated;
 use spot_sim::{
     BMC_USER, FaultScope, Log, PBS_TOKEN, RequestLine, RunningServer, ScaledClock, Scripted,
     SharedWorld, WayFile, World, draw_faults, draw_machine_faults, serve,
@@ -16,7 +17,6 @@ use spot_sim::{
 use spot_yaml::text::{HELP, decoded};
 
 use super::{Exit, SimulateArgs, output};
-use crate::service::terminated;
 
 /// No handwritten world or script is larger than this.
 const LARGEST_FILE_BYTES: u64 = 4 << 20;

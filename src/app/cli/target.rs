@@ -4,11 +4,11 @@
 use jiff::tz::TimeZone;
 use spot_messages::advice;
 use spot_pve::Secret;
+use spot_remote::control::{ControlClient, ControlError, Query, RemoteService};
 
 use super::config_path::ConfigPath;
 use super::{check, output};
 use crate::config::Config;
-use crate::control::{ControlClient, ControlError, Query, RemoteService};
 
 #[derive(Clone, Copy)]
 pub enum Target<'a> {

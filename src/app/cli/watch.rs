@@ -11,14 +11,13 @@ use std::sync::Arc;
 use nix::sys::termios::{LocalFlags, SetArg, Termios, tcgetattr, tcsetattr};
 use spot_model::HostName;
 use spot_planner::status::Status;
+use spot_remote::control::FeedEvent;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
 use super::output::{self, Console};
 use super::target::Target;
 use super::{Exit, OutputArgs, narrow, query, show};
-use crate::control::FeedEvent;
-use crate::service;
 
 /// Switches to the alternate screen without a cursor; and back.
 const OPEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
@@ -89,7 +88,7 @@ pub async fn watch(
     };
     let mut news = client.follow().await.map_err(query::with_remedy)?;
     let mut resized = signal(SignalKind::window_change())?;
-    let mut stop = std::pin::pin!(service::terminated());
+    let mut stop = std::pin::pin!(spot_service::terminated());
     let screen = if output::terminal() && !form.json { Some(Screen::open()?) } else { None };
     let leaving = screen.as_ref().map(Screen::leaving).unwrap_or_default();
     let mut shown: Option<Box<Status>> = None;

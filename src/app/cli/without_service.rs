@@ -6,16 +6,17 @@
 //! lease.
 
 use spot_backend::RealClock;
+use spot_io::policy_source::{Commit, PolicyOrigin, PolicySource, SourceUpdate};
 use spot_model::Mode;
 use spot_policy::Policy;
+use spot_service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission, terminated};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 
 use super::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
-use super::{Cli, Exit, connect, output, run};
+use super::{Cli, Exit, output};
 use crate::config::Config;
-use crate::io::policy_source::{Commit, PolicyOrigin, PolicySource, SourceUpdate};
-use crate::service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission, terminated};
+use crate::{connect, daemon};
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
@@ -32,7 +33,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let config = &connect::read_config(&cli.place.path)?;
     let policy = load_policy(config).await;
     // Fetched files belong to the service's user, even after a failure.
-    run::hand_over(&config.state);
+    daemon::hand_over(&config.state);
     let policy = policy?;
     output::remark("No service runs; this command does the work itself.");
     let clock = RealClock::new(config.clock_trusted);
@@ -40,8 +41,8 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     // background.
     clock.ask_state().await;
     let mut backend = connect::backend(config, Some(&policy.0), clock)?;
-    let cluster = run::cluster_name(config, &mut backend).await;
-    let service = run::build_service(config, cluster, Mode::DryRun, backend)?;
+    let cluster = daemon::cluster_name(config, &mut backend).await;
+    let service = daemon::build_service(config, cluster, Mode::DryRun, backend)?;
     let mut publications = service.published();
     let mut entries = service.entries().subscribe();
 
@@ -107,7 +108,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     // switched off.
     drop(halt);
     turning.await?;
-    run::hand_over(&config.state);
+    daemon::hand_over(&config.state);
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
         output::remark("No service runs, so nothing ends this lease: start the service.");

@@ -3,7 +3,7 @@
 
 use std::net::{Ipv6Addr, SocketAddr};
 
-use crate::io::address::Address;
+use spot_io::address::Address;
 
 /// PVE's default port.
 pub const PVE_PORT: u16 = 8006;

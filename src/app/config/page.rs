@@ -5,8 +5,7 @@ use std::net::{IpAddr, SocketAddr};
 
 use spot_model::door::{Door, DoorCheck, DoorForward};
 use spot_pve::Secret;
-
-use crate::web::ApiToken;
+use spot_remote::web::ApiToken;
 
 /// The web page and all other HTTP endpoints.
 #[derive(Clone, Debug, PartialEq, Eq)]

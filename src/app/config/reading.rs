@@ -21,6 +21,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use nix::unistd::{Uid, User};
+use spot_io::policy_source::PolicyOrigin;
 use spot_model::{Here, HostName, Mode, Vmid};
 use spot_planner::status::Price;
 use spot_policy::scalars;
@@ -34,7 +35,6 @@ use super::{
     BusyCheck, CheckMethod, Config, DEFAULT_POLICIES, DEFAULT_SOCKET, DEFAULT_STATE, DeadMan,
     address, bare_token, credential, secret_of, text_of,
 };
-use crate::io::policy_source::PolicyOrigin;
 
 /// Parses the keys of `spot.yaml`.
 pub struct ConfigReader<'f> {

@@ -3,10 +3,10 @@
 use std::fs;
 use std::os::unix::fs::PermissionsExt;
 
+use spot_io::policy_source::Signers;
 use spot_model::{DoorTarget, Vmid};
 
 use super::*;
-use crate::io::policy_source::Signers;
 
 const PIN: &str = "3A:41:0E:6D:52:9C:77:18:B0:F3:2D:64:AE:95:01:CC:\
                    8B:1F:E0:36:5A:D9:47:82:6E:13:FB:C4:90:2B:75:D8";

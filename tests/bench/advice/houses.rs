@@ -9,16 +9,16 @@ use std::time::Duration;
 use fastrand::Rng;
 use jiff::Timestamp;
 use serde_json::{Value, json};
-use spot::advise::answers::{Answers, ChoiceKind, Mover};
-use spot::advise::summary::{AdviceSummary, GuestFate};
-use spot::advise::trial::{Trial, WARM_UP};
-use spot::advise::{Home, WholeAdvice};
-use spot::story::play::{CompletedTurn, Hooks, Simulation, play};
+use spot_advise::answers::{Answers, ChoiceKind, Mover};
+use spot_advise::summary::{AdviceSummary, GuestFate};
+use spot_advise::trial::{Trial, WARM_UP};
+use spot_advise::{Home, WholeAdvice};
 use spot_backend::Call;
 use spot_model::{Here, HostName, Vmid};
 use spot_policy::Policy;
 use spot_sim::guests::GuestRunState;
 use spot_sim::{SafetyRule, World};
+use spot_story::play::{CompletedTurn, Hooks, Simulation, play};
 
 use super::homes::{ZONE, clock};
 use super::{WEEK, now, read_home};
@@ -237,7 +237,7 @@ impl Hooks for HouseWatch {
     }
 
     fn turn_interval(&self) -> Option<Duration> {
-        Some(spot::story::STRIDE)
+        Some(spot_story::STRIDE)
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {

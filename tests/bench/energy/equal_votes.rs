@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use serde_json::{Value, json};
-use spot::service::Command;
-use spot::story::play::ScenarioEvent;
+use spot_service::Command;
+use spot_story::play::ScenarioEvent;
 
 use super::{BOOT_SECONDS, HOUR, OFF_WATTS, played, shown};
 

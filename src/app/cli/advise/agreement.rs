@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
+use spot_advise::Home;
+use spot_advise::answers::Mover;
+use spot_advise::summary::GuestFate;
 use spot_model::HostName;
 
 use super::report::root_commands;
 use super::review::Review;
-use crate::advise::Home;
-use crate::advise::answers::Mover;
-use crate::advise::summary::GuestFate;
 
 /// The end of [`agree`](super::agree).
 #[derive(Debug)]

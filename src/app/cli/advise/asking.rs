@@ -1,17 +1,17 @@
 //! The questions of `spot advise` at a terminal: the few that come before the proposal, and those
 //! that change one of its lines.
 
+use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use spot_advise::choices::{Care, StuckGuest};
+use spot_advise::dependencies::{self, DeclaredNeeds};
+use spot_advise::roles::EssentialRole;
+use spot_advise::{Home, doors, needs, prices, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::options::{self, NONE, or_none};
 use super::review::Review;
 use super::screen::ScreenLine;
-use crate::advise::answers::{Answers, ChoiceKind, HostHours, Mover};
-use crate::advise::choices::{Care, StuckGuest};
-use crate::advise::dependencies::{self, DeclaredNeeds};
-use crate::advise::roles::EssentialRole;
-use crate::advise::{Home, doors, needs, prices, votes};
 use crate::cli::output;
 use crate::cli::questions::{Prompt, Prompter};
 
@@ -161,7 +161,7 @@ impl Interview<'_> {
     fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
         let (home, vmid) = (self.home, guest.vmid);
         if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
-            let stopped = crate::advise::WholeAdvice::proposing(home, self.answers)
+            let stopped = spot_advise::WholeAdvice::proposing(home, self.answers)
                 .map_err(anyhow::Error::msg)?;
             let users =
                 stopped.dependencies.named_users(vmid).into_iter().map(|it| home.short_name(it));

@@ -2,16 +2,16 @@
 
 use std::path::Path;
 
+use spot_advise::Home;
+use spot_advise::needs::{HostNeeds, WindowText};
+use spot_advise::prices::GuestGroup;
+use spot_advise::trial::{OnFor, PlayedHost};
+use spot_advise::votes::VoteAdvice;
 use spot_messages::{about, list, phrase};
 
 use super::report::NextStep;
 use super::review::{Review, SavingsPart};
 use super::{Occasion, SavedAdvice};
-use crate::advise::Home;
-use crate::advise::needs::{HostNeeds, WindowText};
-use crate::advise::prices::GuestGroup;
-use crate::advise::trial::{OnFor, PlayedHost};
-use crate::advise::votes::VoteAdvice;
 use crate::cli::hints::adapt_commands;
 use crate::cli::output::{Console, Style, plain, table};
 

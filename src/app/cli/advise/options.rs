@@ -5,14 +5,15 @@ use std::str::FromStr;
 
 use anyhow::anyhow;
 use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover};
+use spot_advise::savings::Tariff;
+use spot_advise::{Home, dependencies};
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::Price;
 use spot_policy::scalars;
 
-use crate::advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover};
-use crate::advise::savings::Tariff;
-use crate::advise::{Home, dependencies};
 use crate::cli::parse;
 use crate::config::LONGEST_CURRENCY;
 
@@ -30,7 +31,7 @@ pub struct AdviseAnswers {
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
     /// Who carries out a move-once [default: spot, if you accept that and choose none yourself]
-    #[arg(long, value_name = "WHO")]
+    #[arg(long, value_name = "WHO", value_parser = movers())]
     pub move_by: Option<Mover>,
     /// The guest that serves an NFS, SMB or PBS storage, or none
     #[arg(long, value_name = "STORAGE=GUEST", value_parser = pair)]
@@ -197,6 +198,15 @@ fn guest(home: &Home, text: &str) -> Result<Vmid, String> {
 
 pub fn door(text: &str) -> Result<Option<DoorAnswer>, String> {
     (text != NONE).then(|| text.parse()).transpose()
+}
+
+fn movers() -> impl TypedValueParser<Value = Mover> {
+    PossibleValuesParser::new([
+        PossibleValue::new("spot")
+            .help("The service, which checks the target first and undoes a move that fails"),
+        PossibleValue::new("hand").help("You, with a command that is printed"),
+    ])
+    .map(|word| if word == "spot" { Mover::Spot } else { Mover::Hand })
 }
 
 fn pair(text: &str) -> Result<(String, String), String> {

@@ -4,17 +4,17 @@ use std::path::PathBuf;
 
 use jiff::Timestamp;
 use serde::Serialize;
+use spot_advise::Home;
+use spot_advise::answers::{ChoiceKind, Mover};
+use spot_advise::needs::HostNeeds;
+use spot_advise::prices::{self, GuestGroup};
+use spot_advise::savings::Tariff;
+use spot_advise::summary::AdviceSummary;
+use spot_advise::votes::VoteAdvice;
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mode};
 
 use super::review::{Review, SavingsPart};
-use crate::advise::Home;
-use crate::advise::answers::{ChoiceKind, Mover};
-use crate::advise::needs::HostNeeds;
-use crate::advise::prices::{self, GuestGroup};
-use crate::advise::savings::Tariff;
-use crate::advise::summary::AdviceSummary;
-use crate::advise::votes::VoteAdvice;
 
 #[derive(Serialize)]
 pub(super) struct Report {

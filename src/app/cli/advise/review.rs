@@ -4,16 +4,16 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Serialize;
+use spot_advise::answers::Answers;
+use spot_advise::prices::{self, GuestGroup};
+use spot_advise::savings::{Tariff, YearlySaving};
+use spot_advise::summary::AdviceSummary;
+use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
+use spot_advise::{Home, WholeAdvice};
 use spot_messages::phrase;
 use spot_model::HostName;
 use spot_policy::Policy;
 
-use crate::advise::answers::Answers;
-use crate::advise::prices::{self, GuestGroup};
-use crate::advise::savings::{Tariff, YearlySaving};
-use crate::advise::summary::AdviceSummary;
-use crate::advise::trial::{PlayedHost, PlayedWeek, Trial};
-use crate::advise::{Home, WholeAdvice};
 use crate::cli::questions::Progress;
 
 /// A host that is off for less than this in a week does not count as sleeping.

@@ -2,7 +2,8 @@
 
 use std::path::{Path, PathBuf};
 
-use crate::advise::doors::ProposedDoor;
+use spot_advise::doors::ProposedDoor;
+
 use crate::cli::files;
 use crate::config::edit;
 

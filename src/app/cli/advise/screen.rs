@@ -1,13 +1,13 @@
 //! The advice on one screen: a line for each host and guest, and the saving.
 
+use spot_advise::Home;
+use spot_advise::savings::Tariff;
+use spot_advise::trial::PlayedHost;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
 use super::drawing::{items, text, title};
 use super::review::Review;
-use crate::advise::Home;
-use crate::advise::savings::Tariff;
-use crate::advise::trial::PlayedHost;
 use crate::cli::output::{Console, plain, table};
 
 /// A line that the owner can change.

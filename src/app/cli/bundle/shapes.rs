@@ -13,8 +13,7 @@ use spot_planner::plan::constraints::inhibit::STAY_TAG;
 use spot_policy::crontab::Crontab;
 use spot_policy::schema::schema;
 use spot_policy::{scalars, zones};
-
-use crate::copy::{NameKind, is_word};
+use spot_story::copy::{NameKind, is_word};
 
 /// The shape of one field of a document.
 pub enum Shape {

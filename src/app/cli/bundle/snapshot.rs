@@ -6,10 +6,10 @@ use serde_json::Value;
 use spot_model::{HostName, Observation, ObservedGuest, Vmid};
 use spot_planner::ledger::{AttemptKind, LeaseOrigin, Presence, Wants};
 use spot_policy::Policy;
+use spot_story::copy::{self, NameKind, Original};
 
 use super::shapes::Anonymiser;
 use super::{BundleInput, BundleLease, BundleState, BundleStoppedGuest};
-use crate::copy::{self, NameKind, Original};
 
 /// PVE's highest VMID, used as a number that no guest has.
 const NO_GUEST: u32 = 999_999_999;

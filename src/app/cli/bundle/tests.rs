@@ -286,7 +286,7 @@ fn with_real_names_a_bundle_becomes_a_story() {
     let file = PolicyFile { name: "story.yaml".into(), text: story.into() };
     let home = std::cell::Cell::new(Some(bundle.into_home()));
     let bundles = |_: &str| home.take().ok_or_else(|| "it is read once".to_owned());
-    let reading = crate::story::Story::read(&file, &bundles);
+    let reading = spot_story::Story::read(&file, &bundles);
     assert_eq!(reading.faults, []);
     let home = reading.story.expect("no fault refuses it").home();
     // The lease ends two hours after the bundle was written.

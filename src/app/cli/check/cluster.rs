@@ -26,9 +26,9 @@ use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::votes::{Votes, never_off};
 
 use super::warnings::{self, MacComparison, PolicyWarning, WarningSubject};
-use crate::cli::connect;
 use crate::cli::output::{self, Console, Style, plain, table};
 use crate::config::Config;
+use crate::connect;
 
 /// Only a report shows a QDevice, and it may take 45 s.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(50);

@@ -2,12 +2,12 @@
 
 use std::path::Path;
 
+use spot_io::policy_source::read_folder;
 use spot_policy::text::{Diagnostic, Severity};
 use spot_yaml::yaml::{self, Value};
 
 use crate::cli::config_path::ConfigPath;
 use crate::config::Config;
-use crate::io::policy_source::read_folder;
 
 /// Whether a file is meant as a `spot.yaml`, by its name or by a key that no policy has. A valid
 /// policy stays one, whatever its name.

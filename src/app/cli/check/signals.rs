@@ -3,12 +3,11 @@
 
 use std::collections::BTreeMap;
 
+use spot_io::signals::{SignalProtocol, SignalSource};
 use spot_messages::advice;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::{Condition, Policy, Rule};
 use spot_yaml::reader::nearest;
-
-use crate::io::signals::{SignalProtocol, SignalSource};
 
 /// A warning for each condition that can never hold, at its policy.
 pub fn warnings_of(
@@ -65,7 +64,7 @@ mod tests {
     use spot_policy::text::{PolicyFile, read};
 
     use super::*;
-    use crate::io::signals::{EVERY, SignalProtocol};
+    use spot_io::signals::{EVERY, SignalProtocol};
 
     #[test]
     fn a_condition_that_never_holds_is_reported_at_its_policy() {

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_io::machines::MachinesConfig;
 use spot_messages::phrase;
 use spot_model::{Moment, Observation, PACKET};
 use spot_planner::plan::unknown_ways;
@@ -10,8 +11,6 @@ use spot_planner::reasons::Blocked;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_yaml::reader::nearest;
-
-use crate::io::machines::MachinesConfig;
 
 /// A warning for each way that `spot.yaml` lacks, at its host.
 pub fn warnings_of(

@@ -3,13 +3,13 @@
 use std::collections::BTreeMap;
 
 use anyhow::anyhow;
+use spot_advise::{Home, Setting, reading};
+use spot_io::policy_source::read_folder;
 use spot_messages::phrase;
 use spot_model::{Here, Mode};
 
-use crate::advise::{Home, Setting, reading};
 use crate::cli::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
 use crate::cli::{DemoArgs, Exit, OutputArgs, check, output, simulate};
-use crate::io::policy_source::read_folder;
 
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");

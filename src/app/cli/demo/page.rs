@@ -18,13 +18,13 @@ use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::{EntryView, Price};
 use spot_pve::Secret;
+use spot_remote::control::ControlServer;
+use spot_remote::web::{self, ProcessCounters, ServiceFeed, Web};
+use spot_service::{Service, Submission};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
 
 use super::super::{output, parse};
-use crate::control::ControlServer;
-use crate::service::{self, Service, Submission};
-use crate::web::{self, ProcessCounters, ServiceFeed, Web};
 
 const PASSWORD: &str = "demo";
 /// The interval of turns while something is in progress …
@@ -100,8 +100,8 @@ pub async fn open<S: Backend>(
     let feed = ServiceFeed {
         mailbox,
         published: service.published(),
-        search: Arc::new(move |wanted| service::search(&searched, wanted)),
-        past: Arc::new(move |from| service::past(&remembered, from)),
+        search: Arc::new(move |wanted| spot_service::search(&searched, wanted)),
+        past: Arc::new(move |from| spot_service::past(&remembered, from)),
         counting: Arc::new(ProcessCounters::default),
     };
     let api = listen.map(|_| api(folder, service, &feed));
@@ -133,8 +133,9 @@ pub async fn open<S: Backend>(
 /// The API, through which the command line reaches the demo's service.
 fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceFeed) -> web::Api {
     let journal = folder.journal();
-    let recall =
-        move |host: Option<&HostName>, since, limit| service::history(&journal, host, since, limit);
+    let recall = move |host: Option<&HostName>, since, limit| {
+        spot_service::history(&journal, host, since, limit)
+    };
     let control = ControlServer {
         mailbox: feed.mailbox.clone(),
         published: service.published(),

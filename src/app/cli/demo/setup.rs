@@ -21,8 +21,8 @@ use super::LOOPBACK;
 use super::page::JournalFolder;
 use crate::cli::init::AccessArgs;
 use crate::cli::questions::{Interrupted, Prompter};
-use crate::cli::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
 use crate::cli::{Exit, output};
+use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
 
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.

@@ -6,13 +6,13 @@ use anyhow::Context;
 use serde::Serialize;
 use spot_planner::status::EntryKind;
 use spot_policy::text::{self, PolicyFile};
+use spot_story::{Recording, Story, Verdict};
 
 use super::narrator::{DemoEvent, EventPrinter};
 use super::summary::DemoSummary;
 use crate::cli::bundle::Bundle;
 use crate::cli::output::{self, Console, Style, plain};
 use crate::cli::{Exit, simulate};
-use crate::story::{self, Recording, Story, Verdict};
 
 pub const HELP: &str = "\
 Play story files instead, and check what each of them expects.
@@ -65,8 +65,8 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
     for path in &files {
         let passed = match read(path)? {
             Ok(story) => {
-                let record = story::record(&story).await;
-                let verdicts = story::judge(&story, &record);
+                let record = spot_story::record(&story).await;
+                let verdicts = spot_story::judge(&story, &record);
                 let whole = files.len() == 1;
                 if json {
                     document(&story, &record, &verdicts, whole)?

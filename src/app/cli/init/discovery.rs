@@ -10,6 +10,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 
 use anyhow::Context;
+use spot_advise::hosts::{self, ServedStorage};
+use spot_io::address::Address;
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{
@@ -17,12 +19,10 @@ use spot_pve::{
     Trust,
 };
 
-use crate::advise::hosts::{self, ServedStorage};
-use crate::cli::local_machine::LocalMachine;
 use crate::cli::output;
 use crate::config::address::PVE_PORT;
 use crate::config::{bare_token, secret_of};
-use crate::io::address::Address;
+use crate::local_machine::LocalMachine;
 
 /// The number of guests whose network cards are compared with this machine's, with one request
 /// each.

@@ -6,11 +6,11 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use nix::unistd::{AccessFlags, access};
+use spot_advise::hosts::ServedStorage;
 use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
-use crate::advise::hosts::ServedStorage;
 use crate::cli::files::{FIRST_POLICY, folder, keep, put};
 use crate::cli::hints::instance;
 

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
+use spot_io::address::{Address, host_of};
 use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget, reading};
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
@@ -12,7 +13,6 @@ use spot_pve::Secret;
 use super::page::web_address;
 use super::{ConfigReader, Located, MappingEntries, Value};
 use crate::config::{DoorConfig, address, keys};
-use crate::io::address::{Address, host_of};
 
 /// With a shorter time the door would close while a page is being read, because reading sends no
 /// requests. With a time above the maximum, a forgotten door would waste energy.

@@ -1,8 +1,9 @@
 //! The key `home_assistant`: the MQTT broker that receives the cluster's state.
 
+use spot_remote::home_assistant::MqttSettings;
+
 use super::{ConfigReader, Located};
 use crate::config::{address, keys};
-use crate::home_assistant::MqttSettings;
 
 /// Home Assistant's default discovery prefix.
 const DISCOVERY: &str = "homeassistant";

@@ -3,11 +3,11 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use spot_io::hooks::HostHook;
 use spot_yaml::reader::Located;
 
 use super::ConfigReader;
 use crate::config::keys;
-use crate::io::hooks::HostHook;
 
 const USUAL_LIMIT: Duration = Duration::from_mins(2);
 /// The host is on and unused meanwhile, and may be on battery.

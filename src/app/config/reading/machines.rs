@@ -3,6 +3,12 @@
 use std::net::IpAddr;
 
 use spot_backend::Method;
+use spot_io::address::{Address, host_of};
+use spot_io::machines::{
+    HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
+    PlugFirmware, PowerDevice, REDFISH_SYSTEMS, ShutdownMethod, SmartPlug, SwitchControl,
+    SwitchUrls,
+};
 use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::{HostName, PACKET};
 use spot_policy::scalars;
@@ -13,12 +19,6 @@ use url::Url;
 use super::{ConfigReader, Located, MappingEntries, UNREAD_URL, plain_name};
 use crate::config::address;
 use crate::config::keys::{self, Section};
-use crate::io::address::{Address, host_of};
-use crate::io::machines::{
-    HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
-    PlugFirmware, PowerDevice, REDFISH_SYSTEMS, ShutdownMethod, SmartPlug, SwitchControl,
-    SwitchUrls,
-};
 
 /// Each is asked in every turn.
 const MACHINES_AT_MOST: usize = 32;

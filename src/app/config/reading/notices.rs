@@ -2,12 +2,12 @@
 
 use spot_policy::scalars::time_of_day;
 use spot_pve::Secret;
+use spot_remote::notify::{
+    AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
+};
 
 use super::{ConfigReader, Located, MappingEntries};
 use crate::config::{address, keys};
-use crate::notify::{
-    AlertKind, Channel, KINDS, Mail, MailTls, Provider, QuietHours, SEVERITIES, Severity,
-};
 
 /// The key that says which channel an entry is.
 #[derive(Clone, Copy, PartialEq, Eq)]

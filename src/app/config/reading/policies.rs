@@ -3,12 +3,12 @@
 use std::path::PathBuf;
 use std::time::Duration;
 
+use spot_io::policy_source::{Branch, PolicyOrigin, Signers};
 use spot_pve::Secret;
 
 use super::super::credential_file;
 use super::{ConfigReader, Located, MappingEntries, Value};
 use crate::config::keys;
-use crate::io::policy_source::{Branch, PolicyOrigin, Signers};
 
 /// The default interval between fetches of a branch.
 const EVERY: Duration = Duration::from_secs(120);

@@ -5,11 +5,11 @@ use std::time::Duration;
 
 use http::header::{AUTHORIZATION, CONTENT_LENGTH, HeaderName, HeaderValue, TRANSFER_ENCODING};
 use serde_json_path::JsonPath;
+use spot_io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 use spot_pve::Secret;
 
 use super::{ConfigReader, Located, MappingEntries};
 use crate::config::{address, keys};
-use crate::io::signals::{DATE, EVERY, ListFormat, SignalProtocol, SignalRequest, SignalSource};
 
 const EVERY_AT_LEAST: Duration = Duration::from_secs(5);
 const EVERY_AT_MOST: Duration = Duration::from_secs(3600);

@@ -3,10 +3,10 @@
 use std::collections::BTreeMap;
 
 use spot_messages::advice;
+use spot_remote::web::ApiToken;
 
 use super::{ConfigReader, Located, MappingEntries};
 use crate::config::{credential_file, keys};
-use crate::web::ApiToken;
 
 /// Wrong tokens are not slowed down, so that an old one never locks out a right one. A token must
 /// therefore be too long to guess.

@@ -1,0 +1,189 @@
+//! What the owner has said, by an option or at the terminal. The advice follows from this and from
+//! the home, so it is made anew after each change.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::net::Ipv4Addr;
+use std::str::FromStr;
+
+use jiff::civil::{Time, time};
+use serde::Serialize;
+use spot_messages::phrase;
+use spot_model::{HostName, Vmid};
+use spot_policy::scalars;
+
+use super::savings::Tariff;
+
+#[derive(Clone, Debug, Default)]
+pub struct Answers {
+    /// Whether what has no answer is decided as proposed. Otherwise it stays as it is.
+    pub takes_proposal: bool,
+    pub choices: BTreeMap<Vmid, ChoiceKind>,
+    /// For the other guests that keep a host on: the first of these that is possible and harmless.
+    pub choices_for_all: Vec<ChoiceKind>,
+    pub mover: Mover,
+    pub hours: BTreeMap<HostName, HostHours>,
+    /// The guest that serves each storage, or that none does.
+    pub servers: BTreeMap<String, Option<Vmid>>,
+    /// The guests that use the shares of a guest from inside, where PVE cannot see it.
+    pub users: BTreeMap<Vmid, BTreeSet<Vmid>>,
+    /// The door of each guest, or that it gets none.
+    pub doors: BTreeMap<Vmid, Option<DoorAnswer>>,
+    pub tariff: Tariff,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum ChoiceKind {
+    /// A VM migrates with its disks.
+    Move,
+    Replicate,
+    /// A container is restarted on another host.
+    Restart,
+    Stop,
+    MoveOnce,
+    Keep,
+}
+
+impl ChoiceKind {
+    pub(super) const WORDS: [(&str, ChoiceKind); 6] = [
+        ("move", ChoiceKind::Move),
+        ("replicate", ChoiceKind::Replicate),
+        ("restart", ChoiceKind::Restart),
+        ("stop", ChoiceKind::Stop),
+        ("move-once", ChoiceKind::MoveOnce),
+        ("keep", ChoiceKind::Keep),
+    ];
+}
+
+impl fmt::Display for ChoiceKind {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let word = ChoiceKind::WORDS.iter().find(|(_, kind)| kind == self);
+        f.write_str(word.map_or("", |(word, _)| word))
+    }
+}
+
+impl FromStr for ChoiceKind {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<ChoiceKind, String> {
+        let found = ChoiceKind::WORDS.iter().find(|(word, _)| text.eq_ignore_ascii_case(word));
+        let known = ChoiceKind::WORDS.map(|(word, _)| word).join(", ");
+        found.map(|(_, kind)| *kind).ok_or_else(|| phrase!(ADVISE, "choice/unknown", text, known))
+    }
+}
+
+/// Who carries out a `move-once`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Mover {
+    /// The service, which checks the target first and undoes a move that fails
+    Spot,
+    /// You, with a command that is printed
+    #[default]
+    Hand,
+}
+
+/// Where the hours of a host come from.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum HostHours {
+    History,
+    /// The windows of the present policy.
+    Unchanged,
+    /// Every day between these times.
+    Off {
+        from: Time,
+        until: Time,
+    },
+}
+
+impl HostHours {
+    /// What is proposed for a host of which nothing is known.
+    pub const AT_NIGHT: HostHours =
+        HostHours::Off { from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
+}
+
+impl fmt::Display for HostHours {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            HostHours::History => f.write_str("history"),
+            HostHours::Unchanged => f.write_str("unchanged"),
+            HostHours::Off { from, until } => {
+                write!(f, "{}-{}", from.strftime("%H:%M"), until.strftime("%H:%M"))
+            }
+        }
+    }
+}
+
+impl FromStr for HostHours {
+    type Err = String;
+
+    /// `01:00-07:00`, `from 1 to 7`, `11 pm - 6:30 am`, `history` or `unchanged`
+    fn from_str(text: &str) -> Result<HostHours, String> {
+        let times = match text.trim() {
+            "history" => return Ok(HostHours::History),
+            "unchanged" => return Ok(HostHours::Unchanged),
+            times => times.trim_start_matches("from "),
+        };
+        let ends = times.split_once(['-', '–']).or_else(|| times.split_once(" to "));
+        match ends.and_then(|(from, until)| clock_time(from).zip(clock_time(until))) {
+            Some((from, until)) if from != until => Ok(HostHours::Off { from, until }),
+            Some(_) | None => Err(phrase!(ADVISE, "hours/odd", text)),
+        }
+    }
+}
+
+/// A time in whole minutes, which may be an hour alone.
+fn clock_time(text: &str) -> Option<Time> {
+    let time = scalars::time_of_day(text).or(scalars::time_of_day(&format!("{}:00", text.trim())));
+    time.filter(|it| it.second() == 0)
+}
+
+/// A door at a guest's own address.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DoorAnswer {
+    /// `None` is the address in the guest's configuration.
+    pub address: Option<Ipv4Addr>,
+    /// `8096` or `27015/udp`
+    pub ports: Vec<String>,
+}
+
+impl fmt::Display for DoorAnswer {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let address = self.address.map(|address| format!("{address}:")).unwrap_or_default();
+        write!(f, "{address}{}", self.ports.join(","))
+    }
+}
+
+impl FromStr for DoorAnswer {
+    type Err = String;
+
+    /// `8096`, `192.168.1.60:8096,27015/udp`
+    fn from_str(text: &str) -> Result<DoorAnswer, String> {
+        let odd = || phrase!(ADVISE, "door/odd", text);
+        let (address, ports) = match text.split_once(':') {
+            Some((address, ports)) => (Some(address.trim().parse().map_err(|_| odd())?), ports),
+            None => (None, text),
+        };
+        let ports = ports.split(',').map(|port| {
+            let port = port.trim().trim_end_matches("/tcp");
+            let number = port.strip_suffix("/udp").unwrap_or(port).parse::<std::num::NonZeroU16>();
+            number.map(|_| port.to_owned()).map_err(|_| odd())
+        });
+        Ok(DoorAnswer { address, ports: ports.collect::<Result<_, _>>()? })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn hours_are_understood_as_people_type_them() {
+        for text in ["23:00-06:00", "23-6", "from 23:00 to 6:00", "11 pm – 6 am"] {
+            assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "23:00-06:00", "{text}");
+        }
+        for odd in ["", "night", "7:00", "7-7", "25-3", "1-2-3"] {
+            assert!(odd.parse::<HostHours>().is_err(), "{odd}");
+        }
+    }
+}

@@ -1,0 +1,375 @@
+//! The text of a policy while it is put together: what the owner has written, and what is added,
+//! one line for each host, rule and policy.
+
+mod comments;
+mod values;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt::Write;
+
+use comments::{CommentedPart, Comments};
+use serde_yaml::{Mapping, Value};
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_planner::status::plain;
+use spot_policy::Policy;
+use spot_policy::text::{self, PolicyFile};
+use spot_yaml::yaml;
+pub(super) use values::{flow, items, name};
+
+/// The keys of a policy that has nothing but windows.
+const ONLY_WINDOWS: [&str; 5] = ["name", "hosts", "run", "timezone", "except"];
+/// A longer entry is written with one key a line.
+const WIDTH: usize = 100;
+
+/// One host, rule or policy.
+#[derive(Clone, Debug, Default)]
+pub(super) struct DraftEntry {
+    pub keys: Mapping,
+    /// The advice's own sentence above it.
+    pub comment: String,
+    /// The keys whose values the advice has only assumed, as a comment beside each says.
+    pub assumed_keys: BTreeSet<String>,
+    /// The owner's comments on the entry, and on each of its keys.
+    own_comments: Comments,
+    key_comments: BTreeMap<String, Comments>,
+}
+
+#[derive(Clone, Debug, Default)]
+pub(super) struct Draft {
+    /// `timezone`, `except`, `quorum` and `migrations`.
+    pub settings: Mapping,
+    pub hosts: Vec<(String, DraftEntry)>,
+    pub guests: Vec<DraftEntry>,
+    pub policies: Vec<DraftEntry>,
+    /// The owner's comments outside the entries.
+    comments: BTreeMap<CommentedPart, Comments>,
+}
+
+impl DraftEntry {
+    pub fn new<const N: usize>(comment: String, keys: [(&str, Value); N]) -> DraftEntry {
+        let keys = keys.into_iter().map(|(key, value)| (key.into(), value)).collect();
+        DraftEntry { keys, comment, ..DraftEntry::default() }
+    }
+
+    /// The entry at this position of a section, which takes its comments out of `comments`.
+    fn of(
+        (section, number): (&str, usize),
+        value: &Value,
+        comments: &mut BTreeMap<CommentedPart, Comments>,
+    ) -> DraftEntry {
+        let keys = value.as_mapping().cloned().unwrap_or_default();
+        let mut own_comments =
+            comments.remove(&CommentedPart::Entry(section.into(), number)).unwrap_or_default();
+        let key_comments = keys.keys().map(name).filter_map(|key| {
+            let found =
+                comments.remove(&CommentedPart::Key(section.into(), number, key.clone()))?;
+            Some((key, found))
+        });
+        let mut key_comments: BTreeMap<String, Comments> = key_comments.collect();
+        let assumed_keys = key_comments.iter_mut().filter_map(|(key, comments)| {
+            comments.beside.take_if(|it| *it == assumed_comment()).map(|_| key.clone())
+        });
+        let assumed_keys = assumed_keys.collect();
+        key_comments.retain(|_, comments| comments.lines().next().is_some());
+        let comment = own_comments.take_generated().unwrap_or_default();
+        DraftEntry { keys, comment, assumed_keys, own_comments, key_comments }
+    }
+
+    pub fn name(&self) -> String {
+        self.keys.get("name").map(name).unwrap_or_default()
+    }
+
+    /// Takes the owner's comments over from an entry that this one replaces.
+    pub fn inherit_comments(&mut self, replaced: &DraftEntry) {
+        self.own_comments = replaced.own_comments.clone();
+        self.key_comments = replaced.key_comments.clone();
+    }
+
+    fn comment_lines(&self) -> impl Iterator<Item = &String> {
+        self.own_comments.lines().chain(self.key_comments.values().flat_map(Comments::lines))
+    }
+}
+
+fn assumed_comment() -> String {
+    format!("# {}", phrase!(ADVISE, "key/assumed"))
+}
+
+/// A mapping with one key.
+pub(super) fn single(key: &str, value: impl Into<Value>) -> Value {
+    Value::Mapping(Mapping::from_iter([(key.into(), value.into())]))
+}
+
+impl Draft {
+    /// The files of a valid policy as one. A file's own time zone and holidays go to its policies.
+    pub fn of(files: &[PolicyFile]) -> Draft {
+        let mut files: Vec<&PolicyFile> = files.iter().collect();
+        files.sort_by_key(|file| &file.name);
+        let mut draft = Draft::default();
+        for file in &files {
+            let text = file.text.trim_start_matches('\u{feff}');
+            let Some(root) = yaml::tree(text).root else {
+                // The file has nothing but comments.
+                let lines = text.lines().map(str::trim).filter(|line| line.starts_with('#'));
+                let end = draft.comments.entry(CommentedPart::EndOfFile).or_default();
+                end.above.extend(lines.map(str::to_owned));
+                continue;
+            };
+            let (top, mut comments) = (values::as_written(&root), comments::by_part(text, &root));
+            let mut list = |section: &str| {
+                let items = top[section].as_sequence().into_iter().flatten().zip(0..);
+                Vec::from_iter(
+                    items.map(|(it, at)| DraftEntry::of((section, at), it, &mut comments)),
+                )
+            };
+            let (guests, policies) = (list("guests"), list("policies"));
+            let own = ["timezone", "quorum", "migrations"].into_iter();
+            for key in own.chain((files.len() == 1).then_some("except")) {
+                if !top[key].is_null() && !draft.settings.contains_key(key) {
+                    draft.settings.insert(key.into(), top[key].clone());
+                }
+            }
+            for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
+                draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
+            }
+            for (part, mut found) in comments {
+                // The title is written anew.
+                found.take_generated();
+                draft.comments.entry(part).or_default().append(found);
+            }
+            draft.guests.extend(guests);
+            for mut policy in policies {
+                if top.get("timezone").is_some_and(|it| Some(it) != draft.settings.get("timezone"))
+                {
+                    policy.keys.entry("timezone".into()).or_insert(top["timezone"].clone());
+                }
+                if files.len() > 1 && policy.keys.contains_key("run") && !top["except"].is_null() {
+                    let own = policy.keys.get("except").map(items).unwrap_or_default();
+                    policy
+                        .keys
+                        .insert("except".into(), [own, items(&top["except"])].concat().into());
+                }
+                draft.policies.push(policy);
+            }
+        }
+        draft
+    }
+
+    pub fn host(&mut self, host: &HostName) -> Option<&mut DraftEntry> {
+        self.hosts.iter_mut().find(|(name, _)| name == host.as_str()).map(|(_, entry)| entry)
+    }
+
+    /// Takes `host` out of the policies that have only windows, and returns them as they were.
+    pub fn remove_windows(&mut self, host: &HostName) -> Vec<DraftEntry> {
+        let mut changed = Vec::new();
+        self.policies.retain_mut(|entry| {
+            let mut hosts = entry.keys.get("hosts").map(items).unwrap_or_default();
+            let only_windows =
+                entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()));
+            let at = hosts.iter().position(|one| name(one) == host.as_str());
+            let Some(at) = at.filter(|_| only_windows) else { return true };
+            hosts.remove(at);
+            changed.push(entry.clone());
+            entry.keys.insert("hosts".into(), hosts.clone().into());
+            !hosts.is_empty()
+        });
+        changed
+    }
+
+    /// The owner's comments that are not in `text`.
+    pub fn comments_missing_in(&self, text: &str) -> Vec<&String> {
+        let hosts = self.hosts.iter().map(|(_, entry)| entry);
+        let entries = hosts.chain(&self.guests).chain(&self.policies);
+        let lines = self.comments.values().flat_map(Comments::lines);
+        let lines = lines.chain(entries.flat_map(DraftEntry::comment_lines));
+        lines.filter(|comment| !text.lines().any(|line| line.ends_with(*comment))).collect()
+    }
+
+    /// `wanted`, with a number after it if a policy has that name.
+    pub fn free_name(&self, wanted: &str) -> String {
+        let is_taken = |it: &str| self.policies.iter().any(|one| one.name() == it);
+        let names =
+            std::iter::once(wanted.to_owned()).chain((2..).map(|at| format!("{wanted}-{at}")));
+        names.into_iter().find(|one| !is_taken(one)).expect("some number is free")
+    }
+
+    pub fn text(&self) -> String {
+        let mut out = String::new();
+        for section in ["timezone", "except", "quorum", "migrations"] {
+            let value = self.settings.get(section);
+            self.write_section(&mut out, section, value.map(|it| format!(" {}", flow(it))));
+        }
+        out.push('\n');
+        self.write_section(&mut out, "hosts", Some(String::new()));
+        for (host, entry) in &self.hosts {
+            write_entry(&mut out, &format!("{}:", flow(&host.as_str().into())), entry);
+        }
+        for (section, entries) in [("guests", &self.guests), ("policies", &self.policies)] {
+            out.extend((!entries.is_empty()).then_some('\n'));
+            self.write_section(&mut out, section, (!entries.is_empty()).then(String::new));
+            entries.iter().for_each(|entry| write_entry(&mut out, "-", entry));
+        }
+        let last = self.comments.get(&CommentedPart::EndOfFile).into_iter();
+        out.extend(last.flat_map(Comments::lines).map(|line| format!("{line}\n")));
+        out
+    }
+
+    /// The first line of a section. Of one without a value, only the comments remain.
+    fn write_section(&self, out: &mut String, section: &str, value: Option<String>) {
+        let comments = self.comments.get(&CommentedPart::Section(section.into()));
+        let comments = comments.cloned().unwrap_or_default();
+        match value {
+            Some(value) => write_line(out, "", &format!("{section}:{value}"), &comments),
+            None => out.extend(comments.lines().map(|line| format!("{line}\n"))),
+        }
+    }
+
+    /// The policy that the text is read as.
+    pub fn policy(&self) -> Result<Policy, String> {
+        let files = [PolicyFile { name: "proposal".into(), text: self.text() }];
+        let read = text::read(&files);
+        read.policy.ok_or_else(|| text::render(&read.faults, &files))
+    }
+}
+
+fn write_line(out: &mut String, indent: &str, line: &str, comments: &Comments) {
+    out.extend(comments.above.iter().map(|comment| format!("{indent}{comment}\n")));
+    let beside = comments.beside.as_ref().map(|comment| format!("    {comment}"));
+    let _ = writeln!(out, "{indent}{line}{}", beside.unwrap_or_default());
+}
+
+fn write_entry(out: &mut String, lead: &str, entry: &DraftEntry) {
+    let mut comments = entry.own_comments.clone();
+    comments.above.extend(wrapped_comment(&entry.comment));
+    let whole = format!("{lead} {}", flow(&entry.keys.clone().into()));
+    if whole.len() + 2 <= WIDTH && entry.key_comments.is_empty() && entry.assumed_keys.is_empty() {
+        return write_line(out, "  ", &whole, &comments);
+    }
+    // The first key of a list's item stands on the line of its dash.
+    let mut dash = (lead == "-").then(|| comments.clone());
+    if dash.is_none() {
+        write_line(out, "  ", lead, &comments);
+    }
+    for (key, value) in &entry.keys {
+        let mut own = entry.key_comments.get(&name(key)).cloned().unwrap_or_default();
+        if entry.assumed_keys.contains(&name(key)) {
+            own.beside.get_or_insert_with(assumed_comment);
+        }
+        let rows = value.as_sequence().filter(|all| all.len() > 1 && all[0].is_mapping());
+        let line = match rows {
+            Some(_) => format!("{}:", flow(key)),
+            None => format!("{}: {}", flow(key), flow(value)),
+        };
+        match dash.take() {
+            Some(mut comments) => {
+                comments.append(own);
+                write_line(out, "  ", &format!("- {line}"), &comments);
+            }
+            None => write_line(out, "    ", &line, &own),
+        }
+        out.extend(rows.into_iter().flatten().map(|row| format!("      - {}\n", flow(row))));
+    }
+}
+
+fn wrapped_comment(sentence: &str) -> Vec<String> {
+    let mut lines: Vec<String> = Vec::new();
+    for word in sentence.split_whitespace().map(plain) {
+        match lines.last_mut().filter(|line| line.len() + word.len() + 3 <= WIDTH) {
+            Some(line) => *line += &format!(" {word}"),
+            None => lines.push(format!("# {word}")),
+        }
+    }
+    lines
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_example_policy_means_the_same_after_it_was_written_again() {
+        let examples = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../policies");
+        let folders = std::fs::read_dir(&examples).unwrap().map(|entry| entry.unwrap().path());
+        let folders = folders.filter(|path| path.is_dir() && !path.ends_with("worlds"));
+        for folder in folders.chain([examples.clone()]) {
+            let revision = spot_io::policy_source::read_folder(&folder);
+            let draft = Draft::of(&revision.files);
+            assert_eq!(draft.policy(), Ok(revision.read().policy.unwrap()), "{}", folder.display());
+            let (text, lines) =
+                (draft.text(), revision.files.iter().flat_map(|it| it.text.lines()));
+            for (_, comment) in lines.filter_map(|line| line.split_once("# ")) {
+                assert!(text.contains(comment.trim()), "{}: {comment}", folder.display());
+            }
+        }
+    }
+
+    fn draft(text: &str) -> Draft {
+        Draft::of(&[PolicyFile { name: "a".into(), text: text.into() }])
+    }
+
+    #[test]
+    fn values_that_look_like_numbers_stay_as_they_are_written() {
+        for value in ["1.30", "1e3", "0x10", "007", "True", "+1", ".inf", "1_000", "\"1.30\"", "12"]
+        {
+            let text = format!(
+                "hosts: {{ a: {{ tier: low }} }}\nguests: [{{ match: {{ tag: {value}, pool: {value} }} }}]"
+            );
+            assert_eq!(draft(&text).policy(), Ok(text::must_read(&text)), "{value}");
+        }
+        assert!(draft("guests: [{ match: { tag: 1.30 } }]").text().contains("{ tag: 1.30 }"));
+    }
+
+    #[test]
+    fn comments_stay_with_what_they_are_about() {
+        let text = r#"# Anna's rack
+timezone: UTC    # not Berlin
+
+hosts:
+  # The small one.
+  a: { tier: low }    # under the desk
+  b:    # the loud one
+    tier: high
+    # Its second card is not plugged in.
+    mac: "a8:a1:59:00:00:02"    # eno1, it's "left"
+
+policies:
+  # Ask first. b is always on.
+  - name: "no # comment"    # or is it
+    hosts: [b]
+    run: [{ from: "0 9 * * Sat#1", for: 1h }]    # patch day
+# The end.
+"#;
+        assert_eq!(draft(text).text(), text);
+        let mut without = draft(text);
+        without.remove_windows(&"b".into());
+        let lost = ["# Ask first. b is always on.", "# or is it", "# patch day"];
+        assert_eq!(draft(text).comments_missing_in(&without.text()), lost);
+    }
+
+    #[test]
+    fn a_comment_of_an_earlier_advice_is_not_taken_for_the_owners() {
+        let found = draft("hosts:\n  # Mine.\n  # a is always on.\n  a: { tier: low }\n");
+        assert_eq!(found.hosts[0].1.comment, "a is always on.");
+        assert_eq!(found.comments_missing_in(""), ["# Mine."]);
+    }
+
+    #[test]
+    fn only_plain_windows_are_taken_away() {
+        let text = "timezone: UTC
+hosts: { a: { tier: low }, b: { tier: high }, c: { tier: high } }
+policies:
+  - { name: both, hosts: [b, c], run: [{ from: '08:00', for: 1h }] }
+  - { name: own, hosts: [b], run: [{ from: '10:00', for: 1h }] }
+  - { name: sun, hosts: [b], run: [{ from: '12:00', for: 1h }], when: 'solar > 5' }
+";
+        let mut draft = draft(text);
+        let removed = draft.remove_windows(&"b".into());
+        assert_eq!(Vec::from_iter(removed.iter().map(DraftEntry::name)), ["both", "own"]);
+        let text = draft.text();
+        assert!(text.contains("name: both, hosts: [c]") && text.contains("name: sun"), "{text}");
+        assert_eq!(
+            (draft.free_name("own"), draft.free_name("sun")),
+            ("own".into(), "sun-2".into())
+        );
+    }
+}

@@ -1,0 +1,429 @@
+//! The trial of a policy: the real service plays the last seven days on a simulated copy of the
+//! cluster, whose guests are used as they were then.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::Serialize;
+use serde_json::{Value, json};
+use spot_messages::{BlockCode, ReasonCode, phrase};
+use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, Tier, Vmid};
+use spot_planner::ledger::{BootCause, Entry};
+use spot_planner::status::HostView;
+use spot_policy::votes::Votes;
+use spot_policy::{InUse, Policy, Qnetd};
+use spot_service::PolicyUpdate;
+use spot_sim::{MissedUse, Tally, World};
+use spot_story::copy::{self, Original};
+use spot_story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
+
+use super::home::Home;
+use super::jobs::longest_backup;
+use super::prices::link_speed;
+use super::proposal::after_choices;
+use super::votes;
+use super::whole::WholeAdvice;
+
+/// The service begins with every host on. These first hours are not counted.
+pub const WARM_UP: Duration = Duration::from_hours(4);
+const DAY: Duration = Duration::from_hours(24);
+const WEEK: Duration = Duration::from_hours(7 * 24);
+/// The interval of turns while nothing happens. Windows and leases still end on time.
+const STRIDE: Duration = Duration::from_mins(15);
+/// A guest in use is asked for at its door this often.
+const VISITS_EVERY: Duration = Duration::from_mins(10);
+/// A guest that its user starts is not there for some seconds, whatever the policy says.
+const A_START: Duration = Duration::from_secs(10);
+
+/// Why a host is on, with the first that applies.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum OnFor {
+    Windows,
+    Use,
+    Vote,
+    /// Guests that fit nowhere else.
+    Room,
+    /// A guest that cannot leave, a task, or another block.
+    Blocked,
+    /// Its boot, the moves of its guests, its shutdown.
+    Changes,
+}
+
+/// What happened in a week.
+#[derive(Clone, Debug, Serialize)]
+pub struct PlayedWeek {
+    pub from: Timestamp,
+    pub until: Timestamp,
+    pub hosts: Vec<PlayedHost>,
+    pub moves_a_day: f64,
+    /// Shutdowns, hibernations, and restarts of containers on another host.
+    pub interruptions_a_day: f64,
+    /// Summed over all guests.
+    pub hours_in_use: f64,
+    /// Every time at which a guest was in use and would have been off.
+    pub missed: Vec<MissedUse>,
+    pub failed_backups: u32,
+}
+
+#[derive(Clone, Debug, Serialize)]
+pub struct PlayedHost {
+    pub name: HostName,
+    pub hours_off: f64,
+    pub hours_on_for: BTreeMap<OnFor, f64>,
+    /// The block that kept it on the longest.
+    pub blocked_by: Option<String>,
+    /// The guest of that block, if it cannot leave.
+    #[serde(skip)]
+    pub blocking_guest: Option<Vmid>,
+}
+
+/// The sentence of a block, and the guest that it says cannot leave.
+type SeenBlock = (String, Option<Vmid>);
+
+/// A week to be played.
+pub struct Trial {
+    pub world: World,
+    pub policy: Policy,
+    pub here: Here,
+    pub doors: BTreeMap<String, Door>,
+    /// The requests at doors, since the start of the world.
+    pub events: Vec<(Duration, ScenarioEvent)>,
+}
+
+impl Trial {
+    /// The last seven days of a home under the advice, and what is assumed for that.
+    pub fn of(home: &Home, advice: &WholeAdvice) -> Result<(Trial, Vec<String>), String> {
+        let (policy, stuck) = (&advice.policy, &advice.guests);
+        let (from, mut assumed) = (home.history_end() - WEEK, Vec::new());
+        let Votes { hosts: votes, device: device_votes } = votes::counted(home);
+        let policy = armed(policy, device_votes > 0, &mut assumed);
+        let (seen, backups) = (after_choices(home, stuck), home.findings.backups());
+        let original = Original {
+            seen: &seen,
+            ledger: &home.setting.ledger,
+            policy: Some(&policy),
+            versions: &home.findings.versions,
+            votes,
+            device_votes,
+            backups: &backups,
+            at: from - WARM_UP,
+        };
+        let mut world = copy::world(&original, &mut |_, name| name.to_owned());
+        world["timezone"] = json!(home.zone.iana_name());
+        world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
+        assumed.push(phrase!(ADVISE, "assumed/speed", speed = link_speed(&policy) / 1_000_000));
+        let lasts = longest_backup(&seen);
+        assumed.extend(
+            (lasts.is_none() && !backups.is_empty()).then(|| phrase!(ADVISE, "assumed/backup")),
+        );
+        for (job, lasts) in entries(&mut world, "backups").zip(lasts.into_iter().cycle()) {
+            job["lasts"] = format!("{}s", lasts.as_secs()).into();
+        }
+        for guest in entries(&mut world, "guests") {
+            add_habits(guest, home, &policy, from);
+        }
+        let mounts_to_end = advice.mounts_to_end(home);
+        for storage in entries(&mut world, "storages") {
+            let server = storage["name"].as_str().and_then(|it| advice.dependencies.server_of(it));
+            // The owner has run the command that leaves it to the host of its server.
+            if let Some((_, host, _)) =
+                mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
+            {
+                storage["hosts"] = json!([host]);
+            }
+            if let Some(server) = server {
+                storage["served_by_guest"] = json!(server);
+            }
+        }
+        world["script"] = memory_in_use(home, &seen).into();
+        let world = World::read(&world.to_string())?;
+        let mut doors = home.setting.doors.clone();
+        doors.extend(advice.doors.iter().map(|it| (it.name.clone(), it.door())));
+        let events = doors.iter().flat_map(|(name, door)| visits(home, name, door, from)).collect();
+        let here = Some(home.setting.here.clone()).filter(|here| *here != Here::Unknown);
+        Ok((Trial { world, policy, here: here.unwrap_or(Here::Outside), doors, events }, assumed))
+    }
+
+    /// The warm-up, and then `lasts`.
+    pub fn scenario(self, lasts: Duration) -> Scenario {
+        let Trial { world, policy, here, doors, mut events } = self;
+        let on = world.hosts().filter(|host| host.phase.in_cluster()).map(|host| &host.name);
+        let initial_entries = on.flat_map(|host| woken_before(host, world.now())).collect();
+        events.sort_by_key(|(at, _)| *at);
+        Scenario {
+            name: "the trial".into(),
+            world,
+            initial_entries,
+            signals: policy.conditions().map(|it| (it.signal.clone(), None)).collect(),
+            policy: PolicyUpdate::Valid { policy: Box::new(policy), commit: "trial".into() },
+            mode: Mode::Act,
+            here,
+            doors,
+            lasts: WARM_UP + lasts,
+            events,
+            truth: None,
+        }
+    }
+
+    /// Plays the warm-up and a week. `progress` gets the number of each day that has passed.
+    pub async fn play(mut self, progress: impl Fn(u64) + 'static) -> PlayedWeek {
+        let start = self.world.now();
+        let sleeps =
+            |host: &HostName| self.policy.host(host).is_some_and(|it| it.tier != Tier::Low);
+        let hosts: Vec<HostName> =
+            self.world.hosts().map(|it| it.name.clone()).filter(sleeps).collect();
+        let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
+        let noted = before.clone();
+        let note = move |stage: &Simulation| {
+            let world = stage.world();
+            noted.replace((world.tally(), world.time_in_use()));
+        };
+        self.events.push((WARM_UP, ScenarioEvent::Custom(Rc::new(note))));
+        let scenario = self.scenario(WEEK);
+        let watch = Rc::new(CauseCounter::new(Box::new(progress)));
+        let stage = play(scenario, &watch).await;
+        let (world, (before, used_before)) = (stage.world(), before.take());
+        let (from, after) = (start + WARM_UP, world.tally());
+        let a_day =
+            |count: fn(&Tally) -> u32| tenths(f64::from(count(&after) - count(&before)) / 7.0);
+        let host = |name: HostName| {
+            let on = Duration::from_secs(after.awake_seconds(&name) - before.awake_seconds(&name));
+            watch.host(name, WEEK.saturating_sub(on))
+        };
+        let missed =
+            world.missed_use().iter().map(|it| MissedUse { from: it.from.max(from), ..*it });
+        PlayedWeek {
+            from,
+            until: from + WEEK,
+            hosts: hosts.into_iter().map(host).collect(),
+            moves_a_day: a_day(|it| it.migrations + it.restarts),
+            interruptions_a_day: a_day(|it| it.shutdowns + it.hibernations + it.restarts),
+            hours_in_use: hours(world.time_in_use() - used_before),
+            missed: missed.filter(|it| it.from + A_START < it.until).collect(),
+            failed_backups: after.backups_failed - before.backups_failed,
+        }
+    }
+}
+
+impl PlayedWeek {
+    /// The copy has stand-ins for devices, mounts and the names of disks, which the owner would
+    /// look for in vain. So a block that quotes one is told as it is in the real cluster.
+    pub fn name_real_obstacles(&mut self, home: &Home, advice: &WholeAdvice) {
+        for host in &mut self.hosts {
+            let guest = advice.guests.iter().find(|it| Some(it.vmid) == host.blocking_guest);
+            if let Some((guest, why)) = guest.and_then(|it| Some((it.vmid, it.why.as_ref()?))) {
+                // The rules of a policy that is judged may have removed the first obstacle.
+                let remaining = home.immobile.get(&guest).filter(|_| advice.proposal.is_none());
+                let why = remaining.map_or(why, |forecast| &forecast.why);
+                host.blocked_by = Some(format!("{} {why}", home.label(guest)));
+            }
+        }
+    }
+}
+
+fn tenths(figure: f64) -> f64 {
+    (figure * 10.0).round() / 10.0
+}
+
+fn hours(length: Duration) -> f64 {
+    tenths(length.as_secs_f64() / 3600.0)
+}
+
+fn entries<'a>(world: &'a mut Value, key: &str) -> impl Iterator<Item = &'a mut Value> {
+    world[key].as_array_mut().into_iter().flatten()
+}
+
+/// The policy after the test wakes, without what only the real home can answer.
+fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Policy {
+    let mut policy = policy.clone();
+    let mut asks_outside = policy.conditions().next().is_some();
+    for (host, number) in policy.hosts.values_mut().zip(1..=u8::MAX) {
+        (host.wake.proven, host.wake.password) = (true, None);
+        if host.tier != Tier::Low && !host.can_wake() {
+            host.macs.push(Mac([2, 0, 0, 0, 0, number]));
+        }
+        for names in [&mut host.busy_while, &mut host.before_off, &mut host.after_on] {
+            asks_outside |= !std::mem::take(names).is_empty();
+        }
+    }
+    for rule in &mut policy.guests {
+        rule.ready_when = None;
+        // The recorded load stands in for the signal.
+        if let Some(InUse::Wait(settings)) = &mut rule.in_use {
+            settings.when = None;
+        }
+    }
+    assumed.push(phrase!(ADVISE, "assumed/wakes"));
+    assumed.extend(asks_outside.then(|| phrase!(ADVISE, "assumed/signals")));
+    if has_qdevice && !policy.locates_qnetd() {
+        policy.quorum.qnetd = Some(Qnetd::Outside);
+        assumed.push(phrase!(ADVISE, "assumed/qnetd"));
+    }
+    policy
+}
+
+/// The uses of a guest in the week after `from`.
+fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Timestamp, Timestamp)> {
+    let all = home.uses.get(&vmid).into_iter().flat_map(|usage| usage.periods());
+    let inside = all.map(move |(begins, ends)| (begins.max(from), ends.min(from + WEEK)));
+    inside.filter(|(begins, ends)| begins < ends)
+}
+
+/// Gives a guest of the copy each recorded use as a weekly habit.
+fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) {
+    let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
+    let (Some(usage), Some(look)) = (home.uses.get(&vmid), home.findings.seen.guests.get(&vmid))
+    else {
+        return;
+    };
+    let knocks = policy
+        .guest_rule(&spot_policy::GuestTraits::of(vmid, look, || None))
+        .is_some_and(|it| it.knock);
+    let habit = |(begins, ends): (Timestamp, Timestamp)| {
+        let local = begins.to_zoned(home.zone.clone());
+        json!({
+            "days": local.strftime("%a").to_string(),
+            "from": local.time(),
+            "for": format!("{}s", ends.duration_since(begins).as_secs()),
+            "cpu": format!("{:.1}%", (usage.load.cpu * 100.0).min(100.0)),
+            "network": format!("{:.0} kB/s", usage.load.bytes_per_second.min(1e12) / 1e3),
+            "knocks": knocks,
+        })
+    };
+    guest["habits"] = uses(home, vmid, from).map(habit).collect();
+}
+
+/// Events that give each guest the memory that it really uses.
+fn memory_in_use(home: &Home, seen: &Observation) -> Vec<Value> {
+    let share =
+        |used: u64, of: u64| format!("{:.1}%", (used as f64 * 100.0 / of.max(1) as f64).min(100.0));
+    let guest = |(vmid, look): (&Vmid, &spot_model::ObservedGuest)| {
+        let used = look.used_bytes.filter(|it| *it > 0).or(home.uses.get(vmid)?.memory_bytes)?;
+        let load = json!({ "guest": vmid, "memory": share(used, look.memory_bytes?) });
+        Some(json!({ "after": "0s", "load": load }))
+    };
+    seen.guests.iter().filter_map(guest).collect()
+}
+
+/// The requests at a door: all the time in which what is behind it was in use.
+fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duration, ScenarioEvent)> {
+    let is_behind = |(vmid, look): &(&Vmid, &spot_model::ObservedGuest)| match &door.behind {
+        DoorTarget::Guest(guest) => guest == *vmid,
+        DoorTarget::GuestNamed(name) => look.name.as_ref() == Some(name),
+        DoorTarget::Host(host) => home.host_of(**vmid) == Some(host),
+    };
+    let every = VISITS_EVERY.min(door.idle / 2).max(Duration::from_mins(1));
+    let guests = home.findings.seen.guests.iter().filter(is_behind);
+    let times = guests.flat_map(|(vmid, _)| uses(home, *vmid, from)).flat_map(|(begins, ends)| {
+        std::iter::successors(Some(begins), move |at| Some(*at + every))
+            .take_while(move |at| *at < ends)
+    });
+    times
+        .map(|at| {
+            (
+                WARM_UP + at.duration_since(from).unsigned_abs(),
+                ScenarioEvent::Visit(name.to_owned()),
+            )
+        })
+        .collect()
+}
+
+/// The journal of a host that `spot` woke a day ago, so that no lease keeps it on.
+fn woken_before(host: &HostName, start: Timestamp) -> [Entry; 2] {
+    [
+        Entry::HostJoined { host: host.clone(), first_look: true, same_boot: false },
+        Entry::HostUp {
+            host: host.clone(),
+            booted: start - DAY,
+            how: BootCause::Woken,
+            until: None,
+        },
+    ]
+}
+
+/// Counts what each host is on for.
+struct CauseCounter {
+    progress: Box<dyn Fn(u64)>,
+    last: Cell<Duration>,
+    /// What each host that is on has been on for since the last turn.
+    present: RefCell<Vec<(HostName, OnFor, Option<SeenBlock>)>>,
+    causes: RefCell<BTreeMap<(HostName, OnFor), Duration>>,
+    blocks: RefCell<BTreeMap<(HostName, SeenBlock), Duration>>,
+}
+
+impl CauseCounter {
+    fn new(progress: Box<dyn Fn(u64)>) -> CauseCounter {
+        let (present, causes, blocks) = Default::default();
+        CauseCounter { progress, last: Cell::new(WARM_UP), present, causes, blocks }
+    }
+
+    fn host(&self, name: HostName, off: Duration) -> PlayedHost {
+        let (causes, blocks) = (self.causes.borrow(), self.blocks.borrow());
+        let causes = causes.iter().filter(|((host, _), _)| *host == name);
+        let hours_on_for = causes.map(|((_, cause), length)| (*cause, hours(*length))).collect();
+        let longest =
+            blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, it)| **it);
+        let longest = longest.filter(|(_, length)| **length >= Duration::from_hours(2));
+        let (blocked_by, guest) = longest.map(|((_, block), _)| block.clone()).unzip();
+        PlayedHost {
+            name,
+            hours_off: hours(off),
+            hours_on_for,
+            blocked_by,
+            blocking_guest: guest.flatten(),
+        }
+    }
+}
+
+fn cause(host: &HostView) -> (HostName, OnFor, Option<SeenBlock>) {
+    use ReasonCode::*;
+    let causes = host.reasons.iter().filter_map(|reason| match reason.code {
+        Window | Ahead | Signal => Some(OnFor::Windows),
+        AtWork | Door | Knock | GuestByHand | LeaseAwake | Storage => Some(OnFor::Use),
+        Votes | NextVoter | VotePassed | Rescue => Some(OnFor::Vote),
+        Pool | Pressure => Some(OnFor::Room),
+        _ => None,
+    });
+    let (cause, block) = match (causes.min(), host.holds.first()) {
+        (Some(cause), _) => (cause, None),
+        (None, Some(block)) => {
+            let guest = block.guest.filter(|_| block.code == BlockCode::GuestStays);
+            (OnFor::Blocked, Some((block.sentence.clone(), guest)))
+        }
+        (None, None) => (OnFor::Changes, None),
+    };
+    (host.name.clone(), cause, block)
+}
+
+impl Hooks for CauseCounter {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn is_in_haste(&self) -> bool {
+        true
+    }
+
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let now = turn.at.max(WARM_UP);
+        let last = self.last.replace(now);
+        let world = stage.world();
+        let is_on = |it: &&HostView| world.host(&it.name).is_some_and(|it| it.phase.draws_power());
+        let present = turn.report.status().hosts.iter().filter(is_on).map(cause).collect();
+        for (host, cause, block) in self.present.replace(present) {
+            *self.causes.borrow_mut().entry((host.clone(), cause)).or_default() += now - last;
+            if let Some(block) = block {
+                *self.blocks.borrow_mut().entry((host, block)).or_default() += now - last;
+            }
+        }
+        let day = |at: Duration| (at - WARM_UP).as_secs() / DAY.as_secs();
+        if day(now) > day(last) {
+            (self.progress)(day(now));
+        }
+        lasts
+    }
+}

@@ -1,0 +1,125 @@
+//! Builds the real cluster from `spot.yaml` and the policies, for every command that contacts it
+//! directly: `run`, `quorum`, `doctor`, and commands without a running service.
+
+use std::collections::BTreeMap;
+use std::os::unix::net::UnixStream;
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use spot_backend::Clock;
+use spot_io::wol::NetworkWaker;
+use spot_messages::phrase;
+use spot_model::{HostName, Observation};
+use spot_planner::detect;
+use spot_planner::ledger::Presence;
+use spot_policy::Policy;
+use spot_pve::{CallCounts, CountingTransport, PveBackend, TlsTransport};
+use spot_service::journal::Journal;
+
+use crate::cli::output;
+use crate::config::Config;
+
+/// The cluster of `spot.yaml`, with its calls counted.
+pub type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
+
+/// The journal's name in the state folder.
+const JOURNAL: &str = "journal.db";
+
+/// Reads `spot.yaml`; reports all errors, each with its line.
+pub fn read_config(path: &Path) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read(path).map_err(describe)
+}
+
+/// The same for commands that only contact the service: the secrets may be unreadable for this
+/// user, or in the service's own environment.
+pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read_without_secrets(path).map_err(describe)
+}
+
+/// Reads `spot.yaml` for a command whose output may end in a log, so no error quotes the file.
+pub fn read_config_discreetly(path: &Path, secretless: bool) -> anyhow::Result<Config> {
+    ensure_exists(path)?;
+    Config::read_discreetly(path, secretless).map_err(|faults| {
+        let quoted = phrase!(SERVICE, "config/unquoted", place = path.display());
+        anyhow::anyhow!("{}\n{quoted}", describe(faults))
+    })
+}
+
+/// The same without secrets, but faults do not matter while the service runs and can be asked.
+pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
+    read_config_discreetly(path, true).or_else(|faults| {
+        let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
+        let config = Config::salvage(path).filter(answers).ok_or(faults)?;
+        output::remark(&phrase!(SERVICE, "config/salvaged", place = path.display()));
+        Ok(config)
+    })
+}
+
+fn ensure_exists(path: &Path) -> anyhow::Result<()> {
+    let absent =
+        std::fs::metadata(path).is_err_and(|why| why.kind() == std::io::ErrorKind::NotFound);
+    anyhow::ensure!(
+        !absent,
+        "{} does not exist: name yours with --config FILE, or make one with `spot setup` or `spot init`",
+        path.display()
+    );
+    Ok(())
+}
+
+fn describe(faults: Vec<String>) -> anyhow::Error {
+    match faults.as_slice() {
+        [one] => anyhow::anyhow!("{one}"),
+        many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
+    }
+}
+
+pub fn journal_path(config: &Config) -> PathBuf {
+    config.state.join(JOURNAL)
+}
+
+/// Completes the observation of a standalone host that the journal knows as shut down. Without
+/// that knowledge its silence stays a gap, because its address may be wrong.
+pub fn complete_standalone(config: &Config, seen: &mut Observation) {
+    let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) else { return };
+    let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
+    let Ok(ledger) = ledger else { return };
+    let record = ledger.host(&only.host);
+    if record.presence() == Presence::Off && ledger.inventory.is_some() {
+        detect::complete_standalone(seen, &ledger);
+    }
+}
+
+/// The cluster as configured in `spot.yaml`; `policy` has PVE's names of its hosts.
+pub fn backend<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<ConnectedBackend<C>> {
+    Ok(counted_backend(config, policy, clock)?.0)
+}
+
+/// Builds the backend for the configured cluster, and also returns the counters of its API calls.
+pub fn counted_backend<C: Clock>(
+    config: &Config,
+    policy: Option<&Policy>,
+    clock: C,
+) -> anyhow::Result<(ConnectedBackend<C>, CallCounts)> {
+    let transport = TlsTransport::new(config)
+        .map_err(anyhow::Error::msg)
+        .context("cannot prepare the connections to the cluster")?;
+    let transport = CountingTransport::new(transport);
+    let calls = transport.calls();
+    let nodes: BTreeMap<HostName, String> = policy
+        .into_iter()
+        .flat_map(|policy| policy.hosts())
+        .filter(|(name, _)| !config.beside.machines.contains_key(*name))
+        .map(|(name, host)| (name.clone(), host.node.clone()))
+        .collect();
+    let keys = config.clone();
+    let passwords = move |name: &str| Ok(keys.credential(name)?.reveal().to_owned());
+    let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
+    let backend = PveBackend::new(transport, waker, clock, config.endpoints(&nodes));
+    Ok((backend.standalone(config.standalone), calls))
+}

@@ -1,0 +1,300 @@
+//! `spot run`: starts the service and runs it until a stop signal.
+//!
+//! Every error at the start is reported in one sentence and ends the program, because the owner is
+//! still watching. Only the page's address may become available later, as after a power cut. Later,
+//! an invalid policy or `spot.yaml` is refused and the last valid one stays in force.
+
+mod dead_man;
+mod handover;
+mod knocks;
+mod log;
+mod page;
+mod parts;
+mod policies;
+mod reload;
+mod sockets;
+mod stand_ins;
+mod trials;
+
+use std::net::IpAddr;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+pub use handover::hand_over;
+use jiff::Timestamp;
+use log::ServiceLog;
+use parts::{Links, Parts};
+use reload::{Reloader, RunningConfig};
+use spot_backend::{Backend, Clock, RealClock};
+use spot_io::address::Address;
+use spot_io::checks::WithChecks;
+use spot_io::hooks::WithHooks;
+use spot_io::machines::{RealLink, WithMachines};
+use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability};
+use spot_model::{HostName, Mode};
+use spot_remote::control::{self, ControlServer};
+use spot_remote::{notify, web};
+use spot_service::journal::{Journal, JournalStore};
+use spot_service::{InboxReceivers, Service, ServiceSettings};
+use spot_sim::ScaledClock;
+use tokio::sync::{Notify, mpsc, watch};
+
+use crate::cli::{Exit, RunArgs, check, output, query};
+use crate::config::Config;
+use crate::{connect, local_machine};
+
+/// The number of commands that wait for the next turn; further ones are refused and must be
+/// repeated.
+const MAILBOX: usize = 64;
+/// How far back the duration of backups is looked up, as on the page.
+const BACKUPS_OF: Duration = Duration::from_secs(7 * 24 * 3600);
+/// The cluster's name until it is known.
+const NAMELESS: &str = "cluster";
+
+pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Result<Exit> {
+    let log = ServiceLog::begin();
+    let ended = async {
+        match args.clock {
+            None => {
+                let clock = RealClock::new(config.clock_trusted);
+                clock.ask_state().await;
+                serve(place, config, clock, |_| Ok(()), &log).await
+            }
+            Some(clock) => {
+                only_loopback(config)?;
+                let clock =
+                    ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
+                serve(place, config, clock.vouched(config.clock_trusted), only_loopback, &log).await
+            }
+        }
+    };
+    let ended = ended.await;
+    log.end();
+    ended
+}
+
+/// On a real cluster, a clock other than the real one would do harm.
+fn only_loopback(config: &Config) -> anyhow::Result<()> {
+    for (host, door) in &config.access.addresses {
+        anyhow::ensure!(
+            is_loopback(&door.url),
+            "--clock is for simulated clusters only, and {host} is at {}, which is not on loopback",
+            door.url
+        );
+    }
+    for (name, address) in config.beside.addresses() {
+        anyhow::ensure!(
+            address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback()),
+            "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
+        );
+    }
+    Ok(())
+}
+
+fn is_loopback(url: &str) -> bool {
+    Address::of_url(url).is_some_and(|address| address.is_loopback())
+}
+
+/// A backend with the checks, hooks and machines of `spot.yaml` around it.
+type Equipped<S> = WithChecks<WithHooks<WithMachines<S, RealLink>>>;
+
+/// The service as `spot.yaml` describes it, before its first turn.
+pub fn build_service<S: Backend>(
+    config: &Config,
+    cluster: String,
+    mode: Mode,
+    backend: S,
+) -> anyhow::Result<Service<Equipped<S>>> {
+    let store = open_journal(config, &cluster)?;
+    let (here, price) = (local_machine::here(config), config.price.clone());
+    let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
+    let backend = WithMachines::new(backend, config.beside.clone(), link);
+    let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
+    let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
+    let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
+    let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();
+    service.set_doors(&doors);
+    service.set_price_signal(config.price_signal.clone());
+    parts::name_signals(&service.signals(), config.signals.iter());
+    Ok(service)
+}
+
+/// `allowed` judges each `spot.yaml` that is reloaded later.
+async fn serve<C: Clock>(
+    place: &Path,
+    config: &Config,
+    clock: C,
+    allowed: fn(&Config) -> anyhow::Result<()>,
+    log: &ServiceLog,
+) -> anyhow::Result<Exit> {
+    for (sentence, remedy) in &config.warnings {
+        tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+    }
+    // Errors in the first policy are reported, and the service waits for a valid one.
+    let policy = check::current_policy(config).ok();
+    // The socket opens before the first observation, which may take a while. So early clients wait
+    // for a reply and do not get an error.
+    if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
+        return Err(query::journal_error(held));
+    }
+    let ear_clock = clock.clone();
+    let start = async {
+        let listener = listen(config)?;
+        let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
+        let cluster = cluster_name(config, &mut backend).await;
+        let service = self::build_service(config, cluster.clone(), config.mode, backend)?;
+        anyhow::Ok((listener, calls, cluster, service))
+    };
+    let started = start.await;
+    if started.is_err() {
+        sockets::restore(config).await;
+    }
+    let (listener, calls, cluster, mut service) = started?;
+    let running = RunningConfig::new(place, config, calls);
+    let visits = spot_service::DoorVisits::default();
+
+    let (mailbox, asks) = mpsc::channel(MAILBOX);
+    let (news, policies) = mpsc::channel(1);
+    let journal = connect::journal_path(config);
+    let recall = move |host: Option<&HostName>, since, limit| {
+        spot_service::history(&journal, host, since, limit)
+    };
+    let (upkeep, upkeep_requests) = mpsc::channel(1);
+    let control = ControlServer {
+        mailbox: mailbox.clone(),
+        published: service.published(),
+        entries: service.entries(),
+        read_history: Arc::new(recall),
+        read_past: {
+            let journal = connect::journal_path(config);
+            Arc::new(move |from| spot_service::past(&journal, from))
+        },
+        backup_took: {
+            let journal = connect::journal_path(config);
+            Arc::new(move |now: Timestamp| spot_service::backup_took(&journal, now - BACKUPS_OF))
+        },
+        outdated: {
+            let running = running.clone();
+            Arc::new(move || running.outdated())
+        },
+        upkeep,
+    };
+    let told = notify::NoticeCounts::default();
+    let (counts, log, counted) = (told.clone(), log.clone(), running.clone());
+    let counting: web::CountersFn = Arc::new(move || web::ProcessCounters {
+        calls: counted.calls().counts(),
+        notices: counts.counts(),
+        dropped_lines: log.dropped(),
+    });
+    let reload = Arc::new(Notify::new());
+    let _served = tokio::task::spawn_local(control.clone().serve(listener));
+    let mut source = PolicySource::new(&config.policies, &config.state);
+    let (reach, reached) = watch::channel(Reachability::default());
+    service.watch_policy_source(reached);
+    // Policies on this disk are in force from the first turn on.
+    let (first, looked) = match (source.remembered(), &config.policies) {
+        (Some(remembered), _) => (Some(remembered), false),
+        (None, PolicyOrigin::Folder(_)) => (source.reload().await, true),
+        (None, PolicyOrigin::Branch(_)) => (None, false),
+    };
+    if let Some(first) = first {
+        news.send(policies::policy_news(first)).await?;
+    }
+    let _rung = tokio::task::spawn_local(spot_service::hangups(reload.clone()));
+    let links = Links {
+        cluster,
+        clock: ear_clock.clone(),
+        control,
+        counting,
+        told,
+        visits: visits.clone(),
+        signals: service.signals(),
+        policies: policies::PolicyFeed { news, reach, reload },
+        page_url: watch::Sender::default(),
+    };
+    let parts = Parts::start(config, links, source, looked);
+    let reloader = Reloader { running, parts, service: service.reloads(), allowed };
+    let _reloaded = tokio::task::spawn_local(reloader.follow(upkeep_requests));
+    let (heard, knocks) = mpsc::channel(MAILBOX);
+    let _heard = tokio::task::spawn_local(knocks::listen(
+        service.watched_macs(),
+        service.listen_error(),
+        ear_clock,
+        heard,
+    ));
+    let (orders, reports) = (service.stand_in_orders(), service.stand_in_reports());
+    let _stood_in = tokio::task::spawn_local(stand_ins::follow(orders, reports, visits.clone()));
+    let stop = async {
+        if let Err(error) = spot_service::terminated().await {
+            tracing::error!("cannot install the signal handlers: {error}");
+        }
+    };
+    service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop).await;
+    // Later clients are told at once that no service runs.
+    let _ = std::fs::remove_file(&config.socket);
+    hand_over(&config.state);
+    Ok(Exit::Success)
+}
+
+/// The cluster's own name, as reported by the cluster or recorded in the journal.
+pub async fn cluster_name(config: &Config, backend: &mut impl Backend) -> String {
+    let remembered = || {
+        let journal = Journal::read_only(&connect::journal_path(config)).ok()?;
+        journal.cluster().map(str::to_owned)
+    };
+    let seen = backend.observe(&[]).await;
+    seen.cluster.or_else(remembered).unwrap_or_else(|| NAMELESS.into())
+}
+
+/// Opens the journal for writing.
+pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalStore> {
+    let machine = nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok());
+    let machine = machine.unwrap_or_else(|| "this machine".into());
+    let holder = format!("{machine} process {}", std::process::id());
+    let journal = connect::journal_path(config);
+    let known = Journal::read_only(&journal).ok();
+    let known = known.as_ref().and_then(|journal| journal.cluster());
+    // Frozen hosts and stopped guests of one cluster mean nothing in another.
+    if let Some(other) = known.filter(|known| ![cluster, NAMELESS].contains(known))
+        && cluster != NAMELESS
+    {
+        anyhow::bail!(
+            "the journal {} is that of the cluster `{other}`, and this one is called `{cluster}`; \
+             move it away, or name another folder as `state:` in spot.yaml",
+            journal.display()
+        );
+    }
+    let store = Journal::open(&journal, cluster, &holder).map_err(query::journal_error)?;
+    hand_over(&config.state);
+    Ok(store)
+}
+
+fn listen(config: &Config) -> anyhow::Result<tokio::net::UnixListener> {
+    if let Some(folder) = config.socket.parent() {
+        std::fs::create_dir_all(folder)
+            .with_context(|| format!("cannot make the socket's folder {}", folder.display()))?;
+    }
+    control::bind(&config.socket)
+        .map_err(|trouble| anyhow::anyhow!("{}; {}", trouble.sentence, trouble.remedy))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::is_loopback;
+
+    #[test]
+    fn only_addresses_of_this_machine_are_loopback() {
+        for (url, loopback) in [
+            ("https://127.0.0.1:8006", true),
+            ("https://[::1]:8006/", true),
+            ("https://127.9.9.9", true),
+            ("https://192.168.1.11:8006", false),
+            ("https://localhost.example.org:8006", false),
+            ("https://127.0.0.1.example.org:8006", false),
+        ] {
+            assert_eq!(is_loopback(url), loopback, "{url}");
+        }
+    }
+}

@@ -1,0 +1,61 @@
+//! The dead man's URL: an external monitor is called after each turn, and alerts the owner if the
+//! calls stop because `spot` has ended, hangs or has no network. `spot` itself cannot report that.
+//!
+//! Calls run beside the turns: one at a time, with a timeout, and again soon after a failure. Turns
+//! that end during a call share the next one. The URL is often a secret, so it is in no log line.
+//!
+//! **Does not know:** whether the turn was successful, only that it ended.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use spot_backend::{Clock, RealClock, WorkGuard};
+use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_planner::status::Published;
+use tokio::sync::watch;
+
+use crate::config::DeadMan;
+
+/// Longer than any such service takes to answer; turns never wait for it.
+const LIMIT: Duration = Duration::from_secs(10);
+
+/// Calls the monitor after each turn, until the service ends.
+pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Published>>) {
+    let client = match client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT).build()
+    {
+        Ok(client) => client,
+        Err(why) => {
+            return tracing::error!(
+                "the URL of the dead man's switch cannot be called: {}",
+                cause(why)
+            );
+        }
+    };
+    let clock = RealClock::new(true);
+    let mut heard = true;
+    // The first completed turn counts too.
+    turns.mark_unchanged();
+    while turns.changed().await.is_ok() {
+        let began = clock.now().monotonic;
+        let now = match client.get(dead_man.url.reveal()).send().await {
+            Ok(answer) if answer.status().is_success() => Ok(()),
+            Ok(answer) => Err(format!("it answers {}", answer.status())),
+            Err(why) => Err(cause(why)),
+        };
+        match (&now, heard) {
+            (Err(why), true) => {
+                tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")
+            }
+            (Ok(()), false) => {
+                tracing::info!("the URL of the dead man's switch can be reached again")
+            }
+            (Ok(()), true) | (Err(_), false) => {}
+        }
+        heard = now.is_ok();
+        // A failed call is repeated after the next turn: the monitor would take one missed call of
+        // an hourly one for a dead service.
+        if let Some(every) = dead_man.every.filter(|_| heard) {
+            let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
+        }
+    }
+}

@@ -1,0 +1,53 @@
+//! Listens for magic packets while the policy in force has `knock: true` anywhere.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use spot_backend::{Clock, WorkGuard};
+use spot_io::wol::listener::KnockListener;
+use spot_model::{Knock, Mac};
+use spot_service::KnockTarget;
+use tokio::sync::{mpsc, watch};
+
+/// The pause before a port is tried again that another program uses.
+const AGAIN_AFTER: Duration = Duration::from_secs(60);
+
+/// Never ends by itself. Errors go to `listen_error`.
+pub async fn listen(
+    mut watched_macs: watch::Receiver<BTreeMap<Mac, KnockTarget>>,
+    listen_error: watch::Sender<Option<String>>,
+    clock: impl Clock,
+    heard: mpsc::Sender<Knock>,
+) {
+    while watched_macs.wait_for(|watched_macs| !watched_macs.is_empty()).await.is_ok() {
+        let mut listener = KnockListener::open().await;
+        let mut told = Vec::new();
+        loop {
+            let (ports, faults) = (listener.ports(), listener.faults());
+            if ports != told {
+                let shown: Vec<String> = ports.iter().map(u16::to_string).collect();
+                tracing::info!("listening for magic packets at UDP ports {}", shown.join(", "));
+                told = ports;
+            }
+            let missing = !faults.is_empty();
+            listen_error.send_replace(missing.then(|| faults.join("; ")));
+            let waited_for = watched_macs.clone();
+            let listening = async {
+                let waited_for = |mac: Mac| waited_for.borrow().contains_key(&mac);
+                // If the queue is full the service is busy, and the sender repeats its packets
+                // anyway.
+                listener.listen(&clock, waited_for, |knock| drop(heard.try_send(knock))).await;
+                // This machine cannot receive magic packets at all.
+                std::future::pending::<()>().await;
+            };
+            let again = clock.now().monotonic + AGAIN_AFTER;
+            tokio::select! {
+                () = listening => {}
+                _unused = watched_macs.wait_for(BTreeMap::is_empty) => break,
+                _rested = clock.rest_until(again, WorkGuard::untracked()), if missing => {}
+            }
+            listener.retry().await;
+        }
+        listen_error.send_replace(None);
+    }
+}

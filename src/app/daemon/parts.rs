@@ -1,0 +1,162 @@
+//! The work beside the turns: page and doors, signals, policies, notifications, Home Assistant and
+//! the monitor. After a reload, only the parts whose settings have changed begin anew.
+
+use jiff::tz::TimeZone;
+use spot_backend::Clock;
+use spot_io::policy_source::{PolicySource, Reachability};
+use spot_io::signals::{self, SignalProtocol, SignalSource};
+use spot_remote::control::ControlServer;
+use spot_remote::notify::{self, Channel, NoticeCounts};
+use spot_remote::{home_assistant, web};
+use spot_service::{DoorVisits, Signals};
+use tokio::sync::watch;
+use tokio::task::{JoinHandle, LocalSet};
+
+use super::dead_man;
+use super::page::{self, ServedPage};
+use super::policies::{self, PolicyFeed};
+use crate::config::{Config, PageConfig};
+
+/// Work that ends when this is dropped, with all tasks that it has started.
+struct Part(JoinHandle<()>);
+
+impl Part {
+    fn start(work: impl Future<Output = ()> + 'static) -> Part {
+        Part(tokio::task::spawn_local(async { LocalSet::new().run_until(work).await }))
+    }
+}
+
+impl Drop for Part {
+    fn drop(&mut self) {
+        self.0.abort();
+    }
+}
+
+/// What connects the parts with the service.
+pub struct Links<C> {
+    pub cluster: String,
+    pub clock: C,
+    pub control: ControlServer,
+    pub counting: web::CountersFn,
+    pub told: NoticeCounts,
+    pub visits: DoorVisits,
+    pub signals: Signals,
+    pub policies: PolicyFeed,
+    /// Where the links in notifications lead.
+    pub page_url: watch::Sender<Option<String>>,
+}
+
+impl<C: Clock> Links<C> {
+    fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
+        self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
+        let counting = self.counting.clone();
+        page::serve(config, &self.control, counting, &self.policies.reload, &self.visits, tokens)
+    }
+
+    fn signals(&self, config: &Config) -> Part {
+        let (sources, clock) = (config.signals.clone(), self.clock.clone());
+        let readings = self.signals.clone();
+        Part::start(async move {
+            let paused = readings.paused();
+            signals::follow(&sources, &clock, &paused, move |name, reading| {
+                readings.note(name, reading)
+            });
+            std::future::pending().await
+        })
+    }
+
+    fn policies(&self, source: PolicySource, looked: bool) -> Part {
+        Part::start(policies::follow(source, looked, self.policies.clone()))
+    }
+
+    fn dead_man(&self, config: &Config) -> Option<Part> {
+        Some(Part::start(dead_man::call(config.dead_man.clone()?, self.control.published.clone())))
+    }
+
+    fn home_assistant(&self, config: &Config) -> Option<Part> {
+        let ControlServer { mailbox, published, .. } = self.control.clone();
+        let settings = config.home_assistant.clone()?;
+        Some(Part::start(home_assistant::serve(settings, self.cluster.clone(), mailbox, published)))
+    }
+
+    fn notices(&self, channel: &Channel) -> (Channel, Part) {
+        let (published, told) = (self.control.published.clone(), self.told.clone());
+        let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
+        let links = notify::LinkMaker { mailbox, page_url };
+        let work =
+            notify::send_notices(vec![channel.clone()], TimeZone::system(), published, told, links);
+        (channel.clone(), Part::start(work))
+    }
+}
+
+pub struct Parts<C> {
+    pub links: Links<C>,
+    page: ServedPage,
+    signals: Part,
+    policies: Part,
+    dead_man: Option<Part>,
+    home_assistant: Option<Part>,
+    notices: Vec<(Channel, Part)>,
+}
+
+impl<C: Clock> Parts<C> {
+    /// `looked`: the source of policies was polled a moment ago.
+    pub fn start(config: &Config, links: Links<C>, source: PolicySource, looked: bool) -> Parts<C> {
+        Parts {
+            page: links.page(config, web::ApiTokens::default()),
+            signals: links.signals(config),
+            policies: links.policies(source, looked),
+            dead_man: links.dead_man(config),
+            home_assistant: links.home_assistant(config),
+            notices: config.notices.iter().map(|channel| links.notices(channel)).collect(),
+            links,
+        }
+    }
+
+    pub async fn renew(&mut self, old: &Config, new: &Config) {
+        let links = &self.links;
+        if (&old.page, &old.doors, &old.hook) != (&new.page, &new.doors, &new.hook) {
+            self.page.replace(|tokens| links.page(new, tokens)).await;
+        }
+        if old.signals != new.signals {
+            let differs = |name: &String| old.signals.get(name) != new.signals.get(name);
+            old.signals
+                .keys()
+                .filter(|name| differs(name))
+                .for_each(|name| links.signals.forget(name));
+            name_signals(&links.signals, new.signals.iter().filter(|(name, _)| differs(name)));
+            self.signals = links.signals(new);
+        }
+        if old.policies != new.policies {
+            links.policies.reach.send_replace(Reachability::default());
+            self.policies = links.policies(PolicySource::new(&new.policies, &new.state), false);
+        }
+        if old.dead_man != new.dead_man {
+            self.dead_man = links.dead_man(new);
+        }
+        if old.home_assistant != new.home_assistant {
+            self.home_assistant = links.home_assistant(new);
+        }
+        // A channel that stays keeps its queue, and does not report its alerts again.
+        let mut former = std::mem::take(&mut self.notices);
+        for channel in &new.notices {
+            self.notices.push(match former.iter().position(|(known, _)| known == channel) {
+                Some(place) => former.swap_remove(place),
+                None => links.notices(channel),
+            });
+        }
+    }
+}
+
+/// Makes these signals known to the service, without a value.
+pub fn name_signals<'c>(
+    signals: &Signals,
+    sources: impl Iterator<Item = (&'c String, &'c SignalSource)>,
+) {
+    for (name, source) in sources {
+        signals.name([name]);
+        if matches!(source.protocol, SignalProtocol::Nut { .. }) {
+            signals.of_ups(name);
+        }
+    }
+}

@@ -1,0 +1,262 @@
+//! `spot reload` and SIGHUP: the running service takes up a changed `spot.yaml`.
+//!
+//! Everything that can fail is prepared first, so a faulty file changes nothing, except that
+//! withdrawn secrets stop working. The keys that need a restart keep their values, and the others
+//! are taken.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard};
+
+use serde_json::json;
+use spot_backend::{Backend, Clock};
+use spot_io::machines::RealLink;
+use spot_messages::{advice, phrase};
+use spot_model::Mode;
+use spot_planner::status::ServiceTrouble;
+use spot_pve::CallCounts;
+use spot_remote::control::{Upkeep, UpkeepRequest};
+use spot_service::{Reload, ReloadSender, ServiceSettings};
+use tokio::sync::{Notify, mpsc};
+
+use super::parts::Parts;
+use super::{Equipped, NAMELESS, trials};
+use crate::cli::{hints, output};
+use crate::config::Config;
+use crate::config::changes::ConfigChanges;
+use crate::connect::{self, ConnectedBackend};
+use crate::local_machine;
+
+/// How often new hosts are asked for the name of their cluster.
+const OBSERVATIONS: usize = 3;
+
+type LiveBackend<C> = Equipped<ConnectedBackend<C>>;
+
+/// The settings with which the service runs, and the file that they came from.
+#[derive(Clone)]
+pub struct RunningConfig {
+    place: PathBuf,
+    state: Arc<Mutex<RunningState>>,
+}
+
+struct RunningState {
+    config: Config,
+    /// The counters of the present connections to the cluster.
+    calls: CallCounts,
+    /// A valid file that the last reload could not use, and why.
+    refused: Option<(Config, String)>,
+}
+
+impl RunningConfig {
+    pub fn new(place: &Path, config: &Config, calls: CallCounts) -> RunningConfig {
+        let state = RunningState { config: config.clone(), calls, refused: None };
+        RunningConfig { place: place.to_owned(), state: Arc::new(Mutex::new(state)) }
+    }
+
+    fn state(&self) -> MutexGuard<'_, RunningState> {
+        self.state.lock().expect("no code panics while it holds the settings")
+    }
+
+    pub fn calls(&self) -> CallCounts {
+        self.state().calls.clone()
+    }
+
+    /// Why the service does not run with the file as it is now, if so.
+    pub fn outdated(&self) -> Option<ServiceTrouble> {
+        let (place, state) = (self.place.display(), self.state());
+        let (sentence, remedy) = match (Config::read_discreetly(&self.place, false), &state.refused)
+        {
+            (Err(faults), _) => advice!(SERVICE, "config/faulty", place, why = faults.first()?),
+            (Ok(read), Some((refused, why))) if read == *refused => {
+                advice!(SERVICE, "config/refused", place, why)
+            }
+            (Ok(read), _) => {
+                let ConfigChanges { taken, restart, .. } = ConfigChanges::of(&state.config, &read);
+                if !restart.is_empty() {
+                    advice!(SERVICE, "config/restart", place, keys = restart.join(", "))
+                } else if !taken.is_empty() {
+                    advice!(SERVICE, "config/changed", place, keys = taken.join(", "))
+                } else {
+                    return None;
+                }
+            }
+        };
+        Some(ServiceTrouble { sentence, remedy: hints::adapt_commands(&remedy) })
+    }
+}
+
+pub struct Reloader<C> {
+    pub running: RunningConfig,
+    pub parts: Parts<C>,
+    pub service: ReloadSender<LiveBackend<C>>,
+    /// Refuses settings that conflict with the command line.
+    pub allowed: fn(&Config) -> anyhow::Result<()>,
+}
+
+impl<C: Clock> Reloader<C> {
+    /// Never ends by itself.
+    pub fn follow(
+        mut self,
+        mut requests: mpsc::Receiver<UpkeepRequest>,
+    ) -> impl Future<Output = ()> {
+        let hangup = Arc::new(Notify::new());
+        let _rung = tokio::task::spawn_local(spot_service::hangups(hangup.clone()));
+        async move {
+            loop {
+                tokio::select! {
+                    () = hangup.notified() => {
+                        tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
+                        // The log has the outcome.
+                        let _logged = self.reload().await;
+                    }
+                    Some(request) = requests.recv() => self.serve(request).await,
+                }
+            }
+        }
+    }
+
+    /// A client that has left gets no reply, and its request is carried out all the same.
+    async fn serve(&mut self, UpkeepRequest { what, reply_to }: UpkeepRequest) {
+        let config = self.running.state().config.clone();
+        match what {
+            Upkeep::Reload => {
+                self.parts.links.policies.reload.notify_one();
+                let _left = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
+            }
+            Upkeep::Check { host, check } => {
+                let _running = tokio::task::spawn_local(async move {
+                    let _left = reply_to.send(trials::check(&config, &host, &check).await);
+                });
+            }
+            Upkeep::FindHook { host, hook } => {
+                let _left = reply_to.send(trials::find_hook(&config, &host, &hook));
+            }
+        }
+    }
+
+    /// Returns the warnings and what still needs a restart, or why the file was not taken.
+    async fn reload(&mut self) -> Result<Vec<ServiceTrouble>, ServiceTrouble> {
+        let is_taken = match Config::read_discreetly(&self.running.place, false) {
+            Ok(read) => {
+                let refused = self.take(&read).await.err();
+                let is_taken = refused.is_none();
+                self.running.state().refused = refused.map(|why| (read, format!("{why:#}")));
+                is_taken
+            }
+            Err(faults) => {
+                faults.iter().for_each(|fault| tracing::error!("{}", output::plain(fault)));
+                false
+            }
+        };
+        if !is_taken {
+            self.drop_withdrawn_secrets().await;
+        }
+        let warnings = self.running.state().config.warnings.clone().into_iter();
+        let warnings = warnings.map(|(sentence, remedy)| ServiceTrouble { sentence, remedy });
+        let Some(trouble) = self.running.outdated() else { return Ok(warnings.collect()) };
+        tracing::warn!("{}", output::plain(&format!("{}; {}", trouble.sentence, trouble.remedy)));
+        if is_taken { Ok(warnings.chain([trouble]).collect()) } else { Err(trouble) }
+    }
+
+    /// Only the page and its doors use these secrets, so nothing here can fail.
+    async fn drop_withdrawn_secrets(&mut self) {
+        let old = self.running.state().config.clone();
+        let next = old.without_withdrawn_secrets(&self.running.place);
+        if next != old {
+            self.parts.renew(&old, &next).await;
+            self.running.state().config = next;
+            tracing::warn!("{}", phrase!(SERVICE, "config/withdrawn"));
+        }
+    }
+
+    async fn take(&mut self, read: &Config) -> anyhow::Result<()> {
+        let old = self.running.state().config.clone();
+        let ConfigChanges { next, taken, .. } = ConfigChanges::of(&old, read);
+        for (sentence, remedy) in next.warnings.iter().filter(|one| !old.warnings.contains(one)) {
+            tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
+        }
+        if taken.is_empty() {
+            self.running.state().config = next;
+            return Ok(());
+        }
+        (self.allowed)(&next)?;
+        let link = RealLink::new(&next.beside).map_err(anyhow::Error::msg)?;
+        let (cluster, calls) = self.reconnect(&old, &next).await?.unzip();
+
+        let with_value = |key: &&str| match *key {
+            "mode" if next.mode == Mode::Act => "mode (now act)".to_owned(),
+            "mode" => "mode (now dry-run)".to_owned(),
+            key => key.to_owned(),
+        };
+        let config = next.clone();
+        let reload = Reload {
+            changes: taken.iter().map(with_value).collect(),
+            settings: ServiceSettings {
+                cluster: self.parts.links.cluster.clone(),
+                mode: next.mode,
+                here: local_machine::here(&next),
+                price: next.price.clone(),
+            },
+            doors: next.doors.iter().map(|(name, one)| (name.clone(), one.door.clone())).collect(),
+            price_signal: next.price_signal.clone(),
+            new_ways: old.beside.ways != next.beside.ways,
+            new_source: old.policies != next.policies,
+            backend: Box::new(move |backend: &mut LiveBackend<C>| {
+                let hooks = backend.reconfigure(config.checks.clone(), config.host_names());
+                let machines = hooks.reconfigure(config.host_hooks.clone(), config.host_names());
+                let present = machines.reconfigure(config.beside, link);
+                if let Some(cluster) = cluster {
+                    *present = cluster;
+                }
+            }),
+        };
+        // An error means that the service is stopping.
+        let _stopping = self.service.send(reload).await;
+        self.parts.renew(&old, &next).await;
+        let mut state = self.running.state();
+        state.config = next;
+        if let Some(calls) = calls {
+            state.calls = calls;
+        }
+        Ok(())
+    }
+
+    /// New connections to the cluster, if their settings have changed.
+    async fn reconnect(
+        &self,
+        old: &Config,
+        next: &Config,
+    ) -> anyhow::Result<Option<(ConnectedBackend<C>, CallCounts)>> {
+        if (&old.hosts, &old.access, &old.wake_only, &old.here)
+            == (&next.hosts, &next.access, &next.wake_only, &next.here)
+        {
+            return Ok(None);
+        }
+        let links = &self.parts.links;
+        let policy = links.control.published.borrow().policy.clone();
+        let (mut backend, calls) =
+            connect::counted_backend(next, policy.as_deref(), links.clock.clone())?;
+        // Frozen hosts and stopped guests of one cluster mean nothing in another.
+        let cluster = links.cluster.as_str();
+        if let Some(other) = reported_name(&mut backend).await {
+            let same = cluster == other || cluster == NAMELESS;
+            anyhow::ensure!(same, phrase!(SERVICE, "config/cluster", cluster, other));
+        } else {
+            // A standalone host may be off, and an address that stays leads to the same cluster.
+            let known = |url: &String| old.access.addresses.values().any(|it| it.url == *url);
+            let stays = next.access.addresses.values().any(|api| known(&api.url));
+            let same = stays || next.standalone || cluster == NAMELESS;
+            anyhow::ensure!(same, phrase!(SERVICE, "config/silent", cluster));
+        }
+        Ok(Some((backend, calls)))
+    }
+}
+
+/// The name that the cluster reports. New connections may take longer than one observation waits.
+async fn reported_name(backend: &mut impl Backend) -> Option<String> {
+    for _ in 0..OBSERVATIONS {
+        if let Some(name) = backend.observe(&[]).await.cluster {
+            return Some(name);
+        }
+    }
+    None
+}

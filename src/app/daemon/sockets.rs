@@ -1,0 +1,25 @@
+//! Gives mains power back when the service cannot start, for example on a full disk.
+
+use spot_io::machines::{RealLink, switch_on};
+use spot_planner::ledger::Entry;
+use spot_planner::reasons::blocked;
+use spot_service::journal::Journal;
+
+use crate::cli::output;
+use crate::config::Config;
+use crate::connect;
+
+/// Switches on every socket that the journal, which is only read, shows as left off.
+pub(super) async fn restore(config: &Config) {
+    let journal = Journal::read_only(&connect::journal_path(config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+    let Ok(link) = RealLink::new(&config.beside) else { return };
+    for (way, socket) in ledger.cut_sockets.iter() {
+        let host = socket.host.clone();
+        let sentence = match switch_on(&link, &config.beside, way).await {
+            Ok(()) => Entry::SocketRestored { host, way: way.clone() }.to_string(),
+            Err(why) => blocked!("socket_off", host, way, why).sentence,
+        };
+        tracing::warn!("{}", output::plain(&sentence));
+    }
+}

@@ -1,0 +1,65 @@
+//! Runs one listener for each door at the address of a guest or machine, as the service orders.
+
+use std::collections::BTreeMap;
+
+use spot_io::stand_in::{self, Doorbell};
+use spot_messages::phrase;
+use spot_model::door::{Caller, StandInOrder, StandInReport};
+use spot_service::{DoorVisits, StandInOrders, StandInReports};
+use tokio::sync::watch;
+
+/// Ends with the service.
+pub async fn follow(
+    mut orders: watch::Receiver<StandInOrders>,
+    reports: watch::Sender<StandInReports>,
+    visits: DoorVisits,
+) {
+    // A listener ends when its sender is dropped.
+    let mut listeners: BTreeMap<String, watch::Sender<StandInOrder>> = BTreeMap::new();
+    while orders.changed().await.is_ok() {
+        let ordered = orders.borrow_and_update().clone();
+        listeners.retain(|door, _| ordered.contains_key(door));
+        reports.send_modify(|reports| reports.retain(|door, _| ordered.contains_key(door)));
+        for (door, order) in ordered {
+            if let Some(listener) = listeners.get(&door) {
+                listener.send_replace(order);
+                continue;
+            }
+            let (listener, its_orders) = watch::channel(order);
+            listeners.insert(door.clone(), listener);
+            let bell = Bell { door, reports: reports.clone(), visits: visits.clone() };
+            tokio::task::spawn_local(stand_in::listen(its_orders, bell));
+        }
+    }
+}
+
+struct Bell {
+    door: String,
+    reports: watch::Sender<StandInReports>,
+    visits: DoorVisits,
+}
+
+impl Doorbell for Bell {
+    fn call(&self, caller: Caller) -> bool {
+        self.visits.record_call(&self.door, caller)
+    }
+
+    fn report(&self, report: StandInReport) -> bool {
+        let door = &self.door;
+        let former = self.reports.borrow().get(door).cloned().unwrap_or_default();
+        if former == report {
+            return false;
+        }
+        if report == StandInReport::StandingIn {
+            tracing::info!("{}", phrase!(PAGE, "door/stands_in", door));
+        } else if former == StandInReport::StandingIn {
+            tracing::info!("{}", phrase!(PAGE, "door/falls_silent", door));
+        }
+        self.reports.send_modify(|reports| drop(reports.insert(door.clone(), report)));
+        true
+    }
+
+    fn ring(&self) {
+        self.visits.ring();
+    }
+}

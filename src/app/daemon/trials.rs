@@ -1,0 +1,32 @@
+//! Tries the owner's checks and looks for hooks on behalf of `spot doctor`. Only the service can
+//! tell whether they work for its user and in its sandbox.
+
+use serde_json::{Value, json};
+use spot_io::checks;
+use spot_messages::advice;
+use spot_model::HostName;
+use spot_planner::status::ServiceTrouble;
+
+use crate::config::Config;
+
+pub async fn check(config: &Config, host: &HostName, name: &str) -> Result<Value, ServiceTrouble> {
+    ensure_known(config, host)?;
+    let check = config.checks.get(name).ok_or_else(|| unknown(name))?;
+    Ok(json!(checks::busy(check, host).await))
+}
+
+pub fn find_hook(config: &Config, host: &HostName, name: &str) -> Result<Value, ServiceTrouble> {
+    ensure_known(config, host)?;
+    let hook = config.host_hooks.get(name).ok_or_else(|| unknown(name))?;
+    Ok(json!(hook.missing_program(host)))
+}
+
+/// The name becomes part of a command or a URL, so it must be one of spot.yaml.
+fn ensure_known(config: &Config, host: &HostName) -> Result<(), ServiceTrouble> {
+    if config.host_names().contains(host) { Ok(()) } else { Err(unknown(host.as_str())) }
+}
+
+fn unknown(name: &str) -> ServiceTrouble {
+    let (sentence, remedy) = advice!(SERVICE, "upkeep/unknown", name);
+    ServiceTrouble { sentence, remedy }
+}

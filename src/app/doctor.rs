@@ -1,0 +1,405 @@
+//! `spot doctor`: what is wrong with this installation, and the command that fixes it.
+//!
+//! Each check covers one thing that would prevent `spot` from acting, or make it act differently
+//! than its owner expects. It reports the result, how it was found, and the command that fixes a
+//! problem. What could not be checked is reported too and is no error, because a host that is off
+//! cannot be asked. It only reads.
+
+/// A result, or the description of a check, by its row: `told!("rights/all")`.
+macro_rules! told {
+    ($($row:tt)*) => { spot_messages::row!(DOCTOR, $($row)*) };
+}
+
+mod apis;
+mod backups;
+pub mod candidates;
+mod door_addresses;
+mod here;
+mod hooks;
+mod http_doors;
+mod installation;
+mod jobs;
+mod machines;
+mod moves;
+mod needs;
+mod own_checks;
+mod quorum;
+mod rights;
+mod signals;
+mod sleepers;
+mod waking;
+
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde::Serialize;
+use serde::de::DeserializeOwned;
+pub use sleepers::hosts_kept_on;
+use spot_backend::RealClock;
+use spot_messages::phrase;
+use spot_model::{Answer, HostName, Observation, Question, Tier};
+use spot_policy::Policy;
+use spot_pve::{ReportFacts, Survey, TlsTransport};
+use spot_remote::control::{ControlClient, ControlError, Upkeep};
+
+use crate::cli::output::{Console, Style, plain};
+use crate::cli::{DoctorArgs, Exit, hints, output};
+use crate::config::Config;
+use crate::connect;
+
+/// A host that has not answered within this time counts as unreachable.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+enum FindingState {
+    Good,
+    /// Something does not work.
+    Fault,
+    /// Worth knowing, but everything works.
+    Warning,
+    /// It could not be checked now.
+    Unknown,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct DoctorFinding {
+    code: &'static str,
+    state: FindingState,
+    sentence: String,
+    how: String,
+    remedy: Option<String>,
+}
+
+#[derive(Serialize)]
+struct DoctorReport<'a> {
+    version: u32,
+    checks: &'a [DoctorFinding],
+}
+
+/// All results, in the order of the checks.
+#[derive(Default)]
+struct DoctorFindings(Vec<DoctorFinding>);
+
+/// One check, with the description that all its results share.
+struct CheckRecorder<'a> {
+    checks: &'a mut DoctorFindings,
+    code: &'static str,
+    how: String,
+}
+
+/// The code, the sentence and the remedy of a row.
+type CodedMessage = (&'static str, String, String);
+
+impl DoctorFindings {
+    /// The row describes the check.
+    fn by(&mut self, (code, how, _): CodedMessage) -> CheckRecorder<'_> {
+        CheckRecorder { checks: self, code, how }
+    }
+
+    fn any(&self, state: FindingState) -> bool {
+        self.0.iter().any(|check| check.state == state)
+    }
+}
+
+impl CheckRecorder<'_> {
+    fn good(&mut self, told: CodedMessage) {
+        self.found(FindingState::Good, told);
+    }
+
+    fn fault(&mut self, told: CodedMessage) {
+        self.found(FindingState::Fault, told);
+    }
+
+    fn warning(&mut self, told: CodedMessage) {
+        self.found(FindingState::Warning, told);
+    }
+
+    fn unknown(&mut self, told: CodedMessage) {
+        self.found(FindingState::Unknown, told);
+    }
+
+    fn found(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
+        self.code = code;
+        self.add(state, (sentence, remedy));
+    }
+
+    /// Adds a sentence and its remedy, worded elsewhere.
+    fn add(&mut self, state: FindingState, (sentence, remedy): (String, String)) {
+        let (code, how) = (self.code, self.how.clone());
+        let remedy = (!remedy.is_empty()).then_some(remedy);
+        self.checks.0.push(DoctorFinding { code, state, sentence, how, remedy });
+    }
+}
+
+pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
+    let (checks, _) = examine(config).await?;
+    if args.look.json {
+        output::json(&DoctorReport { version: 1, checks: &checks.0 })?
+    } else {
+        output::raw(draw(&Console::stdout(crate::cli::now()), &checks.0, args.verbose).as_bytes())?
+    }
+    Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
+}
+
+/// Prints only the faults and the counts, because a new installation has many warnings.
+pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
+    let (DoctorFindings(checks), _) = examine(config).await?;
+    let faults =
+        Vec::from_iter(checks.iter().filter(|one| one.state == FindingState::Fault).cloned());
+    let listed = draw_findings(&Console::stdout(crate::cli::now()), &faults, false);
+    output::raw(with_counts(listed, &checks, false).as_bytes())?;
+    Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
+}
+
+/// What `spot setup` shows of the checks.
+pub struct SetupFindings {
+    /// The network cards, and every fault.
+    pub text: String,
+    pub has_faults: bool,
+    /// The hosts whose card is not set to wake them, and that have no other way.
+    pub disarmed: Vec<HostName>,
+}
+
+pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
+    let (checks, disarmed) = examine(config).await?;
+    let has_faults = checks.any(FindingState::Fault);
+    let (card, ..) = told!("wake_card", host = "");
+    let is_shown = |one: &DoctorFinding| {
+        one.state == FindingState::Fault || one.code.split('/').next() == Some(card)
+    };
+    let shown = checks.0.into_iter().filter(is_shown);
+    let shown = Vec::from_iter(shown.map(|one| DoctorFinding { how: String::new(), ..one }));
+    let text = draw_findings(&Console::stdout(crate::cli::now()), &shown, true);
+    Ok(SetupFindings { text, has_faults, disarmed })
+}
+
+/// The results of all checks, and the hosts whose card is not set to wake them.
+async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostName>)> {
+    let mut checks = DoctorFindings::default();
+    let (policy, blind) = installation::installation(config, &mut checks).await;
+    let visit = DoctorContext::observe(config, policy.as_ref()).await?;
+    apis::apis(&visit, &mut checks).await;
+    installation::blind(blind, visit.seen.quorate.is_some(), &mut checks);
+    apis::names(&visit, &mut checks).await;
+    here::here(&visit, &mut checks);
+    rights::rights(&visit, &mut checks).await;
+    quorum::quorum(&visit, &mut checks);
+    waking::waking(&visit, &mut checks).await;
+    machines::machines(&visit, &mut checks).await?;
+    own_checks::own_checks(&visit, &mut checks).await;
+    hooks::hooks(&visit, &mut checks).await;
+    http_doors::http_doors(&visit, &mut checks);
+    door_addresses::door_addresses(&visit, &mut checks).await?;
+    signals::signals(&visit, &mut checks).await;
+    backups::backups(&visit, &mut checks);
+    jobs::jobs(&visit, &mut checks).await;
+    needs::needs(&visit, &mut checks);
+    moves::moves(&visit, &mut checks).await?;
+    Ok((checks, waking::disarmed(&visit)))
+}
+
+/// One observation of the cluster, shared by all checks.
+struct DoctorContext<'a> {
+    config: &'a Config,
+    policy: Option<&'a Policy>,
+    seen: Observation,
+    survey: Rc<Survey<TlsTransport>>,
+    /// Hosts whose own API answered, with PVE's name of each.
+    awake: BTreeMap<HostName, String>,
+    reports: BTreeMap<HostName, Result<ReportFacts, String>>,
+}
+
+impl<'a> DoctorContext<'a> {
+    async fn observe(
+        config: &'a Config,
+        policy: Option<&'a Policy>,
+    ) -> anyhow::Result<DoctorContext<'a>> {
+        let mut seen = look(config, policy).await?;
+        connect::complete_standalone(config, &mut seen);
+        config.beside.describe(&mut seen);
+        let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
+        let survey = Rc::new(Survey::new(transport, config.access.token.clone()));
+        let answered = |host: &HostName| {
+            let answer = seen.answers.get(&Question::Membership(host.clone()));
+            answer.is_some_and(|stamped| stamped.answer.is_ok())
+        };
+        let of_host = |host: &HostName| {
+            let node = seen.hosts.get(host).map(|look| look.node.clone());
+            (host.clone(), node.unwrap_or_else(|| host.to_string()))
+        };
+        let hosts = config.hosts.iter().map(|(host, _)| host);
+        let awake: BTreeMap<_, _> = hosts.filter(|host| answered(host)).map(of_host).collect();
+        let mut visit =
+            DoctorContext { config, policy, seen, survey, awake, reports: BTreeMap::new() };
+        visit.gather_reports().await;
+        Ok(visit)
+    }
+
+    /// All hosts that are on are asked for their reports at once, because each takes 6 to 11 s.
+    async fn gather_reports(&mut self) {
+        let names: Vec<(String, HostName)> =
+            self.seen.hosts.iter().map(|(host, look)| (look.node.clone(), host.clone())).collect();
+        let mut asked = Vec::new();
+        for (host, node) in self.awake.clone() {
+            let (survey, names) = (self.survey.clone(), names.clone());
+            let ask = async move {
+                let named = |node: &str| {
+                    let found = names.iter().find(|(other, _)| other == node);
+                    found.map_or_else(|| HostName::from(node), |(_, host)| host.clone())
+                };
+                (host.clone(), survey.report(&host, &node, named).await)
+            };
+            asked.push(tokio::task::spawn_local(ask));
+        }
+        if !asked.is_empty() {
+            output::remark(&phrase!(COMMANDS, "reports"));
+        }
+        for ask in asked {
+            if let Ok((host, report)) = ask.await {
+                self.reports.insert(host, report);
+            }
+        }
+    }
+
+    /// Has the running service try something as its own user, and in its sandbox.
+    async fn ask_service<T: DeserializeOwned>(&self, what: Upkeep) -> Result<T, ControlError> {
+        ControlClient::connect(&self.config.socket).await?.upkeep(what).await
+    }
+
+    /// Why something is unknown. If no host answers, the cause has already been reported for each
+    /// of them.
+    fn because(&self, why: &str) -> String {
+        match self.seen.standalone.as_ref().filter(|_| self.seen.standalone_is_off()) {
+            Some(only) => format!(" while {} is off", only.host),
+            None => self.seen.quorate.map_or(String::new(), |_| format!(": {why}")),
+        }
+    }
+
+    /// Whether the cluster sees that a host is off; else it was asked, and gave no answer.
+    fn is_off(&self, host: &HostName) -> bool {
+        self.seen.hosts.get(host).and_then(|look| look.member) == Some(false)
+    }
+
+    /// The host to ask first for data that every host has.
+    fn any_host(&self) -> Option<&HostName> {
+        self.seen
+            .seen_from
+            .as_ref()
+            .filter(|host| self.awake.contains_key(*host))
+            .or_else(|| self.awake.keys().next())
+    }
+
+    fn tier(&self, host: &HostName) -> Option<Tier> {
+        Some(self.policy?.host(host)?.tier)
+    }
+
+    /// Whether the policy allows a host or machine to be off.
+    fn sleeps(&self, host: &HostName) -> bool {
+        self.tier(host).is_some_and(|tier| tier != Tier::Low)
+    }
+
+    /// Hosts of the cluster that the policy allows to be off.
+    fn may_power_off(&self) -> Vec<&HostName> {
+        let hosts = self.policy.into_iter().flat_map(Policy::hosts);
+        hosts
+            .map(|(name, _)| name)
+            .filter(|name| self.sleeps(name) && !self.seen.is_machine(name))
+            .collect()
+    }
+}
+
+async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
+    let mut backend = connect::backend(config, policy, RealClock::new(true))?;
+    let mut questions = vec![Question::Permissions];
+    questions.push(match config.hosts.first().filter(|_| config.standalone) {
+        Some((host, _)) => Question::OtherNodes(host.clone()),
+        None => Question::ConfiguredVotes,
+    });
+    questions.extend(config.hosts.iter().map(|(host, _)| Question::Membership(host.clone())));
+    if policy.is_some() {
+        questions.extend([Question::BackupJobs, Question::Storages]);
+    }
+    let seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    let of_guests = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
+    if of_guests.is_empty() {
+        return Ok(seen);
+    }
+    Ok(backend.observe_once(&of_guests, ANSWERS_WITHIN).await)
+}
+
+/// The answer to `question`, if there is one.
+fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s Answer, String>> {
+    let stamped = seen.answers.get(question)?;
+    Some(stamped.answer.as_ref().map_err(|gap| gap.why.clone()))
+}
+
+/// Faults and warnings, or `all` results.
+fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
+    let mut out = String::new();
+    let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
+    for one in checks.iter().filter(|one| all || wrong(one.state)) {
+        let mark = match one.state {
+            FindingState::Good => console.style(Style::Green, "good   "),
+            FindingState::Fault => console.style(Style::Red, "FAULT  "),
+            FindingState::Warning => console.style(Style::Yellow, "warning"),
+            FindingState::Unknown => console.style(Style::Dim, "unknown"),
+        };
+        let indent = "         ";
+        out +=
+            &format!("{}\n", console.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
+        let Some(remedy) = &one.remedy else { continue };
+        // Commands to copy are on lines of their own, without breaks.
+        for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
+            let first = if nth == 0 { "       → " } else { indent };
+            if line.starts_with("    ") {
+                out += &format!("{indent}{}\n", plain(line))
+            } else {
+                out += &format!("{}\n", console.wrapped(first, indent, &plain(line)))
+            }
+        }
+        if one.how.is_empty() {
+            continue;
+        }
+        let how = console.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
+        for line in how.lines() {
+            out += &format!("{}\n", console.style(Style::Dim, line));
+        }
+    }
+    out
+}
+
+fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
+    with_counts(draw_findings(console, checks, all), checks, all)
+}
+
+/// `out`, and one line that counts the findings.
+fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
+    let count = |state| checks.iter().filter(|one| one.state == state).count();
+    let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
+    let unknown = count(FindingState::Unknown);
+    if !out.is_empty() {
+        out += "\n";
+    }
+    out += &match faults {
+        0 => "No faults".to_owned(),
+        1 => "1 fault".to_owned(),
+        many => format!("{many} faults"),
+    };
+    out += &match warnings {
+        0 => String::new(),
+        1 => ", 1 warning".to_owned(),
+        many => format!(", {many} warnings"),
+    };
+    out += &match unknown {
+        0 => ".".to_owned(),
+        1 => ", 1 check not possible now.".to_owned(),
+        many => format!(", {many} checks not possible now."),
+    };
+    if !all {
+        let passed = phrase!(COMMANDS, "doctor/passed", count = count(FindingState::Good));
+        out += &format!(" {}", hints::adapt_commands(&passed));
+    }
+    out + "\n"
+}

@@ -1,0 +1,119 @@
+//! Doors at the address of their guest or machine: whether `spot` can stand in there. It sends the
+//! ordinary ARP request for each address, to see who has it.
+
+use spot_io::stand_in::network::Interface;
+use spot_io::stand_in::{is_permitted, who_answers};
+use spot_messages::BlockCode;
+use spot_model::door::Sleeper;
+use spot_model::{Door, DoorTarget, Observation, Question, Vmid};
+use spot_planner::ledger::Ledger;
+use spot_planner::reasons::door_address::{self, Sleep};
+use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::status::Status;
+use spot_remote::control::Query;
+use spot_service::journal::Journal;
+
+use super::{ANSWERS_WITHIN, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
+use crate::cli::query;
+use crate::connect;
+
+pub(super) async fn door_addresses(
+    visit: &DoctorContext<'_>,
+    checks: &mut DoctorFindings,
+) -> anyhow::Result<()> {
+    let doors = visit.config.doors.iter().filter(|(_, way)| way.door.own_address.is_some());
+    let doors: Vec<(&String, Door)> =
+        doors.map(|(name, way)| (name, numbered(&way.door, &visit.seen))).collect();
+    let Some(policy) = visit.policy.filter(|_| !doors.is_empty()) else { return Ok(()) };
+    let seen = with_cards(visit, doors.iter().filter_map(|(_, door)| door.guest())).await?;
+    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+    let status = query::query_service(visit.config, Query::Status).await.ok().flatten();
+    capability(status.as_ref(), checks);
+    for (name, door) in &doors {
+        let Some(own) = &door.own_address else { continue };
+        let mut by = checks.by(told!("door_address", door = name));
+        match door_address::sleeper(name, (door, own), policy, &seen, &ledger) {
+            Ok(Some(sleeper)) => network(name, door, &sleeper, (&seen, &ledger), &mut by).await,
+            Ok(None) => by.unknown(told!("door_address/unseen", door = name)),
+            Err(unusable) => fault(&mut by, unusable),
+        }
+    }
+    Ok(())
+}
+
+fn numbered(door: &Door, seen: &Observation) -> Door {
+    let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
+    let called = seen.guests.iter().find(|(_, guest)| guest.name.as_ref() == Some(name));
+    let behind = called.map_or(door.behind.clone(), |(guest, _)| DoorTarget::Guest(*guest));
+    Door { behind, ..door.clone() }
+}
+
+/// The observation with the configurations of those guests whose hosts are on.
+async fn with_cards(
+    visit: &DoctorContext<'_>,
+    guests: impl Iterator<Item = Vmid>,
+) -> anyhow::Result<Observation> {
+    let mut seen = visit.seen.clone();
+    let is_readable =
+        |guest: &Vmid| seen.guests.get(guest).is_some_and(|it| seen.is_member(&it.host));
+    let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
+    if !questions.is_empty() {
+        let clock = spot_backend::RealClock::new(true);
+        let mut backend = connect::backend(visit.config, visit.policy, clock)?;
+        let mut read = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+        for question in &questions {
+            seen.answers.extend(read.answers.remove_entry(question));
+        }
+    }
+    Ok(seen)
+}
+
+/// Only the service itself knows what it may do, because this command may run as another user.
+fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
+    let mut by = checks.by(told!("door_capability"));
+    let Some(status) = status else { return by.unknown(told!("door_capability/unknown")) };
+    let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
+    if has_block(BlockCode::DoorNotPermitted) {
+        by.fault(told!("door_capability/missing"));
+    } else if !has_block(BlockCode::DoorUnusable) {
+        by.good(told!("door_capability/granted"));
+    }
+}
+
+async fn network(
+    name: &str,
+    door: &Door,
+    sleeper: &Sleeper,
+    (seen, ledger): (&Observation, &Ledger),
+    by: &mut CheckRecorder<'_>,
+) {
+    let address = sleeper.address;
+    let interface = match Interface::in_subnet_of(address) {
+        Ok(Some(interface)) => interface,
+        Ok(None) => return fault(by, blocked!("door_unusable/interface", door = name, address)),
+        Err(why) => return fault(by, blocked!("door_unusable/failed", door = name, why)),
+    };
+    if interface.is_wireless() {
+        return by.fault(told!("door_address/wireless", door = name, interface = interface.name));
+    }
+    if !is_permitted() {
+        return by.unknown(told!("door_address/unasked", address));
+    }
+    let may_run = door_address::sleep(door, seen, ledger) == Sleep::MayRun;
+    match who_answers(&interface, sleeper).await {
+        Err(why) => fault(by, blocked!("door_unusable/failed", door = name, why)),
+        Ok(Some(mac)) if !sleeper.cards.contains(&mac) => {
+            fault(by, blocked!("door_address_taken", door = name, address, mac));
+        }
+        Ok(None) if may_run => by.fault(told!("door_address/silent", door = name, address)),
+        Ok(Some(_) | None) => {
+            by.good(told!("door_address/good", door = name, address, interface = interface.name));
+        }
+    }
+}
+
+/// In the words of the status.
+fn fault(by: &mut CheckRecorder<'_>, blocked: Blocked) {
+    by.add(FindingState::Fault, (blocked.sentence, blocked.remedy.to_string()));
+}

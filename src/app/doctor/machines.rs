@@ -1,0 +1,174 @@
+//! Machines beside the cluster, and ways: whether each answers, may be shut down and was seen to
+//! wake; and which servers of storages could be machines. Nothing is switched.
+
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+
+use nix::unistd::{Uid, User};
+use spot_io::address::host_of;
+use spot_io::machines::{self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod};
+use spot_messages::{list, remedied, row};
+use spot_model::{HostName, PowerDeviceKind};
+use spot_planner::plan::unknown_ways;
+use spot_service::journal::Journal;
+
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState, candidates};
+use crate::connect;
+
+pub(super) async fn machines(
+    visit: &DoctorContext<'_>,
+    checks: &mut DoctorFindings,
+) -> anyhow::Result<()> {
+    let setup = &visit.config.beside;
+    let link = RealLink::new(setup).map_err(anyhow::Error::msg)?;
+    for (name, machine) in &setup.machines {
+        self::machine(visit, &link, (name, machine), checks).await;
+    }
+    for name in setup.ways.keys() {
+        way(visit, &link, name, checks).await;
+    }
+    wakes(visit, checks);
+    let Some(host) = visit.any_host() else { return Ok(()) };
+    let apis = visit.config.access.addresses.values().map(|api| host_of(&api.url));
+    let hosts = visit.seen.hosts.values().flat_map(|look| look.address.iter().chain([&look.node]));
+    let beside =
+        setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
+    let known: Vec<String> = apis.chain(hosts.cloned()).chain(beside).collect();
+    for offer in candidates::offers(&visit.survey, host, &known).await {
+        checks.by(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
+    }
+    Ok(())
+}
+
+async fn machine(
+    visit: &DoctorContext<'_>,
+    link: &RealLink,
+    (host, machine): (&HostName, &MachineConfig),
+    checks: &mut DoctorFindings,
+) {
+    let mut by = checks.by(row!(MACHINES, "machine/how", host));
+    if !visit.seen.is_machine(host) {
+        return by.fault(row!(MACHINES, "machine/host", host));
+    }
+    if visit.policy.is_some_and(|policy| policy.host(host).is_none()) {
+        by.warning(row!(MACHINES, "machine/unmanaged", host));
+    }
+    if !machine.seen().stoppable && visit.sleeps(host) {
+        by.warning(row!(MACHINES, "no_off", host));
+    }
+    if let Some(ShutdownMethod::Run(words)) = &machine.off
+        && let Some(program) = words.first().filter(|program| !Path::new(program).is_file())
+    {
+        by.fault(row!(MACHINES, "machine/no_program", host, program));
+    }
+    match machines::probe_machine(link, host, machine).await {
+        ProbeResult::Serves(_) => by.good(row!(MACHINES, "machine/serves", host)),
+        ProbeResult::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
+        ProbeResult::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
+    }
+    if let Some(ShutdownMethod::Run(words)) = &machine.off
+        && let Some(login) = machines::ssh_login(words)
+    {
+        ssh(&visit.config.state, link, (host, login), &mut by).await;
+    }
+    let MachineProbe::Pbs(api) = &machine.probe else { return };
+    match machines::tasks(link, host.as_str(), api).await {
+        Ok(tasks) => by.good(row!(MACHINES, "machine_tasks", host, count = tasks.len())),
+        Err(why) => return by.fault(row!(MACHINES, "machine_tasks/unread", host, why)),
+    }
+    if machine.off.is_none() && machines::may_power_off(link, host.as_str(), api).await != Ok(true)
+    {
+        by.fault(row!(MACHINES, "machine_off", host));
+    }
+}
+
+/// Keys and known hosts are those of a user, so the login is tried as the one that the service runs
+/// as: the owner of the `state` folder.
+async fn ssh(
+    state: &Path,
+    link: &RealLink,
+    (host, login): (&HostName, &[String]),
+    by: &mut CheckRecorder<'_>,
+) {
+    let own = Uid::effective();
+    let owner = state.metadata().map_or(own, |folder| Uid::from_raw(folder.uid()));
+    let known = User::from_uid(owner).ok().flatten();
+    let user = known.as_ref().map_or_else(|| owner.to_string(), |user| user.name.clone());
+    let (as_user, sudo) = match known {
+        _ if owner == own => (Vec::new(), String::new()),
+        Some(User { gid, .. }) if own.is_root() => {
+            let words = format!("setpriv --reuid={owner} --regid={gid} --init-groups");
+            (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
+        }
+        Some(_) | None => return by.unknown(row!(MACHINES, "machine_login/untried", host, user)),
+    };
+    match machines::try_login(link, &as_user, login).await {
+        Ok(()) => by.good(row!(MACHINES, "machine_login", host, user)),
+        Err(why) => {
+            let command = format!("{sudo}{} -N", login.join(" "));
+            by.fault(row!(MACHINES, "machine_login/failed", host, user, why, command));
+        }
+    }
+}
+
+async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
+    let (mut by, seen) = (checks.by(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
+    if seen.kind == PowerDeviceKind::Socket && !seen.sees_off {
+        by.warning(row!(MACHINES, "way/blind", way));
+    }
+    if !visit.config.beside.ways[way].is_readable() {
+        return by.unknown(row!(MACHINES, "way/unread", way));
+    }
+    match machines::read(link, &visit.config.beside, way).await {
+        Ok(reading) => {
+            let state =
+                reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));
+            let watts =
+                reading.milliwatts.map(|milliwatts| format!("{} W", (milliwatts + 500) / 1_000));
+            by.good(match list(state.into_iter().chain(watts)) {
+                what if what.is_empty() => row!(MACHINES, "way/answers", way),
+                what => row!(MACHINES, "way/shows", way, what),
+            });
+        }
+        Err(why) => by.fault(row!(MACHINES, "way/silent", way, why)),
+    }
+}
+
+/// What the journal knows about the wakes of machines, and of each way of a host.
+fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
+    let Some(policy) = visit.policy else { return };
+    for (_, unknown) in unknown_ways(policy, &visit.seen) {
+        checks
+            .by(row!(MACHINES, "way_unknown/how"))
+            .add(FindingState::Fault, (unknown.sentence, unknown.remedy.into()));
+    }
+    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+    for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
+        let (mut by, record) =
+            (checks.by(row!(MACHINES, "wake_proven/how", host)), ledger.host(host));
+        for way in &settings.wake.by {
+            match record.ways.get(way).map(|tried| tried.woke) {
+                Some(true) => by.good(row!(MACHINES, "way/woke", host, way)),
+                Some(false) => by.warning(row!(MACHINES, "way/in_vain", host, way)),
+                None => by.warning(row!(MACHINES, "way/untried", host, way)),
+            }
+        }
+        if !visit.seen.is_machine(host) || !settings.wake.by.is_empty() {
+            continue;
+        }
+        match &record.proof {
+            _ if !settings.can_wake() => by.fault(row!(BLOCKED, "no_mac", host)),
+            Some(print) if *print == settings.wake_fingerprint() => {
+                by.good(row!(MACHINES, "wake_proven", host))
+            }
+            None if settings.wake.proven && record.unproven_because.is_none() => {
+                by.good(row!(MACHINES, "wake_proven", host));
+            }
+            Some(_) | None => {
+                let (code, sentence, remedy) = remedied!(BLOCKED, "unproven", host);
+                by.warning((code, sentence, remedy.into()));
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! What guests would miss on the hosts that they may be moved to, and what the HA manager does
+//! differently when it moves them.
+
+use spot_backend::RealClock;
+use spot_messages::list;
+use spot_model::{GuestFacts, GuestKind, Observation, ObservedGuest, Question, RunState};
+use spot_planner::plan::constraints::migratable::{migratable, unfit_preferred_hosts};
+use spot_planner::plan::{PlanContext, plan_without_journal};
+use spot_planner::reasons::{Blocker, Guest};
+use spot_policy::{Otherwise, Policy};
+
+use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings};
+use crate::connect;
+
+/// The number of guests whose configuration is read, with two requests each.
+const GUESTS_AT_MOST: usize = 200;
+
+pub(super) async fn moves(
+    visit: &DoctorContext<'_>,
+    checks: &mut DoctorFindings,
+) -> anyhow::Result<()> {
+    let is_cluster = visit.seen.standalone.is_none() && visit.seen.quorate == Some(true);
+    let Some(policy) = visit.policy.filter(|_| is_cluster) else { return Ok(()) };
+    let seen = observe_guests(visit, policy).await?;
+    let mut by = checks.by(told!("moves"));
+    let unread = seen.guests.keys().filter_map(|vmid| seen.gap(&Question::Guest(*vmid)));
+    let unread: Vec<_> = unread.collect();
+    if let Some(gap) = unread.first() {
+        by.unknown(told!("moves/unread", count = unread.len(), why = gap.why));
+    }
+    let warnings =
+        plan_without_journal(policy, &seen, |ctx| warnings(ctx, &visit.config.access.token));
+    if warnings.is_empty() && unread.is_empty() {
+        by.good(told!("moves/none"));
+    }
+    warnings.into_iter().for_each(|warning| by.warning(warning));
+    Ok(())
+}
+
+/// The cluster with the configurations of its guests. A stopped guest is judged as it will be when
+/// it runs.
+async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::Result<Observation> {
+    let backend = connect::backend(visit.config, Some(policy), RealClock::new(true))?;
+    let is_readable = |guest: &ObservedGuest| {
+        !guest.template && guest.lock.is_none() && visit.seen.is_member(&guest.host)
+    };
+    let readable = visit.seen.guests.iter().filter(|(_, guest)| is_readable(guest));
+    let guests: Vec<_> = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| *vmid).collect();
+    let questions = guests.iter().map(|vmid| Question::Guest(*vmid)).chain([Question::HaStatus]);
+    let mut seen =
+        backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWERS_WITHIN).await;
+    for vmid in &guests {
+        seen.guests.get_mut(vmid).into_iter().for_each(|guest| guest.status = RunState::Running);
+    }
+    for (host, report) in &visit.reports {
+        if let (Some(observed), Ok(report)) = (seen.equipment.get_mut(host), report) {
+            observed.equipment = observed.equipment.updated_by(&report.equipment);
+        }
+    }
+    Ok(seen)
+}
+
+fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<CodedMessage> {
+    let moved: Vec<Guest<'_>> = ctx.guests().filter(|guest| may_be_moved(ctx, *guest)).collect();
+    let mut warnings = Vec::new();
+    for guest in &moved {
+        let unfit = unfit_preferred_hosts(ctx, *guest);
+        warnings.extend(unfit.iter().map(|blocker| unfit_host(*guest, blocker)));
+        let facts = guest.facts(ctx.seen);
+        warnings.extend(facts.into_iter().flat_map(|facts| unchecked(*guest, facts, token)));
+    }
+    let by_ha: Vec<_> = moved.iter().filter(|it| it.ha.is_some()).map(|it| it.vmid).collect();
+    if ctx.policy.migrations().bandwidth.is_some() && !by_ha.is_empty() {
+        warnings.push(told!("moves/ha_bandwidth", guests = list(by_ha)));
+    }
+    warnings
+}
+
+/// Whether a guest can migrate, and its rule knows another host for it.
+fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let has_other_host = guest.rule.is_none_or(|rule| {
+        rule.otherwise == Otherwise::Migrate || rule.prefer.iter().any(|host| *host != guest.host)
+    });
+    has_other_host && !guest.pinned() && migratable(ctx, guest).is_ok()
+}
+
+fn unfit_host(guest: Guest<'_>, why: &Blocker) -> CodedMessage {
+    let remedy = why.blocked().map(|blocked| blocked.remedy.to_string()).unwrap_or_default();
+    told!("moves/target", guest = guest.vmid, why, remedy)
+}
+
+/// What may go wrong in a move of a guest, and what `spot` cannot check beforehand.
+fn unchecked(owner: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<CodedMessage> {
+    let (guest, mut warnings) = (owner.vmid, Vec::new());
+    if !facts.optional_mounts.is_empty() {
+        warnings.push(told!("moves/optional", guest, mounts = list(&facts.optional_mounts)));
+    }
+    if let Some(script) = facts.hook_script.as_ref().filter(|script| script.is_on.is_empty()) {
+        let (volume, storage) = (&script.volume, script.storage());
+        let user = token.split('!').next().unwrap_or(token);
+        warnings.push(told!("moves/hook_unseen", volume, guest, storage, token, user));
+    }
+    if owner.kind == GuestKind::Ct && owner.ha.is_some() {
+        warnings.push(told!("moves/ha_timeout", guest));
+    }
+    warnings
+}

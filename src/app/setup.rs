@@ -1,0 +1,339 @@
+//! `spot setup`: from the installed package to an armed service, in five steps.
+//!
+//! It keeps no state of its own. How far it has come is read from what exists: `spot.yaml`, the
+//! policy, the rights of the token, the test wakes in the journal, and the mode. So every run goes
+//! on where the last one ended, also after `spot init` or changes by hand.
+
+mod arming;
+mod connecting;
+mod doors;
+mod interrupt;
+mod local_pve;
+mod revisiting;
+mod service;
+mod summary;
+mod system;
+mod token;
+mod waking;
+
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+pub use interrupt::{on_interrupt, stop_now};
+pub use local_pve::{LocalPve, PveAccounts};
+use spot_io::policy_source::PolicyOrigin;
+use spot_messages::phrase;
+use spot_model::{HostName, Mode, Tier};
+use spot_pve::Secret;
+pub use system::{LocalSystem, ShownCommand};
+
+use crate::cli::advise::{AdviseAnswers, Agreement, agree};
+use crate::cli::init::{AccessArgs, is_starter_policy};
+use crate::cli::output::{self, Console, Style};
+use crate::cli::questions::{self, Prompter};
+use crate::cli::{Cli, Exit, check, hints};
+use crate::config::Config;
+use crate::{connect, doctor};
+
+#[derive(Debug, Default, Args)]
+pub struct SetupArgs {
+    /// Create a read-only token, write spot.yaml, and start the service as a dry run
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub connect: Option<bool>,
+    #[command(flatten)]
+    pub access: AccessArgs,
+    /// Go on although some hosts are off
+    #[arg(long)]
+    pub allow_off: bool,
+    /// Accept the advice. A policy that exists changes only by the options that follow
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub accept: Option<bool>,
+    #[command(flatten)]
+    pub advice: AdviseAnswers,
+    /// Let the token power off the hosts that are to sleep, and no others
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub grant: Option<bool>,
+    /// Give the service the capability CAP_NET_RAW, if a door at a guest's own address needs it
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub raw_frames: Option<bool>,
+    /// Power each host off and wake it once, unless it has passed that test
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub test_wake: Option<bool>,
+    /// Also test hosts whose network card is not armed for Wake-on-LAN
+    #[arg(long)]
+    pub test_disarmed: bool,
+    /// Let spot act by itself: `mode: act`
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub arm: Option<bool>,
+    /// Where the web UI listens [default: this machine's address, port 8010]
+    #[arg(long, value_name = "ADDR")]
+    pub page: Option<SocketAddr>,
+    /// Where browsers reach the web UI [default: that address]
+    #[arg(long, value_name = "URL", value_parser = arming::web_address)]
+    pub page_url: Option<String>,
+    /// Give the web UI a new password
+    #[arg(long)]
+    pub new_password: bool,
+    /// Send notifications to this ntfy topic, such as https://ntfy.sh/a-secret-topic
+    #[arg(long, value_name = "URL", value_parser = arming::web_address)]
+    pub ntfy: Option<String>,
+    /// The systemd unit that runs the service [default: spot, for /etc/spot/spot.yaml]
+    #[arg(long, value_name = "NAME")]
+    pub unit: Option<String>,
+    /// PVE's folder on this host
+    #[arg(long, hide = true, value_name = "DIR")]
+    pub pve_folder: Option<PathBuf>,
+    /// The folder of systemd's units and their drop-ins
+    #[arg(long, hide = true, value_name = "DIR")]
+    pub units_folder: Option<PathBuf>,
+}
+
+/// The setup ends here without a fault: the owner has said no, or must do something first.
+#[derive(Debug, thiserror::Error)]
+#[error("the setup is not finished")]
+struct Unfinished;
+
+/// One run of the setup.
+struct Setup<'a, S> {
+    system: &'a S,
+    /// `spot.yaml`
+    file: &'a Path,
+    args: &'a SetupArgs,
+    ask: Prompter,
+    yes: bool,
+    /// The hosts that are to sleep, each with its name in PVE.
+    sleepers: Vec<(HostName, String)>,
+    /// The hosts whose tier lets them sleep, but which a guest or the votes keep on.
+    kept_on: Vec<HostName>,
+    /// The password of the web UI, if this run has generated it.
+    password: Option<Secret>,
+    /// Lines for the end, about the advice that this run has saved.
+    reminders: Vec<String>,
+}
+
+pub async fn setup(cli: &Cli, args: &SetupArgs) -> anyhow::Result<Exit> {
+    let file = &cli.place.path;
+    cli.place.print_if_unusual();
+    on_interrupt(|| output::remark(&phrase!(SETUP, "interrupted")))?;
+    run(&system::RealSystem::new(file, args), file, args, cli.yes).await
+}
+
+/// The setup on this machine, or on the simulated one of the demo.
+pub async fn run(
+    system: &impl LocalSystem,
+    file: &Path,
+    args: &SetupArgs,
+    yes: bool,
+) -> anyhow::Result<Exit> {
+    let ask = Prompter::new(yes);
+    let mut setup = Setup {
+        system,
+        file,
+        args,
+        ask,
+        yes,
+        sleepers: Vec::new(),
+        kept_on: Vec::new(),
+        password: None,
+        reminders: Vec::new(),
+    };
+    match setup.take_steps().await {
+        Ok(exit) => Ok(exit),
+        Err(error) if error.is::<questions::Interrupted>() => stop_now(),
+        Err(error) if error.is::<Unfinished>() => {
+            say(&phrase!(SETUP, "goes_on"))?;
+            Ok(Exit::Failure)
+        }
+        Err(error) if error.is::<output::OutputError>() => Err(error),
+        Err(error) => anyhow::bail!("{error:#}\n{}", phrase!(SETUP, "goes_on")),
+    }
+}
+
+impl<S: LocalSystem> Setup<'_, S> {
+    async fn take_steps(&mut self) -> anyhow::Result<Exit> {
+        if self.file.exists() {
+            let AccessArgs { url, here, wake_only, clock, .. } = &self.args.access;
+            if [url, here, wake_only, clock].iter().any(|option| option.is_some()) {
+                say(&phrase!(SETUP, "connected", file = self.file.display()))?;
+            }
+            self.ensure_service().await?;
+        } else {
+            heading(1, &phrase!(SETUP, "step/connect"))?;
+            if self.connect().await? == Exit::Failure {
+                return Ok(Exit::Failure);
+            }
+        }
+        let config = self.config()?;
+        if !has_policy(&config) || has_unseen_policy(&config) || self.args.answers_advice() {
+            self.advise().await?;
+            self.finish().await?;
+        } else {
+            self.find_sleepers().await?;
+            if self.ask.is_interactive() && !self.args.answers_any() {
+                self.revisit().await?;
+            } else {
+                self.finish().await?;
+            }
+        }
+        self.print_summary().await?;
+        Ok(Exit::Success)
+    }
+
+    /// The steps after the advice. Each does only what is still missing.
+    async fn finish(&mut self) -> anyhow::Result<()> {
+        self.match_rights().await?;
+        if self.sleepers.is_empty() {
+            say(&phrase!(SETUP, "advice/no_sleeper"))?;
+            return Err(Unfinished.into());
+        }
+        self.permit_doors().await?;
+        self.check_and_test(waking::Tested::Skip).await?;
+        self.arm().await
+    }
+
+    async fn advise(&mut self) -> anyhow::Result<()> {
+        heading(2, &phrase!(SETUP, "step/advise"))?;
+        if self.args.accept == Some(false) {
+            return Err(Unfinished.into());
+        }
+        let accepts = self.yes || self.args.accept == Some(true);
+        if !accepts && !self.ask.is_interactive() {
+            self.ask.missing("--accept yes");
+            return self.ask.all_answered();
+        }
+        match agree(&self.config()?, self.file, &self.args.advice, accepts).await? {
+            Agreement::Accepted(advice) => {
+                self.reminders = summary::of_advice(&advice);
+                self.set_sleepers(|host| advice.sleepers.iter().any(|(it, _)| it == host))?;
+                if advice.changed_config {
+                    self.control_service(service::ServiceAction::Reload).await?;
+                }
+                Ok(())
+            }
+            Agreement::Declined if self.keeps_starter_policy()? => self.find_sleepers().await,
+            Agreement::Declined => Err(Unfinished.into()),
+            Agreement::NoHostCanSleep => {
+                say(&phrase!(SETUP, "advice/none"))?;
+                Err(Unfinished.into())
+            }
+        }
+    }
+
+    /// The owner may have edited the policy of `spot init`, and prefer it to the advice.
+    fn keeps_starter_policy(&mut self) -> anyhow::Result<bool> {
+        if !self.ask.is_interactive() || !has_unseen_policy(&self.config()?) {
+            return Ok(false);
+        }
+        Ok(self.ask.decide("", &phrase!(SETUP, "advice/starter"), None)? == Some(true))
+    }
+
+    /// `spot.yaml` as it is now.
+    fn config(&self) -> anyhow::Result<Config> {
+        let config = connect::read_config(self.file)?;
+        check::zone(&config).into_iter().for_each(output::set_time_zone);
+        Ok(config)
+    }
+
+    /// Judges the policy in force, as the advice would.
+    async fn find_sleepers(&mut self) -> anyhow::Result<()> {
+        let kept_on = doctor::hosts_kept_on(&self.config()?).await?;
+        self.set_sleepers(|host| !kept_on.contains(host))
+    }
+
+    /// Divides the hosts of the cluster that the policy allows to be off.
+    fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
+        let config = self.config()?;
+        let policy = check::current_policy(&config)?;
+        (self.sleepers, self.kept_on) = (Vec::new(), Vec::new());
+        for (name, node) in &config.hosts {
+            let Some(host) = policy.host(name).filter(|it| it.tier != Tier::Low) else { continue };
+            if can_sleep(name) {
+                self.sleepers.push((name.clone(), node.as_ref().unwrap_or(&host.node).clone()));
+            } else {
+                self.kept_on.push(name.clone());
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether the owner allows a change, by `option` or by an answer.
+    fn consent(&mut self, option: &str, given: Option<bool>, text: &str) -> anyhow::Result<bool> {
+        let answer = match given {
+            Some(given) => Some(given),
+            None => self.ask.consent(&format!("{option} yes"), text)?,
+        };
+        self.ask.all_answered()?;
+        Ok(answer == Some(true))
+    }
+
+    /// Waits until the owner has done something elsewhere; a script must come back instead.
+    fn wait_for_owner(&mut self, text: &str) -> anyhow::Result<()> {
+        if !self.ask.has_terminal() {
+            return Err(Unfinished.into());
+        }
+        self.ask.optional(text, |_| Ok(())).map(drop)
+    }
+
+    /// Runs a command that has been shown.
+    async fn execute(&self, command: &ShownCommand) -> anyhow::Result<String> {
+        let ran = self.system.run(command).await;
+        ran.map_err(|why| anyhow::anyhow!(phrase!(SETUP, "command/failed", command, why)))
+    }
+}
+
+impl SetupArgs {
+    fn answers_advice(&self) -> bool {
+        let AdviseAnswers { choose, off, move_by, serves, needed_by, door, watts, price } =
+            &self.advice;
+        let counts =
+            [choose.len(), off.len(), serves.len(), needed_by.len(), door.len(), watts.len()];
+        counts.iter().any(|count| *count > 0) || move_by.is_some() || price.is_some()
+    }
+
+    /// Whether an option says what to do after the advice.
+    fn answers_any(&self) -> bool {
+        let consents = [self.accept, self.grant, self.raw_frames, self.test_wake, self.arm];
+        consents.iter().any(Option::is_some) || self.changes_page() || self.ntfy.is_some()
+    }
+
+    fn changes_page(&self) -> bool {
+        self.page.is_some() || self.page_url.is_some() || self.new_password
+    }
+}
+
+fn has_policy(config: &Config) -> bool {
+    matches!(config.policies, PolicyOrigin::Branch(_))
+        || !config.policies.in_force(&config.state).names().is_empty()
+}
+
+/// Whether the policy is the guess of `spot init`, which the owner has not armed.
+fn has_unseen_policy(config: &Config) -> bool {
+    let files = config.policies.in_force(&config.state).files;
+    let is_starter = matches!(files.as_slice(), [only] if is_starter_policy(&only.text));
+    is_starter && config.mode == Mode::DryRun && matches!(config.policies, PolicyOrigin::Folder(_))
+}
+
+fn heading(number: u8, title: &str) -> anyhow::Result<()> {
+    let text = phrase!(SETUP, "step", number, title);
+    Ok(output::line(&format!(
+        "\n{}",
+        Console::stdout(crate::cli::now()).style(Style::Bold, &text)
+    ))?)
+}
+
+/// Prints sentences. Lines that begin with four spaces are commands, and stay whole.
+fn say(text: &str) -> anyhow::Result<()> {
+    for line in text.split('\n') {
+        let line = match line.starts_with("    ") {
+            true => output::plain(line),
+            false => questions::wrapped(&hints::adapt_commands(line)),
+        };
+        output::line(&line)?;
+    }
+    Ok(())
+}
+
+fn show(commands: &[ShownCommand]) -> anyhow::Result<()> {
+    commands.iter().try_for_each(|command| say(&format!("    {command}")))
+}

@@ -1,0 +1,77 @@
+//! The systemd drop-in that lets the service listen at the address of a guest that is off.
+
+use std::path::{Path, PathBuf};
+
+use spot_messages::{list, phrase};
+
+use super::interrupt::whole_change;
+use super::service::ServiceAction;
+use super::{LocalSystem, Setup, ShownCommand, say, show};
+use crate::cli::files;
+use crate::config::Config;
+
+/// `deploy/debian/postrm` removes the drop-ins whose names begin like this one.
+const DROP_IN: &str = "spot-setup-raw-frames.conf";
+const EXAMPLE: &str = include_str!("../../../deploy/raw-frames.conf");
+
+impl<S: LocalSystem> Setup<'_, S> {
+    /// Where the setup puts the drop-in; `None` without systemd.
+    pub(super) fn drop_in(&self) -> Option<PathBuf> {
+        Some(self.drop_ins_of(self.system.unit()?).join(DROP_IN))
+    }
+
+    fn drop_ins_of(&self, unit: &str) -> PathBuf {
+        self.system.units_folder().join(format!("{}.service.d", unit.trim_end_matches(".service")))
+    }
+
+    /// The doors that wake nothing, because no drop-in gives the unit the capability.
+    pub(super) fn doors_without_capability(&self, config: &Config) -> Vec<String> {
+        let Some(unit) = self.system.unit() else { return Vec::new() };
+        // An instance also gets the drop-ins of its template.
+        let template = unit.split_inclusive('@').next().unwrap_or(unit);
+        if [unit, template].into_iter().any(|unit| grants_capability(&self.drop_ins_of(unit))) {
+            return Vec::new();
+        }
+        let doors = config.doors.iter().filter(|(_, way)| way.door.own_address.is_some());
+        doors.map(|(name, _)| name.clone()).collect()
+    }
+
+    /// Shows the drop-in if a door needs it, and installs it after a yes.
+    pub(super) async fn permit_doors(&mut self) -> anyhow::Result<()> {
+        let doors = list(self.doors_without_capability(&self.config()?));
+        let Some(file) = self.drop_in().filter(|_| !doors.is_empty()) else { return Ok(()) };
+        let settings = Vec::from_iter(EXAMPLE.lines().filter(|line| !line.starts_with('#')));
+        let reload = ShownCommand::of(&["systemctl", "daemon-reload"]);
+        let restart = self.service_command(ServiceAction::Restart);
+        let commands = Vec::from_iter([reload].into_iter().chain(restart));
+        say(&format!("\n{}", phrase!(SETUP, "doors", doors, file = file.display())))?;
+        settings.iter().try_for_each(|line| say(&format!("    {line}")))?;
+        say(&phrase!(SETUP, "edit/then"))?;
+        show(&commands)?;
+        if !self.consent("--raw-frames", self.args.raw_frames, &phrase!(SETUP, "doors/ask"))? {
+            return say(&phrase!(SETUP, "doors/declined", doors));
+        }
+        let whole = whole_change().await;
+        file.parent().into_iter().try_for_each(|folder| files::folder(folder, 0o755))?;
+        let text = format!("# {}\n{}\n", phrase!(SETUP, "doors/comment"), settings.join("\n"));
+        files::put(&file, &text, 0o644)?;
+        for command in &commands {
+            if let Err(why) = self.execute(command).await {
+                // The next run would take the file for a finished step.
+                std::fs::remove_file(&file)?;
+                return Err(why);
+            }
+        }
+        drop(whole);
+        self.wait_for_service().await
+    }
+}
+
+/// Whether a drop-in in this folder has the capability, also one that the owner has installed.
+fn grants_capability(folder: &Path) -> bool {
+    let grants =
+        |line: &str| line.starts_with("AmbientCapabilities") && line.contains("CAP_NET_RAW");
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path());
+    let files = files.filter(|file| file.extension().is_some_and(|end| end == "conf"));
+    files.filter_map(|file| std::fs::read_to_string(file).ok()).any(|it| it.lines().any(grants))
+}

@@ -1,0 +1,117 @@
+//! Starts the service, has it take up a changed `spot.yaml`, and waits until it has.
+
+use std::time::Duration;
+
+use spot_messages::phrase;
+use spot_planner::status::{ServiceTrouble, Status};
+use spot_remote::control::Query;
+
+use super::{LocalSystem, Setup, ShownCommand, Unfinished, say, show};
+use crate::cli::query::query_service;
+use crate::cli::questions::Progress;
+
+const POLL_EVERY: Duration = Duration::from_millis(250);
+/// Two minutes: a first observation of a cluster that is partly off may take long.
+const POLLS: u32 = 4 * 120;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum ServiceAction {
+    Start,
+    Reload,
+    /// systemd hands new credentials over only at a start.
+    Restart,
+}
+
+impl<S: LocalSystem> Setup<'_, S> {
+    /// `None` without systemd.
+    pub(super) fn service_command(&self, action: ServiceAction) -> Option<ShownCommand> {
+        let unit = self.system.unit()?;
+        Some(match action {
+            ServiceAction::Start => ShownCommand::of(&["systemctl", "enable", "--now", unit]),
+            ServiceAction::Reload => ShownCommand::of(&["systemctl", "reload", unit]),
+            ServiceAction::Restart => ShownCommand::of(&["systemctl", "restart", unit]),
+        })
+    }
+
+    /// An earlier run may have ended between writing `spot.yaml` and telling the service.
+    pub(super) async fn ensure_service(&mut self) -> anyhow::Result<()> {
+        let (action, why) = match self.outdated_settings().await? {
+            Some(None) => return Ok(()),
+            Some(Some(trouble)) => (ServiceAction::Restart, format!("{}.", trouble.sentence)),
+            None => (ServiceAction::Start, phrase!(SETUP, "service/stopped")),
+        };
+        say(&why)?;
+        if let Some(command) = self.service_command(action) {
+            show(&[command])?;
+            if !self.consent("--connect", self.args.connect, &phrase!(SETUP, "service/ask"))? {
+                return Err(Unfinished.into());
+            }
+        }
+        self.run_service_action(action).await
+    }
+
+    /// Shows the command, and runs it. The owner has agreed to the change that needs it.
+    pub(super) async fn control_service(&mut self, action: ServiceAction) -> anyhow::Result<()> {
+        show(self.service_command(action).as_slice())?;
+        self.run_service_action(action).await
+    }
+
+    /// Runs the command, which has been shown, and waits until the service runs with `spot.yaml`.
+    pub(super) async fn run_service_action(&mut self, action: ServiceAction) -> anyhow::Result<()> {
+        let command = self.service_command(action);
+        if command.is_none() {
+            say(&match action {
+                ServiceAction::Start => phrase!(SETUP, "service/by_hand"),
+                ServiceAction::Reload | ServiceAction::Restart => {
+                    phrase!(SETUP, "service/by_hand/again")
+                }
+            })?;
+            self.wait_for_owner(&phrase!(SETUP, "service/by_hand/done"))?;
+        }
+        let _progress = Progress::start(&phrase!(SETUP, "service/waiting"));
+        if let Some(command) = command {
+            self.execute(&command).await?;
+        }
+        self.wait_for_service().await
+    }
+
+    /// Waits until the service runs with `spot.yaml`.
+    pub(super) async fn wait_for_service(&self) -> anyhow::Result<()> {
+        // A service that stops or starts just now may drop the connection.
+        let is_current =
+            async || matches!(self.outdated_settings().await, Ok(Some(None))).then_some(());
+        poll(is_current).await.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))
+    }
+
+    /// The status, once the service has planned with the policy that is on disk.
+    pub(super) async fn status(&self) -> anyhow::Result<Status> {
+        let config = self.config()?;
+        let on_disk = config.policies.in_force(&config.state).commit.id;
+        let is_current = |status: &Status| {
+            status.commands.is_some() && status.policy.commit.as_ref() == Some(&on_disk)
+        };
+        let current = async || {
+            query_service::<Status>(&config, Query::Status).await.ok().flatten().filter(is_current)
+        };
+        poll(current).await.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/no_policy")))
+    }
+
+    /// `None` if no service runs; otherwise why it does not run with `spot.yaml` as it is, if so.
+    async fn outdated_settings(&self) -> anyhow::Result<Option<Option<ServiceTrouble>>> {
+        query_service(&self.config()?, Query::Settings).await
+    }
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a real process starts, whatever a site's clock says"
+)]
+async fn poll<T>(look: impl AsyncFn() -> Option<T>) -> Option<T> {
+    for _ in 0..POLLS {
+        if let Some(found) = look().await {
+            return Some(found);
+        }
+        tokio::time::sleep(POLL_EVERY).await;
+    }
+    None
+}

@@ -1,0 +1,148 @@
+//! The last lines of the setup: the web UI, what happens next, and how to undo everything.
+
+use jiff::Timestamp;
+use spot_messages::{list, phrase};
+use spot_model::Mode;
+use spot_planner::status::{Agenda, HostView, StateCode, Status, WindowView};
+use spot_remote::control::Query;
+
+use super::arming::PASSWORD_CREDENTIAL;
+use super::{LocalSystem, Setup, say, token};
+use crate::cli::advise::AcceptedAdvice;
+use crate::cli::hints;
+use crate::cli::output::{self, Console, Style};
+use crate::cli::query::query_service;
+use crate::config::Config;
+
+/// Every weekly window opens within these days.
+const AGENDA_DAYS: u32 = 8;
+
+impl<S: LocalSystem> Setup<'_, S> {
+    pub(super) async fn print_summary(&self) -> anyhow::Result<()> {
+        let (config, status) = (self.config()?, self.status().await?);
+        let console = Console::stdout(status.at).with_guest_names(status.guest_names());
+        let title = match config.mode {
+            Mode::Act => phrase!(SETUP, "end/armed"),
+            Mode::DryRun => phrase!(SETUP, "end/dry_run"),
+        };
+        output::line(&format!("\n{}", console.style(Style::Bold, &title)))?;
+        self.print_page(&config)?;
+        if config.mode == Mode::Act {
+            let agenda = Query::Agenda { days: AGENDA_DAYS, from: None };
+            let agenda: Option<Agenda> = query_service(&config, agenda).await?;
+            let windows = agenda.map(|agenda| agenda.windows).unwrap_or_default();
+            say(&phrase!(SETUP, "end/tonight"))?;
+            let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
+            let sleepers = sleepers.filter(|host| !self.kept_on.contains(&host.name));
+            let limits = status.holds.iter().filter(|block| block.code.is_limit());
+            let lines = sleepers.map(|host| outlook(host, &status, &windows));
+            for line in lines.chain(limits.map(|block| block.sentence.to_string()).take(1)) {
+                say(&format!("  {}", console.localised(&line)))?;
+            }
+        }
+        if !self.kept_on.is_empty() {
+            say(&phrase!(SETUP, "end/kept_on", hosts = list(&self.kept_on)))?;
+        }
+        self.reminders.iter().try_for_each(|line| say(line))?;
+        say(&phrase!(SETUP, "end/next"))?;
+        self.print_undo(&config)
+    }
+
+    fn print_page(&self, config: &Config) -> anyhow::Result<()> {
+        let Some(page) = &config.page else { return Ok(()) };
+        let url = page.url.clone().unwrap_or_else(|| spot_remote::web::url_of(page.listen));
+        say(&phrase!(SETUP, "end/page", url))?;
+        let file = config.credentials.join(PASSWORD_CREDENTIAL);
+        match &self.password {
+            Some(password) => say(&phrase!(SETUP, "end/password", password = password.reveal())),
+            None if file.exists() => {
+                say(&phrase!(SETUP, "end/password/file", file = file.display()))
+            }
+            None => Ok(()),
+        }
+    }
+
+    fn print_undo(&self, config: &Config) -> anyhow::Result<()> {
+        let hosts = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host.as_str())).join(" ");
+        say(&phrase!(SETUP, "end/undo"))?;
+        if !hosts.is_empty() {
+            say(&hints::adapt_commands(&format!("    spot up {hosts}")))?;
+        }
+        if let Some(file) = self.drop_in().filter(|file| file.exists()) {
+            let file = hints::quoted(&file.display().to_string());
+            say(&format!("    rm {file}; systemctl daemon-reload"))?;
+        }
+        match self.system.unit() {
+            Some(unit @ "spot") => {
+                say(&format!("    systemctl disable --now {unit}; apt purge spot"))?
+            }
+            Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
+            None => say(&format!("    # {}", phrase!(SETUP, "end/undo/by_hand")))?,
+        }
+        if config.access.token.split('!').next() == Some(token::USER) {
+            if self.system.pve()?.is_none() {
+                say(&format!("    # {}", phrase!(SETUP, "end/undo/there")))?;
+            }
+            say(&format!("    pveum user delete {}", token::USER))?;
+            say("    for role in Audit Look Node Guest; do pveum role delete Spot$role; done")?;
+        }
+        Ok(())
+    }
+}
+
+/// What follows from an advice, and what it leaves for the owner to do.
+pub fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
+    let mut lines = Vec::new();
+    for (host, hours) in &advice.sleepers {
+        let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
+        let guests = list(guests.map(|guest| &guest.label));
+        lines.extend(
+            (!guests.is_empty()).then(|| phrase!(SETUP, "end/guests", guests, host, hours)),
+        );
+    }
+    for once in advice.moves_once.iter().filter(|it| it.by_spot) {
+        lines.push(phrase!(SETUP, "end/move", guest = once.label, from = once.from, to = once.to));
+    }
+    for (host, command) in &advice.commands {
+        lines.push(format!("{}\n    {command}", phrase!(SETUP, "advice/command", host)));
+    }
+    let (file, saving) = (advice.file.display(), &advice.saving_a_year);
+    lines.push(phrase!(SETUP, "end/saving", file, saving));
+    lines
+}
+
+/// When a host goes off next and returns, or why it stays on.
+fn outlook(view: &HostView, status: &Status, windows: &[WindowView]) -> String {
+    let host = &view.name;
+    let is_off = view.state == StateCode::Off;
+    let open_ended = view.reasons.iter().find(|it| it.until.is_none() && !it.keeps_off());
+    let block = view.holds.iter().find(|block| block.code.keeps_on());
+    if !view.proven && !is_off {
+        return phrase!(SETUP, "end/untested", host);
+    } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
+        return carrier.sentence.clone();
+    } else if let Some(reason) = open_ended {
+        return phrase!(SETUP, "end/stays", host, why = reason.sentence);
+    } else if let Some(block) = block {
+        return block.sentence.to_string();
+    }
+    let mut off_at = view.reasons_end().unwrap_or(status.at);
+    let mut on_at = None;
+    for window in windows.iter().filter(|window| window.host == *host) {
+        if window.opens > off_at {
+            on_at = Some(window.opens);
+            break;
+        }
+        off_at = off_at.max(window.closes.unwrap_or(off_at));
+    }
+    let instant = |at: Timestamp| format!("{at:.0}");
+    let off = match is_off {
+        true => phrase!(SETUP, "end/is_off", host),
+        false if off_at <= status.at => phrase!(SETUP, "end/goes_off/now", host),
+        false => phrase!(SETUP, "end/goes_off", host, at = instant(off_at)),
+    };
+    match on_at {
+        Some(at) => phrase!(SETUP, "end/returns", off, at = instant(at)),
+        None => phrase!(SETUP, "end/on_demand", off, host),
+    }
+}

@@ -1,0 +1,152 @@
+//! Steps 3 and 4: what the hosts' reports say of their network cards, and the test wakes.
+
+use std::collections::BTreeSet;
+
+use spot_messages::{list, phrase};
+use spot_model::{HostName, Mode, Vmid};
+use spot_planner::status::OutcomeCode;
+use spot_service::{Command, CommandReply};
+
+use super::{LocalSystem, Setup, Unfinished, heading, say};
+use crate::cli::command::{self, ProgressPrinter, TestWakePreview};
+use crate::cli::query::{connect_service, with_remedy};
+use crate::cli::{Exit, output};
+use crate::config::Config;
+use crate::doctor;
+
+/// What to do about hosts that have passed a test wake.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Tested {
+    Skip,
+    TestAgain,
+}
+
+impl<S: LocalSystem> Setup<'_, S> {
+    pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
+        heading(3, &phrase!(SETUP, "step/cards"))?;
+        let disarmed = self.check_cards().await?;
+        heading(4, &phrase!(SETUP, "step/test"))?;
+        let (status, config) = (self.status().await?, self.config()?);
+        let mut tests = Vec::new();
+        for (host, _) in self.sleepers.clone() {
+            let is_proven = status.hosts.iter().any(|it| it.name == host && it.proven);
+            if is_proven && tested == Tested::Skip {
+                say(&phrase!(SETUP, "test/passed", host))?;
+            } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
+                say(&phrase!(SETUP, "test/disarmed/later", host))?;
+            } else {
+                tests.extend(preview(&config, &host).await?);
+            }
+        }
+        if tests.is_empty() {
+            return Ok(());
+        }
+        if !self.agrees_to_test(&tests)? {
+            return say(&phrase!(SETUP, "test/later"));
+        }
+        let agreed: BTreeSet<Vmid> = tests.iter().flat_map(interrupted).collect();
+        for shown in &tests {
+            let host = &shown.effect.host;
+            // Since the question, guests may have been started or moved, or the mains have failed.
+            let Some(test) = preview(&config, host).await? else { continue };
+            let has_changed = interrupted(&test).any(|guest| !agreed.contains(&guest))
+                || test.warnings.iter().any(|warning| !shown.warnings.contains(warning));
+            if !has_changed || self.agrees_to_test(&[test])? {
+                test_wake(&config, host).await?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Shows the cards and any fault of the installation. Returns the hosts that will probably not
+    /// wake.
+    async fn check_cards(&mut self) -> anyhow::Result<Vec<HostName>> {
+        say(&phrase!(SETUP, "cards/checks"))?;
+        // Until the service has taken up a new policy, that would be reported as a fault.
+        self.status().await?;
+        loop {
+            // In a dry run, missing rights to act would be no fault.
+            let config = Config { mode: Mode::Act, ..self.config()? };
+            let found = doctor::before_first_sleep(&config).await?;
+            output::raw(found.text.as_bytes())?;
+            let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
+            if (are_armed && !found.has_faults) || !self.ask.is_interactive() {
+                return Ok(found.disarmed);
+            }
+            let choices = [phrase!(SETUP, "cards/again"), phrase!(SETUP, "cards/go_on")];
+            if self.ask.menu(&phrase!(SETUP, "cards/ask"), &choices, 0)? != 0 {
+                return Ok(found.disarmed);
+            }
+            found.disarmed.iter().for_each(|host| self.system.card_was_armed(host));
+        }
+    }
+
+    /// `--yes` is not enough, because such a host may have to be switched on by hand.
+    fn tests_disarmed(&mut self, host: &HostName) -> anyhow::Result<bool> {
+        if self.args.test_disarmed || !self.ask.is_interactive() {
+            return Ok(self.args.test_disarmed);
+        }
+        let question = phrase!(SETUP, "test/disarmed", host);
+        Ok(self.ask.decide("--test-disarmed", &question, None)? == Some(true))
+    }
+
+    fn agrees_to_test(&mut self, tests: &[TestWakePreview]) -> anyhow::Result<bool> {
+        say(&phrase!(SETUP, "test/what", hosts = list(tests.iter().map(|it| &it.effect.host))))?;
+        for TestWakePreview { effect, warnings } in tests {
+            let empty = || phrase!(SETUP, "test/no_guests", host = effect.host);
+            say(&format!("  {}", effect.of_guests().unwrap_or_else(empty)))?;
+            warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
+        }
+        self.consent("--test-wake", self.args.test_wake, &phrase!(SETUP, "test/ask"))
+    }
+}
+
+/// What a test wake would do; `None`, with the reason printed, if it cannot succeed.
+async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<TestWakePreview>> {
+    let test = Command::TestWake { host: host.clone() };
+    let submit = async |command: Command, confirmed: bool| submit(config, command, confirmed).await;
+    let Some(shown) = command::preview_test_wake(host, &submit).await? else {
+        if let CommandReply::Refused { sentence, remedy } =
+            submit(Command::Preview { of: Box::new(test) }, false).await?
+        {
+            say(&phrase!(SETUP, "test/refused", host, why = format!("{sentence}; {remedy}")))?;
+        }
+        return Ok(None);
+    };
+    let effect = &shown.effect;
+    if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
+        say(&phrase!(SETUP, "test/refused", host, why = effect.sentences().join("; ")))?;
+        return Ok(None);
+    }
+    Ok(Some(shown))
+}
+
+fn interrupted(test: &TestWakePreview) -> impl Iterator<Item = Vmid> {
+    test.effect.guests.iter().filter(|guest| guest.interrupted()).map(|guest| guest.guest)
+}
+
+async fn submit(
+    config: &Config,
+    command: Command,
+    confirmed: bool,
+) -> anyhow::Result<CommandReply> {
+    let client = connect_service(config).await?;
+    let mut client = client.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/silent")))?;
+    client.submit(command, confirmed).await.map_err(with_remedy)
+}
+
+/// After a failure no other host is tested, because this one may still be off.
+async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
+    say(&format!("\n{}", phrase!(SETUP, "test/begins", host)))?;
+    let exit = match submit(config, Command::TestWake { host: host.clone() }, true).await? {
+        CommandReply::Accepted { follow, .. } => {
+            command::print_progress(config.into(), &mut ProgressPrinter::new(follow)).await?
+        }
+        refusal => command::print_reply(&refusal)?,
+    };
+    if exit == Exit::Failure {
+        say(&phrase!(SETUP, "test/failed", host))?;
+        return Err(Unfinished.into());
+    }
+    Ok(())
+}

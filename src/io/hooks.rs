@@ -1,0 +1,307 @@
+//! Runs the owner's hooks: a command or a URL in `spot.yaml` that is called before a host sleeps,
+//! or after it is back.
+//!
+//! A hook runs in the background and never delays a turn. A command succeeds by exit code 0, a URL
+//! by a status of 2xx to a POST. No message contains a URL or the answer to it, because either may
+//! contain a secret and the web page shows the message.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::rc::Rc;
+use std::time::Duration;
+
+use nix::unistd::{AccessFlags, access};
+use spot_backend::Backend;
+use spot_backend::link::Program;
+use spot_model::request::{Request, RequestResult};
+use spot_model::{Answer, Gap, HookRun, HostName, Moment, Observation, Question, StampedAnswer};
+use tokio::task::JoinSet;
+
+use crate::checks::CheckMethod;
+use crate::explanation::without_secrets;
+use crate::http::{self, Proxy};
+use crate::process;
+
+/// The placeholder for the host's name in a command or URL.
+const HOST: &str = "{host}";
+/// So much of the end of a failed program's standard output is shown.
+const LINES_SHOWN: usize = 3;
+const CHARACTERS_A_LINE: usize = 160;
+
+/// A command or URL with its time limit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HostHook {
+    pub method: CheckMethod,
+    pub limit: Duration,
+}
+
+impl HostHook {
+    /// Its program for `host`, if this process cannot run that.
+    pub fn missing_program(&self, host: &HostName) -> Option<String> {
+        let CheckMethod::Run(words) = &self.method else { return None };
+        let program = words.first()?.replace(HOST, host.as_str());
+        access(program.as_str(), AccessFlags::X_OK).is_err().then_some(program)
+    }
+}
+
+/// The last run for each host, with its end once there is one.
+type LastRuns = BTreeMap<HostName, (HookRun, Option<StampedAnswer>)>;
+
+/// A backend that also runs the owner's hooks.
+pub struct WithHooks<S> {
+    backend: S,
+    hooks: BTreeMap<String, HostHook>,
+    /// The hosts in `spot.yaml`. A policy may contain any name, and a hook with that name could
+    /// reach another machine.
+    hosts: BTreeSet<HostName>,
+    runs: Rc<RefCell<LastRuns>>,
+    /// Dropping the backend aborts these jobs and ends their programs.
+    jobs: JoinSet<()>,
+}
+
+impl<S: Backend> WithHooks<S> {
+    pub fn new(
+        backend: S,
+        hooks: BTreeMap<String, HostHook>,
+        hosts: BTreeSet<HostName>,
+    ) -> WithHooks<S> {
+        WithHooks { backend, hooks, hosts, runs: Rc::default(), jobs: JoinSet::new() }
+    }
+
+    /// Takes the hooks of a new `spot.yaml`, and returns the backend below. A run goes on.
+    pub fn reconfigure(
+        &mut self,
+        hooks: BTreeMap<String, HostHook>,
+        hosts: BTreeSet<HostName>,
+    ) -> &mut S {
+        (self.hooks, self.hosts) = (hooks, hosts);
+        &mut self.backend
+    }
+
+    /// Starts a run, unless it has been started before.
+    fn begin(&mut self, run: &HookRun, asked: Moment) {
+        if self.runs.borrow().get(&run.host).is_some_and(|(last, _)| last == run) {
+            return;
+        }
+        self.runs.borrow_mut().insert(run.host.clone(), (run.clone(), None));
+        let HookRun { host, hook: name, .. } = run;
+        let hook = match self.hooks.get(name) {
+            Some(_) if !self.hosts.contains(host) => Err(format!("spot.yaml has no host {host}")),
+            Some(hook) => Ok(hook.clone()),
+            None => Err(format!("spot.yaml has no hook {name}; add it under `hooks`")),
+        };
+        let (runs, run) = (self.runs.clone(), run.clone());
+        self.jobs.spawn_local(async move {
+            let end = match hook {
+                Ok(hook) => call(&hook, &run).await,
+                Err(why) => Err(why),
+            };
+            let what = format!("hook {} of {}", run.hook, run.host);
+            let answer = end.map(|()| Answer::HookSucceeded).map_err(|why| Gap { what, why });
+            let end = Some(StampedAnswer { asked, answer });
+            runs.borrow_mut().insert(run.host.clone(), (run, end));
+        });
+    }
+}
+
+impl<S: Backend> Backend for WithHooks<S> {
+    fn now(&self) -> Moment {
+        self.backend.now()
+    }
+
+    fn booted(&self) -> Option<jiff::Timestamp> {
+        self.backend.booted()
+    }
+
+    async fn wait_until(&self, at: Moment) {
+        self.backend.wait_until(at).await;
+    }
+
+    async fn observe(&mut self, questions: &[Question]) -> Observation {
+        while self.jobs.try_join_next().is_some() {}
+        let (now, mut others) = (self.backend.now(), Vec::new());
+        for question in questions {
+            match question {
+                Question::Hook(run) => self.begin(run, now),
+                other => others.push(other.clone()),
+            }
+        }
+        let mut seen = self.backend.observe(&others).await;
+        for (run, end) in self.runs.borrow().values() {
+            let question = Question::Hook(run.clone());
+            if let Some(end) = end.as_ref().filter(|_| questions.contains(&question)) {
+                seen.answers.insert(question, end.clone());
+            }
+        }
+        seen
+    }
+
+    fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
+        self.backend.name_nodes(nodes);
+    }
+
+    async fn perform(&self, request: &Request) -> RequestResult {
+        self.backend.perform(request).await
+    }
+}
+
+async fn call(hook: &HostHook, run: &HookRun) -> Result<(), String> {
+    let filled = |text: &str| text.replace(HOST, run.host.as_str());
+    match &hook.method {
+        CheckMethod::Run(words) => {
+            let arguments = Vec::from_iter(words.iter().skip(1).map(String::as_str));
+            execute(words.iter().map(|word| filled(word)).collect(), &arguments, run, hook.limit)
+                .await
+        }
+        CheckMethod::Url(url) => post(&filled(url.reveal()), run, hook.limit).await,
+    }
+}
+
+/// What a failed program says is shown without the `arguments` that it repeats.
+async fn execute(
+    words: Vec<String>,
+    arguments: &[&str],
+    run: &HookRun,
+    limit: Duration,
+) -> Result<(), String> {
+    let program = words.first().cloned().unwrap_or_default();
+    let environment =
+        vec![("SPOT_HOST", run.host.to_string()), ("SPOT_HOOK", run.point.to_string())];
+    let attempt = process::attempt(Program { words, environment, limit }).await;
+    let process::Attempt { ran, late } = attempt.map_err(|fault| fault.to_string())?;
+    let end = match ran.code {
+        Some(0) => return Ok(()),
+        Some(code) => format!("{program} ended with {code}"),
+        None => late.unwrap_or_else(|| format!("{program} was killed")),
+    };
+    let lines: Vec<&str> = ran.output.lines().map(str::trim).filter(|it| !it.is_empty()).collect();
+    let last = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
+    let shown = last.chain([ran.complaint.as_str()]).filter(|line| !line.is_empty());
+    let cut = |line: &str, most: usize| line.chars().take(most).collect::<String>();
+    // A secret that is cut in two must still be recognised.
+    let safe = shown.map(|line| without_secrets(&cut(line, 2 * CHARACTERS_A_LINE), arguments));
+    let shown: Vec<String> = safe.map(|line| cut(&line, CHARACTERS_A_LINE)).collect();
+    Err(if shown.is_empty() { end } else { format!("{end}: {}", shown.join(" | ")) })
+}
+
+async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {
+    let failed = |why: reqwest::Error| match why.is_timeout() {
+        true => format!("its URL did not answer within {} s", limit.as_secs()),
+        false => format!("its URL gave no answer: {}", http::cause(why)),
+    };
+    let client = http::client(Proxy::FromEnvironment).timeout(limit).build().map_err(failed)?;
+    let body = serde_json::json!({ "host": run.host, "hook": run.point }).to_string();
+    let request = client.post(url).header("content-type", "application/json").body(body);
+    let status = request.send().await.map_err(failed)?.status();
+    if status.is_success() { Ok(()) } else { Err(format!("its URL answered {status}")) }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::io::{Read, Write};
+
+    use jiff::Timestamp;
+    use spot_model::HookPoint;
+
+    use super::*;
+
+    fn run(host: &str, hook: &str) -> HookRun {
+        let (point, since) = (HookPoint::BeforeOff, Timestamp::UNIX_EPOCH);
+        HookRun { host: host.into(), hook: hook.into(), point, since }
+    }
+
+    fn script(text: &str, limit: Duration) -> HostHook {
+        let words = ["/bin/sh", "-c", text].map(str::to_owned).to_vec();
+        HostHook { method: CheckMethod::Run(words), limit }
+    }
+
+    #[tokio::test]
+    async fn a_program_succeeds_by_0_and_otherwise_shows_the_end_of_its_output() {
+        let (run, long) = (run("host3", "drain"), Duration::from_secs(20));
+        let told = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
+        assert_eq!(call(&script(told, long), &run).await, Ok(()));
+        let folder = tempfile::tempdir().unwrap();
+        let file = |text: &str, limit| {
+            let path = folder.path().join("hook");
+            std::fs::write(&path, text).unwrap();
+            let words = ["/bin/sh", path.to_str().unwrap(), "--key=hunter2", HOST];
+            HostHook { method: CheckMethod::Run(words.map(str::to_owned).to_vec()), limit }
+        };
+        let failed = call(&file("seq 9; echo no pods >&2; exit 3", long), &run).await;
+        assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: 7 | 8 | 9 | no pods");
+        let failed = call(&file("echo $2 refuses $1; echo bad $1 >&2; exit 3", long), &run).await;
+        assert_eq!(failed.unwrap_err(), "/bin/sh ended with 3: host3 refuses … | bad …");
+        let late = call(&file("echo evicting; sleep 60", Duration::from_secs(1)), &run).await;
+        assert_eq!(late.unwrap_err(), "/bin/sh did not end within 1 s: evicting");
+    }
+
+    #[tokio::test]
+    async fn a_url_gets_a_post_and_is_not_shown() {
+        for (status, succeeds) in [("204 No Content", true), ("302 Found", false)] {
+            let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+            let url = format!("http://{}/hunter2/{{host}}", listener.local_addr().unwrap());
+            let server = std::thread::spawn(move || {
+                let (mut peer, _) = listener.accept().unwrap();
+                let (mut asked, mut byte) = (Vec::new(), [0]);
+                while byte != *b"}" {
+                    peer.read_exact(&mut byte).unwrap();
+                    asked.extend(byte);
+                }
+                write!(peer, "HTTP/1.1 {status}\r\ncontent-length: 0\r\n\r\n").unwrap();
+                String::from_utf8(asked).unwrap()
+            });
+            let hook = HostHook {
+                method: CheckMethod::Url(spot_pve::Secret::new(url)),
+                limit: Duration::from_secs(20),
+            };
+            let end = call(&hook, &run("host3", "drain")).await;
+            let asked = server.join().unwrap();
+            assert!(asked.starts_with("POST /hunter2/host3 "), "{asked}");
+            assert!(asked.contains(r#""hook":"before_off""#), "{asked}");
+            assert_eq!(end.is_ok(), succeeds, "{end:?}");
+            assert!(!format!("{end:?}").contains("hunter2"), "{end:?}");
+        }
+    }
+
+    struct NoCluster;
+
+    impl Backend for NoCluster {
+        fn now(&self) -> Moment {
+            Moment { civil: Timestamp::UNIX_EPOCH, monotonic: Duration::ZERO }
+        }
+
+        async fn wait_until(&self, _at: Moment) {}
+
+        fn name_nodes(&mut self, _nodes: &BTreeMap<HostName, String>) {}
+
+        async fn observe(&mut self, _questions: &[Question]) -> Observation {
+            Observation::blank(self.now())
+        }
+
+        async fn perform(&self, _request: &Request) -> RequestResult {
+            RequestResult::Accepted { task: None }
+        }
+    }
+
+    #[tokio::test]
+    async fn a_run_happens_once_and_only_with_names_of_spot_yaml() {
+        let folder = tempfile::tempdir().unwrap();
+        let log = folder.path().join("log");
+        let hook = script(&format!("echo {{host}} >> {}", log.display()), Duration::from_secs(20));
+        let hosts = BTreeSet::from(["host2".into(), "host3".into()]);
+        let mut backend = WithHooks::new(NoCluster, [("drain".to_owned(), hook)].into(), hosts);
+        let runs = [run("host3", "drain"), run("stranger", "drain"), run("host2", "other")];
+        let questions = runs.map(Question::Hook);
+        let tasks = tokio::task::LocalSet::new();
+        let ends = tasks.run_until(async {
+            for _ in 0..2 {
+                backend.observe(&questions).await;
+                while backend.jobs.join_next().await.is_some() {}
+            }
+            backend.observe(&questions).await.answers
+        });
+        let ends = ends.await;
+        assert_eq!(questions.map(|one| ends[&one].answer.is_ok()), [true, false, false]);
+        assert_eq!(std::fs::read_to_string(log).unwrap(), "host3\n");
+    }
+}

@@ -1,0 +1,13 @@
+//! What `spot` reads and switches beside the PVE API: packets, programs, devices and git.
+
+pub mod address;
+pub mod checks;
+pub mod explanation;
+pub mod hooks;
+pub mod http;
+pub mod machines;
+pub mod policy_source;
+pub mod process;
+pub mod signals;
+pub mod stand_in;
+pub mod wol;

@@ -1,0 +1,368 @@
+//! The sources of policies: a folder of YAML files, or a branch of a git repository.
+//!
+//! A [`PolicySource`] is polled and returns [`SourceUpdate`]. A valid policy is always complete:
+//! all its files come from one state and are checked together. An invalid state is reported once
+//! and replaces nothing. The last valid policy is stored in the state folder, so `spot` can restart
+//! despite a broken commit or an unreachable repository.
+
+mod branch;
+mod cache;
+mod folder;
+mod folder_watch;
+mod ignored_files;
+mod program;
+
+use std::collections::BTreeSet;
+use std::fmt;
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+pub use branch::{Branch, GitTransport, Signers};
+use cache::CachedPolicy;
+pub use folder::read_folder;
+use jiff::Timestamp;
+use spot_backend::revision::SHORT_DIGITS;
+pub use spot_backend::revision::{Commit, Reachability};
+use spot_policy::Policy;
+use spot_policy::text::{self, Diagnostic, ParsedPolicy, PolicyFile, Severity};
+use spot_yaml::text::{EncodingError, HELP, decoded};
+
+/// The most files of one policy.
+const MOST_FILES: usize = 100;
+/// The polling interval of a folder. It is read if the kernel reports a change or cannot report
+/// changes. A change counts once two polls have seen it.
+const FOLDER_EVERY: Duration = Duration::from_secs(2);
+
+/// The source of the policies, as configured in `spot.yaml`.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PolicyOrigin {
+    Folder(PathBuf),
+    Branch(Box<Branch>),
+}
+
+impl fmt::Display for PolicyOrigin {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            PolicyOrigin::Folder(path) => write!(f, "{}", path.display()),
+            PolicyOrigin::Branch(branch) => write!(f, "{branch}"),
+        }
+    }
+}
+
+impl PolicyOrigin {
+    /// The policies to use without a service: the current ones of a folder, or the last valid ones
+    /// of a branch.
+    pub fn in_force(&self, state: &Path) -> PolicyRevision {
+        match self {
+            PolicyOrigin::Folder(path) => read_folder(path),
+            PolicyOrigin::Branch(branch) => match CachedPolicy::read(state, self) {
+                Ok(Some(kept)) => {
+                    PolicyRevision { files: kept.files, faults: vec![], commit: kept.commit }
+                }
+                Err(why) => PolicyRevision::absent(branch.path(), why, ""),
+                Ok(None) => PolicyRevision::absent(
+                    branch.path(),
+                    format!("no good commit of {branch} was fetched yet"),
+                    "start the service, which fetches it; spot doctor shows what prevents it",
+                ),
+            },
+        }
+    }
+
+    /// Whether it accepts only signed commits.
+    fn signed(&self) -> bool {
+        match self {
+            PolicyOrigin::Folder(_) => false,
+            PolicyOrigin::Branch(branch) => branch.signers.is_some(),
+        }
+    }
+
+    /// The newest policies, valid or not; of a branch, those of the last fetch.
+    pub async fn newest(&self, state: &Path) -> PolicyRevision {
+        match self {
+            PolicyOrigin::Folder(path) => read_folder(path),
+            PolicyOrigin::Branch(branch) => branch.newest(state).await,
+        }
+    }
+}
+
+/// One state of the policies with all its files.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PolicyRevision {
+    /// By name.
+    pub files: Vec<PolicyFile>,
+    /// Files that could not be read, and warnings about files that look like a policy but are
+    /// ignored.
+    pub faults: Vec<Diagnostic>,
+    pub commit: Commit,
+}
+
+impl PolicyRevision {
+    /// The policy that the files form together, or all faults.
+    pub fn read(&self) -> ParsedPolicy {
+        self.read_at(None)
+    }
+
+    /// The same, with warnings about problems that will occur after `now`.
+    pub fn read_from(&self, now: Timestamp) -> ParsedPolicy {
+        self.read_at(Some(now))
+    }
+
+    /// Earlier versions ignored files with an extension in capitals. Such a file is still ignored,
+    /// with a warning, if it does not fit the others: an update must not invalidate a working
+    /// policy.
+    fn read_at(&self, from: Option<Timestamp>) -> ParsedPolicy {
+        let whole = text::read_despite(&self.files, &self.faults, from);
+        let usual: Vec<PolicyFile> =
+            self.files.iter().filter(|file| !in_capitals(&file.name)).cloned().collect();
+        let (newer, faults): (Vec<Diagnostic>, Vec<Diagnostic>) =
+            self.faults.iter().cloned().partition(|fault| in_capitals(&fault.file));
+        if !whole.refused()
+            || usual.is_empty()
+            || usual.len() == self.files.len() && newer.is_empty()
+        {
+            return whole;
+        }
+        let mut rest = text::read_despite(&usual, &faults, from);
+        if rest.refused() {
+            return whole;
+        }
+        let names =
+            self.files.iter().map(|file| &file.name).chain(newer.iter().map(|one| &one.file));
+        for name in names.filter(|name| in_capitals(name)) {
+            // The others are valid without this file, so it also causes the faults reported in
+            // them.
+            let mut errors: Vec<&Diagnostic> =
+                whole.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
+            errors.sort_by_key(|fault| fault.file != *name);
+            let why = errors.first().map_or("it cannot be read", |one| &one.message);
+            let message =
+                format!("this file is left out, because it does not fit the others: {why}");
+            let help = "mend it, or remove it if it is not meant";
+            let fault = Diagnostic::of_file(name, message, help);
+            rest.faults.push(Diagnostic { severity: Severity::Warning, ..fault });
+            rest.left_out.push(name.clone());
+        }
+        rest
+    }
+
+    /// Every policy file found, including unreadable ones.
+    pub fn names(&self) -> Vec<&str> {
+        let unread = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
+        let unread = unread.map(|fault| fault.file.as_str());
+        let unread = unread.filter(|name| is_policy(Path::new(name)));
+        let read = self.files.iter().map(|file| file.name.as_str());
+        let names: BTreeSet<&str> = read.chain(unread).collect();
+        names.into_iter().collect()
+    }
+
+    fn absent(name: &str, why: impl Into<String>, help: &str) -> PolicyRevision {
+        let faults = vec![Diagnostic::of_file(name, why, help)];
+        PolicyRevision { files: Vec::new(), faults, commit: Commit::default() }
+    }
+}
+
+/// What changed in a source since the last poll.
+#[derive(Clone, Debug, PartialEq)]
+pub enum SourceUpdate {
+    /// A valid policy, with the warnings it was read with.
+    Valid { policy: Box<Policy>, commit: Commit, warnings: Vec<Diagnostic> },
+    /// The last valid policy, from before a restart.
+    Remembered { policy: Box<Policy>, commit: Commit },
+    /// Invalid, unreadable or unsigned; `sentence` gives the first reason with its remedy, and the
+    /// number of further ones.
+    Refused { sentence: String, faults: Vec<Diagnostic>, files: Vec<PolicyFile> },
+}
+
+/// A source of policies that is polled.
+#[derive(Debug)]
+pub struct PolicySource {
+    origin: PolicyOrigin,
+    state: PathBuf,
+    cached: Option<CachedPolicy>,
+    watched: SourcePoller,
+}
+
+#[derive(Debug)]
+enum SourcePoller {
+    Folder(folder::FolderPoller),
+    Branch(Box<branch::BranchPoller>),
+}
+
+impl PolicySource {
+    /// `state` is the folder for the mirror and the last valid policy.
+    pub fn new(origin: &PolicyOrigin, state: &Path) -> PolicySource {
+        let watched = match origin {
+            PolicyOrigin::Folder(path) => SourcePoller::Folder(folder::FolderPoller::new(path)),
+            PolicyOrigin::Branch(branch) => {
+                SourcePoller::Branch(Box::new(branch::BranchPoller::new(branch, state)))
+            }
+        };
+        let kept = CachedPolicy::read(state, origin).unwrap_or_else(|why| {
+            tracing::warn!("{why}");
+            None
+        });
+        PolicySource { cached: kept, origin: origin.clone(), state: state.to_owned(), watched }
+    }
+
+    /// The last valid policy, if it still is valid: used until a branch has answered, or while a
+    /// folder is invalid.
+    pub fn remembered(&self) -> Option<SourceUpdate> {
+        if let SourcePoller::Folder(watch) = &self.watched
+            && !read_folder(watch.folder()).read().refused()
+        {
+            return None;
+        }
+        let kept = self.cached.as_ref()?;
+        let policy = text::read(&kept.files).policy?;
+        Some(SourceUpdate::Remembered { policy: Box::new(policy), commit: kept.commit.clone() })
+    }
+
+    /// Changes since the last call; the first poll of a folder always returns its state.
+    pub async fn poll(&mut self) -> Option<SourceUpdate> {
+        let in_force = self.cached.as_ref().map(|kept| &kept.commit);
+        let found = match &mut self.watched {
+            SourcePoller::Folder(watch) => watch.poll().map(judged),
+            SourcePoller::Branch(watch) => watch.fetch(in_force).await,
+        }?;
+        Some(self.keep_valid(found))
+    }
+
+    /// The current state, changed or not: the user who asks for a reload vouches that it is
+    /// complete.
+    pub async fn reload(&mut self) -> Option<SourceUpdate> {
+        match &mut self.watched {
+            SourcePoller::Folder(watch) => {
+                let found = judged(watch.reload());
+                Some(self.keep_valid(found))
+            }
+            SourcePoller::Branch(_) => self.poll().await,
+        }
+    }
+
+    /// The time until the next poll, which grows with failed attempts.
+    pub fn pause(&self) -> Duration {
+        match &self.watched {
+            SourcePoller::Folder(_) => FOLDER_EVERY,
+            SourcePoller::Branch(watch) => watch.pause(),
+        }
+    }
+
+    /// `None` for a folder, which either exists or is a fault.
+    pub fn reach(&self) -> Option<&Reachability> {
+        match &self.watched {
+            SourcePoller::Folder(_) => None,
+            SourcePoller::Branch(watch) => Some(watch.reach()),
+        }
+    }
+
+    /// The warning about a file that was in use and is now ignored: such a policy is refused.
+    fn loses<'w>(
+        &self,
+        warnings: &'w [Diagnostic],
+        files: &[PolicyFile],
+    ) -> Option<&'w Diagnostic> {
+        let read = |name: &str| files.iter().any(|file| file.name == name);
+        let kept = self.cached.iter().flat_map(|kept| &kept.files);
+        let mut gone = kept.filter(|file| in_capitals(&file.name) && !read(&file.name));
+        gone.find_map(|file| warnings.iter().find(|fault| fault.file == file.name))
+    }
+
+    /// Stores a valid policy.
+    fn keep_valid(&mut self, (news, files): (SourceUpdate, Vec<PolicyFile>)) -> SourceUpdate {
+        if let SourceUpdate::Valid { warnings, .. } = &news
+            && let Some(fault) = self.loses(warnings, &files)
+        {
+            let sentence = format!("{}: {}; {}", fault.file, fault.message, fault.help);
+            let faults = vec![Diagnostic { severity: Severity::Error, ..fault.clone() }];
+            return SourceUpdate::Refused { sentence, faults, files };
+        }
+        if let SourceUpdate::Valid { commit, .. } = &news {
+            let kept = CachedPolicy::new(&self.origin, commit.clone(), files);
+            if let Err(why) = kept.write(&self.state) {
+                // The policy is used anyway; only a restart would miss it.
+                tracing::warn!("the policies could not be kept for a restart: {why}");
+            }
+            self.cached = Some(kept);
+        }
+        news
+    }
+}
+
+/// The result of reading a state of the policies, with the files used.
+fn judged(found: PolicyRevision) -> (SourceUpdate, Vec<PolicyFile>) {
+    let ParsedPolicy { policy, faults, left_out, .. } = found.read();
+    let PolicyRevision { mut files, commit, .. } = found;
+    files.retain(|file| !left_out.contains(&file.name));
+    let news = match policy {
+        Some(policy) => SourceUpdate::Valid { policy: Box::new(policy), commit, warnings: faults },
+        None => {
+            let said = sentence(&faults);
+            let sentence = match commit.author {
+                Some(_) => format!("commit {}: {said}", commit.named()),
+                None => said,
+            };
+            SourceUpdate::Refused { sentence, faults, files: files.clone() }
+        }
+    };
+    (news, files)
+}
+
+/// The first error with its remedy, and the number of further ones.
+fn sentence(faults: &[Diagnostic]) -> String {
+    let errors: Vec<&Diagnostic> =
+        faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
+    let Some((first, rest)) = errors.split_first() else {
+        return "the policies were refused without a reason".into();
+    };
+    let Diagnostic { file, line, column, message, help, .. } = first;
+    let remedy = if help.is_empty() { String::new() } else { format!("; {help}") };
+    let more = match rest.len() {
+        0 => String::new(),
+        1 => " (and one more error)".to_owned(),
+        more => format!(" (and {more} more errors)"),
+    };
+    format!("{file}:{line}:{column}: {message}{more}{remedy}")
+}
+
+/// Whether a file name belongs to a policy: `*.yaml` or `*.yml` in any case, and not hidden.
+fn is_policy(path: &Path) -> bool {
+    let hidden = path.file_name().is_none_or(|name| name.as_encoded_bytes().starts_with(b"."));
+    has_yaml_ending(path) && !hidden
+}
+
+fn has_yaml_ending(path: &Path) -> bool {
+    path.extension()
+        .is_some_and(|end| ["yaml", "yml"].iter().any(|one| end.eq_ignore_ascii_case(one)))
+}
+
+/// `WINDOWS.YAML`
+fn in_capitals(name: &str) -> bool {
+    has_yaml_ending(Path::new(name)) && !name.ends_with(".yaml") && !name.ends_with(".yml")
+}
+
+fn too_many(folder: &str) -> Diagnostic {
+    let help = "keep the policies in a folder of their own";
+    let message = format!("more than {MOST_FILES} policy files in one folder");
+    Diagnostic::of_file(folder, message, help)
+}
+
+fn none_there(folder: &str) -> Diagnostic {
+    Diagnostic::of_file(
+        folder,
+        "there is no policy file in this folder",
+        "write one, such as homelab.yaml; its name ends in .yaml or .yml",
+    )
+}
+
+/// The text of a file, or a fault that says where it is not valid text.
+fn text_of(name: &str, bytes: Vec<u8>) -> Result<PolicyFile, Box<Diagnostic>> {
+    match decoded(bytes) {
+        Ok(text) => Ok(PolicyFile { name: name.to_owned(), text }),
+        Err(why @ EncodingError { line, column }) => Err(Box::new(Diagnostic {
+            line,
+            column,
+            ..Diagnostic::of_file(name, why.to_string(), HELP)
+        })),
+    }
+}

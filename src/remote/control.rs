@@ -1,0 +1,193 @@
+//! The socket by which the command line asks the service.
+//!
+//! A Unix socket with mode 0660. The kernel reports the user of each peer, and the journal records
+//! it. One JSON line is a request, one JSON line the answer, both with `"v": 1`:
+//!
+//! ```text
+//! {"v":1,"ask":{"want":"up","hosts":["host3"],"for_seconds":14400}}
+//!     {"v":1,"answered":{"said":"taken","sentences":[…]}}
+//! {"v":1,"look":{"at":"status"}}
+//!     {"v":1,"seen":{…}}
+//! {"v":1,"follow":true}
+//!     {"v":1,"status":{…}} and {"v":1,"entry":{…}} until closed
+//! {"v":1,"upkeep":{"do":"reload"}}
+//!     {"v":1,"seen":…}, only at the socket
+//! anything else
+//!     {"v":1,"error":{"sentence":…,"remedy":…}}
+//! ```
+//!
+//! The HTTP API carries the same lines, for a command line on another machine.
+//!
+//! Every input gets a sentence as its answer and never causes a panic. All lengths, numbers and
+//! waits are limited. A connection that is silent for a minute is closed, and sooner if others need
+//! its place: a client that waits for a person opens a new one afterwards.
+
+mod client;
+mod history;
+mod progress;
+mod remote;
+mod server;
+mod upkeep;
+
+pub use client::{ControlClient, Subscription};
+pub use history::HistoryDocument;
+use jiff::Timestamp;
+pub use progress::CommandTracker;
+pub use remote::RemoteService;
+use serde::{Deserialize, Serialize};
+pub use server::{ControlServer, EventFeed, bind, parse_request};
+use spot_model::HostName;
+use spot_planner::status::{EntryView, ServiceTrouble, Status};
+use spot_service::{Command, CommandReply};
+pub use upkeep::{Upkeep, UpkeepRequest};
+
+/// The protocol's version; a request with another one is refused.
+pub const VERSION: u32 = 1;
+/// The longest request.
+const LINE_BYTES: usize = 64 * 1024;
+/// The most connections, including followers. Silent ones give way to new ones.
+const PEERS: usize = 32;
+
+/// A message from a peer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ClientEnvelope {
+    pub v: u32,
+    #[serde(flatten)]
+    pub what: ClientMessage,
+    /// The user has confirmed the request: needed in dry-run mode, and to end leases of others.
+    #[serde(default)]
+    pub confirmed: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ClientMessage {
+    #[serde(rename = "ask")]
+    Command(Command),
+    #[serde(rename = "look")]
+    Query(Query),
+    Follow(bool),
+    Upkeep(Upkeep),
+}
+
+/// The documents that a peer can read.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "at", rename_all = "snake_case")]
+pub enum Query {
+    Status,
+    Plan,
+    /// Why the service does not run with the current spot.yaml; null if it does.
+    Settings,
+    /// The name of the time zone of the policy in force; null without one.
+    Zone,
+    /// The guests that the status leaves out, because they were never seen running.
+    StoppedGuests,
+    Why {
+        host: HostName,
+    },
+    Agenda {
+        days: u32,
+        /// By default the time of the last observation.
+        #[serde(default)]
+        from: Option<Timestamp>,
+    },
+    /// Where the hours of the past week went, and the plan for the next.
+    Week {
+        #[serde(default)]
+        host: Option<HostName>,
+    },
+    History {
+        #[serde(default)]
+        host: Option<HostName>,
+        #[serde(default)]
+        since: Option<Timestamp>,
+        #[serde(default)]
+        limit: Option<u32>,
+    },
+}
+
+impl Query {
+    /// Whether its answer is read from the disk.
+    pub fn reads_journal(&self) -> bool {
+        matches!(self, Query::History { .. } | Query::Week { .. } | Query::Agenda { .. })
+    }
+}
+
+/// A message from the service.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ServerEnvelope {
+    pub v: u32,
+    #[serde(flatten)]
+    pub what: ServerMessage,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum ServerMessage {
+    #[serde(rename = "answered")]
+    CommandReply(CommandReply),
+    #[serde(rename = "seen")]
+    QueryResult(serde_json::Value),
+    Status(Box<Status>),
+    Entry(EntryView),
+    Error(ServiceTrouble),
+}
+
+/// A message to a follower.
+#[derive(Clone, Debug, PartialEq)]
+pub enum FeedEvent {
+    Status(Box<Status>),
+    Entry(EntryView),
+}
+
+/// Why a request got no answer.
+#[derive(Debug, thiserror::Error)]
+pub enum ControlError {
+    /// There is no socket, or no process listens on it: the service is not running.
+    #[error("no service answers at {path}")]
+    NotRunning {
+        path: String,
+        #[source]
+        source: std::io::Error,
+    },
+    /// The socket exists, but the user has no permission to use it.
+    #[error("no permission to use the socket {path}")]
+    Forbidden {
+        path: String,
+        #[source]
+        source: std::io::Error,
+    },
+    #[error("the service closed the connection")]
+    Closed,
+    #[error("the service did not answer in time")]
+    TimedOut,
+    #[error("talking to the service")]
+    Broken(#[source] std::io::Error),
+    #[error("the service answered something this version does not understand: {0}")]
+    Unexpected(String),
+    /// The service refused the request and gave a reason.
+    #[error("{}", .0.sentence)]
+    Refused(ServiceTrouble),
+}
+
+impl ControlError {
+    /// The remedy for the user.
+    pub fn remedy(&self) -> String {
+        match self {
+            ControlError::NotRunning { .. } => "start it: systemctl start spot".into(),
+            ControlError::Forbidden { .. } => {
+                "run the command as root, or as a member of the socket's group".into()
+            }
+            ControlError::Closed | ControlError::TimedOut | ControlError::Broken(_) => {
+                "look at the service: journalctl -u spot".into()
+            }
+            ControlError::Unexpected(_) => {
+                "the command and the service are of different versions: restart the service".into()
+            }
+            ControlError::Refused(trouble) => trouble.remedy.clone(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

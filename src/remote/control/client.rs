@@ -1,0 +1,168 @@
+//! The client of the control protocol, at the socket or over the HTTP API.
+
+use std::io::ErrorKind;
+use std::path::Path;
+use std::time::Duration;
+
+use serde::de::DeserializeOwned;
+use spot_service::{Command, CommandReply};
+use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
+use tokio::net::UnixStream;
+
+use super::remote::{RemoteAnswer, RemoteService};
+use super::{
+    ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope, ServerMessage,
+    Upkeep, VERSION,
+};
+
+/// A turn takes up to 15 s (5 s to observe, 10 s for requests), and a request waits for the next
+/// one.
+const ANSWER_WITHIN: Duration = Duration::from_secs(45);
+
+/// One connection to the service, for any number of requests, one at a time.
+pub struct ControlClient {
+    pub(super) line: Line,
+}
+
+pub(super) enum Line {
+    Socket(BufReader<UnixStream>),
+    /// With the answer to the last request.
+    Remote(Box<(RemoteService, Option<RemoteAnswer>)>),
+}
+
+impl ControlClient {
+    pub async fn connect(path: &Path) -> Result<ControlClient, ControlError> {
+        let shown = || path.display().to_string();
+        match UnixStream::connect(path).await {
+            Ok(stream) => Ok(ControlClient { line: Line::Socket(BufReader::new(stream)) }),
+            Err(source) if source.kind() == ErrorKind::PermissionDenied => {
+                Err(ControlError::Forbidden { path: shown(), source })
+            }
+            Err(source) => Err(ControlError::NotRunning { path: shown(), source }),
+        }
+    }
+
+    /// A client of the service on another machine; it connects with its first request.
+    pub fn remote(service: RemoteService) -> ControlClient {
+        ControlClient { line: Line::Remote(Box::new((service, None))) }
+    }
+
+    /// Sends a request; the answer comes with the service's next turn.
+    pub async fn submit(
+        &mut self,
+        ask: Command,
+        confirmed: bool,
+    ) -> Result<CommandReply, ControlError> {
+        match self.exchange(ClientMessage::Command(ask), confirmed).await? {
+            ServerMessage::CommandReply(reply) => Ok(reply),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// Reads one of the published documents.
+    pub async fn query(&mut self, look: Query) -> Result<serde_json::Value, ControlError> {
+        match self.exchange(ClientMessage::Query(look), false).await? {
+            ServerMessage::QueryResult(document) => Ok(document),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// Has the service's own process do something.
+    pub async fn upkeep<T: DeserializeOwned>(&mut self, what: Upkeep) -> Result<T, ControlError> {
+        match self.exchange(ClientMessage::Upkeep(what), false).await? {
+            ServerMessage::QueryResult(document) => serde_json::from_value(document)
+                .map_err(|fault| ControlError::Unexpected(fault.to_string())),
+            other => Err(unexpected(&other)),
+        }
+    }
+
+    /// Subscribes to all events, beginning with the current status.
+    pub async fn follow(mut self) -> Result<Subscription, ControlError> {
+        self.send(ClientMessage::Follow(true), false).await?;
+        Ok(Subscription { client: self })
+    }
+
+    async fn exchange(
+        &mut self,
+        operation: ClientMessage,
+        confirmed: bool,
+    ) -> Result<ServerMessage, ControlError> {
+        self.send(operation, confirmed).await?;
+        match tokio::time::timeout(ANSWER_WITHIN, self.receive()).await {
+            Ok(heard) => heard?.ok_or(ControlError::Closed),
+            Err(_late) => Err(ControlError::TimedOut),
+        }
+    }
+
+    async fn send(&mut self, what: ClientMessage, confirmed: bool) -> Result<(), ControlError> {
+        let sent = ClientEnvelope { v: VERSION, what, confirmed };
+        let mut line = serde_json::to_string(&sent).expect("our own words are always JSON");
+        line.push('\n');
+        let stream = match &mut self.line {
+            Line::Socket(stream) => stream,
+            Line::Remote(remote) => {
+                remote.1 = Some(remote.0.send(line).await?);
+                return Ok(());
+            }
+        };
+        match stream.get_mut().write_all(line.as_bytes()).await {
+            Ok(()) => Ok(()),
+            // The service may have sent a reason before it closed the connection, which is more
+            // helpful than "broken pipe".
+            Err(broken) => match self.receive().await {
+                Err(said @ ControlError::Refused(_)) => Err(said),
+                Ok(_) | Err(_) => Err(ControlError::Broken(broken)),
+            },
+        }
+    }
+
+    /// The next line; `None` when the service closed the connection.
+    async fn receive(&mut self) -> Result<Option<ServerMessage>, ControlError> {
+        let line = match &mut self.line {
+            Line::Socket(stream) => {
+                let mut line = String::new();
+                let read = stream.read_line(&mut line).await.map_err(ControlError::Broken)?;
+                (read > 0).then_some(line)
+            }
+            Line::Remote(remote) => match &mut remote.1 {
+                Some(answer) => answer.next_line().await?,
+                None => None,
+            },
+        };
+        let Some(line) = line else { return Ok(None) };
+        let reply: ServerEnvelope = serde_json::from_str(&line)
+            .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
+        match reply.what {
+            ServerMessage::Error(trouble) => Err(ControlError::Refused(trouble)),
+            said => Ok(Some(said)),
+        }
+    }
+}
+
+/// The stream of events from the service.
+pub struct Subscription {
+    client: ControlClient,
+}
+
+impl Subscription {
+    /// Waits for the next event; `None` if the service has ended.
+    pub async fn next(&mut self) -> Result<Option<FeedEvent>, ControlError> {
+        match self.client.receive().await? {
+            None => Ok(None),
+            Some(ServerMessage::Status(status)) => Ok(Some(FeedEvent::Status(status))),
+            Some(ServerMessage::Entry(entry)) => Ok(Some(FeedEvent::Entry(entry))),
+            Some(other) => Err(unexpected(&other)),
+        }
+    }
+}
+
+fn unexpected(said: &ServerMessage) -> ControlError {
+    let word = match said {
+        ServerMessage::CommandReply(_) => "answered",
+        ServerMessage::QueryResult(_) => "seen",
+        ServerMessage::Status(_) => "status",
+        ServerMessage::Entry(_) => "entry",
+        ServerMessage::Error(_) => "error",
+    };
+    ControlError::Unexpected(format!("`{word}` where something else was due"))
+}

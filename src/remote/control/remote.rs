@@ -1,0 +1,180 @@
+//! The control protocol over the HTTP API, for a command line on another machine.
+//!
+//! Certificates are always verified, and no redirect is followed, so the token goes only where its
+//! owner has sent it.
+
+use std::time::Duration;
+
+use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
+use spot_backend::Secret;
+use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_messages::advice;
+use spot_planner::status::ServiceTrouble;
+use url::{Host, Url};
+
+use super::{ControlError, ServerEnvelope, ServerMessage};
+
+const CONNECTS_WITHIN: Duration = Duration::from_secs(10);
+/// The service sends its status after every turn, twice a minute or more. A longer silence means
+/// that the connection is dead, as after a laptop's sleep.
+const SILENT_AT_MOST: Duration = Duration::from_secs(120);
+/// Far more than the longest history; whatever sends more is not `spot`.
+const LINE_BYTES: usize = 64 << 20;
+
+/// The API of a service, and the token for it.
+#[derive(Clone, Debug)]
+pub struct RemoteService {
+    /// The page's address, ending in `/`.
+    page: Url,
+    authorization: HeaderValue,
+    client: reqwest::Client,
+}
+
+impl RemoteService {
+    /// `url` is the page's address; `/api/v1` at its end does no harm.
+    pub fn new(url: &str, token: &Secret) -> Result<RemoteService, ControlError> {
+        let page = page_address(url).ok_or_else(|| refused(advice!(API, "remote/url")))?;
+        let mut authorization = HeaderValue::from_str(&format!("Bearer {}", token.reveal()))
+            .map_err(|_| refused(advice!(API, "remote/odd_token")))?;
+        authorization.set_sensitive(true);
+        // A proxy could read the token of a request without TLS.
+        let tunnelled = page.scheme() == "https" && !is_loopback(&page);
+        let builder = client(if tunnelled { Proxy::FromEnvironment } else { Proxy::Never });
+        let builder = builder.user_agent(USER_AGENT).connect_timeout(CONNECTS_WITHIN);
+        let client = builder.build().map_err(|fault| unreached(&page, fault))?;
+        Ok(RemoteService { page, authorization, client })
+    }
+
+    /// The warning and its remedy, if the token would cross a network unencrypted.
+    pub fn exposure(&self) -> Option<(String, String)> {
+        let exposed = self.page.scheme() == "http" && !is_loopback(&self.page);
+        exposed.then(|| advice!(API, "remote/plain", url = self.page))
+    }
+
+    /// Sends one request, and returns its answer for reading.
+    pub(super) async fn send(&self, line: String) -> Result<RemoteAnswer, ControlError> {
+        let url = &self.page;
+        let request = self.client.post(format!("{url}api/v1/control"));
+        let request = request.header(AUTHORIZATION, self.authorization.clone());
+        let sent = request.header(CONTENT_TYPE, "application/json").body(line).send();
+        let sent = tokio::time::timeout(SILENT_AT_MOST, sent).await;
+        let response =
+            sent.map_err(|_| ControlError::TimedOut)?.map_err(|fault| unreached(url, fault))?;
+        let header = |name| response.headers().get(name).and_then(|value| value.to_str().ok());
+        let status = response.status();
+        if let Some(target) = header(LOCATION).filter(|_| status.is_redirection()) {
+            return Err(refused(advice!(API, "remote/moved", url, target)));
+        }
+        let foreign = || refused(advice!(API, "remote/foreign", url, status));
+        if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
+            return Err(foreign());
+        }
+        let mut answer = RemoteAnswer { response, unread: Vec::new() };
+        if status.is_success() {
+            return Ok(answer);
+        }
+        let said = answer.next_line().await?.unwrap_or_default();
+        match serde_json::from_str(&said) {
+            Ok(ServerEnvelope { what: ServerMessage::Error(trouble), .. }) => {
+                Err(ControlError::Refused(trouble))
+            }
+            Ok(_) | Err(_) => Err(foreign()),
+        }
+    }
+}
+
+/// The body of an answer, line by line.
+pub(super) struct RemoteAnswer {
+    response: reqwest::Response,
+    unread: Vec<u8>,
+}
+
+impl RemoteAnswer {
+    /// `None` at its end. Nothing is lost if the wait is cancelled.
+    pub(super) async fn next_line(&mut self) -> Result<Option<String>, ControlError> {
+        let broken = |why: String| ControlError::Broken(std::io::Error::other(why));
+        let mut searched = 0;
+        loop {
+            if let Some(end) = self.unread[searched..].iter().position(|byte| *byte == b'\n') {
+                let line: Vec<u8> = self.unread.drain(..=searched + end).collect();
+                return Ok(Some(String::from_utf8_lossy(&line).into_owned()));
+            }
+            searched = self.unread.len();
+            if searched > LINE_BYTES {
+                return Err(ControlError::Unexpected("a line without an end".into()));
+            }
+            let chunk = tokio::time::timeout(SILENT_AT_MOST, self.response.chunk()).await;
+            let chunk = chunk.map_err(|late| broken(late.to_string()))?;
+            match chunk.map_err(|fault| broken(cause(fault)))? {
+                Some(bytes) => self.unread.extend_from_slice(&bytes),
+                None => return Ok(None),
+            }
+        }
+    }
+}
+
+fn page_address(text: &str) -> Option<Url> {
+    let mut url = Url::parse(text).ok()?;
+    let login = !url.username().is_empty() || url.password().is_some();
+    let more = url.query().is_some() || url.fragment().is_some();
+    if !matches!(url.scheme(), "http" | "https") || login || more {
+        return None;
+    }
+    let path = url.path().trim_end_matches('/');
+    let path = format!("{}/", path.strip_suffix("/api/v1").unwrap_or(path));
+    url.set_path(&path);
+    Some(url)
+}
+
+fn is_loopback(url: &Url) -> bool {
+    match url.host() {
+        Some(Host::Ipv4(address)) => address.is_loopback(),
+        Some(Host::Ipv6(address)) => address.to_canonical().is_loopback(),
+        Some(Host::Domain(name)) => name == "localhost",
+        None => false,
+    }
+}
+
+fn unreached(url: &Url, fault: reqwest::Error) -> ControlError {
+    let why = cause(fault);
+    refused(if why.contains("certificate") {
+        advice!(API, "remote/certificate", url, why)
+    } else {
+        advice!(API, "remote/unreached", url, why)
+    })
+}
+
+fn refused((sentence, remedy): (String, String)) -> ControlError {
+    ControlError::Refused(ServiceTrouble { sentence, remedy })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_plain_http_beyond_this_machine_is_warned_of() {
+        for (url, warned) in [
+            ("http://127.0.0.1:8010", false),
+            ("http://[::1]:8010/", false),
+            ("http://localhost:8010/api/v1", false),
+            ("https://spot.example.org", false),
+            ("http://192.0.2.11:8010", true),
+            ("http://localhost.example.org", true),
+            ("http://127.0.0.1.example.org", true),
+        ] {
+            let service = RemoteService::new(url, &Secret::new("0123456789abcdef")).unwrap();
+            assert_eq!(service.exposure().is_some(), warned, "{url}");
+            assert!(!format!("{service:?}").contains("0123456789abcdef"));
+        }
+    }
+
+    #[test]
+    fn no_part_of_the_address_is_dropped() {
+        let read = |text| page_address(text).map(String::from);
+        assert_eq!(read("https://a.lan/spot/api/v1/").as_deref(), Some("https://a.lan/spot/"));
+        for odd in ["pve1:8010", "ftp://a.lan", "http://anna:pw@a.lan", "http://a.lan/?token=x"] {
+            assert_eq!(read(odd), None, "{odd}");
+        }
+    }
+}

@@ -1,0 +1,507 @@
+//! The server of the control socket.
+
+use std::collections::BTreeMap;
+use std::io;
+use std::os::unix::fs::{FileTypeExt, MetadataExt, PermissionsExt};
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use spot_messages::advice;
+use spot_model::outside_time;
+use spot_planner::status::week::Week;
+use spot_planner::status::{
+    Agenda, ClusterHistory, EntryView, History, Published, ServiceTrouble, Status,
+};
+use spot_service::Submission;
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::unix::{OwnedReadHalf, OwnedWriteHalf};
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
+
+use super::{
+    ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope, ServerMessage, Upkeep,
+    UpkeepRequest, VERSION,
+};
+
+/// A peer that sends nothing for this long is disconnected.
+const IDLE: Duration = Duration::from_secs(60);
+/// A peer that does not read for this long is disconnected.
+const WRITE_WITHIN: Duration = Duration::from_secs(10);
+/// Longer than a request may wait for its turn.
+const TURN_WITHIN: Duration = Duration::from_secs(40);
+
+/// Reads past entries: host, since, limit.
+pub type HistoryReader = Arc<
+    dyn Fn(
+            Option<&spot_model::HostName>,
+            Option<jiff::Timestamp>,
+            Option<u32>,
+        ) -> Result<Vec<EntryView>, ServiceTrouble>
+        + Send
+        + Sync,
+>;
+
+/// How long backups took since an instant, if any did.
+pub type BackupDurationReader = Arc<dyn Fn(jiff::Timestamp) -> Option<Duration> + Send + Sync>;
+
+/// Reads what happened since an instant.
+pub type PastReader =
+    Arc<dyn Fn(jiff::Timestamp) -> Result<ClusterHistory, ServiceTrouble> + Send + Sync>;
+
+/// Returns why the service does not run with the current spot.yaml.
+pub type RestartCheck = Arc<dyn Fn() -> Option<ServiceTrouble> + Send + Sync>;
+
+/// The parts of the service that the socket uses.
+#[derive(Clone)]
+pub struct ControlServer {
+    pub mailbox: mpsc::Sender<Submission>,
+    pub published: watch::Receiver<Arc<Published>>,
+    pub entries: broadcast::Sender<EntryView>,
+    pub read_history: HistoryReader,
+    pub read_past: PastReader,
+    pub backup_took: BackupDurationReader,
+    pub outdated: RestartCheck,
+    pub upkeep: mpsc::Sender<UpkeepRequest>,
+}
+
+/// Opens the socket with mode 0660. Replaces a stale socket of a crashed service, but never an
+/// active one or another kind of file.
+pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
+    if let Ok(there) = std::fs::symlink_metadata(path) {
+        if !there.file_type().is_socket() {
+            return Err(trouble(advice!(SERVICE, "socket/no_socket", path = path.display())));
+        }
+        if std::os::unix::net::UnixStream::connect(path).is_ok() {
+            return Err(trouble(advice!(SERVICE, "socket/taken", path = path.display())));
+        }
+        std::fs::remove_file(path).map_err(|fault| cannot_open(path, &fault))?;
+    }
+    let listener = UnixListener::bind(path).map_err(|fault| cannot_open(path, &fault))?;
+    std::fs::set_permissions(path, std::fs::Permissions::from_mode(0o660))
+        .map_err(|fault| cannot_open(path, &fault))?;
+    Ok(listener)
+}
+
+fn cannot_open(path: &Path, fault: &io::Error) -> ServiceTrouble {
+    let folder = path.parent().map(Path::to_path_buf).unwrap_or_else(|| PathBuf::from("/"));
+    let (path, folder) = (path.display(), folder.display());
+    trouble(advice!(SERVICE, "socket/unopened", path, folder, why = fault))
+}
+
+fn trouble((sentence, remedy): (String, String)) -> ServiceTrouble {
+    ServiceTrouble { sentence, remedy }
+}
+
+/// The socket, and the identity of its file.
+struct SocketFile {
+    listener: UnixListener,
+    path: Option<PathBuf>,
+    file: Option<(u64, u64)>,
+    /// Why the socket cannot be created again, logged once.
+    trouble: Option<String>,
+}
+
+impl SocketFile {
+    fn new(listener: UnixListener) -> SocketFile {
+        let address = listener.local_addr().ok();
+        let path = address.and_then(|address| address.as_pathname().map(Path::to_path_buf));
+        let file = path.as_deref().and_then(file_of);
+        SocketFile { listener, path, file, trouble: None }
+    }
+
+    /// Creates the socket again if it is missing or replaced.
+    fn keep_open(&mut self) {
+        let Some(path) = &self.path else { return };
+        if self.file.is_some() && file_of(path) == self.file {
+            return;
+        }
+        match bind(path) {
+            Ok(listener) => {
+                tracing::warn!("the socket {} was gone, and was made again", path.display());
+                *self = SocketFile::new(listener);
+            }
+            Err(trouble) if self.trouble.as_ref() == Some(&trouble.sentence) => {}
+            Err(trouble) => {
+                tracing::error!("spot cannot be asked: {}; {}", trouble.sentence, trouble.remedy);
+                self.trouble = Some(trouble.sentence);
+            }
+        }
+    }
+}
+
+/// Device and inode: a path may lead to another file later.
+fn file_of(path: &Path) -> Option<(u64, u64)> {
+    std::fs::symlink_metadata(path).ok().map(|file| (file.dev(), file.ino()))
+}
+
+/// Connections that wait for their peer's next request, the longest waiting first. When all places
+/// are taken, the first one gives way, so that silent peers hold up nobody.
+#[derive(Clone, Default)]
+struct IdleConnections(Arc<Mutex<IdleQueue>>);
+
+/// The number of the newest connection and, for each idle connection, the channel that tells it to
+/// close.
+#[derive(Default)]
+struct IdleQueue {
+    last: u64,
+    waiting: BTreeMap<u64, oneshot::Sender<()>>,
+}
+
+impl IdleConnections {
+    fn queue(&self) -> MutexGuard<'_, IdleQueue> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// The next line of a peer; `None` if it hung up, was silent for too long, or gave way.
+    async fn next_line(&self, read: &mut BufReader<OwnedReadHalf>) -> Option<ReadLine> {
+        let (leave, left) = oneshot::channel();
+        let number = {
+            let mut queue = self.queue();
+            queue.last += 1;
+            let number = queue.last;
+            queue.waiting.insert(number, leave);
+            number
+        };
+        let line = tokio::select! {
+            biased;
+            line = tokio::time::timeout(IDLE, next_line(read)) => line.ok().and_then(Result::ok),
+            _ = left => None,
+        };
+        self.queue().waiting.remove(&number);
+        line
+    }
+
+    /// Closes the connection that has been idle longest, and returns whether there was one.
+    fn give_way(&self) -> bool {
+        // Dropping the sender wakes the connection.
+        self.queue().waiting.pop_first().is_some()
+    }
+}
+
+impl ControlServer {
+    /// Serves peers until dropped. Each peer has its own task and cannot delay a turn.
+    ///
+    /// After each turn it checks that its socket still exists: a cleanup of `/run` would otherwise
+    /// leave the service unreachable.
+    pub async fn serve(self, listener: UnixListener) {
+        let places = Arc::new(Semaphore::new(PEERS));
+        let silent = IdleConnections::default();
+        let mut socket = SocketFile::new(listener);
+        let mut turns = self.published.clone();
+        loop {
+            let accepted = tokio::select! {
+                accepted = socket.listener.accept() => accepted,
+                Ok(()) = turns.changed() => {
+                    socket.keep_open();
+                    continue;
+                }
+            };
+            let stream = match accepted {
+                Ok((stream, _)) => stream,
+                // No file descriptors are left, for example; closed connections free some.
+                Err(_) => {
+                    pause().await;
+                    continue;
+                }
+            };
+            let place = places.clone().try_acquire_owned().ok();
+            if place.is_none() && !silent.give_way() {
+                tokio::spawn(turn_away(stream));
+                continue;
+            }
+            let (control, silent, places) = (self.clone(), silent.clone(), places.clone());
+            tokio::spawn(async move {
+                let place = match place {
+                    Some(place) => Ok(place),
+                    None => places.acquire_owned().await,
+                };
+                control.serve_connection(stream, &silent).await;
+                drop(place);
+            });
+        }
+    }
+
+    /// Serves one peer until it disconnects, sends an invalid line or stays silent.
+    async fn serve_connection(&self, stream: UnixStream, silent: &IdleConnections) {
+        let by = peer(&stream);
+        let (read, mut write) = stream.into_split();
+        let mut read = BufReader::new(read);
+        loop {
+            let line = match silent.next_line(&mut read).await {
+                Some(ReadLine::Whole(line)) => line,
+                Some(ReadLine::TooLong) => {
+                    let said = error(advice!(SERVICE, "too_long", most = LINE_BYTES / 1024));
+                    // The rest of a line that is too long cannot be told from a new one, so the
+                    // connection ends.
+                    let _gone_anyway = send_message(&mut write, said).await;
+                    return;
+                }
+                Some(ReadLine::End) | None => return,
+            };
+            let sent = match parse_request(&line) {
+                Ok(sent) => sent,
+                Err(said) => match send_message(&mut write, ServerMessage::Error(said)).await {
+                    Ok(()) => continue,
+                    Err(_) => return,
+                },
+            };
+            if sent.what == ClientMessage::Follow(true) {
+                return self.stream_events(&mut read, &mut write).await;
+            }
+            let said = self.answer(sent.what, &by, sent.confirmed).await;
+            if send_message(&mut write, said).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    /// The one answer to a message of the user `by`. A follower reads [`Self::feed`] instead.
+    pub async fn answer(&self, what: ClientMessage, by: &str, confirmed: bool) -> ServerMessage {
+        match what {
+            ClientMessage::Follow(_) => error(advice!(SERVICE, "follow")),
+            ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
+            ClientMessage::Query(look) => self.query(look),
+            ClientMessage::Upkeep(what) => self.pass_on(what).await,
+        }
+    }
+
+    async fn pass_on(&self, what: Upkeep) -> ServerMessage {
+        let (reply_to, reply) = oneshot::channel();
+        let answered = async {
+            self.upkeep.send(UpkeepRequest { what, reply_to }).await.ok()?;
+            reply.await.ok()
+        };
+        match tokio::time::timeout(TURN_WITHIN, answered).await {
+            Ok(Some(Ok(document))) => ServerMessage::QueryResult(document),
+            Ok(Some(Err(trouble))) => ServerMessage::Error(trouble),
+            Ok(None) => stopping(),
+            Err(_late) => error(advice!(SERVICE, "busy")),
+        }
+    }
+
+    async fn submit(&self, ask: spot_service::Command, by: &str, confirmed: bool) -> ServerMessage {
+        let (answer, answered) = oneshot::channel();
+        let submission =
+            Submission { command: ask, by: by.to_owned(), confirmed, reply_to: Some(answer) };
+        if let Err(full) = self.mailbox.try_send(submission) {
+            return match full {
+                mpsc::error::TrySendError::Full(_) => error(advice!(SERVICE, "too_many")),
+                mpsc::error::TrySendError::Closed(_) => stopping(),
+            };
+        }
+        match tokio::time::timeout(TURN_WITHIN, answered).await {
+            Ok(Ok(reply)) => ServerMessage::CommandReply(reply),
+            Ok(Err(_dropped)) => stopping(),
+            Err(_late) => error(advice!(SERVICE, "busy")),
+        }
+    }
+
+    pub fn query(&self, look: Query) -> ServerMessage {
+        let published = self.published.borrow().clone();
+        let status = &published.status;
+        let document = match look {
+            Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
+            Query::Plan => serde_json::to_value(&published.plan),
+            Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::StoppedGuests => serde_json::to_value(&published.stopped),
+            Query::Zone => {
+                let zone = published.policy.as_ref().and_then(|policy| policy.zone());
+                serde_json::to_value(zone.and_then(|zone| zone.iana_name()))
+            }
+            Query::Why { host } => match published.why(&host) {
+                Some(why) => serde_json::to_value(why),
+                None => return unknown_host(status, &host),
+            },
+            Query::Week { host: Some(host) } if published.why(&host).is_none() => {
+                return unknown_host(status, &host);
+            }
+            Query::Week { host } => match (self.read_past)(Week::journal_since(status.at)) {
+                Ok(past) => {
+                    serde_json::to_value(Week::of(&published, &past.on_times, host.as_ref()))
+                }
+                Err(trouble) => return ServerMessage::Error(trouble),
+            },
+            Query::Agenda { days, from } => match &published.policy {
+                Some(policy) => serde_json::to_value(Agenda {
+                    doors: status.doors.clone(),
+                    night: status.night.clone(),
+                    voters: spot_planner::status::VoterView::all(&status.hosts),
+                    backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
+                    ..Agenda::of(
+                        policy,
+                        &published.backups,
+                        status.cluster.clone(),
+                        from.unwrap_or(status.at),
+                        days,
+                    )
+                    .with_booked(&status.booked)
+                }),
+                None => return error(advice!(SERVICE, "no_agenda")),
+            },
+            Query::History { host, since, limit } => {
+                match (self.read_history)(host.as_ref(), since, limit) {
+                    Ok(entries) => serde_json::to_value(History {
+                        version: spot_planner::status::VERSION,
+                        cluster: status.cluster.clone(),
+                        entries,
+                    }),
+                    Err(trouble) => return ServerMessage::Error(trouble),
+                }
+            }
+        };
+        ServerMessage::QueryResult(document.expect("our documents are always JSON"))
+    }
+
+    /// The current status, then every new entry and status.
+    pub fn feed(&self) -> EventFeed {
+        // Subscribes before it reads the first status, so that no entry is missed.
+        let entries = self.entries.subscribe();
+        let mut published = self.published.clone();
+        published.mark_changed();
+        EventFeed { entries, published, outdated: self.outdated.clone() }
+    }
+
+    /// Sends the feed until the peer disconnects.
+    async fn stream_events(&self, read: &mut BufReader<OwnedReadHalf>, write: &mut OwnedWriteHalf) {
+        let mut feed = self.feed();
+        let mut ignored = [0u8; 1];
+        loop {
+            let said = tokio::select! {
+                biased;
+                said = feed.next() => said,
+                // A follower sends no further requests, so any input ends the connection.
+                _ = read.read(&mut ignored) => None,
+            };
+            let Some(said) = said else { return };
+            if send_message(write, said).await.is_err() {
+                return;
+            }
+        }
+    }
+}
+
+/// What one follower has not yet read.
+pub struct EventFeed {
+    entries: broadcast::Receiver<EntryView>,
+    published: watch::Receiver<Arc<Published>>,
+    outdated: RestartCheck,
+}
+
+impl EventFeed {
+    /// `None` when the service has ended.
+    pub async fn next(&mut self) -> Option<ServerMessage> {
+        loop {
+            tokio::select! {
+                biased;
+                // Entries come first: a status follows the entries that led to it.
+                entry = self.entries.recv() => match entry {
+                    Ok(entry) => return Some(ServerMessage::Entry(entry)),
+                    // A slow follower misses old entries, which the history contains.
+                    Err(broadcast::error::RecvError::Lagged(_)) => {}
+                    Err(broadcast::error::RecvError::Closed) => return None,
+                },
+                changed = self.published.changed() => {
+                    changed.ok()?;
+                    let published = self.published.borrow_and_update().clone();
+                    let status = with_config_change(&published.status, &self.outdated);
+                    return Some(ServerMessage::Status(Box::new(status)));
+                }
+            }
+        }
+    }
+}
+
+/// The file is compared now, because its owner may have saved it since the last turn.
+fn with_config_change(status: &Status, outdated: &RestartCheck) -> Status {
+    Status { config_change: outdated(), ..status.clone() }
+}
+
+fn unknown_host(status: &Status, host: &spot_model::HostName) -> ServerMessage {
+    let known: Vec<&str> = status.hosts.iter().map(|shown| shown.name.as_str()).collect();
+    error(advice!(SERVICE, "no_host", host, known = known.join(", ")))
+}
+
+fn stopping() -> ServerMessage {
+    error(advice!(SERVICE, "stopping"))
+}
+
+enum ReadLine {
+    Whole(Vec<u8>),
+    TooLong,
+    End,
+}
+
+async fn next_line(read: &mut BufReader<OwnedReadHalf>) -> io::Result<ReadLine> {
+    let mut line = Vec::new();
+    let limit = u64::try_from(LINE_BYTES).expect("a small constant");
+    read.take(limit + 1).read_until(b'\n', &mut line).await?;
+    Ok(match line.last() {
+        None => ReadLine::End,
+        Some(b'\n') => ReadLine::Whole(line),
+        Some(_) if line.len() > LINE_BYTES => ReadLine::TooLong,
+        // The connection was closed in the middle of a line, so the request is incomplete.
+        Some(_) => ReadLine::End,
+    })
+}
+
+/// Reads one request of a peer.
+pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
+    #[derive(serde::Deserialize)]
+    struct Versioned {
+        v: u32,
+    }
+    let strange = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
+    let versioned: Versioned = serde_json::from_slice(line).map_err(strange)?;
+    if versioned.v != VERSION {
+        return Err(trouble(advice!(SERVICE, "version", ours = VERSION, theirs = versioned.v)));
+    }
+    let request: ClientEnvelope = serde_json::from_slice(line).map_err(strange)?;
+    // A command has limits of its own, which the service judges with the command.
+    if let ClientMessage::Query(Query::Agenda { from: Some(time), .. }) = &request.what
+        && !outside_time::is_plausible(time)
+    {
+        return Err(trouble(advice!(SERVICE, "implausible_time", time)));
+    }
+    Ok(request)
+}
+
+async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Result<()> {
+    let mut line = serde_json::to_vec(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
+    line.push(b'\n');
+    match tokio::time::timeout(WRITE_WITHIN, write.write_all(&line)).await {
+        Ok(written) => written,
+        Err(_) => Err(io::ErrorKind::TimedOut.into()),
+    }
+}
+
+async fn turn_away(stream: UnixStream) {
+    let (_read, mut write) = stream.into_split();
+    let _gone_anyway =
+        send_message(&mut write, error(advice!(SERVICE, "full", peers = PEERS))).await;
+}
+
+/// The shortest pause before the next attempt to accept a peer.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "real sockets ran out; no clock of a site is waited for"
+)]
+async fn pause() {
+    tokio::time::sleep(Duration::from_millis(200)).await;
+}
+
+fn error(said: (String, String)) -> ServerMessage {
+    ServerMessage::Error(trouble(said))
+}
+
+/// The peer's user as reported by the kernel: the name, or the number if it has none.
+fn peer(stream: &UnixStream) -> String {
+    let Ok(credentials) = stream.peer_cred() else {
+        return "unknown user".into();
+    };
+    let uid = nix::unistd::Uid::from_raw(credentials.uid());
+    match nix::unistd::User::from_uid(uid) {
+        Ok(Some(user)) => user.name,
+        Ok(None) | Err(_) => format!("user {uid}"),
+    }
+}

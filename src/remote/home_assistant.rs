@@ -1,0 +1,329 @@
+//! Home Assistant, by MQTT: each host is a switch with its reasons, and the cluster a device.
+//!
+//! All entities are announced by MQTT discovery and retained, so they survive a restart of either
+//! side. A last will marks them unavailable when `spot` is gone. Entities that no longer exist are
+//! removed, even if that happened while the connection was down. A switch uses the same inbox as
+//! all other requests: ON is a lease, OFF is `spot down`, and the safety check applies as usual.
+//! Retained commands are ignored, because they may be old.
+//!
+//! Its own task publishes the changes after each turn. An unreachable broker is retried forever, at
+//! most once a minute, and never delays a turn.
+//!
+//! TLS is not supported: the broker is in the home network, and its password is sent unencrypted.
+
+mod discovery;
+
+use std::collections::BTreeMap;
+use std::fmt;
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use discovery::{HOSTS, Topics};
+use jiff::tz::TimeZone;
+use rumqttc::{AsyncClient, Event, EventLoop, LastWill, MqttOptions, Packet, Publish, QoS};
+use spot_backend::Secret;
+use spot_planner::status::{LocalClock, Published, plain};
+use spot_service::{Command, CommandReply, Submission};
+use tokio::sync::{mpsc, oneshot, watch};
+use tokio::task::JoinSet;
+
+/// The pause after each failed attempt; the last one repeats.
+const AGAIN_AFTER: [u64; 6] = [1, 2, 5, 15, 30, 60];
+/// The most unsent messages: enough to publish everything for the largest cluster.
+const QUEUE: usize = HOSTS * 4 + 32;
+/// Longer than the interval of turns, so it only serves to detect a dead connection.
+const KEEP_ALIVE: Duration = Duration::from_secs(45);
+/// The largest message; incoming ones are commands or our own announcements.
+const LARGEST_BYTES: usize = 1024 * 1024;
+/// After a connection that lasted this long, the pauses start again with the shortest.
+const STEADY: Duration = Duration::from_secs(60);
+/// The author of leases requested by a switch.
+const BY: &str = "home assistant";
+
+/// The connection to Home Assistant, as configured.
+#[derive(Clone, PartialEq, Eq)]
+pub struct MqttSettings {
+    pub broker: String,
+    pub port: u16,
+    /// User and password.
+    pub login: Option<(String, Secret)>,
+    /// The topic prefix for MQTT discovery.
+    pub discovery: String,
+    /// Whether hosts can be switched, or are only shown.
+    pub switches: bool,
+}
+
+impl fmt::Debug for MqttSettings {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let MqttSettings { broker, port, discovery, switches, .. } = self;
+        write!(f, "Settings({broker}:{port}, {discovery}, switches: {switches})")
+    }
+}
+
+/// An event from the task that holds the connection.
+enum MqttEvent {
+    Connected,
+    Received(Publish),
+    Lost,
+}
+
+/// Publishes the status and handles commands until the service ends. The current status is skipped,
+/// because it precedes the first turn and contains no observation.
+pub fn serve(
+    settings: MqttSettings,
+    cluster: String,
+    mailbox: mpsc::Sender<Submission>,
+    mut publications: watch::Receiver<Arc<Published>>,
+) -> impl Future<Output = ()> {
+    publications.mark_unchanged();
+    run(settings, cluster, mailbox, publications)
+}
+
+async fn run(
+    settings: MqttSettings,
+    cluster: String,
+    mailbox: mpsc::Sender<Submission>,
+    mut publications: watch::Receiver<Arc<Published>>,
+) {
+    let names = Topics::of(&cluster, &settings.discovery);
+    let mut options = MqttOptions::new(names.client(), &settings.broker, settings.port);
+    options.set_keep_alive(KEEP_ALIVE);
+    options.set_max_packet_size(LARGEST_BYTES, LARGEST_BYTES);
+    options.set_last_will(LastWill::new(names.online(), "offline", QoS::AtLeastOnce, true));
+    if let Some((user, password)) = &settings.login {
+        options.set_credentials(user, password.reveal());
+    }
+    let (client, connection) = AsyncClient::new(options, QUEUE);
+    let (reports, mut news) = mpsc::channel(QUEUE);
+    // Dropped with this future; otherwise the broker would not send the last will.
+    let mut beside = JoinSet::new();
+    beside.spawn_local(poll_connection(connection, reports));
+    let mut publisher = Publisher {
+        settings,
+        names,
+        client,
+        mailbox,
+        published: BTreeMap::new(),
+        connected: false,
+    };
+    let mut seen = false;
+    loop {
+        tokio::select! {
+            report = news.recv() => match report {
+                Some(MqttEvent::Connected) => {
+                    publisher.publish_all();
+                    if seen {
+                        publisher.show(&publications.borrow());
+                    }
+                }
+                Some(MqttEvent::Received(message)) => {
+                    let published = publications.borrow().clone();
+                    publisher.receive(&message, seen.then_some(&*published)).await;
+                }
+                Some(MqttEvent::Lost) => publisher.connected = false,
+                None => return,
+            },
+            changed = publications.changed() => {
+                if changed.is_err() {
+                    return;
+                }
+                seen = true;
+                publisher.show(&publications.borrow_and_update());
+            }
+        }
+    }
+}
+
+/// Keeps the connection open. It runs in its own task, because it must never be cancelled in the
+/// middle of a packet.
+async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEvent>) {
+    let mut again = AGAIN_AFTER.iter();
+    let mut heard = None;
+    let mut since = None;
+    loop {
+        let report = match connection.poll().await {
+            Ok(Event::Incoming(Packet::ConnAck(_))) => {
+                if heard != Some(true) {
+                    tracing::info!("Home Assistant's broker hears us");
+                }
+                (heard, since) = (Some(true), Some(now()));
+                Some(MqttEvent::Connected)
+            }
+            Ok(Event::Incoming(Packet::Publish(message))) => Some(MqttEvent::Received(message)),
+            Ok(_) => None,
+            Err(why) => {
+                if heard != Some(false) {
+                    let why = plain(&why.to_string());
+                    tracing::warn!("Home Assistant's broker does not hear us: {why}");
+                }
+                heard = Some(false);
+                // After a short connection the pauses continue, so that it is not reopened at once.
+                let lasted = since.take().map(|since| now().duration_since(since));
+                if lasted.is_some_and(|lasted| lasted >= STEADY) {
+                    again = AGAIN_AFTER.iter();
+                }
+                Some(MqttEvent::Lost)
+            }
+        };
+        let lost = matches!(report, Some(MqttEvent::Lost));
+        if let Some(report) = report
+            && reports.send(report).await.is_err()
+        {
+            return;
+        }
+        if lost {
+            let seconds = again.next().unwrap_or(&AGAIN_AFTER[AGAIN_AFTER.len() - 1]);
+            let length = Duration::from_secs(*seconds);
+            let _elapsed = tokio::time::timeout(length, std::future::pending::<()>()).await;
+        }
+    }
+}
+
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a broker is real, whatever the clock of the cluster says"
+)]
+fn now() -> Instant {
+    Instant::now()
+}
+
+struct Publisher {
+    settings: MqttSettings,
+    names: Topics,
+    client: AsyncClient,
+    mailbox: mpsc::Sender<Submission>,
+    /// The last known content of each topic.
+    published: BTreeMap<String, String>,
+    connected: bool,
+}
+
+impl Publisher {
+    /// Handles a new connection: everything is published again.
+    fn publish_all(&mut self) {
+        self.connected = true;
+        self.published.clear();
+        // The broker first returns our retained announcements, including those of removed hosts.
+        for topic in [self.names.announcements(), self.names.commands()] {
+            if self.client.try_subscribe(topic, QoS::AtLeastOnce).is_err() {
+                tracing::warn!("Home Assistant's switches cannot be heard now");
+            }
+        }
+        self.publish_if_changed(self.names.online(), "online".into());
+    }
+
+    fn show(&mut self, published: &Published) {
+        if !self.connected {
+            return;
+        }
+        let messages =
+            self.names.messages(&published.status, &clock(published), self.settings.switches);
+        let gone: Vec<String> = self
+            .published
+            .keys()
+            .filter(|topic| self.names.is_announcement(topic) && !messages.contains_key(*topic))
+            .cloned()
+            .collect();
+        for topic in gone {
+            self.publish_if_changed(topic.clone(), String::new());
+            self.published.remove(&topic);
+        }
+        for (topic, payload) in messages {
+            self.publish_if_changed(topic, payload);
+        }
+    }
+
+    /// Publishes a change; a message that does not fit into the queue follows after the next turn.
+    fn publish_if_changed(&mut self, topic: String, payload: String) {
+        if self.published.get(&topic) == Some(&payload) {
+            return;
+        }
+        let sent = self.client.try_publish(&topic, QoS::AtLeastOnce, true, payload.as_bytes());
+        if sent.is_ok() {
+            self.published.insert(topic, payload);
+        }
+    }
+
+    async fn receive(&mut self, message: &Publish, published: Option<&Published>) {
+        if self.names.is_announcement(&message.topic) {
+            // Retained by an earlier run: whatever is outdated is removed later.
+            if message.retain && !message.payload.is_empty() && self.published.len() < QUEUE {
+                let payload = String::from_utf8_lossy(&message.payload).into_owned();
+                self.published.entry(message.topic.clone()).or_insert(payload);
+                if let Some(published) = published {
+                    self.show(published);
+                }
+            }
+            return;
+        }
+        if message.retain || !self.settings.switches {
+            return;
+        }
+        let Some(published) = published else { return };
+        let named = |host: &&spot_planner::status::HostView| {
+            self.names.command(&host.name) == message.topic && host.may_sleep()
+        };
+        let Some(host) = published.status.hosts.iter().find(named) else { return };
+        let hosts = vec![host.name.clone()];
+        let (until, for_seconds) = (None, None);
+        let ask = match message.payload.as_ref() {
+            b"ON" => {
+                let because = Some("switched on in Home Assistant".to_owned());
+                Command::Up {
+                    hosts,
+                    guest: None,
+                    from: None,
+                    until,
+                    for_seconds,
+                    because,
+                    alone: false,
+                }
+            }
+            // A scene that switches everything off must not end the maintenance of a drained host.
+            b"OFF" if host.draining => {
+                let name = &host.name;
+                let answer = format!("refused: {name} is drained until spot undrain {name}");
+                tracing::info!("{BY}: {}", plain(&answer));
+                return self.publish_if_changed(self.names.answer(name), answer);
+            }
+            // A message cannot confirm that the leases of other people end.
+            b"OFF" => Command::Down { hosts, until, for_seconds, leave_others: true },
+            _ => return,
+        };
+        let topic = self.names.answer(&host.name);
+        let answer = self.submit(ask).await;
+        tracing::info!("{BY}: {}", plain(&answer));
+        self.publish_if_changed(topic, clock(published).localised(&answer));
+    }
+
+    /// Sends a request to the shared inbox and returns the answer as one sentence.
+    async fn submit(&self, ask: Command) -> String {
+        let (answer, answered) = oneshot::channel();
+        let asking =
+            Submission { command: ask, by: BY.into(), confirmed: false, reply_to: Some(answer) };
+        if self.mailbox.try_send(asking).is_err() {
+            return "too many requests at once; try again".into();
+        }
+        // The answer comes within a turn.
+        match answered.await {
+            Ok(CommandReply::Accepted { sentences, .. }) => sentences.join("; "),
+            Ok(CommandReply::Refused { sentence, remedy }) => {
+                format!("refused: {sentence}; {remedy}")
+            }
+            Ok(CommandReply::Confirm { sentence }) => {
+                format!("not done without a yes: {sentence}; ask on the command line")
+            }
+            // Only previews get this answer, and none is requested here.
+            Ok(CommandReply::Preview { sentences, .. }) => sentences.join("; "),
+            Err(_gone) => "the service is stopping".into(),
+        }
+    }
+}
+
+/// Times are shown in the zone of the policies.
+fn clock(published: &Published) -> LocalClock {
+    let zone = published.policy.as_ref().and_then(|policy| policy.zone().cloned());
+    LocalClock { now: published.status.at, zone: zone.unwrap_or_else(TimeZone::system) }
+}
+
+#[cfg(test)]
+mod tests;

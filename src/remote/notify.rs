@@ -1,0 +1,300 @@
+//! Notifications about what needs a person, by ntfy, Gotify, a webhook or mail.
+//!
+//! They depend only on the current state. After each turn the current alerts ([`Alert`]) are
+//! compared with those already sent ([`Outbox`]), so a missed turn or a restart loses nothing.
+//! Alerts that begin together form one notice, and another one reports their end. After a restart,
+//! current alerts are sent once more, because the last notice may not have arrived.
+//!
+//! No channel delays another: each has a queue of [`QUEUE`] notices and its own task. A notice that
+//! cannot be sent is retried for about four hours ([`AGAIN_AFTER`]) and then dropped. Notices that
+//! no longer fit into a queue are lost, and the next one says how many. Urgent notices go first,
+//! and end the pause between retries.
+//!
+//! URLs and tokens never appear in the log: the name of an ntfy topic is often its only protection.
+
+mod links;
+mod providers;
+
+use std::collections::{BTreeMap, VecDeque};
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+pub use links::{HourOffer, LinkMaker};
+use providers::SendError;
+pub use providers::{Mail, MailTls, Provider, send_test};
+use spot_planner::status::{LocalClock, Published, Status, plain};
+pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
+pub use spot_service::outbox::{NoticeContent, Outbox, QuietHours};
+use tokio::sync::{mpsc, watch};
+
+/// The queue of each channel; as many again can arrive while a notice is retried.
+const QUEUE: usize = 64;
+/// A channel that has not answered within this time is retried later.
+const LIMIT: Duration = Duration::from_secs(20);
+/// The pause after each failed attempt; after the last one the notice is dropped.
+const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
+
+/// Some refusals may come from a proxy whose server is still starting. They count only after this
+/// many further attempts.
+const DOUBTED: usize = 3;
+
+/// One channel, and the notices that it gets.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Channel {
+    pub provider: Provider,
+    /// Less severe alerts are not sent.
+    pub severity: Severity,
+    /// Only alerts of these kinds; all, if empty.
+    pub only: Vec<AlertKind>,
+    /// During these hours only urgent alerts are sent, the others afterwards.
+    pub quiet: Option<QuietHours>,
+}
+
+impl Channel {
+    fn outbox(&self, zone: TimeZone) -> Outbox {
+        Outbox::new(self.severity, self.only.clone(), self.quiet, zone)
+    }
+}
+
+/// A message to the owner about one or more alerts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Notice {
+    pub cluster: String,
+    pub at: Timestamp,
+    pub severity: Severity,
+    /// Whether it reports the end of an earlier notice.
+    pub over: bool,
+    pub title: String,
+    /// One sentence per alert, each followed by its remedy.
+    pub text: String,
+    pub offers: Vec<HourOffer>,
+}
+
+impl Notice {
+    /// The label and the address of each link.
+    fn links(&self) -> impl Iterator<Item = (String, &str)> {
+        self.offers.iter().filter_map(|offer| Some((offer.label(), offer.link.as_ref()?.reveal())))
+    }
+
+    /// The text, followed by the links but for the first `buttons`.
+    fn text_with_links(&self, buttons: usize) -> String {
+        let lines = self.links().skip(buttons).map(|(label, link)| format!("\n\n{label}: {link}"));
+        lines.fold(self.text.clone(), |text, line| text + &line)
+    }
+}
+
+/// Per channel, how many notices were sent, retried, refused, dropped or lost.
+#[derive(Clone, Debug, Default)]
+pub struct NoticeCounts(Arc<Mutex<BTreeMap<(&'static str, &'static str), u64>>>);
+
+impl NoticeCounts {
+    pub fn counts(&self) -> BTreeMap<(&'static str, &'static str), u64> {
+        self.0.lock().expect("nothing panics while it holds this").clone()
+    }
+
+    fn count(&self, way: &'static str, outcome: &'static str) {
+        let mut counts = self.0.lock().expect("nothing panics while it holds this");
+        *counts.entry((way, outcome)).or_default() += 1;
+    }
+}
+
+/// Sends notices after each turn until the service ends. The current status is skipped, because it
+/// precedes the first turn and contains no observation.
+pub fn send_notices(
+    ways: Vec<Channel>,
+    here: TimeZone,
+    mut publications: watch::Receiver<Arc<Published>>,
+    told: NoticeCounts,
+    links: LinkMaker,
+) -> impl Future<Output = ()> {
+    publications.mark_unchanged();
+    run(ways, here, publications, told, links)
+}
+
+async fn run(
+    ways: Vec<Channel>,
+    here: TimeZone,
+    mut publications: watch::Receiver<Arc<Published>>,
+    told: NoticeCounts,
+    links: LinkMaker,
+) {
+    let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
+    for way in ways {
+        let (queue, waiting) = mpsc::channel(QUEUE);
+        let name = way.provider.name();
+        desks.push((way.outbox(here.clone()), queue, name, 0));
+        tokio::task::spawn_local(deliver(way.provider, waiting, told.clone(), &AGAIN_AFTER));
+    }
+    while publications.changed().await.is_ok() {
+        let published = publications.borrow_and_update().clone();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
+        for (outbox, queue, way, lost) in &mut desks {
+            outbox.set_zone(zone.unwrap_or(&here));
+            for mut notice in due_notices(outbox, &published.status) {
+                for offer in &mut notice.offers {
+                    offer.link = links.make(offer).await;
+                }
+                if *lost > 0 {
+                    notice.text += &format!("\n\n{lost} earlier notifications could not be sent.");
+                }
+                match queue.try_send(notice) {
+                    Ok(()) => *lost = 0,
+                    Err(_full) => {
+                        *lost += 1;
+                        told.count(way, "lost");
+                        tracing::warn!(
+                            "a notification via {way} was dropped: {QUEUE} are already queued"
+                        );
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// A notice, and its number of failed attempts.
+struct QueuedNotice {
+    notice: Notice,
+    failures: usize,
+}
+
+/// Sends notices one at a time, urgent ones first, each until it is delivered or dropped.
+async fn deliver(
+    how: Provider,
+    mut arriving: mpsc::Receiver<Notice>,
+    told: NoticeCounts,
+    again_after: &[u64],
+) {
+    let name = how.name();
+    let mut heard = true;
+    let mut waiting: VecDeque<QueuedNotice> = VecDeque::new();
+    loop {
+        let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
+        let place = urgent.unwrap_or(0);
+        let Some(one) = waiting.get_mut(place) else {
+            let Some(notice) = arriving.recv().await else { return };
+            waiting.push_back(QueuedNotice { notice, failures: 0 });
+            continue;
+        };
+        let sent = match tokio::time::timeout(LIMIT, how.send(&one.notice)).await {
+            Ok(sent) => sent,
+            Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
+        };
+        let failures = one.failures;
+        one.failures += 1;
+        let (why, pauses, outcome) = match sent {
+            Ok(()) => {
+                if !heard {
+                    tracing::info!("notifications via {name} work again");
+                }
+                (heard, _) = (true, told.count(name, "told"));
+                waiting.remove(place);
+                continue;
+            }
+            Err(SendError::Never(why)) => (why, 0, "refused"),
+            Err(SendError::Perhaps(why)) => (why, DOUBTED, "refused"),
+            Err(SendError::Later(why)) => (why, usize::MAX, "given_up"),
+        };
+        let pause = again_after.iter().take(pauses).nth(failures);
+        match pause {
+            Some(seconds) => {
+                if heard {
+                    tracing::warn!("notices by {name} fail: {}", plain(&why));
+                }
+                heard = false;
+                told.count(name, "tried_again");
+                back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
+            }
+            None => {
+                tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
+                told.count(name, outcome);
+                waiting.remove(place);
+            }
+        }
+    }
+}
+
+/// Waits, and accepts new notices meanwhile. An urgent one ends the pause and resets the attempts
+/// of all urgent notices, so that it does not inherit the long pause of an older one.
+async fn back_off(
+    length: Duration,
+    arriving: &mut mpsc::Receiver<Notice>,
+    waiting: &mut VecDeque<QueuedNotice>,
+) {
+    let urgent = async {
+        while waiting.len() < QUEUE {
+            let Some(notice) = arriving.recv().await else { break };
+            let severity = notice.severity;
+            waiting.push_back(QueuedNotice { notice, failures: 0 });
+            if severity == Severity::Urgent {
+                let urgent = waiting.iter_mut().filter(|one| one.notice.severity == severity);
+                urgent.for_each(|one| one.failures = 0);
+                return;
+            }
+        }
+        std::future::pending::<()>().await;
+    };
+    let _either = tokio::time::timeout(length, urgent).await;
+}
+
+/// The notices to send after this turn.
+fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
+    let cluster = status.cluster.as_deref().unwrap_or("cluster");
+    let local = LocalClock { now: status.at, zone: outbox.zone().clone() };
+    let contents = outbox.contents(status);
+    contents
+        .iter()
+        .map(|content| Notice {
+            offers: content
+                .alerts
+                .iter()
+                .filter_map(|alert| HourOffer::of(alert, status))
+                .collect(),
+            ..notice(cluster, &local, content)
+        })
+        .collect()
+}
+
+/// Formats a notice.
+fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice {
+    let first = content.sentences.first().map_or("", |(sentence, _)| sentence.as_str());
+    let more = match content.sentences.len() {
+        0 | 1 => String::new(),
+        many => format!(" (and {} more)", many - 1),
+    };
+    let over = if content.over { "over: " } else { "" };
+    let title = format!("{cluster}: {over}{first}{more}");
+    let line = |(sentence, remedy): &(String, String)| {
+        if remedy.is_empty() || content.over {
+            sentence.clone()
+        } else {
+            format!("{sentence}\n→ {remedy}")
+        }
+    };
+    let lines: Vec<String> = content.sentences.iter().map(line).collect();
+    // Times are shown in the reader's time zone.
+    let said = |text: &str| plain(&local.localised(text));
+    Notice {
+        cluster: plain(cluster),
+        at: local.now,
+        severity: content.severity,
+        over: content.over,
+        title: shortened(&said(&title)),
+        text: lines.iter().flat_map(|text| text.lines()).map(said).collect::<Vec<_>>().join("\n"),
+        offers: Vec::new(),
+    }
+}
+
+/// Shortens a title to one line on a phone.
+fn shortened(title: &str) -> String {
+    const LONGEST: usize = 120;
+    match title.char_indices().nth(LONGEST) {
+        Some((end, _)) => format!("{}…", &title[..end]),
+        None => title.to_owned(),
+    }
+}
+
+#[cfg(test)]
+mod tests;

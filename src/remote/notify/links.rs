@@ -1,0 +1,79 @@
+//! The links for another hour: which notices get one, and how it is made.
+//!
+//! The service journals the digest of a link before the link is sent, so it also works after a
+//! restart. A notice is sent without its link if that fails.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_backend::Secret;
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_planner::status::{ModeCode, Status, plain};
+use spot_service::{Command, CommandReply, LinkKey, Submission};
+use tokio::sync::{mpsc, oneshot, watch};
+
+use super::{Alert, AlertTopic};
+
+/// The service answers at the end of its next turn, which begins at once.
+const MADE_WITHIN: Duration = Duration::from_secs(20);
+
+/// A host of a notice that may get another hour.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct HourOffer {
+    pub host: HostName,
+    /// `None` for a host that is lost.
+    pub goes_off: Option<Timestamp>,
+    /// `None` until it is made.
+    pub link: Option<Secret>,
+}
+
+impl HourOffer {
+    /// For a host that is about to sleep, and for a standalone host that is lost.
+    pub(super) fn of(alert: &Alert, status: &Status) -> Option<HourOffer> {
+        let name = alert.key.host.as_deref().filter(|_| status.mode == ModeCode::Act)?;
+        let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
+        let goes_off = match alert.key.topic {
+            AlertTopic::Sleeps => host.reasons_end(),
+            AlertTopic::Lost if status.standalone && host.node.is_some() => None,
+            _ => return None,
+        };
+        Some(HourOffer { host: host.name.clone(), goes_off, link: None })
+    }
+
+    pub(super) fn label(&self) -> String {
+        plain(&match self.goes_off {
+            Some(_) => phrase!(NOTICES, "hour/keep", host = self.host),
+            None => phrase!(NOTICES, "hour/wake", host = self.host),
+        })
+    }
+}
+
+#[derive(Clone)]
+pub struct LinkMaker {
+    pub mailbox: mpsc::Sender<Submission>,
+    /// `page.url`, if spot.yaml has it.
+    pub page_url: watch::Receiver<Option<String>>,
+}
+
+impl LinkMaker {
+    pub(super) async fn make(&self, offer: &HourOffer) -> Option<Secret> {
+        let page_url = self.page_url.borrow().clone()?;
+        let (key, host) = (LinkKey::random(), offer.host.clone());
+        let command = Command::MakeLink { host, goes_off: offer.goes_off, digest: key.digest() };
+        let (reply_to, reply) = oneshot::channel();
+        let submission =
+            Submission { command, by: String::new(), confirmed: false, reply_to: Some(reply_to) };
+        let answered = async {
+            self.mailbox.send(submission).await.ok()?;
+            reply.await.ok()
+        };
+        let why = match tokio::time::timeout(MADE_WITHIN, answered).await {
+            Ok(Some(CommandReply::Accepted { .. })) => return Some(key.link(&page_url)),
+            Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
+            Ok(_) | Err(_) => "the service did not answer".to_owned(),
+        };
+        tracing::warn!("{}", plain(&phrase!(NOTICES, "hour/log", host = offer.host, why)));
+        None
+    }
+}

@@ -1,0 +1,309 @@
+//! The channels of notices: ntfy, Gotify, a webhook with a template, or mail.
+//!
+//! All use TLS verified against the system's CAs, unless the owner's URL begins with `http://` or
+//! mail has `tls: none`. Permanent refusals (a wrong token) are distinguished from missing answers.
+
+use std::borrow::Cow;
+use std::time::Duration;
+
+use http::StatusCode;
+use lettre::message::{Mailbox, Message, SinglePart};
+use lettre::transport::smtp::authentication::Credentials;
+use lettre::transport::smtp::extension::ClientId;
+use lettre::{AsyncSmtpTransport, AsyncTransport, Tokio1Executor};
+use ring::digest;
+use serde_json::json;
+use spot_backend::Secret;
+use spot_backend::connection_error::describe;
+use spot_io::http::{Proxy, USER_AGENT, cause, client};
+
+use super::{Notice, Severity};
+
+/// The time limit of a request, which no channel needs in full.
+const LIMIT: Duration = Duration::from_secs(15);
+
+/// ntfy turns a longer message into an attachment, or refuses it (`message-size-limit` is 4096).
+const NTFY_BYTES: usize = 3_900;
+/// ntfy refuses a message with more buttons.
+const NTFY_ACTIONS: usize = 3;
+
+/// One channel with its settings.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Provider {
+    /// A topic on an ntfy server.
+    Ntfy {
+        server: Secret,
+        topic: Secret,
+        token: Option<Secret>,
+    },
+    Gotify {
+        server: Secret,
+        token: Secret,
+    },
+    Webhook {
+        url: Secret,
+        template: String,
+        token: Option<Secret>,
+    },
+    Mail(Box<Mail>),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Mail {
+    pub server: String,
+    pub port: u16,
+    pub tls: MailTls,
+    pub from: Mailbox,
+    /// One recipient per mail, so that a refused address does not affect others.
+    pub to: Mailbox,
+    pub login: Option<(String, Secret)>,
+}
+
+/// The encryption of the connection to a mail server.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum MailTls {
+    /// From the first byte, usually at port 465.
+    Wrapped,
+    /// STARTTLS, usually at port 587; refused if the server does not support it.
+    StartTls,
+    /// Unencrypted: for a server on this machine.
+    None,
+}
+
+/// Why a notice was not sent.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SendError {
+    /// A later attempt may succeed.
+    Later(String),
+    /// Refused, perhaps by a proxy whose server is still starting.
+    Perhaps(String),
+    /// Refused permanently.
+    Never(String),
+}
+
+impl Provider {
+    /// Its name in logs and metrics.
+    pub fn name(&self) -> &'static str {
+        match self {
+            Provider::Ntfy { .. } => "ntfy",
+            Provider::Gotify { .. } => "gotify",
+            Provider::Webhook { .. } => "webhook",
+            Provider::Mail(_) => "mail",
+        }
+    }
+
+    pub async fn send(&self, notice: &Notice) -> Result<(), SendError> {
+        match self {
+            Provider::Ntfy { server, topic, token } => {
+                // Sent as JSON, because headers cannot contain `→` or `ä`.
+                let mut body = json!({
+                    "topic": topic.reveal(),
+                    "title": notice.title,
+                    "message": truncated(&notice.text_with_links(NTFY_ACTIONS), NTFY_BYTES),
+                    "priority": ntfy_priority(notice),
+                    "tags": [ntfy_tag(notice)],
+                });
+                let actions: Vec<_> = notice.links().take(NTFY_ACTIONS).map(ntfy_action).collect();
+                if !actions.is_empty() {
+                    body["actions"] = actions.into();
+                }
+                let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
+                post(server.reveal(), token.map(|token| ("authorization", token)), body.to_string())
+                    .await
+            }
+            Provider::Gotify { server, token } => {
+                let body = json!({
+                    "title": notice.title,
+                    "message": notice.text_with_links(0),
+                    "priority": gotify_priority(notice),
+                });
+                let url = format!("{}/message", server.reveal());
+                post(&url, Some(("x-gotify-key", token.reveal().to_owned())), body.to_string())
+                    .await
+            }
+            Provider::Webhook { url, template, token } => {
+                let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
+                let body = fill_template(template, notice);
+                post(url.reveal(), token.map(|token| ("authorization", token)), body).await
+            }
+            Provider::Mail(mail) => mail.send(notice).await,
+        }
+    }
+}
+
+/// The text, or as many whole lines as fit into `most` bytes with a note where to read the rest.
+fn truncated(text: &str, most: usize) -> Cow<'_, str> {
+    if text.len() <= most {
+        return Cow::Borrowed(text);
+    }
+    let start = &text[..text.floor_char_boundary(most)];
+    let start = start.rsplit_once('\n').map_or(start, |(lines, _)| lines);
+    Cow::Owned(format!("{start}\n… `spot status` shows all of it"))
+}
+
+/// A button that uses the link with one tap, and removes the notification if that has worked.
+fn ntfy_action((label, link): (String, &str)) -> serde_json::Value {
+    json!({ "action": "http", "label": label, "url": link, "method": "POST", "clear": true })
+}
+
+/// ntfy has priorities 1 to 5; 5 also rings on a silent phone.
+fn ntfy_priority(notice: &Notice) -> u8 {
+    match (notice.over, notice.severity) {
+        (true, _) | (false, Severity::Remark) => 2,
+        (false, Severity::Warning) => 3,
+        (false, Severity::Urgent) => 5,
+    }
+}
+
+fn ntfy_tag(notice: &Notice) -> &'static str {
+    match (notice.over, notice.severity) {
+        (true, _) => "white_check_mark",
+        (false, Severity::Remark) => "information_source",
+        (false, Severity::Warning) => "warning",
+        (false, Severity::Urgent) => "rotating_light",
+    }
+}
+
+/// Gotify has priorities 0 to 10; its app makes a sound from 8 on.
+fn gotify_priority(notice: &Notice) -> u8 {
+    match (notice.over, notice.severity) {
+        (true, _) | (false, Severity::Remark) => 2,
+        (false, Severity::Warning) => 5,
+        (false, Severity::Urgent) => 8,
+    }
+}
+
+/// The template with every `{word}` replaced by a value escaped for a JSON string.
+pub(super) fn fill_template(template: &str, notice: &Notice) -> String {
+    let state = if notice.over { "over" } else { "begun" };
+    let words = [
+        ("{cluster}", notice.cluster.clone()),
+        ("{severity}", notice.severity.word().to_owned()),
+        ("{state}", state.to_owned()),
+        ("{at}", format!("{:.0}", notice.at)),
+        ("{title}", notice.title.clone()),
+        ("{text}", notice.text_with_links(0)),
+    ];
+    let mut out = String::with_capacity(template.len() + notice.text.len());
+    let mut rest = template;
+    // A single pass over the template, so that a value containing `{text}` stays unchanged.
+    while let Some(start) = rest.find('{') {
+        out += &rest[..start];
+        rest = &rest[start..];
+        match words.iter().find(|(word, _)| rest.starts_with(word)) {
+            Some((word, value)) => {
+                let quoted = serde_json::Value::from(value.as_str()).to_string();
+                out += &quoted[1..quoted.len() - 1];
+                rest = &rest[word.len()..];
+            }
+            None => {
+                out.push('{');
+                rest = &rest[1..];
+            }
+        }
+    }
+    out + rest
+}
+
+async fn post(
+    url: &str,
+    secret: Option<(&'static str, String)>,
+    body: String,
+) -> Result<(), SendError> {
+    let later = |why| SendError::Later(cause(why));
+    // A new client each time: notices are rare, so open connections would be useless.
+    let client = client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT);
+    let client = client.build().map_err(later)?;
+    let mut request = client.post(url).header("content-type", "application/json").body(body);
+    if let Some((name, value)) = secret {
+        let mut value = http::HeaderValue::from_str(&value)
+            .map_err(|_| SendError::Never("its token contains invalid characters".into()))?;
+        value.set_sensitive(true);
+        request = request.header(name, value);
+    }
+    let answer = request.send().await.map_err(later)?;
+    let status = answer.status();
+    // Temporary refusals: too early, too many requests, timeout.
+    let passes = matches!(status.as_u16(), 408 | 425 | 429);
+    match status {
+        status if status.is_success() => Ok(()),
+        StatusCode::FORBIDDEN | StatusCode::NOT_FOUND => {
+            Err(SendError::Perhaps(format!("it answers {status}")))
+        }
+        status if status.is_client_error() && !passes => {
+            Err(SendError::Never(format!("it answers {status}")))
+        }
+        status => Err(SendError::Later(format!("it answers {status}"))),
+    }
+}
+
+impl Mail {
+    /// The same for each attempt, so that no mail is delivered twice.
+    fn message_id(&self, notice: &Notice) -> String {
+        let letter = format!("{}\n{}\n{}\n{}", self.to, notice.at, notice.title, notice.text);
+        let digest = digest::digest(&digest::SHA256, letter.as_bytes());
+        let print: String = digest.as_ref()[..16].iter().map(|b| format!("{b:02x}")).collect();
+        format!("<{print}@{}>", self.from.email.domain())
+    }
+
+    /// This machine's full name, for the SMTP greeting.
+    fn greeting(&self) -> ClientId {
+        let name = nix::unistd::gethostname().ok().and_then(|name| name.into_string().ok());
+        match name.filter(|name| !name.is_empty()) {
+            Some(name) if name.contains('.') => ClientId::Domain(name),
+            Some(name) => ClientId::Domain(format!("{name}.{}", self.from.email.domain())),
+            None => ClientId::default(),
+        }
+    }
+
+    async fn send(&self, notice: &Notice) -> Result<(), SendError> {
+        let never = |why: &(dyn std::error::Error + 'static)| SendError::Never(describe(why));
+        let text = format!("{}\n\n{:.0}, by spot\n", notice.text_with_links(0), notice.at);
+        let message = Message::builder()
+            .from(self.from.clone())
+            .to(self.to.clone())
+            .subject(notice.title.as_str())
+            .message_id(Some(self.message_id(notice)))
+            .singlepart(SinglePart::plain(text))
+            .map_err(|why| never(&why))?;
+        let server = self.server.as_str();
+        let mut transport = match self.tls {
+            MailTls::Wrapped => AsyncSmtpTransport::<Tokio1Executor>::relay(server),
+            MailTls::StartTls => AsyncSmtpTransport::<Tokio1Executor>::starttls_relay(server),
+            MailTls::None => Ok(AsyncSmtpTransport::<Tokio1Executor>::builder_dangerous(server)),
+        }
+        .map_err(|why| SendError::Later(describe(&why)))?
+        .hello_name(self.greeting())
+        .port(self.port)
+        .timeout(Some(LIMIT));
+        if let Some((user, password)) = &self.login {
+            transport =
+                transport.credentials(Credentials::new(user.clone(), password.reveal().to_owned()));
+        }
+        match transport.build().send(message).await {
+            Ok(_) => Ok(()),
+            Err(why) if why.is_permanent() => Err(never(&why)),
+            Err(why) => Err(SendError::Later(describe(&why))),
+        }
+    }
+}
+
+/// Sends a test notice; the error says why it failed.
+pub async fn send_test(how: &Provider, cluster: &str, at: jiff::Timestamp) -> Result<(), String> {
+    let notice = Notice {
+        cluster: cluster.to_owned(),
+        at,
+        severity: Severity::Remark,
+        over: false,
+        title: format!("{cluster}: test notification"),
+        text: "This is a test notification from spot.".into(),
+        offers: Vec::new(),
+    };
+    match tokio::time::timeout(super::LIMIT, how.send(&notice)).await {
+        Ok(Ok(())) => Ok(()),
+        Ok(Err(SendError::Later(why) | SendError::Perhaps(why) | SendError::Never(why))) => {
+            Err(why)
+        }
+        Err(_elapsed) => Err("it does not answer".into()),
+    }
+}

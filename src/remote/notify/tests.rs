@@ -1,0 +1,672 @@
+//! Incidents are sent once and followed to their end; every channel is tested with a suitable
+//! server.
+
+use serde_json::{Value, json};
+use spot_backend::Secret;
+use spot_planner::ledger::Wants;
+use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, StateCode, Status};
+use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
+use tokio::net::TcpListener;
+
+use super::*;
+
+const BEGAN: i64 = 1_763_892_000;
+
+fn at(seconds: i64) -> Timestamp {
+    Timestamp::from_second(BEGAN + seconds).unwrap()
+}
+
+/// A status without faults, this many seconds after the start.
+fn well(seconds: i64) -> Status {
+    Status { quorate: Some(true), gaps: vec![], ..Status::blank(at(seconds)) }
+}
+
+fn hold(code: &str, host: &str, sentence: &str) -> BlockView {
+    serde_json::from_value(json!({
+        "code": code, "host": host, "guest": null, "sentence": sentence, "remedy": "do it",
+        "until": null
+    }))
+    .unwrap()
+}
+
+fn held(seconds: i64, holds: &[BlockView]) -> Status {
+    Status { holds: holds.to_vec(), ..well(seconds) }
+}
+
+fn missing(seconds: i64, state: &str) -> Status {
+    let mut status = well(seconds);
+    let host = json!({
+        "name": "host3", "node": null, "tier": null, "state": state, "desired": null, "since": null,
+        "reasons": [], "holds": [], "lease": null, "guests": [], "frozen": false,
+        "emptying": false, "proving": false, "proven": false, "answering": null, "ready": null,
+        "wake": null, "ahead": null
+    });
+    status.hosts = vec![serde_json::from_value(host).unwrap()];
+    status
+}
+
+fn way(severity: Severity, only: &[AlertKind], quiet: Option<(&str, &str)>) -> Channel {
+    let how = Provider::Ntfy {
+        server: Secret::new("https://ntfy.sh"),
+        topic: Secret::new("t"),
+        token: None,
+    };
+    let time = |text: &str| jiff::civil::Time::strptime("%H:%M", text).unwrap();
+    let quiet = quiet.map(|(from, to)| QuietHours { from: time(from), to: time(to) });
+    Channel { provider: how, severity, only: only.to_vec(), quiet }
+}
+
+fn outbox(severity: Severity) -> Outbox {
+    way(severity, &[], None).outbox(TimeZone::UTC)
+}
+
+/// The notices of a test run: minute, begin or end, title.
+fn describe(outbox: &mut Outbox, story: impl IntoIterator<Item = Status>) -> Vec<String> {
+    let mut lines = Vec::new();
+    for status in story {
+        for notice in due_notices(outbox, &status) {
+            let seconds = (notice.at - at(0)).get_seconds();
+            lines.push(format!("{seconds} {}", notice.title));
+        }
+    }
+    lines
+}
+
+/// The same status every 30 s.
+fn every(seconds: std::ops::Range<i64>, status_at: impl Fn(i64) -> Status) -> Vec<Status> {
+    seconds.step_by(30).map(status_at).collect()
+}
+
+#[test]
+fn an_incident_is_reported_once_and_so_is_its_end() {
+    let mut story = every(0..60, well);
+    story.extend(every(60..900, |at| missing(at, "missing")));
+    story.extend(every(900..2_000, |at| missing(at, "awake")));
+    assert_eq!(
+        describe(&mut outbox(Severity::Warning), story),
+        ["120 home: host3 went off unexpectedly", "1020 home: over: host3 went off unexpectedly",]
+    );
+}
+
+#[test]
+fn a_new_policy_error_or_a_source_unreachable_for_hours_is_reported() {
+    let policy = |at, refused: Option<&str>, unreached: Option<&str>| {
+        let mut status = well(at);
+        status.policy.refused = refused.map(str::to_owned);
+        status.policy.unreached = unreached.map(str::to_owned);
+        status
+    };
+    let mut story = every(0..600, |at| policy(at, Some("line 3"), None));
+    story.extend(every(600..1_200, |at| policy(at, Some("line 9"), None)));
+    story.extend(every(1_200..40_000, |at| policy(at, None, Some("the token is refused"))));
+    let refused = "home: a newer policy was refused, the last valid one stays:";
+    assert_eq!(
+        describe(&mut outbox(Severity::Warning), story),
+        [
+            format!("60 {refused} line 3"),
+            format!("660 {refused} line 9"),
+            "1320 home: over: a newer policy was refused, the last valid one stays: line 9".into(),
+            "22800 home: the token is refused; the policy in force stays".into(),
+        ]
+    );
+}
+
+#[test]
+fn a_problem_of_less_than_a_minute_is_not_reported() {
+    let mut story = every(0..60, |at| missing(at, "missing"));
+    story.extend(every(60..600, |at| missing(at, "awake")));
+    story.extend(every(600..640, |at| missing(at, "missing")));
+    story.extend(every(660..900, |at| missing(at, "awake")));
+    assert_eq!(describe(&mut outbox(Severity::Remark), story), [""; 0]);
+}
+
+#[test]
+fn simultaneous_alerts_form_one_notice() {
+    let all = |at| Status {
+        quorate: Some(false),
+        holds: vec![hold("config_rose", "host2", "host2 would be thrown out")],
+        ..missing(at, "missing")
+    };
+    let rest = |at| held(at, &[hold("config_rose", "host2", "host2 would be thrown out")]);
+    let mut outbox = outbox(Severity::Warning);
+    let mut story = every(0..300, all);
+    story.extend(every(300..900, rest));
+    story.extend(every(900..1_200, well));
+    let lines = describe(&mut outbox, story);
+    assert_eq!(lines.len(), 2, "{lines:?}");
+    assert!(lines[0].starts_with("0 ") && lines[0].ends_with("(and 2 more)"), "{lines:?}");
+    let over = lines[1].starts_with("1020 home: over: ") && lines[1].ends_with("more)");
+    assert!(over, "{lines:?}");
+}
+
+#[test]
+fn a_returning_alert_is_reported_again_during_its_incident() {
+    let rose = || vec![hold("config_rose", "host2", "host2 would be thrown out")];
+    let both = |at| Status { holds: rose(), ..missing(at, "missing") };
+    let mut story = every(0..300, both);
+    story.extend(every(300..600, |at| held(at, &rose())));
+    story.extend(every(600..900, both));
+    story.extend(every(900..1_200, |at| held(at, &rose())));
+    story.extend(every(1_200..1_500, well));
+    assert_eq!(
+        describe(&mut outbox(Severity::Warning), story),
+        [
+            "0 home: host2 would be thrown out (and 1 more)",
+            "660 home: host3 went off unexpectedly",
+            "1020 home: over: host3 went off unexpectedly",
+            "1320 home: over: host2 would be thrown out",
+        ]
+    );
+}
+
+#[test]
+fn repeated_wake_failures_form_one_incident() {
+    let failing = |at| held(at, &[hold("wake_failing", "host3", "host3 did not wake")]);
+    let waking = |at| missing(at, "waking");
+    let mut story = every(0..600, failing);
+    story.extend(every(600..1_200, waking));
+    story.extend(every(1_200..1_500, failing));
+    story.extend(every(1_500..2_100, well));
+    assert_eq!(
+        describe(&mut outbox(Severity::Warning), story),
+        ["0 home: host3 did not wake", "1620 home: over: host3 did not wake",]
+    );
+}
+
+#[test]
+fn no_incident_ends_while_the_cluster_is_not_observed() {
+    let mut story = every(0..300, |at| missing(at, "missing"));
+    story.extend(every(300..900, |at| Status { gaps: vec!["?".into()], ..well(at) }));
+    assert_eq!(describe(&mut outbox(Severity::Warning), story).len(), 1);
+}
+
+#[test]
+fn intended_states_are_no_alert_and_a_block_becomes_one_after_a_day() {
+    let patience = [hold("quiet", "host3", "it is night"), hold("min_on", "host3", "just came")];
+    let day = 24 * 3_600;
+    let story = every(0..2 * day, |at| held(at, &patience));
+    assert_eq!(describe(&mut outbox(Severity::Remark), story), [""; 0]);
+    let stays = [hold("guest_stays", "host3", "guest 201 stays")];
+    let story = every(0..2 * day, |at| held(at, &stays));
+    assert_eq!(
+        describe(&mut outbox(Severity::Remark), story.clone()),
+        ["86400 home: guest 201 stays"]
+    );
+    assert_eq!(describe(&mut outbox(Severity::Warning), story), [""; 0], "it is a remark");
+}
+
+#[test]
+fn a_host_that_stays_on_without_need_is_reported_in_the_same_night() {
+    let night = every(0..14 * 3_600, |at| {
+        let mut status = missing(at, StateCode::On.as_str());
+        status.hosts[0].desired = Some(Wants::Off);
+        Status { holds: vec![hold("guest_stays", "host3", "guest 201 stays")], ..status }
+    });
+    assert_eq!(describe(&mut outbox(Severity::Remark), night), ["21600 home: guest 201 stays"]);
+}
+
+#[test]
+fn a_channel_gets_only_its_kinds_of_alerts() {
+    let story = || {
+        every(0..300, |at| Status {
+            policy: PolicyView { refused: Some("line 3".into()), ..Default::default() },
+            ..missing(at, "missing")
+        })
+    };
+    let only = |kind| {
+        let way = way(Severity::Remark, &[kind], None);
+        describe(&mut way.outbox(TimeZone::UTC), story())
+    };
+    assert_eq!(only(AlertKind::Hosts), ["60 home: host3 went off unexpectedly"]);
+    let policy = only(AlertKind::Policies);
+    assert_eq!(policy, ["60 home: a newer policy was refused, the last valid one stays: line 3"]);
+    assert_eq!(only(AlertKind::Guests), [""; 0]);
+}
+
+/// The test begins at 10:00.
+#[test]
+fn in_quiet_hours_only_urgent_alerts_are_sent() {
+    let way = way(Severity::Remark, &[], Some(("22:00", "10:30")));
+    let mut outbox = way.outbox(TimeZone::UTC);
+    let not_ready = hold("not_ready", "host2", "host2 is not ready");
+    let wake = hold("wake_failing", "host3", "host3 did not wake");
+    let trouble = ServiceTrouble { sentence: "the disk is full".into(), remedy: "free it".into() };
+    let mut story = every(0..900, |at| held(at, std::slice::from_ref(&wake)));
+    story.extend(every(900..1_200, |at| Status {
+        trouble: Some(trouble.clone()),
+        ..held(at, &[wake.clone(), not_ready.clone()])
+    }));
+    story.extend(every(1_200..3_000, |at| held(at, std::slice::from_ref(&not_ready))));
+    assert_eq!(
+        describe(&mut outbox, story),
+        [
+            "960 home: the disk is full",
+            "1320 home: over: the disk is full",
+            "1800 home: host2 is not ready",
+        ]
+    );
+}
+
+#[test]
+fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
+    let taken = |seconds| Status {
+        policy: PolicyView {
+            commit: Some("3f2a".into()),
+            author: Some("Ada".into()),
+            subject: Some("shorter days".into()),
+            taken: Some(at(0)),
+            changes: vec![
+                "the next power-off of host2 comes 2 h earlier, at 2025-11-23T15:00:00Z".into(),
+            ],
+            ..PolicyView::default()
+        },
+        ..well(seconds)
+    };
+    let mut berlin =
+        way(Severity::Remark, &[], None).outbox(TimeZone::get("Europe/Berlin").unwrap());
+    let title = "home: the commit \"shorter days\" by Ada is in force: the next power-off of \
+                 host2 comes 2 h earlier, at 16:00";
+    let lines = describe(&mut berlin, every(0..3_600, taken));
+    assert_eq!(lines, [format!("0 {title}")], "and its end is no news");
+    let warnings = describe(&mut outbox(Severity::Warning), every(0..900, taken));
+    assert_eq!(warnings, [""; 0], "a good commit is no warning");
+
+    // 10:00 in UTC: quiet for another hour.
+    let mut quiet = way(Severity::Remark, &[], Some(("09:00", "11:00"))).outbox(TimeZone::UTC);
+    let lines = describe(&mut quiet, every(0..7_200, taken));
+    assert_eq!(lines.len(), 1, "{lines:?}");
+    assert!(lines[0].starts_with("3600 "), "{lines:?}");
+
+    let idle = |seconds| {
+        let mut status = taken(seconds);
+        status.policy.changes = vec![spot_planner::status::NOTHING.into()];
+        status
+    };
+    assert_eq!(describe(&mut outbox(Severity::Remark), every(0..900, idle)), [""; 0]);
+}
+
+#[test]
+fn a_notice_has_a_remedy_and_escapes_hostile_names() {
+    let mut outbox = outbox(Severity::Remark);
+    let notices =
+        due_notices(&mut outbox, &held(0, &[hold("another_spot", "h", "\u{1b}[2J\nacts too")]));
+    assert_eq!(notices[0].title, "home: \\u{1b}[2J\\u{a}acts too");
+    assert_eq!(notices[0].text, "\\u{1b}[2J\nacts too\n→ do it");
+    assert_eq!(notices[0].severity, Severity::Urgent);
+}
+
+#[test]
+fn a_filled_template_stays_valid_json() {
+    let notice = Notice {
+        cluster: "home".into(),
+        at: at(0),
+        severity: Severity::Urgent,
+        over: true,
+        title: "a \"b\" {text}".into(),
+        text: "one\ntwo".into(),
+        offers: Vec::new(),
+    };
+    let template = r#"{"a": "{title}", "b": ["{text}", "{severity} {state} {at}", "{other}"]}"#;
+    let read: Value = serde_json::from_str(&providers::fill_template(template, &notice)).unwrap();
+    let time = "urgent over 2025-11-23T10:00:00Z";
+    assert_eq!(read, json!({ "a": "a \"b\" {text}", "b": ["one\ntwo", time, "{other}"] }));
+}
+
+/// A server that answers this many POST requests with the given statuses, and returns their
+/// content.
+async fn server(
+    answers: &'static [u16],
+) -> (String, tokio::task::JoinHandle<Vec<(String, Value)>>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let url = format!("http://{}", listener.local_addr().unwrap());
+    let heard = tokio::task::spawn_local(async move {
+        let mut posts = Vec::new();
+        for status in answers {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            let mut reader = BufReader::new(&mut stream);
+            let (mut head, mut length) = (String::new(), 0);
+            loop {
+                let mut line = String::new();
+                reader.read_line(&mut line).await.unwrap();
+                if let Some(value) = line.to_lowercase().strip_prefix("content-length:") {
+                    length = value.trim().parse().unwrap();
+                }
+                if line.trim().is_empty() {
+                    break;
+                }
+                head += &line;
+            }
+            let mut body = vec![0; length];
+            reader.read_exact(&mut body).await.unwrap();
+            posts.push((head, serde_json::from_slice(&body).unwrap()));
+            let answer = format!(
+                "HTTP/1.1 {status} x\r\nlocation: /elsewhere\r\ncontent-length: 0\r\n\
+                 connection: close\r\n\r\n"
+            );
+            stream.write_all(answer.as_bytes()).await.unwrap();
+        }
+        posts
+    });
+    (url, heard)
+}
+
+fn in_time<T>(work: impl Future<Output = T>) -> T {
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    tokio::task::LocalSet::new().block_on(&runtime, work)
+}
+
+fn vanished() -> Notice {
+    Notice {
+        cluster: "home".into(),
+        at: at(0),
+        severity: Severity::Urgent,
+        over: false,
+        title: "home: host3 vanished".into(),
+        text: "host3 vanished\n→ look at it".into(),
+        offers: Vec::new(),
+    }
+}
+
+#[test]
+fn ntfy_gotify_and_a_webhook_get_their_formats() {
+    in_time(async {
+        let token = || Secret::new("s3cret");
+        let (url, heard) = server(&[200]).await;
+        let ntfy = Provider::Ntfy {
+            server: Secret::new(url),
+            topic: Secret::new("home"),
+            token: Some(token()),
+        };
+        assert_eq!(ntfy.send(&vanished()).await, Ok(()));
+        let (head, body) = heard.await.unwrap().remove(0);
+        assert!(head.starts_with("POST / "), "{head}");
+        assert!(head.contains("authorization: Bearer s3cret"), "{head}");
+        assert_eq!((&body["topic"], &body["priority"]), (&json!("home"), &json!(5)));
+        assert_eq!(body["message"], "host3 vanished\n→ look at it");
+
+        let (server_url, heard) = server(&[200]).await;
+        let gotify = Provider::Gotify { server: Secret::new(server_url), token: token() };
+        assert_eq!(gotify.send(&vanished()).await, Ok(()));
+        let (head, body) = heard.await.unwrap().remove(0);
+        assert!(head.starts_with("POST /message "), "{head}");
+        assert!(head.contains("x-gotify-key: s3cret"), "{head}");
+        assert_eq!(
+            (&body["title"], &body["priority"]),
+            (&json!("home: host3 vanished"), &json!(8))
+        );
+
+        let (url, heard) = server(&[204]).await;
+        let template = r#"{"said": "{title}"}"#.to_owned();
+        let webhook = Provider::Webhook {
+            url: Secret::new(format!("{url}/hook?a=b")),
+            template,
+            token: None,
+        };
+        assert_eq!(webhook.send(&vanished()).await, Ok(()));
+        let (head, body) = heard.await.unwrap().remove(0);
+        assert!(head.starts_with("POST /hook?a=b ") && !head.contains("authorization"), "{head}");
+        assert_eq!(body, json!({ "said": "home: host3 vanished" }));
+    });
+}
+
+#[test]
+fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
+    in_time(async {
+        let after = async |answers: &'static [u16], again_after: &[u64]| {
+            let (server, heard) = server(answers).await;
+            let (queue, waiting) = mpsc::channel(1);
+            let told = NoticeCounts::default();
+            queue.send(vanished()).await.unwrap();
+            drop(queue);
+            let how = Provider::Ntfy {
+                server: Secret::new(server),
+                topic: Secret::new("t"),
+                token: None,
+            };
+            deliver(how, waiting, told.clone(), again_after).await;
+            heard.await.unwrap();
+            told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
+        };
+        let outcomes = async |answers| after(answers, &[0, 0]).await;
+        assert_eq!(outcomes(&[200]).await, [("told", 1)]);
+        assert_eq!(outcomes(&[401]).await, [("refused", 1)]);
+        assert_eq!(outcomes(&[500, 429, 200]).await, [("told", 1), ("tried_again", 2)]);
+        assert_eq!(outcomes(&[503, 503, 503]).await, [("given_up", 1), ("tried_again", 2)]);
+        // Redirects are not followed.
+        assert_eq!(outcomes(&[302, 302, 302]).await, [("given_up", 1), ("tried_again", 2)]);
+        // A proxy whose server is still starting answers 404 or 403.
+        assert_eq!(outcomes(&[404, 403, 200]).await, [("told", 1), ("tried_again", 2)]);
+        let often = after(&[404; 4], &[0; 8]).await;
+        assert_eq!(often, [("refused", 1), ("tried_again", 3)]);
+    });
+}
+
+#[test]
+fn urgent_notices_do_not_wait_for_the_retry_of_others() {
+    in_time(async {
+        let (server, heard) = server(&[503, 503, 200, 200, 200]).await;
+        let (queue, arriving) = mpsc::channel(QUEUE);
+        let how =
+            Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
+        let titled = |title: &str, severity| Notice { title: title.into(), severity, ..vanished() };
+        for notice in [
+            titled("mild", Severity::Warning),
+            titled("urgent", Severity::Urgent),
+            titled("urgent too", Severity::Urgent),
+        ] {
+            queue.send(notice).await.unwrap();
+        }
+        // The pause is an hour; only an urgent notice ends it.
+        tokio::task::spawn_local(deliver(how, arriving, NoticeCounts::default(), &[3_600, 3_600]));
+        let posts = tokio::time::timeout(LIMIT, heard).await.expect("no hour passes").unwrap();
+        let titles: Vec<&Value> = posts.iter().map(|(_, body)| &body["title"]).collect();
+        assert_eq!(titles, ["mild", "urgent", "urgent", "urgent too", "mild"]);
+    });
+}
+
+/// A minimal mail server: it accepts every mail and returns the whole dialogue.
+async fn mail_server() -> (u16, tokio::task::JoinHandle<String>) {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let port = listener.local_addr().unwrap().port();
+    let heard = tokio::task::spawn_local(async move {
+        let (stream, _) = listener.accept().await.unwrap();
+        let (reader, mut writer) = stream.into_split();
+        let mut lines = BufReader::new(reader).lines();
+        let mut said = String::new();
+        let mut letter = false;
+        writer.write_all(b"220 here\r\n").await.unwrap();
+        while let Ok(Some(line)) = lines.next_line().await {
+            said += &format!("{line}\n");
+            let answer = match line.as_str() {
+                "." => {
+                    letter = false;
+                    "250 taken\r\n"
+                }
+                _ if letter => continue,
+                "DATA" => {
+                    letter = true;
+                    "354 go on\r\n"
+                }
+                "QUIT" => "221 bye\r\n",
+                line if line.starts_with("AUTH") => "235 come in\r\n",
+                line if line.starts_with("EHLO") => "250-here\r\n250 AUTH PLAIN\r\n",
+                _ => "250 ok\r\n",
+            };
+            if writer.write_all(answer.as_bytes()).await.is_err() {
+                break;
+            }
+        }
+        said
+    });
+    (port, heard)
+}
+
+#[test]
+fn a_mail_has_all_required_headers() {
+    in_time(async {
+        let (port, heard) = mail_server().await;
+        let mail = Provider::Mail(Box::new(Mail {
+            server: "127.0.0.1".into(),
+            port,
+            tls: MailTls::None,
+            from: "spot <spot@example.org>".parse().unwrap(),
+            to: "a@example.org".parse().unwrap(),
+            login: Some(("spot".into(), Secret::new("s3cret"))),
+        }));
+        assert_eq!(mail.send(&vanished()).await, Ok(()));
+        let said = heard.await.unwrap();
+        assert!(!said.starts_with("EHLO ["), "a machine without a name: {said}");
+        for line in [
+            "MAIL FROM:<spot@example.org>",
+            "RCPT TO:<a@example.org>",
+            "Subject: home: host3 vanished",
+            "MIME-Version: 1.0",
+            "Message-ID: <",
+            "@example.org>\n",
+            "AUTH PLAIN AHNwb3QAczNjcmV0",
+        ] {
+            assert!(said.contains(line), "{line} is missing in {said}");
+        }
+    });
+}
+
+#[test]
+fn no_mail_is_sent_without_tls_if_tls_is_required() {
+    in_time(async {
+        let (port, heard) = mail_server().await;
+        let mail = Provider::Mail(Box::new(Mail {
+            server: "127.0.0.1".into(),
+            port,
+            tls: MailTls::StartTls,
+            from: "spot@example.org".parse().unwrap(),
+            to: "a@example.org".parse().unwrap(),
+            login: None,
+        }));
+        assert!(mail.send(&vanished()).await.is_err());
+        assert!(!heard.await.unwrap().contains("MAIL FROM"));
+    });
+}
+
+#[test]
+fn no_token_is_shown() {
+    assert_eq!(format!("{:?}", Secret::new("s3cret")), "Secret(not shown)");
+}
+
+#[test]
+fn only_hosts_that_are_being_woken_are_reported_as_waking() {
+    let rescued = |wake: Value| {
+        let mut status = missing(0, "resting");
+        let why = "the cluster has too few votes";
+        let reason = json!({ "code": "rescue", "sentence": why, "until": null });
+        status.hosts[0].reasons = vec![serde_json::from_value(reason).unwrap()];
+        status.hosts[0].wake = serde_json::from_value(wake).unwrap();
+        spot_service::alerts::alerts(&status, status.at).len()
+    };
+    assert_eq!(rescued(Value::Null), 0, "frozen, or without an address");
+    let calls = json!({
+        "since": at(0), "volleys": 1, "last_volley": null, "until": null, "usual_seconds": null
+    });
+    assert_eq!(rescued(calls), 1);
+}
+
+#[test]
+fn a_repeated_request_counts_as_not_yet_followed() {
+    let told = "host3 did not take its last power-off; the next try waits";
+    let ignores = |minute: i64| {
+        let mut status = missing(60 * minute, "awake");
+        status.holds = vec![hold("stop_failing", "host3", told)];
+        status
+    };
+    let asked = |minute: i64| missing(60 * minute, "leaving");
+    let night = (0..10).map(ignores).chain((10..20).map(asked)).chain((20..30).map(ignores));
+    let lines = told_of(night);
+    assert_eq!(lines.len(), 1, "{lines:?}");
+}
+
+fn told_of(story: impl IntoIterator<Item = Status>) -> Vec<String> {
+    describe(&mut outbox(Severity::Remark), story)
+}
+
+/// A host that `spot` may power off, with one reason from the start until `until`.
+fn on_for(minute: i64, code: &str, until: Timestamp) -> Status {
+    let mut status = missing(60 * minute, "awake");
+    let reason = json!({ "code": code, "sentence": "why", "since": at(0), "until": until });
+    let host = &mut status.hosts[0];
+    host.reasons = vec![serde_json::from_value(reason).unwrap()];
+    (host.tier, host.proven) = (Some(spot_model::Tier::High), true);
+    status
+}
+
+#[test]
+fn a_lease_is_announced_once_half_an_hour_before_it_ends() {
+    let day = |code| (0..180).map(move |minute| on_for(minute, code, at(3 * 3_600)));
+    let lines = told_of(day("lease_awake"));
+    assert_eq!(lines.len(), 1, "{lines:?}");
+    assert!(lines[0].starts_with(&(150 * 60).to_string()), "{lines:?}");
+    let warnings = |code| describe(&mut outbox(Severity::Warning), day(code)).len();
+    assert_eq!(warnings("lease_awake"), 0, "its holder knows the end, and no guest is stopped");
+    assert_eq!(warnings("by_hand"), 1);
+}
+
+#[test]
+fn no_power_off_is_announced_that_will_not_happen() {
+    let sent = |change: fn(&mut Status)| {
+        told_of((0..30).map(|minute| {
+            let mut status = on_for(minute, "notice", at(1_800));
+            change(&mut status);
+            status
+        }))
+        .len()
+    };
+    assert_eq!(sent(|_| ()), 1);
+    assert_eq!(sent(|status| status.hosts[0].frozen = true), 0);
+    assert_eq!(sent(|status| status.hosts[0].draining = true), 0);
+    assert_eq!(sent(|status| status.hosts[0].proven = false), 0);
+    assert_eq!(sent(|status| status.mode = spot_messages::ModeCode::DryRun), 0);
+    let found_later = |status: &mut Status| {
+        let pool = json!({ "code": "pool", "sentence": "why", "until": null });
+        if status.at > at(0) {
+            status.hosts[0].reasons.push(serde_json::from_value(pool).unwrap());
+        }
+    };
+    assert_eq!(sent(found_later), 0);
+}
+
+#[test]
+fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
+    use spot_planner::status::ModeCode::{Act, DryRun};
+    for (standalone, mode, offers) in [(true, Act, 1), (false, Act, 0), (true, DryRun, 0)] {
+        let mut outbox = outbox(Severity::Warning);
+        let notices = [0, 90].map(|seconds| {
+            let mut status =
+                Status { standalone, mode: mode.clone(), ..missing(seconds, "missing") };
+            status.hosts[0].node = Some("host3".into());
+            due_notices(&mut outbox, &status)
+        });
+        assert_eq!(notices[1][0].offers.len(), offers, "{standalone} {mode}");
+    }
+}
+
+#[test]
+fn a_link_is_a_button_in_ntfy_and_a_line_elsewhere() {
+    let offer = |number: u8| HourOffer {
+        host: format!("host{number}").as_str().into(),
+        goes_off: Some(at(600)),
+        link: Some(Secret::new(format!("https://spot.example.org/hour/key{number}"))),
+    };
+    let notice = Notice { offers: (1..=4).map(offer).collect(), ..vanished() };
+    let first = "Keep host1 on for another hour: https://spot.example.org/hour/key1";
+    assert!(providers::fill_template("{text}", &notice).contains(first));
+    assert!(!format!("{notice:?}").contains("key1"));
+    in_time(async {
+        let (url, heard) = server(&[200]).await;
+        let (server, topic) = (Secret::new(url), Secret::new("home"));
+        assert_eq!(Provider::Ntfy { server, topic, token: None }.send(&notice).await, Ok(()));
+        let (_, body) = heard.await.unwrap().remove(0);
+        let action = json!({ "action": "http", "label": "Keep host3 on for another hour",
+            "url": "https://spot.example.org/hour/key3", "method": "POST", "clear": true });
+        assert_eq!(body["actions"].as_array().unwrap()[2..], [action]);
+        let message = body["message"].as_str().unwrap();
+        assert!(message.ends_with("/hour/key4") && !message.contains("key3"), "{message}");
+    });
+}

@@ -1,0 +1,448 @@
+//! The web page: the state of the cluster, the reasons, what is in progress and what comes next.
+//!
+//! The service serves it on its single thread, from the status of the last turn and the journal.
+//! All HTML and SVG is rendered here; without JavaScript only live updates are missing. The page
+//! loads nothing from other servers, and its headers forbid the browser to do so.
+//!
+//! All requests are untrusted. Connections, sizes and times are limited, and the templates escape
+//! names. Requests under a foreign host name are refused, because a foreign site could read the
+//! page through its visitors (DNS rebinding). Every action needs the owner's password,
+//! a token of the API, or the key in the link of a notification.
+
+mod actions;
+mod another_hour;
+mod api;
+mod assets;
+mod auth;
+mod buttons;
+mod card;
+mod door_route;
+mod doors;
+mod energy;
+mod events;
+mod forward;
+mod headline;
+mod history;
+mod hooks;
+mod host;
+mod login;
+mod metrics;
+mod monitors;
+mod now;
+mod overview;
+mod page;
+mod probe;
+mod socket;
+mod successor;
+mod tables;
+mod timeline;
+mod under_way;
+mod week;
+
+use std::net::{IpAddr, SocketAddr};
+use std::sync::{Arc, Mutex, MutexGuard, OnceLock};
+use std::time::Duration;
+
+pub use api::{Api, ApiToken, ApiTokens, ValueParsers};
+use auth::{Authenticator, LoginRefusal, Session};
+use axum::Router;
+use axum::extract::{DefaultBodyLimit, FromRequestParts, Request, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
+use axum::middleware::{self, Next};
+use axum::response::{IntoResponse, Response};
+use axum::routing::{get, post};
+pub use doors::Doors;
+pub use forward::listen as listen_at_doors;
+pub use hooks::PushHook;
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
+pub use metrics::{CountersFn, ProcessCounters};
+pub use socket::{bind, bind_when_available};
+use spot_backend::Secret;
+use spot_messages::{advice, phrase};
+use spot_planner::status::week::Week;
+use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
+use spot_service::{HistorySearch, SearchResults, Submission};
+use tokio::io::{AsyncRead, AsyncWrite};
+use tokio::sync::{Semaphore, mpsc, watch};
+
+/// The time limit of an answer; requests to `spot` wait for a turn.
+const ANSWER_WITHIN: Duration = Duration::from_secs(60);
+/// The size limit of forms; a push has a limit of its own.
+const FORM_BYTES: usize = 16 * 1024;
+/// How many open pages get live updates.
+const FOLLOWERS: usize = 32;
+/// How many requests at doors wait at once; further ones get their answer at once. One client alone
+/// cannot wait so often that the page is closed to everybody behind the same proxy.
+const WAITERS: usize = 32;
+/// How many journal reads run at once; further ones wait without using a thread.
+const READS: usize = 2;
+
+/// Searches past entries. It may take long, so it never runs on the service's own thread.
+pub type SearchFn =
+    Arc<dyn Fn(&HistorySearch) -> Result<SearchResults, ServiceTrouble> + Send + Sync>;
+/// Reads what happened since an instant; likewise.
+pub type PastFn = Arc<dyn Fn(Timestamp) -> Result<ClusterHistory, ServiceTrouble> + Send + Sync>;
+
+/// The data that the page gets from the service.
+#[derive(Clone)]
+pub struct ServiceFeed {
+    pub mailbox: mpsc::Sender<Submission>,
+    pub published: watch::Receiver<Arc<Published>>,
+    pub search: SearchFn,
+    pub past: PastFn,
+    /// Metrics that are not part of the status.
+    pub counting: CountersFn,
+}
+
+/// The page's settings.
+#[derive(Clone, Debug)]
+pub struct WebSettings {
+    /// Without a password the page is read-only.
+    pub password: Option<Secret>,
+    /// Host names under which the page may be called, beside addresses and names without a dot.
+    pub names: Vec<String>,
+    /// The whole page requires a login.
+    pub private: bool,
+    /// Reverse proxies whose `X-Forwarded-For` is trusted.
+    pub proxies: Vec<IpAddr>,
+    /// The time zone for all times on the page.
+    pub zone: TimeZone,
+}
+
+/// The page, shared by all its connections.
+#[derive(Clone)]
+pub struct Web(Arc<WebState>);
+
+struct WebState {
+    feed: ServiceFeed,
+    settings: WebSettings,
+    guard: Mutex<Authenticator>,
+    /// Failed attempts of scripts are counted separately. A metrics client with an old password
+    /// must not lock the owner out, and one with the right password must not reset the count of
+    /// failed logins.
+    bearers: Mutex<Authenticator>,
+    /// The history as it was read for the last status.
+    past: Mutex<Option<(Timestamp, Arc<ClusterHistory>)>>,
+    /// Slots for pages with live updates.
+    followers: Arc<Semaphore>,
+    /// Slots for requests that wait at a door.
+    waiters: Arc<Semaphore>,
+    /// The same for the API, so that doors and scripts cannot keep each other out.
+    api_waiters: Arc<Semaphore>,
+    clients: socket::ClientLimits,
+    /// Slots for journal reads.
+    reads: Arc<Semaphore>,
+    pushes: OnceLock<PushHook>,
+    doors: OnceLock<Doors>,
+    api: OnceLock<Api>,
+    watch: monitors::HealthTracker,
+    /// Set by a reload: the page that answers instead, if there still is one.
+    successor: OnceLock<Option<Web>>,
+}
+
+/// The address of a connection's client.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct PeerAddress(pub IpAddr);
+
+/// The headers of a client that may read. Scripts have no session: if the page is private, they
+/// send the password or an API token with every request.
+struct ReadAccess(HeaderMap);
+
+impl FromRequestParts<Web> for ReadAccess {
+    type Rejection = Response;
+
+    async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ReadAccess, Response> {
+        let from = parts.extensions.get::<PeerAddress>();
+        let checked = match from {
+            _ if web.may_read(&parts.headers) => BearerCheck::Right,
+            Some(PeerAddress(from)) => web.check_bearer(&parts.headers, *from),
+            None => BearerCheck::Missing,
+        };
+        Err(match checked {
+            BearerCheck::Right => return Ok(ReadAccess(parts.headers.clone())),
+            BearerCheck::Missing => auth::unauthorised(phrase!(PAGE, "bearer/missing") + "\n"),
+            BearerCheck::Wrong => auth::unauthorised(phrase!(PAGE, "bearer/wrong") + "\n"),
+            BearerCheck::Waits(from, wait) => locked_out(from, wait),
+        })
+    }
+}
+
+/// What the bearer of a monitor's request is worth.
+enum BearerCheck {
+    Right,
+    Missing,
+    Wrong,
+    /// This address has given too many wrong ones, so none is checked for this long.
+    Waits(IpAddr, Duration),
+}
+
+fn locked_out(from: IpAddr, wait: Duration) -> Response {
+    let seconds = wait.as_secs() + 1;
+    let (sentence, remedy) = advice!(PAGE, "bearer/wait", from, seconds);
+    let later = [(header::RETRY_AFTER, seconds.to_string())];
+    (StatusCode::TOO_MANY_REQUESTS, later, format!("{sentence}; {remedy}\n")).into_response()
+}
+
+impl Web {
+    pub fn new(feed: ServiceFeed, settings: WebSettings) -> Web {
+        let followers = Arc::new(Semaphore::new(FOLLOWERS));
+        Web(Arc::new(WebState {
+            feed,
+            settings,
+            guard: Mutex::default(),
+            bearers: Mutex::default(),
+            past: Mutex::default(),
+            followers,
+            waiters: Arc::new(Semaphore::new(WAITERS)),
+            api_waiters: Arc::new(Semaphore::new(WAITERS)),
+            clients: socket::ClientLimits::default(),
+            reads: Arc::new(Semaphore::new(READS)),
+            pushes: OnceLock::new(),
+            doors: OnceLock::new(),
+            api: OnceLock::new(),
+            watch: monitors::HealthTracker::default(),
+            successor: OnceLock::new(),
+        }))
+    }
+
+    /// Adds the webhook for pushes to the policies' repository.
+    pub fn with_push_hook(self, pushes: PushHook) -> Web {
+        // If a webhook is set already, it stays.
+        let _named = self.0.pushes.set(pushes);
+        self
+    }
+
+    /// Adds the doors of `spot.yaml`.
+    pub fn with_doors(self, doors: Doors) -> Web {
+        let _named = self.0.doors.set(doors);
+        self
+    }
+
+    /// Opens `/api/v1` to its tokens.
+    pub fn with_api(self, api: Api) -> Web {
+        let _named = self.0.api.set(api);
+        self
+    }
+
+    fn doors(&self) -> Option<&Doors> {
+        self.0.doors.get()
+    }
+
+    fn pushes(&self) -> Option<&PushHook> {
+        self.0.pushes.get()
+    }
+
+    /// Serves browsers until dropped. Each connection has its own task and cannot delay a turn.
+    pub async fn serve(self, listener: tokio::net::TcpListener) {
+        let mut publications = self.0.feed.published.clone();
+        let watch = async {
+            while publications.changed().await.is_ok() {
+                self.0.watch.update(&publications.borrow_and_update().status);
+            }
+        };
+        tokio::join!(watch, socket::serve(listener, &self));
+    }
+
+    /// Serves one browser over an existing connection.
+    pub async fn serve_connection(
+        self,
+        line: impl AsyncRead + AsyncWrite + Unpin + 'static,
+        from: IpAddr,
+    ) {
+        socket::serve_connection(line, self.router(), from).await;
+    }
+
+    /// The status of the last turn.
+    fn published(&self) -> Arc<Published> {
+        self.0.feed.published.borrow().clone()
+    }
+
+    /// The time of the last turn, in the zone of the policies.
+    fn local_now(&self) -> Zoned {
+        let published = self.published();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
+        published.status.at.to_zoned(zone.unwrap_or(&self.0.settings.zone).clone())
+    }
+
+    /// The history of the week before `at`, read once for each status.
+    async fn past(&self, at: Timestamp) -> Result<Arc<ClusterHistory>, ServiceTrouble> {
+        let kept = || self.0.past.lock().expect("no code panics while it holds the past");
+        if let Some((known, past)) = &*kept()
+            && *known == at
+        {
+            return Ok(past.clone());
+        }
+        let read = self.0.feed.past.clone();
+        let from = Week::journal_since(at);
+        let past = Arc::new(self.on_thread(move || read(from)).await?);
+        *kept() = Some((at, past.clone()));
+        Ok(past)
+    }
+
+    async fn search(&self, wanted: HistorySearch) -> Result<SearchResults, ServiceTrouble> {
+        let search = self.0.feed.search.clone();
+        self.on_thread(move || search(&wanted)).await
+    }
+
+    /// Reads the disk on another thread, because the service's own thread must never wait for a
+    /// page.
+    async fn on_thread<T: Send + 'static>(
+        &self,
+        read: impl FnOnce() -> Result<T, ServiceTrouble> + Send + 'static,
+    ) -> Result<T, ServiceTrouble> {
+        let place = self.0.reads.clone().acquire_owned().await.expect("it is never closed");
+        let reading = tokio::task::spawn_blocking(move || {
+            // Held until the read ends, even if the request was cancelled.
+            let _place = place;
+            read()
+        });
+        reading.await.expect("reading the journal does not panic")
+    }
+
+    fn guard(&self) -> MutexGuard<'_, Authenticator> {
+        self.0.guard.lock().expect("no code panics while it holds the guard")
+    }
+
+    /// The session of a logged-in user.
+    fn session(&self, headers: &HeaderMap) -> Option<Session> {
+        self.0.settings.password.as_ref()?;
+        self.guard().session(headers, auth::now())
+    }
+
+    fn may_read(&self, headers: &HeaderMap) -> bool {
+        !self.0.settings.private || self.session(headers).is_some()
+    }
+
+    fn check_bearer(&self, headers: &HeaderMap, from: IpAddr) -> BearerCheck {
+        let Some(given) = auth::bearer(headers) else { return BearerCheck::Missing };
+        if self.0.api.get().is_some_and(|api| api.tokens.find(given).is_some()) {
+            return BearerCheck::Right;
+        }
+        let Some(password) = &self.0.settings.password else { return BearerCheck::Wrong };
+        let mut bearers = self.0.bearers.lock().expect("no code panics while it holds the guard");
+        match bearers.check_login(password, given, from, auth::now()) {
+            Ok(()) => BearerCheck::Right,
+            Err(LoginRefusal::Waits(wait)) => BearerCheck::Waits(from, wait),
+            Err(LoginRefusal::Wrong) => {
+                tracing::warn!("{}", phrase!(PAGE, "bearer/logged", from));
+                BearerCheck::Wrong
+            }
+        }
+    }
+
+    fn router(&self) -> Router {
+        // Policy pushes and metrics have their own authentication, so they also work if the page is
+        // read-only.
+        let pushed = DefaultBodyLimit::max(hooks::PUSH_BYTES);
+        Router::new()
+            .route("/", get(overview::page))
+            .route("/events", get(events::follow))
+            .route("/metrics", get(metrics::metrics))
+            .route("/hooks/policies", post(hooks::policies).layer(pushed))
+            .route("/host/{name}", get(host::page))
+            .route("/undertaking/{id}", get(history::undertaking))
+            .route("/week", get(week::page))
+            .route("/history", get(history::page))
+            .merge(actions::routes())
+            .merge(another_hour::routes())
+            .merge(login::routes())
+            .merge(monitors::routes())
+            .merge(assets::routes())
+            .fallback(page::unknown)
+            .layer(DefaultBodyLimit::max(FORM_BYTES))
+            .layer(middleware::from_fn_with_state(self.clone(), only_by_our_name))
+            .layer(middleware::from_fn(in_time))
+            // The API has its own tokens, so any host name will do, and it may wait long.
+            .merge(api::routes())
+            .layer(middleware::from_fn(strictly))
+            // Doors have their own tokens, are called under foreign host names, and may wait long.
+            .route("/door/{name}", get(door_route::handle).post(door_route::handle))
+            .layer(middleware::from_fn_with_state(self.clone(), resolve_client))
+            .layer(middleware::from_fn_with_state(self.clone(), successor::hand_on))
+            .with_state(self.clone())
+    }
+}
+
+/// Security headers for every answer: the browser may only display it.
+async fn strictly(request: Request, next: Next) -> Response {
+    const HEADERS: [(HeaderName, &str); 6] = [
+        (
+            header::CONTENT_SECURITY_POLICY,
+            "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self' data:; \
+             connect-src 'self'; manifest-src 'self'; form-action 'self'; \
+             frame-ancestors 'none'; base-uri 'none'",
+        ),
+        (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+        (header::X_FRAME_OPTIONS, "DENY"),
+        // `no-referrer` would also remove the origin from forms, which is checked.
+        (header::REFERRER_POLICY, "same-origin"),
+        (HeaderName::from_static("cross-origin-opener-policy"), "same-origin"),
+        (HeaderName::from_static("cross-origin-resource-policy"), "same-origin"),
+    ];
+    let mut response = next.run(request).await;
+    let headers = response.headers_mut();
+    for (name, value) in HEADERS {
+        headers.insert(name, HeaderValue::from_static(value));
+    }
+    headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+    response
+}
+
+/// Cancels slow answers. The endless event stream is not affected, because its answer starts at
+/// once.
+async fn in_time(request: Request, next: Next) -> Response {
+    match tokio::time::timeout(ANSWER_WITHIN, next.run(request)).await {
+        Ok(response) => response,
+        Err(_late) => (StatusCode::SERVICE_UNAVAILABLE, "too slow; try again\n").into_response(),
+    }
+}
+
+/// Behind a trusted proxy the client is the one that the proxy names: its failed logins and its
+/// requests count apart from those of others.
+async fn resolve_client(State(web): State<Web>, mut request: Request, next: Next) -> Response {
+    let proxies = &web.0.settings.proxies;
+    let from = request.extensions().get::<PeerAddress>().map(|PeerAddress(from)| *from);
+    let Some(proxy) = from.filter(|from| auth::trusted(proxies, *from)) else {
+        return next.run(request).await;
+    };
+    let client = auth::forwarded_client(request.headers(), proxy, proxies).unwrap_or(proxy);
+    let Some(_slot) = web.0.clients.admit(client) else {
+        let later = [(header::RETRY_AFTER, "5"), (header::CONNECTION, "close")];
+        let sentence = "too many requests of yours are under way; try again\n";
+        return (StatusCode::SERVICE_UNAVAILABLE, later, sentence).into_response();
+    };
+    request.extensions_mut().insert(PeerAddress(client));
+    next.run(request).await
+}
+
+/// Refuses foreign host names that resolve to this address: such a site could read the page through
+/// its visitors' browsers (DNS rebinding). Signed pushes, and monitors with the password, are
+/// exempt. No other property distinguishes a script from a browser: over plain HTTP a browser need
+/// not send its origin, and it may run on this machine.
+async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) -> Response {
+    let host = request.headers().get(header::HOST).and_then(|value| value.to_str().ok());
+    let path = request.uri().path();
+    if host.is_some_and(|host| auth::is_own_host(host, &web.0.settings.names))
+        || path == "/hooks/policies"
+    {
+        return next.run(request).await;
+    }
+    let monitor = path == "/metrics" || monitors::serves(path);
+    let from = request.extensions().get::<PeerAddress>().filter(|_| monitor);
+    let checked = from.map(|PeerAddress(from)| web.check_bearer(request.headers(), *from));
+    match checked {
+        Some(BearerCheck::Right) => next.run(request).await,
+        Some(BearerCheck::Waits(from, wait)) => locked_out(from, wait),
+        Some(BearerCheck::Missing | BearerCheck::Wrong) | None => page::unknown_host_name(host),
+    }
+}
+
+/// The URL of an address, for the log.
+pub fn url_of(address: SocketAddr) -> String {
+    format!("http://{address}/")
+}
+
+#[cfg(test)]
+mod tests;

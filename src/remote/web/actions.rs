@@ -1,0 +1,518 @@
+//! Actions on a host or a guest: a page with the effects, and the button that confirms them.
+//!
+//! The button is only on the page that shows the plan, so no action happens without it. The
+//! request goes into the same mailbox as those of the command line.
+//!
+//! **Does not know:** whether a request is possible; the plan and the safety check decide.
+
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{Form, Path, Query, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::get;
+use jiff::Timestamp;
+use maud::{Markup, html};
+use serde::Deserialize;
+use spot_messages::{BlockCode, advice, phrase};
+use spot_model::{HostName, Vmid};
+use spot_planner::status::{
+    BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
+    ServiceTrouble, plain,
+};
+use spot_service::{Command, CommandReply, GuestRef, Submission};
+use tokio::sync::mpsc::error::TrySendError;
+use tokio::sync::oneshot;
+
+use super::auth::{Session, is_same_origin};
+use super::buttons::{HostAction, address, encoded, start_guest};
+use super::page::{PageContext, host_path, refusal, refusal_with};
+use super::{Web, login};
+
+/// Longer than a request may wait for its turn.
+const TURN_WITHIN: Duration = Duration::from_secs(40);
+/// How often the preview is repeated while `spot` still has to read the configuration of guests.
+const READINGS: usize = 2;
+/// The durations offered, in hours.
+const HOURS: [(&str, &str); 6] =
+    [("1", "1 h"), ("2", "2 h"), ("4", "4 h"), ("8", "8 h"), ("24", "1 day"), ("72", "3 days")];
+
+impl HostAction {
+    fn ask(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
+        let host = host.clone();
+        let (for_seconds, because) = (given.seconds(), given.because());
+        match self {
+            // Starting a refused door anyway starts only the door's guest or host, for as long as
+            // one request would have kept it on.
+            HostAction::Up if let Some(door) = given.door(ctx) => Command::Up {
+                hosts: door.guest.is_none().then_some(host).into_iter().collect(),
+                guest: door.guest.map(Into::into),
+                from: None,
+                until: None,
+                for_seconds: Some(door.idle_seconds),
+                because: because.or_else(|| Some(format!("door {}", door.name))),
+                alone: true,
+            },
+            HostAction::Up => given.lease(ctx, vec![host], None),
+            HostAction::Down => {
+                Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: false }
+            }
+            HostAction::Drain => Command::Drain { host, leave_others: false },
+            HostAction::Undrain => Command::Undrain { host },
+            HostAction::Release => Command::Release { host },
+            HostAction::TestWake => Command::TestWake { host },
+            HostAction::Freeze => Command::Freeze { host },
+            HostAction::Unfreeze => Command::Unfreeze { host },
+            HostAction::Undo => Command::Undo { host },
+        }
+    }
+}
+
+/// What an address asks for.
+enum Action {
+    Host(HostAction, Box<HostView>),
+    Start(GuestRef),
+}
+
+impl Action {
+    fn command(&self, ctx: &PageContext<'_>, given: &ActionForm) -> Command {
+        match self {
+            Action::Host(want, host) => want.ask(ctx, &host.name, given),
+            Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
+        }
+    }
+
+    fn host(&self) -> Option<&HostView> {
+        match self {
+            Action::Host(_, host) => Some(host),
+            Action::Start(_) => None,
+        }
+    }
+}
+
+#[derive(Debug, Default, Deserialize)]
+struct ActionForm {
+    /// The CSRF token, which every form of the session repeats.
+    #[serde(default)]
+    form: String,
+    #[serde(default)]
+    hours: String,
+    /// When the lease begins, in the zone of the page; empty for now.
+    #[serde(default)]
+    from: String,
+    /// The beginning for which the effects were shown.
+    #[serde(default)]
+    shown_from: String,
+    #[serde(default)]
+    because: String,
+    /// The shown reasons of other people who need the host.
+    #[serde(default)]
+    others: String,
+    /// The refused door that is started anyway.
+    #[serde(default)]
+    door: String,
+}
+
+impl ActionForm {
+    fn seconds(&self) -> Option<u64> {
+        self.hours.parse().ok().map(|hours: u64| hours.saturating_mul(3600))
+    }
+
+    fn because(&self) -> Option<String> {
+        (!self.because.trim().is_empty()).then(|| self.because.clone())
+    }
+
+    fn lease(
+        &self,
+        ctx: &PageContext<'_>,
+        hosts: Vec<HostName>,
+        guest: Option<GuestRef>,
+    ) -> Command {
+        let (from, for_seconds, because) = (self.begins(ctx), self.seconds(), self.because());
+        Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
+    }
+
+    fn begins(&self, ctx: &PageContext<'_>) -> Option<Timestamp> {
+        ctx.local.zone.to_timestamp(self.from.parse().ok()?).ok()
+    }
+
+    /// Refuses a start time that is not a valid future time, so that it is not taken for "now".
+    fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
+        let later = self.begins(ctx).is_some_and(|at| at > ctx.status().at);
+        let (why, so) = advice!(PAGE, "mistimed");
+        (!self.from.is_empty() && !later).then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
+    }
+
+    fn door<'s>(&self, ctx: &'s PageContext<'_>) -> Option<&'s DoorView> {
+        ctx.status().doors.iter().find(|door| door.name == self.door)
+    }
+}
+
+pub(super) fn routes() -> Router<Web> {
+    Router::new().route("/ask/{want}/{host}", get(show).post(ask)).route("/ask/guest", get(typed))
+}
+
+#[derive(Deserialize)]
+struct TypedGuest {
+    #[serde(default)]
+    name: String,
+}
+
+/// A form cannot put what was typed into a path by itself.
+async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
+    match name.trim() {
+        "" => Redirect::to("/"),
+        name => Redirect::to(&start_guest(name)),
+    }
+}
+
+/// The main button of a host, or why it has none. Without a login it leads to the login first.
+pub(super) fn switch(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    // The reason on the card of an always-on host says so already.
+    let fixed = host.tier.is_none().then_some("not managed");
+    let first = HostAction::primary(ctx.status(), host)
+        .map(|want| (want, want.label_and_description(host)));
+    html! {
+        @if let Some((want, (title, meaning))) = first.filter(|_| ctx.offers_actions()) {
+            a.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
+                (title) span.unseen { " " (plain(host.name.as_str())) }
+            }
+        } @else if let Some(fixed) = fixed { span.fixed { (fixed) } }
+    }
+}
+
+/// What was asked of a host and is not done, or no longer.
+pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let its = || ctx.status().commands.iter().flatten().filter(|one| one.host == host.name);
+    let matters = |one: &&CommandView| match one.state {
+        CommandState::Done => false,
+        // The command that replaced it says what happens now.
+        CommandState::Cancelled => !its().any(|other| other.since > one.since),
+        CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
+    };
+    let shown = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
+    let all: Vec<&CommandView> = its().filter(matters).collect();
+    html! {
+        @if !all.is_empty() {
+            ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {
+                @for one in all {
+                    li.move {
+                        // The card shows a block by itself, with its remedy.
+                        @let held = one.hold.iter().any(shown);
+                        p {
+                            @if held { (phrase!(PAGE, "waits")) } @else { (ctx.words(&one.sentence)) }
+                            span.dim {
+                                @if let Some(by) = &one.by { " · " (plain(by)) }
+                                " · " (ctx.when(one.since))
+                            }
+                        }
+                        @let ended = one.state == CommandState::Cancelled;
+                        @if !held && !ended && !one.remedy.is_empty() {
+                            p.remedy { "→ " (ctx.text(&one.remedy)) }
+                        }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The actions on a host beside its main button, with descriptions.
+pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let main = HostAction::primary(ctx.status(), host);
+    let fitting = HostAction::all().filter(|want| want.applies_to(host) && Some(*want) != main);
+    let fitting: Vec<HostAction> = fitting.filter(|_| ctx.offers_actions()).collect();
+    html! {
+        section.card id="actions" data-live aria-labelledby="actions-title" {
+            h2 id="actions-title" { "What else you can do" }
+            @if fitting.is_empty() { p.empty { "Nothing here." } }
+            ul.actions {
+                @for want in fitting {
+                    @let (title, meaning) = want.label_and_description(host);
+                    li {
+                        a.button href=(address(want, host)) {
+                            (title) span.unseen { " " (plain(host.name.as_str())) }
+                        }
+                        span.dim { (meaning) }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The action in a URL, if it and its host exist. The service judges the name of a guest.
+fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
+    if want == "guest" {
+        let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
+        return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
+    }
+    let want = HostAction::all().find(|one| one.url_name() == want)?;
+    let host = ctx.status().hosts.iter().find(|one| one.name.as_str() == host)?;
+    Some(Action::Host(want, Box::new(host.clone())))
+}
+
+pub(super) fn nothing_there() -> Response {
+    let (why, so) = advice!(PAGE, "nothing_there");
+    refusal(StatusCode::NOT_FOUND, &why, &so)
+}
+
+async fn show(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path((want, host)): Path<(String, String)>,
+    Query(given): Query<ActionForm>,
+) -> Response {
+    let ctx = PageContext::new(&web, &headers);
+    let Some(session) = &ctx.session else { return unknown_asker(&web) };
+    let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&ctx) {
+        return refused;
+    }
+    let shown = preview(&web, action.command(&ctx, &given), &session.by).await;
+    confirmation(&ctx, session, &action, &given, &shown)
+}
+
+async fn ask(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path((want, host)): Path<(String, String)>,
+    Form(given): Form<ActionForm>,
+) -> Response {
+    let ctx = PageContext::new(&web, &headers);
+    let Some(session) = &ctx.session else { return unknown_asker(&web) };
+    if !is_same_origin(&headers) || !session.has_token(&given.form) {
+        return login::invalid_form();
+    }
+    let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
+    if let Some(refused) = given.mistimed(&ctx) {
+        return refused;
+    }
+    let ask = action.command(&ctx, &given);
+    // The button confirms the effect only on the people and for the time listed beside it.
+    let shown = preview(&web, ask.clone(), &session.by).await;
+    let others = others(&shown);
+    if !others.is_empty() && others != given.others || given.from != given.shown_from {
+        return confirmation(&ctx, session, &action, &given, &shown);
+    }
+    let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
+    match put(&web, alone.unwrap_or(ask), &session.by).await {
+        // The host's page now shows the result: lease, reasons, what is blocked.
+        Ok(CommandReply::Accepted { .. }) => {
+            let path = action.host().map_or_else(|| "/".to_owned(), |host| host_path(&host.name));
+            Redirect::to(&path).into_response()
+        }
+        Ok(CommandReply::Refused { sentence, remedy }) => {
+            refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
+        }
+        Ok(CommandReply::Confirm { sentence }) => {
+            let (why, so) = advice!(PAGE, "confirm", question = ctx.localise(&sentence));
+            refusal(StatusCode::CONFLICT, &why, &so)
+        }
+        Ok(CommandReply::Preview { .. }) => {
+            refusal(StatusCode::CONFLICT, &phrase!(PAGE, "undone"), "")
+        }
+        Err(trouble) => {
+            refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
+        }
+    }
+}
+
+pub(super) fn unknown_asker(web: &Web) -> Response {
+    match web.0.settings.password {
+        Some(_) => login::login_required(Some(&phrase!(PAGE, "log_in"))),
+        None => login::read_only(),
+    }
+}
+
+/// Previews the effects. `spot` reads missing guest configurations before the next preview.
+async fn preview(web: &Web, of: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
+    let ask = Command::Preview { of: Box::new(of) };
+    let unread = |shown: &Result<CommandReply, ServiceTrouble>| match shown {
+        Ok(CommandReply::Preview { effects, .. }) => effects.iter().any(CommandPreview::unknown),
+        _ => false,
+    };
+    let mut shown = put(web, ask.clone(), by).await;
+    for _ in 0..READINGS {
+        if !unread(&shown) {
+            break;
+        }
+        shown = put(web, ask.clone(), by).await;
+    }
+    shown
+}
+
+/// Sends a request to the service and waits for the answer.
+pub(super) async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandReply, ServiceTrouble> {
+    let trouble = |(sentence, remedy)| ServiceTrouble { sentence, remedy };
+    let (answer, answered) = oneshot::channel();
+    // The page with the button was the confirmation.
+    let asking =
+        Submission { command: ask, by: by.to_owned(), confirmed: true, reply_to: Some(answer) };
+    match web.0.feed.mailbox.try_send(asking) {
+        Ok(()) => {}
+        Err(TrySendError::Closed(_)) => return Err(trouble(advice!(PAGE, "stopping"))),
+        Err(TrySendError::Full(_)) => return Err(trouble(advice!(PAGE, "too_many"))),
+    }
+    match tokio::time::timeout(TURN_WITHIN, answered).await {
+        Ok(Ok(asked)) => Ok(asked),
+        Ok(Err(_dropped)) => Err(trouble(advice!(PAGE, "stopping"))),
+        Err(_late) => Err(trouble(advice!(PAGE, "busy"))),
+    }
+}
+
+/// The reasons of other people who need the host.
+fn others(shown: &Result<CommandReply, ServiceTrouble>) -> String {
+    match shown {
+        Ok(CommandReply::Preview { others, .. }) => others.join("; "),
+        _ => String::new(),
+    }
+}
+
+/// The effects, and the button that confirms them.
+fn confirmation(
+    ctx: &PageContext<'_>,
+    session: &Session,
+    asked: &Action,
+    given: &ActionForm,
+    shown: &Result<CommandReply, ServiceTrouble>,
+) -> Response {
+    let want = match asked {
+        Action::Host(want, _) => *want,
+        Action::Start(_) => HostAction::Up,
+    };
+    let host = asked.host();
+    let door = given.door(ctx).filter(|_| want == HostAction::Up && host.is_some());
+    let action = plain(&match (asked, door) {
+        (_, Some(door)) => phrase!(PAGE, "start/title", guest = door.name),
+        (Action::Start(GuestRef::Name(guest)), _) => phrase!(PAGE, "start/title", guest),
+        (Action::Start(GuestRef::Number(vmid)), _) => {
+            phrase!(PAGE, "start/title", guest = ctx.localise(&format!("guest {vmid}")))
+        }
+        (Action::Host(HostAction::Undo, host), _) => phrase!(PAGE, "undo/title", host = host.name),
+        (Action::Host(want, host), _) => {
+            format!("{} {}", want.label_and_description(host).0, host.name)
+        }
+    });
+    let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
+    let body = html! {
+        nav.crumbs aria-label="Where this is" {
+            a href="/" { "Overview" }
+            @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (plain(host.name.as_str())) } }
+        }
+        h1 { (action) "?" }
+        section.card.ask {
+            @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
+                p.note.warn { (ctx.words(why)) }
+            }
+            (what_happens(ctx, host, shown))
+            @if possible && ctx.status().mode == ModeCode::DryRun {
+                p.note.warn { (phrase!(PAGE, "dry/ask")) }
+            }
+            form.fields method="post" {
+                @let has_length = matches!(want, HostAction::Up | HostAction::Down);
+                @if possible && door.is_none() && has_length {
+                    (lengths(want, given))
+                }
+                @if door.is_none() && want == HostAction::Up { (later(given)) }
+                input type="hidden" name="door" value=(given.door);
+                input type="hidden" name="form" value=(session.form);
+                input type="hidden" name="hours" value=(given.hours);
+                input type="hidden" name="shown_from" value=(given.from);
+                input type="hidden" name="others" value=(others(shown));
+                @if possible && want == HostAction::Up {
+                    label for="because" { "Reason (optional)" }
+                    input id="because" name="because" type="text" maxlength="200" value=(given.because);
+                }
+                p.choice {
+                    button.primary type="submit" disabled[!possible && given.from.is_empty()] { (action) }
+                    a.button href="/" { "Cancel" }
+                }
+            }
+        }
+    };
+    ctx.draw(&action, "/ask", &body)
+}
+
+fn later(given: &ActionForm) -> Markup {
+    html! {
+        details.more open[!given.from.is_empty()] {
+            summary { "Begin later" }
+            label for="from" { "From " }
+            input id="from" name="from" type="datetime-local" value=(given.from);
+        }
+    }
+}
+
+/// Links, so that the effects are shown for the chosen duration before it is confirmed.
+fn lengths(want: HostAction, given: &ActionForm) -> Markup {
+    let usual = if want == HostAction::Up { "as usual" } else { "until its next window" };
+    let all = std::iter::once(("", usual)).chain(HOURS);
+    let from = match given.from.as_str() {
+        "" => String::new(),
+        from => format!("&from={}", encoded(from)),
+    };
+    html! {
+        p.label id="length" { "For how long" }
+        ul.lengths aria-labelledby="length" {
+            @for (hours, name) in all {
+                @let current = (hours == given.hours).then_some("true");
+                li { a href={ "?hours=" (hours) (from) } aria-current=[current] { (name) } }
+            }
+        }
+    }
+}
+
+fn what_happens(
+    ctx: &PageContext<'_>,
+    host: Option<&HostView>,
+    shown: &Result<CommandReply, ServiceTrouble>,
+) -> Markup {
+    let refused = |sentence: &str, remedy: Markup| {
+        html! { p.note.bad { strong { (ctx.words(sentence)) ". " } (remedy) } }
+    };
+    let (sentences, others, effects, plan) = match shown {
+        Ok(CommandReply::Preview { sentences, others, effects, plan }) => {
+            (sentences, others, effects, plan)
+        }
+        Ok(CommandReply::Refused { sentence, remedy }) => {
+            return refused(sentence, ctx.text(remedy));
+        }
+        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, ctx.words(remedy)),
+        Ok(CommandReply::Accepted { .. } | CommandReply::Confirm { .. }) => {
+            return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
+        }
+    };
+    let its = |hold: &&BlockView| match (&hold.host, host) {
+        (None, _) => true,
+        (Some(at), Some(host)) => *at == host.name,
+        // The service chooses the host of a guest, so what the start adds is shown.
+        (Some(_), None) => !ctx.status().holds.contains(hold),
+    };
+    let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
+    // Blocked actions are listed below with their remedies.
+    let effects =
+        effects.iter().flat_map(|it| it.of_guests().into_iter().chain(it.reasons.clone()));
+    let own = sentences.iter().filter(|one| !others.contains(one));
+    html! {
+        @for one in others { p.note.warn { (ctx.text(one)) } }
+        ul.plain {
+            @for sentence in own { li.move { (ctx.text(sentence)) } }
+            @for sentence in effects { li.move { (ctx.words(&sentence)) } }
+        }
+        @if !holds.is_empty() {
+            h3 { "Blocked for now" }
+            ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
+        }
+        @if !plan.moves.is_empty() {
+            details.more {
+                summary { "The next steps" }
+                ul.plain { @for one in &plan.moves { li.move {
+                    p { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) }
+                    @for request in &one.requests { p.small { (ctx.words(request)) } }
+                } } }
+            }
+        }
+    }
+}

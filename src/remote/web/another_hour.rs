@@ -1,0 +1,164 @@
+//! Another hour for a host: `/hour/KEY` of a notification, and the button on the host's card.
+//!
+//! The key in the link is all that it needs. A GET only shows the button, because mail programs and
+//! chats fetch the links in a message. No answer and no line of the log contains the key.
+
+use std::time::Duration;
+
+use axum::Router;
+use axum::extract::{Form, Path, State};
+use axum::http::{HeaderMap, StatusCode, header};
+use axum::response::{IntoResponse, Redirect, Response};
+use axum::routing::{get, post};
+use jiff::Timestamp;
+use maud::{Markup, html};
+use serde::Deserialize;
+use spot_messages::{Text, advice, phrase};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, plain};
+use spot_service::{Command, CommandReply, LinkKey};
+
+use super::auth::is_same_origin;
+use super::page::{PageContext, bare_page, host_path, refusal};
+use super::{Web, actions, login};
+
+/// A card has the button for this long before its host goes off.
+const OFFERED_BEFORE_SLEEP: Duration = Duration::from_hours(1);
+/// The query of the host's page after the button was pressed.
+const PRESSED: &str = "hour";
+
+pub(super) fn routes() -> Router<Web> {
+    Router::new()
+        .route("/hour/{key}", get(show_link).post(use_link))
+        .route("/host/{name}/hour", post(press_button))
+}
+
+async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
+    let published = web.published();
+    let link = published.links.valid(&LinkKey::given(key).digest(), published.status.at);
+    let Some(link) = link else { return spent() };
+    let (question, effect) = advice!(PAGE, "hour/question", host = link.host);
+    let body = html! {
+        section.card {
+            h1 { (plain(&question)) }
+            form.fields method="post" {
+                p { (effect) }
+                button.primary type="submit" { (advice!(PAGE, "hour").0) }
+            }
+        }
+    };
+    bare_page("spot", &body)
+}
+
+async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
+    let ctx = PageContext::new(&web, &HeaderMap::new());
+    let digest = LinkKey::given(key).digest();
+    let answer = if ctx.published.links.valid(&digest, ctx.status().at).is_some() {
+        let by = phrase!(PAGE, "hour/by");
+        match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, &by).await) {
+            // The further sentences name commands, which the visitor may not be able to give.
+            Ok(sentences) => {
+                let said = html! { @if let Some(first) = sentences.first() { (ctx.words(first)) } };
+                bare_page("spot", &html! { section.card { h1 { (said) } } })
+            }
+            Err(refused) => *refused,
+        }
+    } else {
+        spent()
+    };
+    // The web app of ntfy sends this from its own site, and reports a failure without this header.
+    ([(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*")], answer).into_response()
+}
+
+fn spent() -> Response {
+    let (sentence, remedy) = advice!(REPLIES, "hour/spent");
+    refusal(StatusCode::GONE, &sentence, &remedy)
+}
+
+/// The sentences of a command that was taken, or the page that says why it was not.
+fn accepted(
+    ctx: &PageContext<'_>,
+    reply: Result<CommandReply, ServiceTrouble>,
+) -> Result<Vec<Text>, Box<Response>> {
+    Err(Box::new(match reply {
+        Ok(CommandReply::Accepted { sentences, .. }) => return Ok(sentences),
+        Ok(CommandReply::Refused { sentence, remedy }) => {
+            refusal(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.localise(&remedy))
+        }
+        Ok(CommandReply::Confirm { .. } | CommandReply::Preview { .. }) => {
+            refusal(StatusCode::CONFLICT, &phrase!(PAGE, "undone"), "")
+        }
+        Err(trouble) => {
+            refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
+        }
+    }))
+}
+
+/// When the host goes off, if that is soon.
+fn goes_off_soon(status: &Status, host: &HostView) -> Option<Timestamp> {
+    let is_managed = status.mode == ModeCode::Act && host.switchable() && !host.draining;
+    let end = host.reasons_end().filter(|_| is_managed && host.state == StateCode::On)?;
+    (end <= status.at + OFFERED_BEFORE_SLEEP).then_some(end)
+}
+
+/// The button of a card, for a user who is logged in.
+pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let session = ctx.session.as_ref().filter(|_| goes_off_soon(ctx.status(), host).is_some());
+    let (label, meaning) = advice!(PAGE, "hour");
+    html! {
+        @if let Some(session) = session {
+            form.hour method="post" action={ (host_path(&host.name)) "/hour" } {
+                input type="hidden" name="form" value=(session.form);
+                button type="submit" title=(meaning) {
+                    (label) span.unseen { " for " (plain(host.name.as_str())) }
+                }
+            }
+        }
+    }
+}
+
+/// The answer to the button, on the host's page. It is read from the user's lease, so that a reload
+/// or an old address says nothing that is no longer true.
+pub(super) fn confirmation(ctx: &PageContext<'_>, host: &HostView, query: Option<&str>) -> Markup {
+    let session = ctx.session.as_ref().filter(|_| query == Some(PRESSED));
+    let leases = host.leases.iter().filter(|lease| lease.wants == Wants::On);
+    let own = leases.filter(|lease| session.is_some_and(|session| session.by == lease.by));
+    html! {
+        div.notes id="confirmed" data-live {
+            @if let Some(until) = own.filter_map(|lease| lease.until).max() {
+                p.note.good role="status" {
+                    (ctx.words(&phrase!(PAGE, "hour/given", host = host.name, until)))
+                }
+            }
+        }
+    }
+}
+
+#[derive(Deserialize)]
+struct HourForm {
+    /// The CSRF token of the session.
+    #[serde(default)]
+    form: String,
+}
+
+async fn press_button(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path(name): Path<String>,
+    Form(given): Form<HourForm>,
+) -> Response {
+    let ctx = PageContext::new(&web, &headers);
+    let Some(session) = &ctx.session else { return actions::unknown_asker(&web) };
+    if !is_same_origin(&headers) || !session.has_token(&given.form) {
+        return login::invalid_form();
+    }
+    let Some(host) = ctx.status().hosts.iter().find(|host| host.name.as_str() == name) else {
+        return actions::nothing_there();
+    };
+    let goes_off = goes_off_soon(ctx.status(), host);
+    let command = Command::AnotherHour { host: host.name.clone(), goes_off };
+    match accepted(&ctx, actions::put(&web, command, &session.by).await) {
+        Ok(_) => Redirect::to(&format!("{}?{PRESSED}", host_path(&host.name))).into_response(),
+        Err(refused) => *refused,
+    }
+}

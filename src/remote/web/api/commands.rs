@@ -1,0 +1,203 @@
+//! The commands of the API, each as one `POST` with the options of the command line.
+//!
+//! **Does not know:** whether a command is possible, or when it is done; the service judges that.
+
+use std::time::Duration;
+
+use axum::extract::Path;
+use axum::http::{StatusCode, Uri};
+use axum::response::Response;
+use serde::Serialize;
+use spot_messages::{about, advice, phrase};
+use spot_model::HostName;
+use spot_planner::status::{CommandPreview, CommandView};
+use spot_service::{Command, CommandReply, GuestRef};
+
+use super::access::{ApiCaller, ApiError, json};
+use super::body::ApiBody;
+use super::options::{Options, wrong};
+use crate::control::{ClientMessage, CommandTracker, ServerMessage};
+
+/// The longest `wait`.
+const WAITS_AT_MOST: Duration = Duration::from_secs(3600);
+/// How often a preview is made while the configuration of guests is still being read.
+const PREVIEWS: usize = 4;
+
+/// The options of all commands, …
+const COMMON: [&str; 3] = ["yes", "preview", "wait"];
+/// … and each command with its own.
+const COMMANDS: [(&str, &[&str]); 9] = [
+    ("up", UP),
+    ("down", &["for", "until"]),
+    ("undo", &[]),
+    ("release", &[]),
+    ("drain", &[]),
+    ("undrain", &[]),
+    ("freeze", &[]),
+    ("unfreeze", &[]),
+    ("test-wake", &[]),
+];
+const UP: &[&str] = &["for", "until", "from", "because", "alone"];
+
+/// The service's reply, and how far the command has come.
+#[derive(Serialize)]
+struct Outcome {
+    #[serde(flatten)]
+    reply: CommandReply,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    commands: Vec<CommandView>,
+}
+
+/// `POST /api/v1/hosts/HOST/COMMAND`
+pub(super) async fn for_host(
+    caller: ApiCaller,
+    Path((host, name)): Path<(String, String)>,
+    uri: Uri,
+    ApiBody(body): ApiBody,
+) -> Result<Response, ApiError> {
+    caller.may_act()?;
+    let unknown = || {
+        let known = COMMANDS.map(|(name, _)| name).join(", ");
+        ApiError::new(StatusCode::NOT_FOUND, advice!(API, "no_command", name, known))
+    };
+    let (_, own) = COMMANDS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
+    let options = Options::read(&uri, &body, &[*own, &COMMON[..]].concat())?;
+    let host = HostName::new(host);
+    let command = match name.as_str() {
+        "up" => up(&caller, vec![host], None, &options)?,
+        "down" => {
+            let now = caller.web.local_now();
+            let until = options.time("until", &caller.api.parsers, &now)?;
+            let for_seconds = seconds(&caller, &options)?;
+            Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
+        }
+        "undo" => Command::Undo { host },
+        "release" if options.flag("yes")? || options.flag("preview")? => Command::Release { host },
+        "release" => Command::ReleaseOwn { host, repeatable: true },
+        "drain" => Command::Drain { host, leave_others: false },
+        "undrain" => Command::Undrain { host },
+        "freeze" => Command::Freeze { host },
+        "unfreeze" => Command::Unfreeze { host },
+        "test-wake" => Command::TestWake { host },
+        _ => return Err(unknown()),
+    };
+    execute(&caller, command, &options).await
+}
+
+/// `POST /api/v1/guests/GUEST/up`
+pub(super) async fn for_guest(
+    caller: ApiCaller,
+    Path(guest): Path<String>,
+    uri: Uri,
+    ApiBody(body): ApiBody,
+) -> Result<Response, ApiError> {
+    caller.may_act()?;
+    let options = Options::read(&uri, &body, &[UP, &COMMON[..]].concat())?;
+    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| wrong("guest", &why))?;
+    let command = up(&caller, Vec::new(), Some(guest), &options)?;
+    execute(&caller, command, &options).await
+}
+
+fn up(
+    caller: &ApiCaller,
+    hosts: Vec<HostName>,
+    guest: Option<GuestRef>,
+    options: &Options,
+) -> Result<Command, ApiError> {
+    let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
+    // The present minute means now, not tomorrow.
+    let from = options.time("from", parsers, &now.saturating_sub(Duration::from_mins(1)))?;
+    let from = from.filter(|from| *from > now.timestamp());
+    let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
+    Ok(Command::Up {
+        hosts,
+        guest,
+        from,
+        until: options.time("until", parsers, &begins)?,
+        for_seconds: seconds(caller, options)?,
+        because: options.text("because").map(str::to_owned),
+        alone: options.flag("alone")?,
+    })
+}
+
+fn seconds(caller: &ApiCaller, options: &Options) -> Result<Option<u64>, ApiError> {
+    Ok(options.parsed("for", caller.api.parsers.duration)?.map(|length| length.as_secs()))
+}
+
+async fn execute(
+    caller: &ApiCaller,
+    command: Command,
+    options: &Options,
+) -> Result<Response, ApiError> {
+    let (yes, only_shown) = (options.flag("yes")?, options.flag("preview")?);
+    let wait = options.parsed("wait", caller.api.parsers.duration)?;
+    if wait > Some(WAITS_AT_MOST) {
+        return Err(wrong("wait", &phrase!(API, "option/long", most = about(WAITS_AT_MOST))));
+    }
+    // The place is taken first, so that a request that cannot wait changes nothing.
+    let full = |_| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many"));
+    let _place = wait.map(|_| caller.web.0.api_waiters.try_acquire()).transpose().map_err(full)?;
+    let reply = if only_shown {
+        preview(caller, command).await?
+    } else {
+        submit(caller, command, yes).await?
+    };
+    let (status, commands) = match &reply {
+        CommandReply::Accepted { follow, .. } => progress(caller, follow.clone(), wait).await,
+        CommandReply::Preview { .. } => (StatusCode::OK, Vec::new()),
+        CommandReply::Refused { .. } => (StatusCode::CONFLICT, Vec::new()),
+        CommandReply::Confirm { .. } => (StatusCode::PRECONDITION_REQUIRED, Vec::new()),
+    };
+    Ok(json(status, &Outcome { reply, commands }))
+}
+
+async fn submit(caller: &ApiCaller, command: Command, yes: bool) -> Result<CommandReply, ApiError> {
+    match caller.ask(ClientMessage::Command(command), yes).await? {
+        ServerMessage::CommandReply(reply) => Ok(reply),
+        other => unreachable!("a command is answered by a reply or an error: {other:?}"),
+    }
+}
+
+async fn preview(caller: &ApiCaller, of: Command) -> Result<CommandReply, ApiError> {
+    let command = Command::Preview { of: Box::new(of) };
+    let mut reply = submit(caller, command.clone(), false).await?;
+    for _ in 1..PREVIEWS {
+        match &reply {
+            CommandReply::Preview { effects, .. }
+                if effects.iter().any(CommandPreview::unknown) =>
+            {
+                reply = submit(caller, command.clone(), false).await?;
+            }
+            _ => break,
+        }
+    }
+    Ok(reply)
+}
+
+/// How far these commands are, after at most `wait`. Without it, being accepted is success.
+async fn progress(
+    caller: &ApiCaller,
+    follow: Vec<String>,
+    wait: Option<Duration>,
+) -> (StatusCode, Vec<CommandView>) {
+    let mut tracker = CommandTracker::new(follow);
+    let mut turns = caller.api.control.published.clone();
+    let ended = async {
+        loop {
+            let published = turns.borrow_and_update().clone();
+            tracker.update(&published.status);
+            if tracker.unfulfilled().is_some() || wait.is_none() || turns.changed().await.is_err() {
+                return;
+            }
+        }
+    };
+    // The tracker knows how it ended, also if the time ran out.
+    let _late = tokio::time::timeout(wait.unwrap_or(WAITS_AT_MOST), ended).await;
+    let status = match tracker.unfulfilled() {
+        _ if wait.is_none() => StatusCode::OK,
+        Some(undone) if undone.is_empty() => StatusCode::OK,
+        Some(_) => StatusCode::CONFLICT,
+        None => StatusCode::SERVICE_UNAVAILABLE,
+    };
+    (status, tracker.commands().cloned().collect())
+}

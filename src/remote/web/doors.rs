@@ -1,0 +1,134 @@
+//! The doors of `spot.yaml`, and the wait of a client for one of them: the same for a request over
+//! HTTP and for a connection that is held.
+
+use std::collections::BTreeMap;
+use std::net::IpAddr;
+use std::sync::Arc;
+use std::time::Duration;
+
+use spot_backend::Secret;
+use spot_model::door::{Caller, DoorCheck, Ignored};
+use spot_planner::status::{DoorState, DoorView, Published};
+use spot_service::DoorVisits;
+use tokio::sync::watch;
+use tokio::time::{Instant, timeout_at};
+
+use super::auth;
+use super::probe::{self, DoorProbe};
+
+/// The longest wait of a client.
+pub(super) const WAITS_AT_MOST: Duration = Duration::from_secs(600);
+/// A waiting client asks for a turn this often at most: a door may stay closed without a refusal,
+/// for example while there is no valid policy.
+const RINGS_EVERY: Duration = Duration::from_secs(3);
+
+#[derive(Clone)]
+pub struct Doors {
+    /// The tokens of the doors that have an HTTP route, by the door's name.
+    pub(super) tokens: BTreeMap<String, Secret>,
+    /// Where visitors reach the page, if that is known.
+    pub(super) page_url: Option<String>,
+    pub(super) visits: DoorVisits,
+    /// Of the doors that ignore any requests.
+    pub(super) ignored: BTreeMap<String, Ignored>,
+    probes: BTreeMap<String, Arc<DoorProbe>>,
+    published: watch::Receiver<Arc<Published>>,
+}
+
+/// A door at the end of a wait.
+pub(super) struct DoorOutcome {
+    /// `None` before the first turn.
+    pub view: Option<DoorView>,
+    /// Set if the door is open but the service behind it does not answer yet; says why.
+    pub probe_failure: Option<String>,
+}
+
+impl Doors {
+    pub fn new(
+        visits: DoorVisits,
+        publications: watch::Receiver<Arc<Published>>,
+        page_url: Option<String>,
+    ) -> Doors {
+        Doors {
+            tokens: BTreeMap::new(),
+            page_url,
+            visits,
+            ignored: BTreeMap::new(),
+            probes: BTreeMap::new(),
+            published: publications,
+        }
+    }
+
+    pub fn add(
+        &mut self,
+        name: &str,
+        token: Option<Secret>,
+        answers: Option<DoorCheck>,
+        ignored: &Ignored,
+    ) {
+        self.ignored.extend((!ignored.is_empty()).then(|| (name.to_owned(), ignored.clone())));
+        self.tokens.extend(token.map(|token| (name.to_owned(), token)));
+        self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(DoorProbe::new(what)))));
+    }
+
+    /// Notices doors that close while no client waits; ends with the service.
+    pub async fn follow(mut self) {
+        while self.published.changed().await.is_ok() {
+            let published = self.published.borrow_and_update().clone();
+            let shut = published.status.doors.iter().filter(|door| door.state != DoorState::Open);
+            shut.filter_map(|door| self.probes.get(&door.name)).for_each(|probe| probe.forget());
+        }
+    }
+
+    /// Notes who asks for the door, for the history.
+    pub(super) fn note_client(&self, name: &str, client: IpAddr) {
+        self.visits.record_call(name, Caller { client: client.to_canonical(), port: None });
+    }
+
+    /// The door as it is, for a request that does not count.
+    pub(super) async fn look_at(&self, name: &str) -> DoorOutcome {
+        let published = self.published.borrow().clone();
+        let view = published.status.doors.iter().find(|door| door.name == name).cloned();
+        let probe_failure = self.probe_failure(name, view.as_ref()).await;
+        DoorOutcome { view, probe_failure }
+    }
+
+    async fn probe_failure(&self, name: &str, view: Option<&DoorView>) -> Option<String> {
+        let is_open = view.is_some_and(|door| door.state == DoorState::Open);
+        self.probes.get(name).filter(|_| is_open)?.failure().await
+    }
+
+    /// Asks for the door, and waits until it is refused, or is open and its service answers: until
+    /// `until` at most, and only while `may_wait` allows it.
+    pub(super) async fn wait_for(
+        &self,
+        name: &str,
+        until: Instant,
+        mut may_wait: impl FnMut() -> bool,
+    ) -> DoorOutcome {
+        let mut publications = self.published.clone();
+        let mut rings = auth::now();
+        loop {
+            let published = publications.borrow_and_update().clone();
+            let shown = published.status.doors.iter().find(|door| door.name == name).cloned();
+            let state = shown.as_ref().map(|door| door.state);
+            let ring = matches!(state, None | Some(DoorState::Closed)) && auth::now() >= rings;
+            if ring {
+                rings = auth::now() + RINGS_EVERY;
+            }
+            self.visits.record_request(name, ring);
+            let silence = self.probe_failure(name, shown.as_ref()).await;
+            let over =
+                silence.is_none() && matches!(state, Some(DoorState::Open | DoorState::Refused));
+            let again = if silence.is_some() { auth::now() + probe::AGAIN_AFTER } else { until };
+            let standing = DoorOutcome { view: shown, probe_failure: silence };
+            if over || auth::now() >= until || !may_wait() {
+                return standing;
+            }
+            if let Ok(Err(_)) = timeout_at(again.min(until), publications.changed()).await {
+                // The service has stopped.
+                return standing;
+            }
+        }
+    }
+}

@@ -1,0 +1,261 @@
+//! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
+
+use axum::extract::{Path, Query, State};
+use axum::http::HeaderMap;
+use axum::response::Response;
+use maud::{Markup, html};
+use serde::Deserialize;
+use spot_model::HostName;
+use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
+use spot_service::{HistorySearch, SearchResults};
+
+use super::page::{PageContext, counted, encoded, host_path};
+use super::{Web, login, under_way};
+
+/// Entries on one page.
+const A_PAGE: usize = 100;
+/// The most search words; further ones are ignored.
+const WORDS: usize = 8;
+/// The most entries of one undertaking; a failed wake has about a hundred.
+const OF_ONE: usize = 500;
+
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct HistoryQuery {
+    #[serde(default)]
+    words: String,
+    #[serde(default)]
+    host: String,
+    #[serde(default)]
+    before: String,
+}
+
+pub(super) async fn page(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Query(wanted): Query<HistoryQuery>,
+) -> Response {
+    if !web.may_read(&headers) {
+        return login::login_required(None);
+    }
+    let ctx = PageContext::new(&web, &headers);
+    let before: Option<u64> = wanted.before.parse().ok();
+    let words = wanted.words.split_whitespace().filter(|word| undertaking_of(word).is_none());
+    let search = HistorySearch {
+        host: (!wanted.host.is_empty()).then(|| HostName::new(wanted.host.as_str())),
+        undertaking: wanted.words.split_whitespace().find_map(undertaking_of),
+        words: words.take(WORDS).map(str::to_owned).collect(),
+        before,
+        limit: A_PAGE,
+    };
+    let found = web.search(search).await;
+    let older = found.as_ref().ok().and_then(|found| found.before);
+    let address = |before: Option<u64>| {
+        let words = encoded(&wanted.words);
+        let before = before.map_or(String::new(), |seq| format!("&before={seq}"));
+        format!("/history?words={words}&host={}{before}", encoded(&wanted.host))
+    };
+    let body = html! {
+        h1 { "History" }
+        form.search method="get" action="/history" role="search" {
+            label.unseen for="words" { "Search for" }
+            input id="words" name="words" type="search" value=(wanted.words) maxlength="200"
+                placeholder="host, guest, person or #number";
+            label.unseen for="host" { "Host" }
+            select id="host" name="host" {
+                option value="" { "all hosts" }
+                @for host in &ctx.status().hosts {
+                    option value=(host.name) selected[host.name.as_str() == wanted.host] {
+                        (plain(host.name.as_str()))
+                    }
+                }
+            }
+            button.primary type="submit" { "Search" }
+        }
+        section.card id="entries" data-live[before.is_none()] aria-label="Entries, the newest first" {
+            (list(&ctx, &found, wanted.words.trim().is_empty()))
+            (looked_to(&ctx, &found))
+        }
+        nav.pages aria-label="Pages of the history" {
+            @if before.is_some() { a.button href=(address(None)) { "Newest" } }
+            @if older.is_some() { a.button href=(address(older)) { "Older" } }
+        }
+    };
+    ctx.draw("History", "/history", &body)
+}
+
+/// `#128`, the notation of an undertaking in the list.
+fn undertaking_of(word: &str) -> Option<u64> {
+    word.strip_prefix('#')?.parse().ok()
+}
+
+/// How far back an incomplete search has reached.
+fn looked_to(ctx: &PageContext<'_>, found: &Result<SearchResults, ServiceTrouble>) -> Markup {
+    let to = found.as_ref().ok().filter(|found| found.entries.len() < A_PAGE);
+    html! {
+        @if let Some(to) = to.and_then(|found| found.looked_to) {
+            p.note { "Searched back to " (ctx.when(to)) ". “Older” searches on from there." }
+        }
+    }
+}
+
+/// The end of the page in the journal.
+#[derive(Debug, Default, Deserialize)]
+pub(super) struct PagingQuery {
+    #[serde(default)]
+    before: String,
+}
+
+/// `GET /undertaking/N`
+pub(super) async fn undertaking(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path(id): Path<u64>,
+    Query(back): Query<PagingQuery>,
+) -> Response {
+    if !web.may_read(&headers) {
+        return login::login_required(None);
+    }
+    let ctx = PageContext::new(&web, &headers);
+    let past = web.past(ctx.status().at).await.unwrap_or_default();
+    let before: Option<u64> = back.before.parse().ok();
+    let search =
+        HistorySearch { undertaking: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
+    let mut found = web.search(search).await;
+    let older = found.as_ref().ok().and_then(|found| found.before);
+    if let Ok(found) = &mut found {
+        // The entries of an undertaking are shown oldest first.
+        found.entries.reverse();
+    }
+    let open = ctx.status().undertakings.iter().find(|one| one.id == id);
+    let body = html! {
+        nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / action #" (id) }
+        h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
+        section.card id="standing" data-live {
+            @match open {
+                Some(one) => ul.plain { (under_way::row(&ctx, one, &past)) },
+                None => p { "It is over." }
+            }
+        }
+        section.card id="entries" data-live[before.is_none()]
+            aria-label="What happened, from the beginning" {
+            (list(&ctx, &found, false))
+            (looked_to(&ctx, &found))
+        }
+        nav.pages aria-label="Pages of what happened" {
+            @if before.is_some() { a.button href={ "/undertaking/" (id) } { "Newest" } }
+            // One search reads only a limited part of the journal.
+            @if let Some(older) = older {
+                a.button href={ "/undertaking/" (id) "?before=" (older) } { "Older" }
+            }
+        }
+    };
+    ctx.draw(&format!("Action #{id}"), "/undertaking", &body)
+}
+
+/// Entries as rows, with a heading for each day. With `folded`, the steps between two events are
+/// shown on demand.
+pub(super) fn list(
+    ctx: &PageContext<'_>,
+    found: &Result<SearchResults, ServiceTrouble>,
+    folded: bool,
+) -> Markup {
+    let found = match found {
+        Ok(found) => found,
+        Err(trouble) => {
+            return html! {
+                p.note.bad { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
+            };
+        }
+    };
+    let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
+    let rows = told_once(&found.entries);
+    let step = |one: &EntryView| folded && EntryKind::STEPS.contains(&one.kind);
+    html! {
+        @if found.entries.is_empty() { p.empty { "No entries found." } }
+        ol.entries {
+            @for day in rows.chunk_by(|(one, _), (other, _)| date(one) == date(other)) {
+                li.day { (date(day[0].0)) }
+                @for run in day.chunk_by(|(one, _), (other, _)| step(one) && step(other)) {
+                    @let (oldest, times) = run[run.len() - 1];
+                    @if step(oldest) {
+                        // The element's id comes from the oldest entry, so that it stays expanded
+                        // while newer entries arrive.
+                        li.steps { details id={ "steps-" (oldest.seq) } {
+                            summary { (counted(run.len(), "step")) }
+                            ol.entries { @for (one, times) in run { (row(ctx, one, *times)) } }
+                        } }
+                    } @else { (row(ctx, oldest, times)) }
+                }
+            }
+        }
+    }
+}
+
+fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
+    html! {
+        li data-kind=(one.kind) {
+            time datetime=(one.at.to_string()) {
+                (ctx.local.at(one.at).strftime("%H:%M:%S").to_string())
+            }
+            span.who {
+                @match &one.host {
+                    Some(host) if host.as_str() == one.who.as_str() => {
+                        a href=(host_path(host)) { (plain(one.who.as_str())) }
+                    },
+                    Some(_) | None => (ctx.localise(one.who.as_str()))
+                }
+            }
+            span.what {
+                (ctx.words(&one.sentence))
+                @if times > 1 { span.dim { " (" (times) " times)" } }
+                @if let Some(id) = one.undertaking {
+                    " " a.number href={ "/undertaking/" (id) }
+                        aria-label={ "action " (id) } { "#" (id) }
+                }
+            }
+        }
+    }
+}
+
+/// Merges repeated entries of an undertaking: a wake repeats the same packets and answer many
+/// times. Entries repeated with at most one other in between share a row, with the time of the
+/// first one shown.
+fn told_once(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
+    /// A request and its answer alternate.
+    const TURNS: usize = 2;
+    let mut rows: Vec<(&EntryView, usize)> = Vec::new();
+    for one in entries {
+        let same = |(other, _): &&mut (&EntryView, usize)| {
+            one.undertaking.is_some()
+                && (one.undertaking, &one.kind, &one.sentence)
+                    == (other.undertaking, &other.kind, &other.sentence)
+        };
+        match rows.iter_mut().rev().take(TURNS).find(same) {
+            Some((_, times)) => *times += 1,
+            None => rows.push((one, 1)),
+        }
+    }
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn wake_packets_and_their_answers_are_a_row_each() {
+        let entry = |sentence: &str| -> EntryView {
+            serde_json::from_value(serde_json::json!({ "seq": 1, "at": "2026-11-23T10:00:00Z",
+                "who": "host3", "kind": "progress", "sentence": sentence, "host": "host3",
+                "guest": null, "undertaking": 7 }))
+            .unwrap()
+        };
+        let story = ["done", "sent", "asks", "sent", "asks", "sent", "asks", "began", "asks"];
+        let entries: Vec<EntryView> = story.into_iter().map(entry).collect();
+        let told: Vec<String> = told_once(&entries)
+            .into_iter()
+            .map(|(one, times)| format!("{} {times}", one.sentence))
+            .collect();
+        assert_eq!(told, ["done 1", "sent 3", "asks 4", "began 1"]);
+    }
+}

@@ -1,0 +1,201 @@
+//! `GET /host/NAME`: all details of one host, and all actions on it.
+
+use axum::extract::{Path, RawQuery, State};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::Response;
+use maud::{Markup, html};
+use spot_messages::{Text, text};
+use spot_model::{HostName, Tier};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{BlockView, ClusterHistory, HostView, Usage, WindowView, plain};
+use spot_service::HistorySearch;
+
+use super::buttons::HostAction;
+use super::card::{framed, is_hint, reason};
+use super::page::{PageContext, encoded, refusal};
+use super::{Web, actions, another_hour, history, login, overview, timeline, under_way};
+
+/// How many journal entries the page shows.
+const ENTRIES: usize = 50;
+/// How many undertakings it shows.
+const OPEN: usize = 12;
+
+pub(super) async fn page(
+    State(web): State<Web>,
+    headers: HeaderMap,
+    Path(name): Path<String>,
+    RawQuery(query): RawQuery,
+) -> Response {
+    if !web.may_read(&headers) {
+        return login::login_required(None);
+    }
+    let ctx = PageContext::new(&web, &headers);
+    let name = HostName::new(name);
+    let Some(why) = ctx.published.why(&name) else {
+        return refusal(
+            StatusCode::NOT_FOUND,
+            &format!("No host is named {name}."),
+            "No policy names it, and the cluster does not list it.",
+        );
+    };
+    let past = web.past(ctx.status().at).await.unwrap_or_default();
+    let windows = overview::windows(&ctx);
+    let search =
+        HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
+    let found = web.search(search).await;
+    let shown = &why.host;
+    let name = plain(name.as_str());
+    let body = html! {
+        nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / " (name) }
+        h1.unseen { (name) }
+        (another_hour::confirmation(&ctx, shown, query.as_deref()))
+        div.pair {
+            section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
+            (actions::actions(&ctx, shown))
+        }
+        div.pair id="why" data-live {
+            @if !why.holds.is_empty() {
+                section.card aria-labelledby="why-title" {
+                    h2 id="why-title" {
+                        @if why.holds.iter().all(|hold| hold.code.is_limit()) { "Limits of this cluster" }
+                        @else { "Blocked for the whole cluster" }
+                    }
+                    ul.plain { @for hold in &why.holds { (ctx.blocked(hold)) } }
+                }
+            }
+            section.card id="facts" aria-labelledby="facts-title" {
+                h2 id="facts-title" { "Facts" }
+                (facts(&ctx, shown, why.next_window.as_ref()))
+            }
+        }
+        (ctx.visitor())
+        (timeline::draw(&ctx, &past, &windows, shown))
+        section.card id="events" data-live aria-labelledby="events-title" {
+            h2 id="events-title" { "History" }
+            (history::list(&ctx, &found, true))
+            p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "All entries of " (name) } }
+        }
+    };
+    ctx.draw(&name, "/host", &body)
+}
+
+/// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
+fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Markup {
+    let (wrong, others): (Vec<&BlockView>, Vec<&BlockView>) =
+        host.holds.iter().partition(|hold| ctx.is_fault(hold));
+    let (hints, holds): (Vec<&BlockView>, Vec<&BlockView>) =
+        others.into_iter().partition(|hold| is_hint(hold));
+    let listed = |holds: &[&BlockView]| {
+        html! {
+            @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked(hold)) } } }
+        }
+    };
+    let open = ctx.status().undertakings.iter().filter(|one| one.host == host.name);
+    let open: Vec<_> = open.take(OPEN).collect();
+    // A remedy that is only the main button again is left out. For a frozen host no other has an
+    // effect.
+    let main = HostAction::primary(ctx.status(), host);
+    let adds = |remedy: &Text| {
+        let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
+        let repeats = offers.next().is_some_and(|offer| Some(HostAction::from(offer.verb)) == main);
+        !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
+    };
+    html! {
+        @if wrong.is_empty() && let Some(fault) = ctx.fault(host) {
+            p.fault { (ctx.words(&fault)) }
+        }
+        (listed(&wrong))
+        div.why {
+            @for one in &host.reasons {
+                p { (reason(ctx, one)) }
+                @if adds(&one.remedy) { p.small { "→ " (ctx.text(&one.remedy)) } }
+            }
+        }
+        (actions::commands(ctx, host))
+        @if !open.is_empty() {
+            ul.plain { @for one in &open { (under_way::row(ctx, one, past)) } }
+        }
+        (listed(&holds))
+        (usage(&host.usage))
+        (guests(ctx, host))
+        (listed(&hints))
+    }
+}
+
+/// CPU, memory and power, as far as known.
+fn usage(usage: &Usage) -> Markup {
+    const GIB: u64 = 1 << 30;
+    let memory = usage.memory_used_bytes.zip(usage.memory_total_bytes);
+    html! {
+        @if usage.cpu_percent.is_some() || memory.is_some() || usage.watts.is_some() {
+            ul.usage aria-label="Load" {
+                @if let Some(percent) = usage.cpu_percent { li { "CPU " (percent) " %" } }
+                @if let Some((used, total)) = memory {
+                    li { "memory " (used.div_ceil(GIB)) " of " (total.div_ceil(GIB)) " GiB" }
+                }
+                @if let Some(watts) = usage.watts {
+                    @if usage.measured { li title="measured" { (watts) " W" } } @else {
+                        li title="worked out from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
+                    }
+                }
+            }
+        }
+    }
+}
+
+/// The guests that run on it.
+fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let known = |vmid| ctx.status().guests.iter().find(|guest| guest.vmid == vmid);
+    let name = |vmid| known(vmid).and_then(|guest| guest.name.as_deref()).unwrap_or_default();
+    let stopped = |vmid| known(vmid).is_some_and(|guest| guest.put_away.is_some());
+    let here: Vec<_> = host.guests.iter().copied().filter(|vmid| !stopped(*vmid)).collect();
+    html! {
+        @if !here.is_empty() {
+            ul.chips aria-label={ "Guests on " (plain(host.name.as_str())) } {
+                @for vmid in here { li { span.vmid { (vmid.to_string()) } " " (plain(name(vmid))) } }
+            }
+        }
+    }
+}
+
+fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
+    let row = |name: &str, value: Markup| html! { dt { (name) } dd { (value) } };
+    let tier = match host.tier {
+        Some(Tier::Low) => "low: always on",
+        Some(Tier::Medium) => "medium",
+        Some(Tier::High) => "high",
+        None => "none: no policy names it",
+    };
+    html! { dl {
+        @if let Some(node) = &host.node { (row("PVE node", html! { (plain(node)) })) }
+        (row("Tier", html! { (tier) }))
+        @if !host.always_on() {
+            (row("Wake-on-LAN", html! {
+                @if host.proven { "tested" } @else {
+                    (ctx.text(&text!(PAGE, "untested", host = host.name)))
+                }
+            }))
+        }
+        @if let Some(at) = host.answering { (row("API answers since", ctx.when(at))) }
+        @if let Some(at) = host.ready { (row("Ready since", ctx.when(at))) }
+        // The reasons above name the leases that count now.
+        @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
+            (row(
+                match lease.wants { Wants::On => "Lease", Wants::Off => "Schedule paused" },
+                html! {
+                    (plain(&lease.by))
+                    @if let Some(guest) = lease.guest { " for guest " (guest.to_string()) }
+                    @if let Some(until) = lease.until { " until " (ctx.when(until)) }
+                    @if let Some(because) = &lease.because { ": " (plain(because)) }
+                },
+            ))
+        }
+        @if let Some(next) = next {
+            (row("Next window", html! {
+                (plain(&next.policy)) ", " (ctx.when(next.opens))
+                @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }
+            }))
+        }
+        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (ctx.localise(&ahead.sentence)) })) }
+    } }
+}

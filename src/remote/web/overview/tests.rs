@@ -1,0 +1,410 @@
+//! The text of the overview, read from the rendered page: each phrase answers a question of the
+//! owner.
+
+use std::sync::Arc;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde_json::{Value, json};
+use spot_planner::ledger::Wants;
+use spot_planner::status::cluster_history::{
+    GuestDeparture, HostTrack, LeasePeriod, MarkKind, StatePeriod, TimelineMark,
+};
+use spot_planner::status::{ClusterHistory, HostView, Published, Status};
+use spot_policy::text::must_read;
+use spot_service::SearchResults;
+use tokio::sync::{mpsc, watch};
+
+use super::*;
+use crate::web::{ProcessCounters, ServiceFeed, WebSettings};
+
+const NOW: &str = "2026-11-23T10:00:00Z";
+
+fn at(text: &str) -> Timestamp {
+    text.parse().expect("an instant")
+}
+
+fn host(name: &str, state: &str, more: &Value) -> HostView {
+    let mut host = json!({
+        "name": name, "node": name, "tier": "high", "state": state, "desired": "awake",
+        "since": "2026-11-23T08:00:00Z", "reasons": [], "holds": [], "lease": null, "guests": [],
+        "frozen": false, "emptying": false, "proving": false, "proven": true, "answering": null,
+        "ready": null, "wake": null, "ahead": null
+    });
+    for (key, value) in more.as_object().expect("a mapping") {
+        host[key] = value.clone();
+    }
+    serde_json::from_value(host).expect("a host")
+}
+
+fn hold(code: &str, host: Option<&str>, sentence: &str) -> Value {
+    json!({ "code": code, "host": host, "guest": null, "sentence": sentence,
+        "remedy": "wait, or `spot up host3`", "until": "2026-11-23T10:10:00Z" })
+}
+
+fn blank() -> Published {
+    let mut status = Status::blank(at(NOW));
+    status.quorate = Some(true);
+    status.gaps.clear();
+    Published::unplanned(status)
+}
+
+/// The overview as it is sent.
+fn drawn(published: Published, past: ClusterHistory) -> String {
+    sent(published, past, async |web| draw(&web, &HeaderMap::new()).await)
+}
+
+fn sent(
+    published: Published,
+    past: ClusterHistory,
+    page: impl AsyncFnOnce(Web) -> Response,
+) -> String {
+    let (_pictures, watched) = watch::channel(Arc::new(published));
+    let feed = ServiceFeed {
+        mailbox: mpsc::channel(1).0,
+        published: watched,
+        search: Arc::new(|_| Ok(SearchResults::default())),
+        past: Arc::new(move |_| Ok(past.clone())),
+        counting: Arc::new(ProcessCounters::default),
+    };
+    let settings = WebSettings {
+        password: None,
+        names: Vec::new(),
+        private: false,
+        proxies: Vec::new(),
+        zone: TimeZone::get("Europe/Berlin").expect("it is bundled"),
+    };
+    let web = Web::new(feed, settings);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    runtime.block_on(async {
+        let body = page(web).await.into_body();
+        let bytes = axum::body::to_bytes(body, 10 << 20).await.expect("it is whole");
+        String::from_utf8(bytes.to_vec()).expect("text")
+    })
+}
+
+/// The text of a page without its markup.
+fn read(page: &str) -> String {
+    let parts = page.split('<').map(|part| part.split_once('>').map_or(part, |(_, text)| text));
+    let text = parts.collect::<Vec<_>>().join(" ");
+    text.split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+fn says(text: &str, phrases: &[&str]) {
+    for phrase in phrases {
+        assert!(text.contains(phrase), "`{phrase}` is missing in: {text}");
+    }
+}
+
+#[test]
+fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
+    let mut published = blank();
+    let status = &mut published.status;
+    let reason = |code: &str, sentence: &str, until: Option<&str>| {
+        let one = json!({ "code": code, "sentence": sentence, "until": until });
+        json!([one])
+    };
+    status.hosts = vec![
+        host(
+            "host1",
+            "awake",
+            &json!({ "tier": "low",
+            "reasons": reason("low", "it is always on (tier low)", None),
+            "usage": { "cpu_percent": 7, "memory_used_bytes": 12_u64 << 30,
+                "memory_total_bytes": 32_u64 << 30, "watts": 9 } }),
+        ),
+        host(
+            "host2",
+            "waking",
+            &json!({
+            "reasons": reason("window", "policy office-hours", Some("2026-11-23T17:00:00Z")),
+            "wake": { "since": "2026-11-23T09:59:00Z", "volleys": 2, "last_volley": null,
+                "until": "2026-11-23T10:09:00Z", "usual_seconds": 90 } }),
+        ),
+        host(
+            "host3",
+            "awake",
+            &json!({ "desired": "rest", "guests": [201, 202, 203, 204],
+            "holds": [hold("min_on", Some("host3"), "host3 may sleep, but it came up only just now")] }),
+        ),
+    ];
+    status.holds = serde_json::from_value(json!([
+        hold("min_on", Some("host3"), "host3 may sleep, but it came up only just now"),
+        hold("never_together", None, "host2 and host3 can never rest together"),
+    ]))
+    .unwrap();
+    status.undertakings = serde_json::from_value(json!([
+        { "id": 1, "purpose": "wake host2", "host": "host2", "requests": [],
+            "since": "2026-11-23T09:59:00Z" },
+        { "id": 2, "purpose": "empty host3", "host": "host3", "since": "2026-11-23T09:50:00Z",
+            "requests": ["migrate vm 201 live from host3 to host1"],
+            "carried": [{ "guest": 201, "bytes": 2_100_000_000_u64, "of_bytes": 8_500_000_000_u64,
+                "bytes_per_second": 118_000_000 }] },
+    ]))
+    .unwrap();
+    let votes = &mut status.votes;
+    (votes.expected, votes.present, votes.needed, votes.spare) =
+        (Some(5), Some(4), Some(3), Some(1));
+    status.savings = serde_json::from_value(json!({
+        "since": "2026-11-16T10:00:00Z", "currency": "EUR",
+        "day": { "asleep_seconds": 36_000, "kwh": 0.5, "money": 0.16 },
+        "week": { "asleep_seconds": 360_000, "kwh": 5.0, "money": 1.6 },
+        "total": { "asleep_seconds": 360_000, "kwh": 5.0, "money": 1.6 }
+    }))
+    .unwrap();
+    let left = |guest, minute: i64| GuestDeparture {
+        guest: spot_model::Vmid(guest),
+        host: "host3".into(),
+        at: at("2026-11-23T09:50:00Z") + jiff::SignedDuration::from_mins(minute),
+        pace: None,
+    };
+    let past = ClusterHistory {
+        departures: vec![left(205, 1), left(206, 2), left(207, 3)],
+        ..ClusterHistory::default()
+    };
+    let text = read(&drawn(published, past));
+    says(
+        &text,
+        &[
+            "host2 is starting",
+            "1 action is blocked.",
+            "Mon 11:00 CET",
+            "4 of 5 votes, 3 needed · 1 to spare",
+            "host1 on since 09:00",
+            "it is always on (tier low)",
+            "policy office-hours until 18:00",
+            "starting for 60 s; usually ready after 90 s",
+            "✓ 2 wake-up packets sent · API answers · ready",
+            "3 of 7 guests gone",
+            "guest 201: 2.1 of 8.5 GB, 118 MB/s",
+            "host3 may sleep, but it came up only just now · until 11:10",
+            "host2 and host3 can never rest together",
+            "5.0 kWh · 1.60 EUR saved 4 days off since 16 Nov",
+        ],
+    );
+    // The hosts come first, figures below; the page repeats nothing that a card shows.
+    assert!(text.find("host1 on since") < text.find("votes, 3 needed"), "{text}");
+    assert_eq!(text.matches("it came up only just now").count(), 1, "{text}");
+}
+
+#[test]
+fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
+    let told = |change: &dyn Fn(&mut Status)| {
+        let mut published = blank();
+        let until = json!({ "reasons": [{ "code": "window", "sentence": "w",
+            "until": "2026-11-23T17:00:00Z" }] });
+        published.status.hosts = vec![
+            host("host1", "awake", &json!({ "tier": "low" })),
+            host("host2", "awake", &until),
+            host("host3", "resting", &json!({ "desired": "rest" })),
+        ];
+        change(&mut published.status);
+        read(&drawn(published, ClusterHistory::default()))
+    };
+    let calm = told(&|_| {});
+    says(&calm, &["host1 and host2 are on, host3 is off Next: host2 off at 18:00"]);
+    says(&told(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
+    says(&told(&|status| status.hosts[2].state = "leaving".into()), &["host3 is shutting down"]);
+    says(&told(&|status| status.quorate = None), &["spot cannot see the cluster"]);
+    says(
+        &told(&|status| {
+            status.quorate = Some(false);
+            status.hosts[2].state = "missing".into();
+        }),
+        &["The cluster has lost its quorum"],
+    );
+    let many = told(&|status| {
+        status.hosts = (0..32)
+            .map(|n| host(&format!("pve{n}"), if n < 9 { "awake" } else { "resting" }, &json!({})))
+            .collect();
+    });
+    says(&many, &["9 of 32 hosts are on"]);
+}
+
+#[test]
+fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
+    let failed = "host3 did not come up after 3 tries";
+    let holds =
+        [hold("unproven", Some("host3"), "a hint"), hold("wake_failing", Some("host3"), failed)];
+    let reasons = json!([{ "code": "window", "sentence": "policy evenings", "until": null }]);
+    let mut published = blank();
+    published.status.hosts = vec![
+        host("host1", "awake", &json!({ "tier": "low" })),
+        host("host2", "resting", &json!({ "desired": "rest" })),
+        host("host3", "resting", &json!({ "holds": holds, "reasons": reasons })),
+    ];
+    let page = drawn(published, ClusterHistory::default());
+    assert!(page.contains("class=\"headline bad\"") && page.contains(&format!("<h1>{failed}")));
+    let cards: Vec<&str> = page.split("<article").skip(1).collect();
+    let red = |card: &&str| card.contains(" data-fault");
+    assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
+    says(&read(cards[2]), &[&format!("host3 off since 09:00 {failed} policy evenings")]);
+}
+
+#[test]
+fn a_host_on_its_way_says_so_and_since_when() {
+    let command = |want: &str, state: &str, since: &str, sentence: &str| {
+        json!({ "id": want, "want": want, "by": "anna", "host": "host2", "guest": null,
+            "since": since, "state": state, "at": since, "sentence": sentence, "remedy": "",
+            "until": null, "undoable": true })
+    };
+    let mut published = blank();
+    published.status.hosts = vec![host("host2", "awake", &json!({ "desired": "rest" }))];
+    published.status.commands = serde_json::from_value(json!([
+        command("up", "cancelled", "2026-11-23T08:00:00Z", "the lease ended"),
+        command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
+    ]))
+    .expect("commands");
+    let page = read(&drawn(published, ClusterHistory::default()));
+    says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
+    assert!(!page.contains("the lease ended"), "{page}");
+
+    let mut by_button = blank();
+    by_button.status.hosts = vec![host("host3", "waking", &json!({ "stage": "booting" }))];
+    says(&read(&drawn(by_button, ClusterHistory::default())), &["starting since 09:00"]);
+}
+
+/// The normal state at night: all hosts except the needed ones are off.
+#[test]
+fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
+    let told = |state: &str| {
+        let mut published = blank();
+        published.status.hosts =
+            vec![host("host1", "awake", &json!({})), host("host2", state, &json!({}))];
+        let votes = &mut published.status.votes;
+        (votes.expected, votes.present, votes.needed, votes.spare) =
+            (Some(4), Some(3), Some(3), Some(0));
+        read(&drawn(published, ClusterHistory::default()))
+    };
+    says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps the hosts on that are needed"]);
+    says(&told("missing"), &["3 needed · if one more host fails, the cluster loses quorum"]);
+}
+
+#[test]
+fn many_hosts_and_guests_are_summarised() {
+    let mut published = blank();
+    let status = &mut published.status;
+    status.hosts = (0..32).map(|n| host(&format!("pve{n}"), "awake", &json!({}))).collect();
+    let holds: Vec<Value> = (0..20)
+        .map(|n| hold("min_on", Some(&format!("pve{n}")), &format!("pve{n} may sleep, but")))
+        .collect();
+    status.holds = serde_json::from_value(json!(holds)).unwrap();
+    let guests: Vec<Value> = (100..300)
+        .map(|vmid| {
+            json!({ "vmid": vmid, "kind": "vm", "name": "web", "host": format!("pve{}", vmid % 32),
+                "status": "running", "put_away": null, "rule": null })
+        })
+        .collect();
+    status.guests = serde_json::from_value(json!(guests)).unwrap();
+    let page = drawn(published, ClusterHistory::default());
+    assert_eq!(page.matches("<article").count(), 32);
+    assert!(page.contains("class=\"hosts many\""), "their cards are small");
+    assert_eq!(page.matches("<details id=\"guests-of-").count(), 32);
+    says(&read(&page), &["Blocked 20", "19 more like this"]);
+}
+
+const POLICY: &str = r#"
+timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  host3:
+    tier: high
+    mac: "a8:a1:59:00:00:03"
+    quiet: [{ from: "0 22 * * *", to: "0 7 * * *" }]
+policies:
+  - { name: evenings, hosts: [host3], run: [{ from: "0 18 * * *", for: 4h }] }
+"#;
+
+/// All events and future windows of a host, each with a drawing of its own.
+#[test]
+fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
+    let mut published = blank();
+    published.policy = Some(Arc::new(must_read(POLICY)));
+    let lease = json!({ "lease": { "wants": "awake", "until": "2026-11-23T14:00:00Z",
+        "because": null, "by": "anna" } });
+    published.status.hosts = vec![host("host3", "awake", &lease)];
+    let stretch = |state, from, until| StatePeriod { state, from: Some(at(from)), until };
+    let mark = |kind, sentence: &str| TimelineMark {
+        at: at("2026-11-23T08:02:00Z"),
+        kind,
+        sentence: sentence.into(),
+    };
+    let track = HostTrack {
+        stretches: vec![
+            stretch("resting".into(), "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
+            stretch("waking".into(), "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
+            stretch("awake".into(), "2026-11-23T08:02:00Z", None),
+        ],
+        leases: vec![LeasePeriod {
+            guest: None,
+            wants: Wants::On,
+            by: "bert".into(),
+            from: at("2026-11-22T08:00:00Z"),
+            until: Some(at("2026-11-22T09:00:00Z")),
+        }],
+        marks: vec![
+            mark(MarkKind::Booted, "host3 is ready 112 s after our first packet"),
+            mark(MarkKind::Guest, "guest 201 moved: host2 → host3"),
+            mark(MarkKind::Refused, "the gate refused to power off host3"),
+        ],
+    };
+    let past =
+        ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
+    let name = axum::extract::Path("host3".to_owned());
+    let page = sent(published, past, async |web| {
+        let query = axum::extract::RawQuery(None);
+        crate::web::host::page(State(web), HeaderMap::new(), name, query).await
+    });
+    let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
+    for (class, title) in [
+        ("s resting", "host3 off, Fri 09:00 to 09:00"),
+        ("s waking", "host3 starting, 09:00 to 09:02"),
+        ("s awake", "host3 on, 09:02 to 11:00"),
+        ("w", "window of evenings, 18:00 to 22:00"),
+        ("w gone", "window of evenings, Sun 18:00 to Sun 22:00"),
+        ("quiet", "quiet hours of host3, 22:00 to Tue 07:00"),
+        ("l", "lease of anna, 11:00 to 15:00"),
+        ("l", "lease of bert, Sun 09:00 to Sun 10:00"),
+        ("m boot", "09:02 host3 is ready 112 s after our first packet"),
+        ("m guest", "09:02 guest 201 moved: host2 → host3"),
+        ("m refused", "09:02 the gate refused to power off host3"),
+    ] {
+        let drawn = line.split("<title>").any(|part| part.starts_with(&format!("{title}</title>")));
+        assert!(drawn, "{title} is missing in {line}");
+        assert!(line.contains(&format!("class=\"{class}\"")), "{class}: {title}");
+    }
+}
+
+#[test]
+fn the_next_change_leaves_out_what_is_paused() {
+    let time = |day_and_hour: &str| at(&format!("2026-11-{day_and_hour}:00:00Z"));
+    let window = |opens, closes| WindowView {
+        host: "host3".into(),
+        policy: "day".into(),
+        opens: time(opens),
+        closes: Some(time(closes)),
+        cheapest: None,
+    };
+    let booked = window("24T20", "24T22");
+    let windows = [window("23T08", "23T17"), window("24T08", "24T17"), window("25T08", "25T17")];
+    let reason = |code, until: Option<&str>| json!({ "code": code, "sentence": "", "until": until.map(time) });
+    let (lease, pause) = (reason("lease_awake", Some("23T11")), |end| reason("lease_rest", end));
+    for (wants, reasons, is_booked, expected) in [
+        ("awake", json!([lease]), false, Some(("23T17", "off"))),
+        ("awake", json!([lease, pause(Some("25T12"))]), false, Some(("23T11", "off"))),
+        ("awake", json!([lease, reason("rested", None)]), false, Some(("23T11", "off"))),
+        ("rest", json!([pause(Some("24T20"))]), false, Some(("25T08", "on"))),
+        ("rest", json!([pause(Some("25T12"))]), false, Some(("25T12", "on"))),
+        ("rest", json!([pause(Some("25T12"))]), true, Some(("24T20", "on"))),
+        ("rest", json!([reason("rested", None)]), false, None),
+    ] {
+        let mut status = blank().status;
+        status.mode = spot_messages::ModeCode::Act;
+        status.hosts =
+            vec![host("host3", "awake", &json!({ "desired": wants, "reasons": reasons }))];
+        status.booked.extend(is_booked.then(|| booked.clone()));
+        let all = [&windows[..], &status.booked[..]].concat();
+        let expected = expected.map(|(when, what)| (time(when), format!("host3 {what}")));
+        assert_eq!(crate::web::headline::next(&status, &all), expected, "{reasons}");
+    }
+}

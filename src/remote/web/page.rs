@@ -1,0 +1,274 @@
+//! The layout of every page: header, navigation, footer; and pages that consist of one sentence.
+
+use std::sync::Arc;
+
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{Html, IntoResponse, Response};
+use jiff::Timestamp;
+use maud::{DOCTYPE, Markup, html};
+use spot_io::address::Address;
+use spot_messages::{BlockCode, Text, phrase};
+use spot_model::HostName;
+use spot_planner::status::{
+    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, plain, with_names,
+};
+
+use super::auth::Session;
+pub(super) use super::buttons::encoded;
+use super::{Web, buttons};
+
+/// With more hosts than this, cards are smaller, and blocks are grouped by kind.
+pub(super) const CARDS: usize = 8;
+/// Days that the timeline covers, back and ahead.
+pub(super) const DAYS: u32 = 7;
+
+/// The context for rendering a page: its data, the user and the time zone.
+pub(super) struct PageContext<'a> {
+    pub web: &'a Web,
+    pub published: Arc<Published>,
+    pub session: Option<Session>,
+    pub local: LocalClock,
+    names: GuestNames,
+}
+
+impl<'a> PageContext<'a> {
+    pub(super) fn new(web: &'a Web, headers: &HeaderMap) -> PageContext<'a> {
+        let published = web.published();
+        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
+        let zone = zone.unwrap_or(&web.0.settings.zone).clone();
+        let local = LocalClock { now: published.status.at, zone };
+        let names = published.status.guest_names();
+        PageContext { web, session: web.session(headers), published, local, names }
+    }
+
+    pub(super) fn status(&self) -> &Status {
+        &self.published.status
+    }
+
+    /// Where a host stands in every list: the order is that of the status, as in `spot status`.
+    pub(super) fn place_of(&self, host: &HostName) -> usize {
+        let hosts = &self.status().hosts;
+        hosts.iter().position(|one| one.name == *host).unwrap_or(hosts.len())
+    }
+
+    /// Everything that is wrong, the most urgent first; `/ok` says the same.
+    pub(super) fn faults(&self) -> Vec<String> {
+        self.web.0.watch.of_all(self.status())
+    }
+
+    /// What is wrong with this host.
+    pub(super) fn fault(&self, host: &HostView) -> Option<String> {
+        self.web.0.watch.own_fault(self.status(), host)
+    }
+
+    /// Whether the block is shown in red. The loss of a host is a fault by its state.
+    pub(super) fn is_fault(&self, hold: &BlockView) -> bool {
+        hold.code == BlockCode::HostMissing || self.web.0.watch.is_fault(self.status(), hold)
+    }
+
+    /// Whether the page offers actions, possibly after a login.
+    pub(super) fn offers_actions(&self) -> bool {
+        self.web.0.settings.password.is_some()
+    }
+
+    /// The login link or the user's name, or a note that the page is read-only.
+    pub(super) fn visitor(&self) -> Markup {
+        html! {
+            @if !self.offers_actions() {
+                p.visitor {
+                    "This page is read-only. To turn hosts on and off here, set "
+                    code { "page: { password: … }" } " in spot.yaml and reload spot."
+                }
+            } @else if self.session.is_none() {
+                p.visitor { a href="/login" { "Log in" } " to turn hosts on and off." }
+            }
+        }
+    }
+
+    /// Replaces guest numbers by names, and times by local times.
+    pub(super) fn localise(&self, sentence: &str) -> String {
+        plain(&with_names(&self.local.localised(sentence), &self.names))
+    }
+
+    /// The description of an undertaking.
+    pub(super) fn purpose(&self, purpose: &Purpose) -> String {
+        self.localise(&spot_messages::purpose(&purpose.0))
+    }
+
+    /// A sentence with buttons in place of the commands that it offers.
+    pub(super) fn text(&self, text: &Text) -> Markup {
+        let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
+        html! {
+            @for (piece, offer) in text.pieces() {
+                @if let Some(offer) = offer
+                    && let Some((label, address)) = buttons::offered(offer, hosts) {
+                    @if offer.until { (phrase!(PAGE, "until_pressed")) " " }
+                    a href=(address) { "“" (plain(&label)) "”" }
+                } @else { (self.words(piece)) }
+            }
+        }
+    }
+
+    /// A sentence in which text between backticks is shown as code.
+    pub(super) fn words(&self, sentence: &str) -> Markup {
+        let said = self.localise(sentence);
+        let mut parts: Vec<&str> = said.split('`').collect();
+        // An unpaired backtick at the end is shown as it is.
+        let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
+        html! {
+            @for (place, part) in parts.iter().enumerate() {
+                @if place % 2 == 1 { code { (part) } } @else { (part) }
+            }
+            @if let Some(odd) = odd { "`" (odd) }
+        }
+    }
+
+    /// A time: exact in the attributes, short in the text.
+    pub(super) fn when(&self, at: Timestamp) -> Markup {
+        let (exact, short) = (self.local.stamp(at), self.local.when(at));
+        html! { time datetime=(at.to_string()) title=(exact) { (short) } }
+    }
+
+    pub(super) fn blocked(&self, hold: &BlockView) -> Markup {
+        html! {
+            li.hold.bad[self.is_fault(hold)] {
+                p {
+                    (self.words(&hold.sentence))
+                    @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
+                }
+                @if !hold.remedy.is_empty() {
+                    p.remedy { span.arrow aria-hidden="true" { "→" } " " (self.text(&hold.remedy)) }
+                }
+            }
+        }
+    }
+
+    /// The time of the last observation, with the time zone that the page uses.
+    fn clock(&self) -> Markup {
+        let at = self.local.at(self.status().at);
+        let zone = self.local.zone.iana_name().unwrap_or("this machine's zone");
+        html! {
+            time.clock id="clock" data-live datetime=(self.status().at.to_string())
+                title={ "Times on this page are in " (zone) } {
+                (at.strftime("%a %H:%M ").to_string()) span.zone { (at.strftime("%Z").to_string()) }
+            }
+        }
+    }
+
+    /// A complete page.
+    pub(super) fn draw(&self, title: &str, here: &str, body: &Markup) -> Response {
+        let status = self.status();
+        let cluster = status.cluster.as_deref().unwrap_or("cluster");
+        let link = |path: &str, name: &str| {
+            let current = (path == here).then_some("page");
+            html! { a href=(path) aria-current=[current] { (name) } }
+        };
+        let head = html! {
+            a.skip href="#main" { "Skip to the content" }
+            header.top {
+                a.brand href="/" { img src="/icon.svg" alt="" width="24" height="24"; "spot" }
+                span.cluster { (plain(cluster)) }
+                nav aria-label="Pages" { (link("/", "Overview")) (link("/week", "Week")) (link("/history", "History")) }
+                span.grow {}
+                (self.clock())
+                span.live id="live" data-state="off" hidden { "live" }
+                @if let Some(session) = &self.session {
+                    form.inline method="post" action="/logout" {
+                        input type="hidden" name="form" value=(session.form);
+                        button.quiet type="submit" title={ "Logged in as " (session.by) } { "Log out" }
+                    }
+                } @else if self.offers_actions() {
+                    a.button href="/login" { "Log in" }
+                }
+            }
+            main id="main" tabindex="-1" { (body) }
+            p.unseen id="said" aria-live="polite" {}
+        };
+        let title = format!("{title} · {}", plain(cluster));
+        whole(&title, &head)
+    }
+}
+
+/// The URL of a host's page.
+pub(super) fn host_path(host: &HostName) -> String {
+    format!("/host/{}", encoded(host.as_str()))
+}
+
+fn whole(title: &str, body: &Markup) -> Response {
+    let whole = html! {
+        (DOCTYPE)
+        html lang="en" {
+            head {
+                meta charset="utf-8";
+                meta name="viewport" content="width=device-width, initial-scale=1";
+                meta name="color-scheme" content="light dark";
+                title { (title) }
+                link rel="stylesheet" href="/style.css";
+                link rel="icon" href="/icon.svg" type="image/svg+xml";
+                link rel="apple-touch-icon" href="/icon-192.png";
+                // A proxy in front of the page may ask for a login.
+                link rel="manifest" href="/manifest.json" crossorigin="use-credentials";
+                meta name="theme-color" media="(prefers-color-scheme: light)" content="#ffffff";
+                meta name="theme-color" media="(prefers-color-scheme: dark)" content="#1a2027";
+                script src="/live.js" defer {}
+            }
+            body { (body) }
+        }
+    };
+    Html(whole.into_string()).into_response()
+}
+
+/// A page without the cluster's header, for users who are not logged in.
+pub(super) fn bare_page(title: &str, body: &Markup) -> Response {
+    whole(title, &html! { main.alone id="main" { (body) } })
+}
+
+pub(super) async fn unknown() -> Response {
+    refusal(StatusCode::NOT_FOUND, "This page does not exist.", "The overview links to all pages.")
+}
+
+/// A page that shows only a sentence and its remedy.
+pub(super) fn refusal(status: StatusCode, sentence: &str, remedy: &str) -> Response {
+    refusal_with(status, sentence, &html! { (plain(remedy)) })
+}
+
+pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) -> Response {
+    let body = html! {
+        section.card {
+            h1 { (plain(sentence)) }
+            p { (remedy) }
+            p { a href="/" { "Overview" } }
+        }
+    };
+    (status, bare_page("spot", &body)).into_response()
+}
+
+/// The answer to a request under a foreign host name.
+pub(super) fn unknown_host_name(host: Option<&str>) -> Response {
+    let called = host.unwrap_or("no name");
+    let address = Address::parse(called);
+    let name = address.as_ref().map_or(called, |address| &address.host);
+    let body = html! {
+        section.card {
+            h1 { "spot does not know the name " (plain(name)) "." }
+            p {
+                "If this name is right, add it to spot.yaml and reload spot: "
+                code { "page: { names: [" (plain(name)) "] }" }
+            }
+        }
+    };
+    (StatusCode::MISDIRECTED_REQUEST, bare_page("spot", &body)).into_response()
+}
+
+pub(super) fn percent(of_hundred: f64) -> String {
+    format!("{of_hundred:.3}%")
+}
+
+/// `no guests`, `1 guest`, `5 guests`
+pub(super) fn counted(count: usize, what: &str) -> String {
+    match count {
+        0 => format!("no {what}s"),
+        1 => format!("1 {what}"),
+        many => format!("{many} {what}s"),
+    }
+}

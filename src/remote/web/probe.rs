@@ -1,0 +1,74 @@
+//! `answers:` of a door: whether the service behind it responds yet.
+//!
+//! It is asked only while a client waits, and only until its first answer after each start: a
+//! service that is busy later must not close its door.
+
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::Duration;
+
+use spot_io::http::{Proxy, cause, client};
+use spot_model::door::DoorCheck;
+use tokio::net::TcpStream;
+use tokio::sync::Mutex;
+use tokio::time::{Instant, timeout};
+
+use super::auth;
+
+/// The service is in the same network, so a later answer is none.
+const WITHIN: Duration = Duration::from_secs(3);
+/// A failure counts for all clients for this long.
+pub(super) const AGAIN_AFTER: Duration = Duration::from_millis(500);
+
+#[derive(Debug)]
+pub(super) struct DoorProbe {
+    what: DoorCheck,
+    answered: AtomicBool,
+    /// The last failure. Its lock lets only one client ask at a time.
+    failed: Mutex<Option<(Instant, String)>>,
+}
+
+impl DoorProbe {
+    pub(super) fn new(what: DoorCheck) -> DoorProbe {
+        DoorProbe { what, answered: AtomicBool::new(false), failed: Mutex::default() }
+    }
+
+    /// Forgets that the service has answered. Called when its host or guest is not on.
+    pub(super) fn forget(&self) {
+        self.answered.store(false, Ordering::Relaxed);
+    }
+
+    /// Why it does not answer; `None` if it does.
+    pub(super) async fn failure(&self) -> Option<String> {
+        let mut failed = self.failed.lock().await;
+        if self.answered.load(Ordering::Relaxed) {
+            return None;
+        }
+        if failed.as_ref().is_none_or(|(at, _)| auth::now() >= *at + AGAIN_AFTER) {
+            let asked = match &self.what {
+                DoorCheck::Port(address) => connect(address).await.map(drop),
+                DoorCheck::Url(url) => get(url).await,
+            };
+            self.answered.store(asked.is_ok(), Ordering::Relaxed);
+            *failed = asked.err().map(|why| (auth::now(), why));
+        }
+        failed.as_ref().map(|(_, why)| why.clone())
+    }
+}
+
+/// Connects to `HOST:PORT`, or says why that failed.
+pub(super) async fn connect(address: &str) -> Result<TcpStream, String> {
+    match timeout(WITHIN, TcpStream::connect(address)).await {
+        Ok(connected) => connected.map_err(|fault| fault.to_string()),
+        Err(late) => Err(late.to_string()),
+    }
+}
+
+/// A login page or a 401 is an answer; a service that still loads says 503. Errors omit the URL,
+/// because visitors read them.
+async fn get(url: &str) -> Result<(), String> {
+    let client = client(Proxy::Never).timeout(WITHIN);
+    // Plain HTTP is spared the loading of the system's CAs, twice a second.
+    let client = if url.starts_with("http://") { client.tls_certs_only([]) } else { client };
+    let status = client.build().map_err(cause)?.get(url).send().await.map_err(cause)?.status();
+    if status.is_server_error() { Err(status.to_string()) } else { Ok(()) }
+}

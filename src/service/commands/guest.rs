@@ -1,0 +1,326 @@
+//! `spot up --guest 201`: on which host the guest will run, and what happens to it.
+//!
+//! That is the first host of its rule's `prefer` that is not drained; without a rule, its present
+//! host. A guest that cannot migrate in its present state also runs on its present host: a
+//! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
+//! a guest that uses a device of its host stays there. The reply says which applies, and why.
+
+use spot_messages::{Text, list, reply};
+use spot_model::request::Request;
+use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
+use spot_planner::reasons::obstacle::migration_method;
+use spot_planner::reasons::{Blocker, Guest};
+
+use super::{Accepted, CommandContext, LeaseRequest};
+use crate::{CommandReply, GuestRef};
+
+/// The host on which a guest will run and, if that is not the preferred one, the reason.
+struct TargetHost {
+    host: HostName,
+    because: Option<Text>,
+}
+
+impl CommandContext<'_> {
+    pub(super) fn up_guest(
+        &self,
+        vmid: Vmid,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let guest = self.seen_guest(vmid)?;
+        let goal = self.goal(vmid, guest)?;
+        let host = &goal.host;
+        let settings = self.known_host(host)?;
+        self.can_run_on(vmid, guest, host)?;
+        let mut granted = self.lease(host, settings, lease_request, Some(vmid))?;
+        let for_backup = guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
+        let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
+        let runs = runs && !for_backup;
+        granted.sentences.push(describe(vmid, guest, runs, &goal));
+        let facts = self.facts().filter(|_| !runs);
+        let needed = Vec::from_iter(facts.iter().flat_map(|it| it.dependencies.needs_of(vmid)));
+        if !needed.is_empty() {
+            granted.sentences.push(reply!("guest/needs", guest = vmid, needed = list(needed)));
+        }
+        if let Some(lock) = guest.busy_lock().filter(|_| !runs || guest.host != *host) {
+            granted.sentences.push(reply!("guest/locked", guest = vmid, lock));
+        }
+        Ok(granted)
+    }
+
+    /// The number of the guest that was named.
+    pub(super) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
+        let name = match guest {
+            GuestRef::Number(vmid) => return Ok(*vmid),
+            GuestRef::Name(name) => name,
+        };
+        let called = |(vmid, look): (&Vmid, &ObservedGuest)| {
+            let known = self.ledger.guest(*vmid).name.as_ref();
+            (look.name.as_ref().or(known) == Some(name)).then_some(*vmid)
+        };
+        let found: Vec<Vmid> = self.seen.guests.iter().filter_map(called).collect();
+        match found[..] {
+            [one] => Ok(one),
+            [] => Err(refused!("no_guest_called", name)),
+            _ => Err(refused!("same_name", name, guests = list(&found))),
+        }
+    }
+
+    /// The guest as last observed, if it can run.
+    fn seen_guest(&self, vmid: Vmid) -> Result<&ObservedGuest, CommandReply> {
+        let Some(guest) = self.seen.guests.get(&vmid) else {
+            return Err(refused!("no_guest", guest = vmid));
+        };
+        if guest.template {
+            return Err(refused!("template", guest = vmid));
+        }
+        // A lock refuses nothing: the lease waits for it, as a window does.
+        Ok(guest)
+    }
+
+    /// The host of a guest, or that to which `spot` is migrating it.
+    fn next_host(&self, vmid: Vmid, guest: &ObservedGuest) -> HostName {
+        let mut destinations = self.ledger.requested().filter_map(Request::guest_and_destination);
+        destinations.find(|(moved, _)| *moved == vmid).map_or(&guest.host, |(_, to)| to).clone()
+    }
+
+    /// The host on which it will run.
+    fn goal(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<TargetHost, CommandReply> {
+        let facts = self.facts();
+        let rule = facts.as_ref().and_then(|facts| facts.guest(vmid)?.rule);
+        let there = |because| Ok(TargetHost { host: self.next_host(vmid, guest), because });
+        let open = |host: &&HostName| self.ledger.host(host).drained().is_none();
+        let first = rule.and_then(|rule| rule.prefer.iter().find(open).or(rule.prefer.first()));
+        let Some((rule, first)) = rule.zip(first) else { return there(None) };
+        if *first == guest.host {
+            return Ok(TargetHost { host: first.clone(), because: None });
+        }
+        if rule.pinned {
+            return there(Some(reply!("guest/pinned")));
+        }
+        if guest.lock.is_some() && guest.busy_lock().is_none() {
+            return there(Some(reply!("guest/hibernated")));
+        }
+        let (host, known) = (&guest.host, rule.prefer.contains(&guest.host));
+        if !self.seen.is_member(host) {
+            if known {
+                return there(Some(reply!("guest/lies", host)));
+            }
+            return Err(refused!("lies_off", guest = vmid, host));
+        }
+        if self.ledger.host(host).frozen().is_some() {
+            return Err(refused!("lies_frozen", guest = vmid, host));
+        }
+        let runs = match &guest.status {
+            RunState::Running | RunState::Unknown => true,
+            RunState::Stopped => false,
+            status if status.is_suspended() => true,
+            // PVE starts a stopped VM for its backup, paused.
+            RunState::Other(_) if guest.busy_lock().is_some() => false,
+            RunState::Other(_) => return Err(odd_state(vmid, guest)),
+        };
+        // Whether a container may restart depends only on its rule, everything else on its
+        // configuration. If that is unknown, the plan reads it and reports the result.
+        let unknown = GuestFacts::default();
+        let record = self.ledger.guest(vmid);
+        let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
+        match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
+            Err(why) if runs || known => there(Some(why.to_string().into())),
+            Err(Blocker::Intrinsic(why)) => Err(refused!(
+                "cannot_move",
+                guest = vmid,
+                host,
+                to = first,
+                why = why.sentence,
+                remedy = why.remedy
+            )),
+            Ok(_) | Err(_) => Ok(TargetHost { host: first.clone(), because: None }),
+        }
+    }
+
+    /// Whether the guest can run on that host at all.
+    fn can_run_on(
+        &self,
+        vmid: Vmid,
+        guest: &ObservedGuest,
+        host: &HostName,
+    ) -> Result<(), CommandReply> {
+        if let Some(mark) = self.ledger.host(host).drained() {
+            return Err(refused!("drained", host, by = mark.by, guest = vmid));
+        }
+        match &guest.status {
+            status if status.is_suspended() || guest.busy_lock().is_some() => Ok(()),
+            RunState::Other(_) if guest.host == *host && self.seen.is_member(host) => {
+                Err(odd_state(vmid, guest))
+            }
+            RunState::Running | RunState::Stopped | RunState::Unknown | RunState::Other(_) => {
+                Ok(())
+            }
+        }
+    }
+}
+
+fn odd_state(vmid: Vmid, guest: &ObservedGuest) -> CommandReply {
+    let state = guest.status.word();
+    refused!("odd_state", guest = vmid, state, host = guest.host)
+}
+
+/// What happens to the guest once its host is ready.
+fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, goal: &TargetHost) -> Text {
+    let suspended = guest.status.is_suspended();
+    let (guest, from, to) = (vmid, &guest.host, &goal.host);
+    let what = match (from == to, runs || suspended) {
+        (true, true) if suspended => reply!("guest/resumes", guest, to),
+        (true, true) => reply!("guest/runs", guest, to),
+        (true, false) => reply!("guest/starts", guest, to),
+        (false, true) => reply!("guest/moves", guest, from, to),
+        (false, false) => reply!("guest/moves_and_starts", guest, from, to),
+    };
+    goal.because
+        .as_ref()
+        .map_or_else(|| what.clone(), |because| format!("{what} ({because})").into())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+    use std::time::Duration;
+
+    use spot_model::{GuestKind, Here, Mode, Moment, Observation, ObservedHost, ReportedStatus};
+    use spot_planner::ledger::{Entry, Ledger};
+    use spot_policy::Policy;
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+    use crate::Command;
+    use crate::commands::Requester;
+
+    const POLICY: &str = r#"
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
+  host3: { tier: high, mac: "a8:a1:59:00:00:03" }
+guests:
+  - { match: { vmid: [208] }, pinned: true }
+  - { match: { tag: desktop }, prefer: [host3, host2, host1] }
+  - { match: { tag: gpu }, prefer: [host3] }
+  - { match: { tag: core }, prefer: [host1] }
+"#;
+
+    fn policy() -> Policy {
+        read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]).policy.unwrap()
+    }
+
+    /// host1 is on, the others are off.
+    fn seen() -> Observation {
+        let civil = "2026-11-23T06:00:00Z".parse().unwrap();
+        let mut seen = Observation::blank(Moment { civil, monotonic: Duration::ZERO });
+        seen.quorate = Some(true);
+        for (host, member) in [("host1", true), ("host2", false), ("host3", false)] {
+            let look = ObservedHost {
+                reported: ReportedStatus::Unknown,
+                ..ObservedHost::plain(host, Some(member))
+            };
+            seen.hosts.insert(host.into(), look);
+        }
+        for (vmid, kind, host, status, tag, lock) in [
+            (101, GuestKind::Vm, "host1", "running", "desktop", None),
+            (201, GuestKind::Vm, "host3", "stopped", "gpu", None),
+            (202, GuestKind::Vm, "host1", "stopped", "gpu", None),
+            (203, GuestKind::Vm, "host1", "stopped", "desktop", Some("backup")),
+            (204, GuestKind::Vm, "host2", "unknown", "gpu", None),
+            (205, GuestKind::Vm, "host2", "stopped", "desktop", Some("suspended")),
+            (206, GuestKind::Ct, "host1", "running", "gpu", None),
+            (207, GuestKind::Vm, "host1", "paused", "gpu", None),
+            (208, GuestKind::Vm, "host2", "stopped", "gpu", None),
+            (209, GuestKind::Vm, "host1", "stopped", "core", None),
+            (210, GuestKind::Vm, "host1", "stopped", "other", None),
+            (211, GuestKind::Vm, "host1", "stopped", "template", None),
+        ] {
+            let look = ObservedGuest {
+                template: tag == "template",
+                tags: BTreeSet::from([tag.to_owned()]).into(),
+                lock: lock.map(str::to_owned),
+                ..ObservedGuest::plain(kind, host.into(), RunState::parse(status))
+            };
+            seen.guests.insert(Vmid(vmid), look);
+        }
+        seen
+    }
+
+    /// The host on which the guest's lease is taken; `None` if it is refused.
+    fn leased(ledger: &Ledger, guest: u32) -> Option<String> {
+        let (policy, seen) = (policy(), seen());
+        let context = CommandContext {
+            downs: &Default::default(),
+            policy: Some(&policy),
+            ledger,
+            seen: &seen,
+            mode: Mode::Act,
+            here: &Here::Host("host1".into()),
+            now: seen.at,
+        };
+        let guest = Some(Vmid(guest));
+        let ask = Command::Up {
+            from: None,
+            hosts: vec![],
+            guest: guest.map(Into::into),
+            until: None,
+            for_seconds: None,
+            because: None,
+            alone: false,
+        };
+        match context.evaluate(&ask, Requester { by: "anna", confirmed: false }) {
+            Ok(granted) => granted.entries.iter().find_map(|entry| match entry {
+                Entry::LeaseOrPause { host, guest: of, .. } if *of == guest => {
+                    Some(host.to_string())
+                }
+                _ => None,
+            }),
+            Err(_) => None,
+        }
+    }
+
+    #[test]
+    fn a_guest_gets_a_lease_on_a_host_that_can_run_it() {
+        let table = [
+            (101, Some("host3")),
+            (201, Some("host3")),
+            (202, Some("host3")),
+            // A backup of it is running, for which the lease waits.
+            (203, Some("host3")),
+            // Its host is off, and its rule does not name that host.
+            (204, None),
+            // Its memory is there.
+            (205, Some("host2")),
+            // A container that must not be restarted.
+            (206, Some("host1")),
+            (207, None),
+            (208, Some("host2")),
+            (209, Some("host1")),
+            // No rule matches it.
+            (210, Some("host1")),
+            (211, None),
+            (999, None),
+        ];
+        for (guest, host) in table {
+            assert_eq!(leased(&Ledger::default(), guest).as_deref(), host, "guest {guest}");
+        }
+    }
+
+    #[test]
+    fn guests_neither_leave_frozen_hosts_nor_enter_excluded_ones() {
+        let (by, now) = ("eva".to_owned(), seen().at.civil);
+        let aside = |entry: Entry| {
+            let mut ledger = Ledger::default();
+            ledger.write(now, &entry, &[]).unwrap();
+            ledger
+        };
+        let frozen =
+            |host: &str| Entry::Frozen { host: host.into(), by: by.clone(), keeps_drain: true };
+        let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone() };
+        assert_eq!(leased(&aside(frozen("host3")), 201), None);
+        assert_eq!(leased(&aside(frozen("host1")), 101), None);
+        assert_eq!(leased(&aside(drained), 201), None);
+    }
+}

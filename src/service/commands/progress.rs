@@ -1,0 +1,485 @@
+//! The progress and the result of each command. They are computed only here, once per turn, so that
+//! all interfaces show the same.
+//!
+//! The ledger already has each command that counts, as a lease, a pause, a drain or a test wake. So
+//! commands are derived from it and not journaled twice, and a restart of the service forgets only
+//! how ended ones had ended.
+
+mod step;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
+use spot_model::request::Move;
+use spot_model::undertaking::InFlight;
+use spot_model::{HostName, Observation, Question, RunState, Vmid};
+use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
+use spot_planner::plan::{HostState, Plan};
+use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
+use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
+
+use super::undo::UndoLog;
+use crate::journal::StoredEntry;
+
+/// When nothing is in progress any more, the next turn is due this soon, because moves that had to
+/// wait for others to free capacity are planned only then.
+const LOOKS_AGAIN: Duration = Duration::from_millis(500);
+/// An ended command is shown for this long.
+const SHOWN_FOR: Duration = Duration::from_secs(600);
+/// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
+const WATCHES_EVERY: Duration = Duration::from_secs(1);
+/// After this time the user is probably no longer watching, and the usual intervals apply.
+const WATCHES_FOR: Duration = Duration::from_secs(900);
+/// Data that is read again because of a command has arrived after this time at the latest.
+const READ_WITHIN: Duration = Duration::from_secs(5);
+/// A temporary block that lasts this long with nothing in progress counts as a refusal.
+const PAUSES_FOR: Duration = Duration::from_secs(90);
+/// A block with a known end within this time does not count as a refusal; the command waits.
+const WAITS_FOR: Duration = Duration::from_secs(900);
+/// Longer than any drain, shutdown and boot together should take.
+const LONGEST: Duration = Duration::from_secs(4 * 3600);
+
+/// The command id of a lease. A host can have several leases, but only one command of each other
+/// kind.
+pub(super) fn up_id(host: &HostName, guest: Option<Vmid>, by: &str) -> String {
+    match guest {
+        Some(guest) => format!("up {guest} {by}"),
+        None => format!("up {host} {by}"),
+    }
+}
+
+pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
+    let word = match want {
+        CommandWant::Up => "up",
+        CommandWant::Down => "down",
+        CommandWant::Drain => "drain",
+        CommandWant::TestWake => "test-wake",
+    };
+    format!("{word} {host}")
+}
+
+/// The commands as last judged.
+#[derive(Default)]
+pub(crate) struct ProgressTracker {
+    /// `None` before the first plan.
+    known: Option<BTreeMap<String, CommandView>>,
+    /// Hosts for which something was in progress.
+    busy: BTreeSet<HostName>,
+    /// When the next judgement may differ, if nothing else happens.
+    next: Option<Timestamp>,
+    /// The end of its present step that was last announced for each host.
+    expected: BTreeMap<HostName, Timestamp>,
+    pub downs: UndoLog,
+}
+
+/// The data of a turn from which the progress of commands is computed.
+pub(crate) struct TurnSnapshot<'a> {
+    pub plan: &'a Plan,
+    pub ledger: &'a Ledger,
+    pub seen: &'a Observation,
+    pub hosts: &'a [HostView],
+    /// Its entries.
+    pub entries: &'a [StoredEntry],
+    pub now: Timestamp,
+}
+
+impl ProgressTracker {
+    /// When the next look is due at the latest.
+    pub fn next(&self) -> Option<Timestamp> {
+        self.next
+    }
+
+    /// All commands that are active or have just ended; `None` before the first plan.
+    pub fn update(&mut self, turn: &TurnSnapshot<'_>) -> Option<Vec<CommandView>> {
+        self.next = None;
+        // A turn without a plan neither advances nor ends any command.
+        if !turn.plan.desired.is_empty() {
+            let before = self.known.take().unwrap_or_default();
+            let busy = turn.busy();
+            let mut known = BTreeMap::new();
+            for (id, command) in turn.active_commands() {
+                let same = before.get(&id).filter(|one| one.since == command.since);
+                let command = same.cloned().unwrap_or(command);
+                let command =
+                    if command.has_ended() { command } else { self.evaluate(turn, &busy, command) };
+                known.insert(id, command);
+            }
+            for (id, gone) in before {
+                let gone = if gone.has_ended() { gone } else { turn.ended(gone) };
+                if turn.now < gone.at + SHOWN_FOR {
+                    known.entry(id).or_insert(gone);
+                }
+            }
+            (self.known, self.busy) = (Some(known), busy);
+        }
+        let shown = |one: &&CommandView| {
+            one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
+        };
+        let offered = |one: &CommandView| {
+            let down = one.want == CommandWant::Down && !one.has_ended();
+            let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
+            CommandView { undoable, ..one.clone() }
+        };
+        self.known.as_ref().map(|known| known.values().filter(shown).map(offered).collect())
+    }
+
+    fn look_at(&mut self, at: Timestamp) {
+        self.next = Some(self.next.map_or(at, |known| known.min(at)));
+    }
+
+    fn evaluate(
+        &mut self,
+        turn: &TurnSnapshot<'_>,
+        busy: &BTreeSet<HostName>,
+        one: CommandView,
+    ) -> CommandView {
+        let calm = !busy.contains(&one.host);
+        let settled = calm && !self.busy.contains(&one.host);
+        match turn.reached(&one) {
+            Some(reached) if settled || reached.at_once => {
+                return one.with_state(turn.now, CommandState::Done, reached.sentence);
+            }
+            Some(_) if calm => self.look_at(turn.now + LOOKS_AGAIN),
+            Some(_) => {}
+            None => {
+                if let Some(judged) = turn.kept_on(&one) {
+                    return judged;
+                }
+                if let Some((blocked, lasts_from)) = turn.blocked(&one, calm) {
+                    let lasts = lasts_from <= turn.now;
+                    if !lasts {
+                        self.look_at(lasts_from);
+                    }
+                    // If the action is retried, `until` is the time of the next attempt and not the
+                    // end of the block.
+                    let again = blocked.code.tried_again() || turn.declined(&one, blocked);
+                    let until = blocked.until.filter(|_| !again);
+                    until.into_iter().for_each(|until| self.look_at(until));
+                    let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
+                    let why = match turn.ahead(blocked.until) {
+                        Some(at) if again => {
+                            phrase!(COMMANDS, "waits/again", why, at = format!("{at:.0}"))
+                        }
+                        None if !lasts => {
+                            phrase!(COMMANDS, "waits/limit", why, at = format!("{lasts_from:.0}"))
+                        }
+                        Some(_) | None => why.clone(),
+                    };
+                    let hold = Some(blocked.code.clone());
+                    return CommandView { hold, ..turn.held(&one, &why, remedy, until, lasts) };
+                }
+            }
+        }
+        if turn.now >= one.since + LONGEST {
+            let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
+            return one.with_state(turn.now, CommandState::Late, late);
+        }
+        // A migration needs no polling, because its end triggers a turn.
+        let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
+        if !migrates && turn.now < one.since + WATCHES_FOR {
+            self.look_at(turn.seen.at.civil + WATCHES_EVERY);
+        }
+        let sentence = turn.step(&one, self.expected.entry(one.host.clone()).or_default());
+        one.with_state(turn.now, CommandState::UnderWay, sentence)
+    }
+}
+
+/// The goal of a command has been reached.
+struct GoalReached {
+    sentence: String,
+    /// The command is complete at once, because no further move can belong to it.
+    at_once: bool,
+}
+
+impl TurnSnapshot<'_> {
+    /// Every active command by its id, before its progress is computed.
+    fn active_commands(&self) -> BTreeMap<String, CommandView> {
+        let command = |id, want, by: Option<&str>, host: &HostName, guest, since| CommandView {
+            id,
+            want,
+            by: by.map(str::to_owned),
+            host: host.clone(),
+            guest,
+            since,
+            state: CommandState::UnderWay,
+            at: self.now,
+            sentence: String::new(),
+            remedy: Text::default(),
+            until: None,
+            hold: None,
+            undoable: false,
+        };
+        let mut all = Vec::new();
+        for (host, desired) in &self.plan.desired {
+            let record = self.ledger.host(host);
+            // Of the same person's leases, the newest is the command that they wait for.
+            let mut leases: Vec<(&Reason, &str)> =
+                desired.reasons.iter().filter_map(|one| Some((one, holder(one)?))).collect();
+            leases.sort_by_key(|(lease, _)| lease.since);
+            for (lease, by) in leases {
+                let guest = match lease.guests {
+                    GuestScope::Only(guest) => Some(guest),
+                    GuestScope::None | GuestScope::All => None,
+                };
+                let (id, since) = (up_id(host, guest, by), lease.since);
+                all.push(command(id, CommandWant::Up, Some(by), host, guest, since));
+            }
+            let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
+
+            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = &desired.paused
+                && let Some(since) = record.down_since()
+            {
+                all.push(whole(CommandWant::Down, Some(by), since));
+            }
+            if let Some(mark) = record.drained() {
+                all.push(whole(CommandWant::Drain, Some(&mark.by), mark.since));
+            }
+            if let Some(since) = self.ledger.test_wakes.get(host) {
+                let by = self.entries.iter().find_map(|kept| match &kept.entry {
+                    Entry::TestWakeRequested { host: asked, by } if asked == host => {
+                        Some(by.as_str())
+                    }
+                    _ => None,
+                });
+                all.push(whole(CommandWant::TestWake, by, *since));
+            }
+        }
+        all.into_iter().map(|one| (one.id.clone(), one)).collect()
+    }
+
+    fn busy(&self) -> BTreeSet<HostName> {
+        self.ledger.undertakings.values().map(|one| one.purpose.host().clone()).collect()
+    }
+
+    /// The requests in flight for it.
+    fn requests(&self, host: &HostName) -> impl Iterator<Item = &InFlight> {
+        let its = self.ledger.in_flight().filter(move |(one, ..)| one.purpose.host() == host);
+        its.map(|(.., asked)| asked)
+    }
+
+    fn guests(&self, host: &HostName) -> Vec<String> {
+        let runs =
+            self.seen.guests_on(host).filter(|(_, one)| !one.template && one.status.may_run());
+        runs.map(|(guest, _)| format!("guest {guest}")).collect()
+    }
+
+    fn reached(&self, one: &CommandView) -> Option<GoalReached> {
+        let (host, state) = (&one.host, self.plan.state(&one.host));
+        let guests = self.guests(host);
+        let (sentence, at_once) = match (one.want, one.guest) {
+            (CommandWant::Up, Some(guest)) => {
+                // The guest runs a moment before its start is complete.
+                let placing = self.ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
+                let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
+                let runs = there.status == RunState::Running && self.seen.is_member(host);
+                let for_backup =
+                    there.locked_by_backup() && self.ledger.guest(guest).runs().is_none();
+                let guest = format!("guest {guest}");
+                (runs && !placing && !for_backup)
+                    .then(|| (phrase!(COMMANDS, "reached/runs", guest, host), true))?
+            }
+            (CommandWant::Up, None) => {
+                let ready = state == HostState::On && self.ledger.host(host).ready.is_some();
+                let sentence = match guests.as_slice() {
+                    [] => phrase!(COMMANDS, "reached/serves", host),
+                    all => {
+                        phrase!(COMMANDS, "reached/serves/guests", host, guests = all.join(", "))
+                    }
+                };
+                ready.then_some((sentence, false))?
+            }
+            (CommandWant::Down, _) => {
+                let off = state == HostState::Off;
+                off.then(|| (phrase!(COMMANDS, "reached/rests", host), true))?
+            }
+            (CommandWant::Drain, _) if state == HostState::Off => {
+                (phrase!(COMMANDS, "reached/empty/off", host), true)
+            }
+            // Another host may first have to replace its votes.
+            (CommandWant::Drain, _) => {
+                let needed =
+                    self.its_blocks(one).any(|blocked| blocked.code == BlockCode::VotesShort);
+                (state.serves() && guests.is_empty() && !needed)
+                    .then(|| (phrase!(COMMANDS, "reached/empty", host), false))?
+            }
+            // A test wake ends with a journal entry of its own.
+            (CommandWant::TestWake, _) => return None,
+        };
+        Some(GoalReached { sentence, at_once })
+    }
+
+    /// A host that should go off but has a reason to be on.
+    fn kept_on(&self, one: &CommandView) -> Option<CommandView> {
+        let (host, desired) = (&one.host, self.plan.desired.get(&one.host)?);
+        let on = desired.wants(self.ledger.host(host)) == Some(Wants::On);
+        if one.want != CommandWant::Down || !on {
+            return None;
+        }
+        let later = desired.reasons.iter().find(|reason| reason.since > one.since);
+        if let Some(by) = later.and_then(holder) {
+            let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
+            let remedy = text!(COMMANDS, "ended/down", host);
+            return Some(CommandView {
+                remedy,
+                ..one.clone().with_state(self.now, CommandState::Cancelled, sentence)
+            });
+        }
+        let (reason, until) = (desired.reasons.first()?, desired.until());
+        let why = match until {
+            Some(_) => reason.sentence.clone(),
+            None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
+        };
+        Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
+    }
+
+    fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {
+        // If the command was for one guest, blocks of other guests do not matter. No command waits
+        // for a door, or for a backup that will be missed.
+        let concerns = |blocked: &&Blocked| {
+            blocked.host.as_ref() == Some(&one.host)
+                && !matches!(
+                    blocked.code,
+                    BlockCode::Door
+                        | BlockCode::BackupMissed
+                        | BlockCode::BackupHeldOff
+                        | BlockCode::BackupFailed
+                )
+                && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
+        };
+        self.plan.blocked.iter().filter(concerns)
+    }
+
+    /// Whether the safety check has refused this very command.
+    fn declined(&self, one: &CommandView, blocked: &Blocked) -> bool {
+        let declined = self.ledger.host(&one.host).declined.as_ref();
+        declined.is_some_and(|it| it.code == blocked.code && it.since >= one.since)
+    }
+
+    /// The block that the command waits for, and the time from which that block counts as lasting.
+    fn blocked(&self, one: &CommandView, calm: bool) -> Option<(&Blocked, Timestamp)> {
+        if let Some(failing) =
+            self.its_blocks(one).find(|blocked| blocked.code == BlockCode::WakeFailing)
+        {
+            return Some((failing, self.now));
+        }
+        let failed = self.ledger.host(&one.host).failure(AttemptKind::PowerOff);
+        let its_own = failed.is_some_and(|failed| failed.at >= one.since);
+        if let Some(failing) =
+            self.its_blocks(one).find(|blocked| its_own && blocked.code == BlockCode::StopFailing)
+        {
+            return Some((failing, self.now));
+        }
+        // A block of the whole cluster applies to this host too, unless packets are being sent to
+        // it anyway.
+        let wakes = self.ledger.waking(&one.host).is_some();
+        let everywhere = |blocked: &&Blocked| !wakes && blocked.code.blocks_all();
+        let all = || self.plan.blocked.iter().find(everywhere);
+        let blocked = self.its_blocks(one).next().or_else(all).filter(|_| calm)?;
+        if self.declined(one, blocked) {
+            return Some((blocked, self.now));
+        }
+        if blocked.code.is_lasting() && self.ledger.undertakings.is_empty() {
+            // The user may just have removed what kept the guest there, so the verdict waits until
+            // the guest's configuration has been read again.
+            let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
+            let stale = known.is_some_and(|known| known.asked.civil < one.since);
+            let read = if stale { READ_WITHIN } else { Duration::ZERO };
+            return Some((blocked, one.since + read));
+        }
+        let since = self.ledger.blocked.get(&blocked.key()).map_or(self.now, |told| told.since);
+        Some((blocked, since.max(one.since) + PAUSES_FOR))
+    }
+
+    /// The end of a block or reason, if it lay ahead when the plan was made. It may have passed
+    /// during the turn; then the next plan shows how the command goes on.
+    fn ahead(&self, until: Option<Timestamp>) -> Option<Timestamp> {
+        until.filter(|until| *until > self.seen.at.civil)
+    }
+
+    /// A command that waits until `until`, or is refused if its block `lasts`.
+    fn held(
+        &self,
+        one: &CommandView,
+        why: &str,
+        remedy: Text,
+        until: Option<Timestamp>,
+        lasts: bool,
+    ) -> CommandView {
+        let until = self.ahead(until);
+        // No user is waiting for the host of a test wake, so it may wait for any known end.
+        let patient = one.want == CommandWant::TestWake;
+        let soon = until.is_some_and(|until| patient || until <= self.now + WAITS_FOR);
+        let state = match lasts && !soon {
+            true => CommandState::Refused,
+            false => CommandState::UnderWay,
+        };
+        // Some sentences name the time themselves.
+        let untold = until.filter(|until| !why.contains(&format!("{until:.0}")));
+        let sentence = match (one.want, untold) {
+            (CommandWant::Down, Some(until)) => {
+                let until = format!("{until:.0}");
+                phrase!(COMMANDS, "waits/off", host = one.host, until, why)
+            }
+            (_, Some(until)) => phrase!(COMMANDS, "waits", until = format!("{until:.0}"), why),
+            (_, None) => why.to_owned(),
+        };
+        CommandView { remedy, until, ..one.clone().with_state(self.now, state, sentence) }
+    }
+
+    /// The result of a command that is no longer active, taken from the entry that ended it.
+    fn ended(&self, one: CommandView) -> CommandView {
+        let host = &one.host;
+        let proven = self.ledger.host(host).proven_at.is_some_and(|proven| proven >= one.since);
+        if one.want == CommandWant::TestWake && proven {
+            let tried = |woke: bool| {
+                let ways = self.ledger.host(host).ways.iter();
+                list(
+                    ways.filter(|(_, it)| it.at >= one.since && it.woke == woke)
+                        .map(|(way, _)| way),
+                )
+            };
+            let (ways, failed) = (tried(true), tried(false));
+            if !failed.is_empty() {
+                let (_, sentence, remedy) =
+                    remedied!(MACHINES, "tested/partly", host, ways, failed);
+                return CommandView {
+                    remedy,
+                    ..one.with_state(self.now, CommandState::Refused, sentence)
+                };
+            }
+            let sentence = match ways.is_empty() {
+                true => phrase!(COMMANDS, "reached/proven", host),
+                false => phrase!(MACHINES, "tested", host, ways),
+            };
+            return one.with_state(self.now, CommandState::Done, sentence);
+        }
+        let its = |kept: &&StoredEntry| match (&kept.entry, one.want) {
+            (Entry::LeaseEnded { host: at, by, guest, .. }, CommandWant::Up) => {
+                at == host && *guest == one.guest && (by.is_none() || *by == one.by)
+            }
+            (Entry::ScheduleResumed { host: at, .. }, CommandWant::Down)
+            | (Entry::DrainReleased { host: at, .. }, CommandWant::Drain)
+            | (Entry::TestWakeEnded { host: at, .. }, CommandWant::TestWake) => at == host,
+            _ => false,
+        };
+        let sentence = match self.entries.iter().rfind(its) {
+            Some(kept) => kept.entry.to_string(),
+            None => phrase!(COMMANDS, "ended"),
+        };
+        let remedy = text!(COMMANDS, "ended/see", host);
+        CommandView { remedy, ..one.with_state(self.now, CommandState::Cancelled, sentence) }
+    }
+}
+
+/// Who asked for the host, if this reason is the lease of a person or program.
+fn holder(reason: &Reason) -> Option<&str> {
+    match &reason.source {
+        ReasonSource::Lease { by } => Some(by),
+        _ => None,
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,90 @@
+//! Undoing a `down`: the leases that it ended stand again, and so does the pause that it replaced.
+//!
+//! What it took away is kept in memory: an undo is offered only for the minutes in which a host is
+//! on its way off, and after a restart in these its user keeps the host on with a new lease.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_messages::{reason, reply};
+use spot_model::HostName;
+use spot_planner::ledger::{Entry, Lease, Ledger, Pause};
+use spot_planner::reasons::paused;
+
+use super::{Accepted, CommandContext, CommandReply, Requester};
+
+/// What a `down` took away from its host.
+#[derive(Clone, Debug)]
+pub(crate) struct UndoRecord {
+    at: Timestamp,
+    leases: Vec<Lease>,
+    pause: Option<Pause>,
+}
+
+/// The last `down` of each host.
+#[derive(Debug, Default)]
+pub(crate) struct UndoLog(BTreeMap<HostName, UndoRecord>);
+
+impl UndoLog {
+    pub fn extend(&mut self, more: UndoLog) {
+        self.0.extend(more.0);
+    }
+
+    /// The `down` that can be undone: its pause is still in force, and the host has stayed on
+    /// since.
+    pub(super) fn undoable(&self, host: &HostName, ledger: &Ledger) -> Option<&UndoRecord> {
+        let (taken, record) = (self.0.get(host)?, ledger.host(host));
+        let stands = record.pause.as_ref().is_some_and(|it| it.asked() && it.since <= taken.at);
+        (stands && record.member && record.since <= Some(taken.at)).then_some(taken)
+    }
+}
+
+impl CommandContext<'_> {
+    /// Records what a `down` removes (these leases and the present pause), so that it can be
+    /// undone.
+    pub(super) fn undo_record(&self, name: &HostName, leases: Vec<Lease>) -> UndoLog {
+        let at = self.now.civil;
+        let taken = match self.downs.undoable(name, self.ledger) {
+            // A repeated `down` is undone together with the first.
+            Some(first) if leases.is_empty() => UndoRecord { at, ..first.clone() },
+            Some(_) | None => {
+                let holds = self.facts().is_some_and(|facts| paused(&facts, name).is_some());
+                UndoRecord {
+                    at,
+                    leases,
+                    pause: self.ledger.host(name).pause.clone().filter(|_| holds),
+                }
+            }
+        };
+        UndoLog([(name.clone(), taken)].into())
+    }
+
+    pub(super) fn undo(
+        &self,
+        host: &HostName,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        self.known_host(host)?;
+        self.unfrozen(host)?;
+        let Some(taken) = self.downs.undoable(host, self.ledger) else {
+            return Err(refused!("undo/nothing", host));
+        };
+        let lasts = |until: Option<Timestamp>| until.is_none_or(|until| self.now.civil < until);
+        let why = reason!("over/undone", by = asker.by);
+        let mut granted = Accepted::default();
+        granted.entries.push(Entry::ScheduleResumed { host: host.clone(), why });
+        match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
+            Some(Pause { by, until, .. }) => granted.add(Accepted::one(
+                Entry::pause(host, by.clone(), *until, None),
+                reply!("undo/paused", host),
+            )),
+            None => granted.sentences.push(reply!("release/pause", host)),
+        }
+        for lease in taken.leases.iter().filter(|lease| lasts(lease.until)) {
+            granted.sentences.extend(self.despite_outage(host, lease.guest, asker.confirmed)?);
+            let said = reply!("undo/lease", host, lease = super::described(host, lease));
+            granted.add(Accepted::one(lease.clone().granted(host), said));
+        }
+        Ok(granted)
+    }
+}

@@ -1,0 +1,249 @@
+//! Commands and their results: an [`Command`] is either refused with a remedy or turned into
+//! entries.
+//!
+//! The command line, the page and the tests all use the same commands. A command does not contain
+//! the user's name: the socket gets it from the kernel, so no user can act as another.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_backend::revision::Commit;
+use spot_messages::Text;
+use spot_model::door::Caller;
+use spot_model::{HostName, Knock, Vmid};
+use spot_planner::status::{CommandPreview, PlanView};
+use spot_policy::Policy;
+
+/// A command from a person or program.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "want", rename_all = "snake_case", deny_unknown_fields)]
+pub enum Command {
+    /// Keeps hosts on until `until`, for so many seconds, or for as long as the host's policy says.
+    Up {
+        #[serde(default)]
+        hosts: Vec<HostName>,
+        /// This guest should run, on the first host it prefers.
+        #[serde(default)]
+        guest: Option<GuestRef>,
+        /// The lease begins then, and `for_seconds` counts from there.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        from: Option<Timestamp>,
+        #[serde(default)]
+        until: Option<Timestamp>,
+        #[serde(default)]
+        for_seconds: Option<u64>,
+        #[serde(default)]
+        because: Option<String>,
+        /// Without the guests that belong there.
+        #[serde(default, skip_serializing_if = "is_default")]
+        alone: bool,
+    },
+    /// Keeps hosts off until `until`, for so many seconds, or until the next window opens.
+    Down {
+        hosts: Vec<HostName>,
+        #[serde(default)]
+        until: Option<Timestamp>,
+        #[serde(default)]
+        for_seconds: Option<u64>,
+        /// Leases of other users remain in force, and no confirmation is needed.
+        #[serde(default, skip_serializing_if = "is_default")]
+        leave_others: bool,
+    },
+    /// Restores what the last `Down` took away, as long as its host is still on.
+    Undo {
+        host: HostName,
+    },
+    /// Drains a host and keeps it on until the drain ends.
+    #[serde(rename = "empty")]
+    Drain {
+        host: HostName,
+        #[serde(default, skip_serializing_if = "is_default")]
+        leave_others: bool,
+    },
+    /// Ends its drain, and nothing else.
+    Undrain {
+        host: HostName,
+    },
+    /// Ends a drain; if there is none, the pause, the test wake and the user's own leases.
+    Release {
+        host: HostName,
+    },
+    /// The same for a token of the API without a confirmation: it ends only what that token began.
+    #[serde(skip)]
+    ReleaseOwn {
+        host: HostName,
+        /// Its client may send it twice. So it cancels no later lease, and succeeds if there is
+        /// nothing to end.
+        repeatable: bool,
+    },
+    Freeze {
+        host: HostName,
+    },
+    #[serde(rename = "thaw")]
+    Unfreeze {
+        host: HostName,
+    },
+    /// One supervised power-off and wake.
+    #[serde(rename = "prove")]
+    TestWake {
+        host: HostName,
+    },
+    /// Keeps a host on for an hour from `goes_off`, or from now. It overrides nothing.
+    #[serde(skip)]
+    AnotherHour {
+        host: HostName,
+        goes_off: Option<Timestamp>,
+    },
+    /// Notes a link that does the same once.
+    #[serde(skip)]
+    MakeLink {
+        host: HostName,
+        goes_off: Option<Timestamp>,
+        digest: String,
+    },
+    #[serde(skip)]
+    UseLink {
+        digest: String,
+    },
+    /// Shows what a command would do now, without doing or journaling anything.
+    Preview {
+        of: Box<Command>,
+    },
+}
+
+/// A guest by its number, or by its name in PVE.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum GuestRef {
+    Number(Vmid),
+    Name(String),
+}
+
+impl From<Vmid> for GuestRef {
+    fn from(vmid: Vmid) -> GuestRef {
+        GuestRef::Number(vmid)
+    }
+}
+
+impl Command {
+    /// The same command without the parts that need a confirmation.
+    pub fn leaving_others(mut self) -> Option<Command> {
+        match &mut self {
+            Command::Down { leave_others, .. } | Command::Drain { leave_others, .. } => {
+                *leave_others = true;
+                Some(self)
+            }
+            Command::Up { .. }
+            | Command::Undo { .. }
+            | Command::Undrain { .. }
+            | Command::Release { .. }
+            | Command::ReleaseOwn { .. }
+            | Command::AnotherHour { .. }
+            | Command::MakeLink { .. }
+            | Command::UseLink { .. }
+            | Command::Freeze { .. }
+            | Command::Unfreeze { .. }
+            | Command::TestWake { .. }
+            | Command::Preview { .. } => None,
+        }
+    }
+}
+
+impl Command {
+    /// The hosts that it empties, or would empty.
+    pub fn hosts_to_drain(&self) -> &[HostName] {
+        match self {
+            Command::Down { hosts, .. } => hosts,
+            Command::Drain { host, .. } | Command::TestWake { host } => std::slice::from_ref(host),
+            Command::Preview { of } => of.hosts_to_drain(),
+            Command::Up { .. }
+            | Command::Undo { .. }
+            | Command::Undrain { .. }
+            | Command::Release { .. }
+            | Command::ReleaseOwn { .. }
+            | Command::AnotherHour { .. }
+            | Command::MakeLink { .. }
+            | Command::UseLink { .. }
+            | Command::Freeze { .. }
+            | Command::Unfreeze { .. } => &[],
+        }
+    }
+}
+
+fn is_default(flag: &bool) -> bool {
+    !flag
+}
+
+/// The service's reply to an [`Command`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(tag = "said", rename_all = "snake_case")]
+pub enum CommandReply {
+    /// Journaled; one sentence for each host, and one for each further thing worth knowing.
+    #[serde(rename = "taken")]
+    Accepted {
+        sentences: Vec<Text>,
+        /// The commands in the status that show how far it is; none if it took effect at once.
+        #[serde(default, skip_serializing_if = "Vec::is_empty")]
+        follow: Vec<String>,
+    },
+    Refused {
+        sentence: String,
+        remedy: Text,
+    },
+    /// Others have leases for the host, or this is a dry run: repeat the command with a
+    /// confirmation.
+    Confirm {
+        sentence: String,
+    },
+    /// The reply to an [`Command::Preview`]: the sentences, the effects on the guests of each host
+    /// that would go off or be drained, and the resulting plan.
+    #[serde(rename = "shown")]
+    Preview {
+        sentences: Vec<Text>,
+        /// The sentences that name other users who need the host.
+        #[serde(default)]
+        others: Vec<Text>,
+        #[serde(default)]
+        effects: Vec<CommandPreview>,
+        plan: Box<PlanView>,
+    },
+}
+
+/// An [`Command`] with its user, whether it is confirmed, and where the reply goes.
+#[derive(Debug)]
+pub struct Submission {
+    pub command: Command,
+    /// The name of the user, from the kernel.
+    pub by: String,
+    /// Whether the user has confirmed it.
+    pub confirmed: bool,
+    /// Dropped without a reply if the client has disconnected.
+    pub reply_to: Option<tokio::sync::oneshot::Sender<CommandReply>>,
+}
+
+/// News from a source of policies.
+#[derive(Clone, Debug)]
+pub enum PolicyUpdate {
+    /// A valid policy, and the commit (or the fingerprint of a folder) it came from.
+    Valid { policy: Box<Policy>, commit: Commit },
+    /// The last valid policy from before a restart, in force until its source answers.
+    Remembered { policy: Box<Policy>, commit: Commit },
+    /// A newer policy is invalid, or the source cannot be read: the last valid policy stays in
+    /// force.
+    Refused { sentence: String },
+}
+
+/// Everything that arrived since the last turn, taken at the beginning of a turn.
+#[derive(Debug, Default)]
+pub struct Inbox {
+    pub commands: Vec<Submission>,
+    /// One in each turn: each is journaled separately.
+    pub policy: Option<PolicyUpdate>,
+    /// Doors with new requests.
+    pub visits: BTreeSet<String>,
+    /// Requests whose senders are known, each with the name of its door. They may be ignored.
+    pub calls: Vec<(String, Caller)>,
+    /// Magic packets that were received.
+    pub knocks: Vec<Knock>,
+}

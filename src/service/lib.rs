@@ -1,0 +1,388 @@
+//! The service runs one turn after another. Each turn takes the inbox, observes the cluster,
+//! detects changes, plans, runs the safety check, sends requests and publishes the status.
+//!
+//! A turn does not depend on *what changed*. It looks at everything and plans afresh, so a missed
+//! message needs no code of its own, and a restart only takes over the running timers. Commands
+//! enter only here, and each becomes a journal entry before it has any effect.
+//!
+//! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
+//! and tries again. Only a socket that it has switched off is switched on all the same.
+//!
+//! The service must not use PVE, sockets or the system clock directly. It is generic over
+//! [`Backend`], which also provides the time, so that it runs unchanged against a simulated
+//! cluster.
+
+pub mod alerts;
+mod block_log;
+mod bounds;
+mod commands;
+mod door_addresses;
+mod doors;
+mod energy;
+mod execute;
+mod history;
+mod hooks;
+mod inbox;
+mod intake;
+pub mod journal;
+mod link_key;
+mod on_causes;
+pub mod outbox;
+mod pace;
+mod policies;
+mod power_off_watch;
+mod reload;
+mod restart;
+mod run_loop;
+mod signals;
+mod sockets;
+mod timekeeping;
+mod turn;
+
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+pub use bounds::bounds;
+pub use door_addresses::{StandInOrders, StandInReports};
+pub use doors::DoorVisits;
+pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
+pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
+use jiff::Timestamp;
+pub use link_key::LinkKey;
+pub use reload::{Reload, ReloadSender};
+pub use run_loop::{InboxReceivers, hangups, terminated};
+pub use signals::Signals;
+use spot_backend::Backend;
+use spot_backend::revision::Reachability;
+use spot_messages::cause;
+use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
+use spot_planner::plan::PreviousTurn;
+pub use spot_planner::reasons::knock::KnockTarget;
+use spot_planner::reasons::{activity, signal};
+use spot_planner::status::{
+    Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
+    Status, plain, stopped_guests,
+};
+use spot_policy::Policy;
+use spot_policy::votes::Votes;
+use tokio::sync::{broadcast, oneshot, watch};
+
+use crate::journal::{JournalStore, StoredEntry};
+
+/// Subscribers that fall this far behind miss entries (the history has them).
+const FOLLOWERS_KEEP: usize = 1_024;
+
+/// Settings from `spot.yaml`.
+#[derive(Clone, Debug)]
+pub struct ServiceSettings {
+    /// The cluster's name, part of every entry and document.
+    pub cluster: String,
+    pub mode: Mode,
+    pub here: Here,
+    /// The price of a kilowatt-hour.
+    pub price: Option<Price>,
+}
+
+/// What a turn journaled, published and requested.
+#[derive(Clone, Debug)]
+pub struct TurnReport {
+    /// The entries journaled in this turn, in order.
+    pub entries: Vec<StoredEntry>,
+    pub published: Arc<Published>,
+    /// The number of requests sent.
+    pub requests_sent: usize,
+    /// When the next turn is due at the latest.
+    pub revisit: Moment,
+}
+
+impl TurnReport {
+    pub fn status(&self) -> &Status {
+        &self.published.status
+    }
+}
+
+struct ActivePolicy {
+    policy: Arc<Policy>,
+    commit: String,
+    since: Moment,
+}
+
+/// The service: a backend, the journal, a policy, and the state that one turn passes to the next.
+pub struct Service<S: Backend> {
+    backend: S,
+    store: JournalStore,
+    settings: ServiceSettings,
+    policy: Option<ActivePolicy>,
+    /// Policy updates that could not be journaled yet, the oldest first.
+    policy_updates: VecDeque<PolicyUpdate>,
+    /// The state of the source of policies, if it can be unreachable.
+    source: Option<watch::Receiver<Reachability>>,
+    /// How often the source of policies has been reached, and when it was last reached.
+    reached: (u64, Option<Timestamp>),
+    previous_turn: PreviousTurn,
+    restart: restart::RestartState,
+    /// Doors of `spot.yaml`, by the holders of their leases.
+    doors: BTreeMap<String, Door>,
+    door_addresses: door_addresses::DoorAddresses,
+    activity: GuestActivity,
+    signals: Signals,
+    /// What the last plan and safety check still need to know; the next observation reads it.
+    questions: BTreeSet<Question>,
+    /// The last observation, by which commands are judged.
+    last_observation: Option<Observation>,
+    latest_time: timekeeping::LatestTime,
+    power_off_watch: power_off_watch::PowerOffWatch,
+    sockets: sockets::OwedSockets,
+    energy: energy::EnergyCounter,
+    on_causes: on_causes::OnCauses,
+    commands: commands::ProgressTracker,
+    /// The hosts that the quorum never allows to be off together, cached with the policy and the
+    /// votes for which they were computed.
+    never_off_together: Option<(Arc<Policy>, Votes, Vec<String>)>,
+    /// Replies sent only after this turn is published, so that the status read next already
+    /// contains the command's effect and no outdated block.
+    pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
+    /// The addresses that magic packets are listened for.
+    watched_macs: watch::Sender<BTreeMap<Mac, KnockTarget>>,
+    /// Why magic packets cannot be received, if so.
+    listen_error: watch::Sender<Option<String>>,
+    reloads: reload::ReloadQueue<S>,
+    started: bool,
+    trouble: Option<ServiceTrouble>,
+    halting: Arc<AtomicBool>,
+    tally: Counters,
+    published: watch::Sender<Arc<Published>>,
+    entries: broadcast::Sender<EntryView>,
+}
+
+impl<S: Backend> Service<S> {
+    /// Nothing is observed or requested before the first turn.
+    pub fn new(backend: S, store: JournalStore, settings: ServiceSettings) -> Service<S> {
+        let service_state = ServiceState {
+            price: settings.price.clone(),
+            ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
+        };
+        let published = Published::unplanned(service_state.blank_status(backend.now()));
+        Service {
+            backend,
+            store,
+            settings,
+            policy: None,
+            policy_updates: VecDeque::new(),
+            source: None,
+            reached: (0, None),
+            previous_turn: PreviousTurn::default(),
+            restart: restart::RestartState::default(),
+            doors: BTreeMap::new(),
+            door_addresses: door_addresses::DoorAddresses::default(),
+            activity: GuestActivity::default(),
+            signals: Signals::default(),
+            questions: BTreeSet::new(),
+            last_observation: None,
+            latest_time: timekeeping::LatestTime::default(),
+            power_off_watch: power_off_watch::PowerOffWatch::default(),
+            sockets: sockets::OwedSockets::default(),
+            energy: energy::EnergyCounter::default(),
+            on_causes: on_causes::OnCauses::default(),
+            commands: commands::ProgressTracker::default(),
+            never_off_together: None,
+            pending_replies: Vec::new(),
+            watched_macs: watch::Sender::default(),
+            listen_error: watch::Sender::default(),
+            reloads: reload::ReloadQueue::new(),
+            started: false,
+            trouble: None,
+            halting: Arc::new(AtomicBool::new(false)),
+            tally: Counters::default(),
+            published: watch::Sender::new(Arc::new(published)),
+            entries: broadcast::Sender::new(FOLLOWERS_KEEP),
+        }
+    }
+
+    /// Follows the state of the source of policies, and reports its changes.
+    pub fn watch_policy_source(&mut self, reach: watch::Receiver<Reachability>) {
+        self.source = Some(reach);
+    }
+
+    /// Takes the price of a kilowatt-hour from this signal.
+    pub fn set_price_signal(&mut self, signal: Option<String>) {
+        self.energy.price_signal = signal;
+    }
+
+    pub fn backend(&self) -> &S {
+        &self.backend
+    }
+
+    pub fn store(&self) -> &JournalStore {
+        &self.store
+    }
+
+    /// The addresses that magic packets are listened for.
+    pub fn watched_macs(&self) -> watch::Receiver<BTreeMap<Mac, KnockTarget>> {
+        self.watched_macs.subscribe()
+    }
+
+    /// Where readings of signals are noted.
+    pub fn signals(&self) -> Signals {
+        self.signals.clone()
+    }
+
+    /// Where the listener reports that it cannot receive magic packets, and why.
+    pub fn listen_error(&self) -> watch::Sender<Option<String>> {
+        self.listen_error.clone()
+    }
+
+    /// Subscribes to the state that is published after each turn.
+    pub fn published(&self) -> watch::Receiver<Arc<Published>> {
+        self.published.subscribe()
+    }
+
+    /// Every entry as it is journaled, for subscribers.
+    pub fn entries(&self) -> broadcast::Sender<EntryView> {
+        self.entries.clone()
+    }
+
+    /// Stops without cleaning up, as a crash would; returns the backend and the journal.
+    pub fn into_parts(self) -> (S, JournalStore) {
+        (self.backend, self.store)
+    }
+
+    /// Runs one turn. It never fails: problems are part of the published status.
+    pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
+        let began = self.backend.now();
+        self.restore_due_sockets().await;
+        let previews = self.take_previews(&mut inbox);
+        self.refresh_rights(&inbox).await;
+        let taken = self.process_inbox(inbox);
+        let questions: Vec<Question> = self.questions.iter().cloned().collect();
+        let mut seen = self.backend.observe(&questions).await;
+        spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
+        seen.doors = self.observed_doors(&seen);
+        self.pause_signals_of_stopped_guests(&seen);
+        self.resume_signals(seen.at.civil);
+        seen.signals = self.signals.seen(self.policy(), seen.at.civil);
+        if let Some(policy) = self.policy() {
+            self.activity = activity::observe(policy, self.store.ledger(), &seen, &self.activity);
+        }
+        seen.activity.clone_from(&self.activity);
+        let concluded = match taken {
+            // While stopping, the state is published but nothing new is requested.
+            Ok(()) if self.halting.load(Ordering::Relaxed) => Ok(self.display_only(&seen)),
+            Ok(()) => self.decide_and_act(&seen).await,
+            Err(fault) => Err(fault),
+        };
+        let mut concluded = match concluded {
+            Ok(concluded) => {
+                self.trouble = self.without_policy();
+                concluded
+            }
+            Err(fault) => {
+                let sentence = cause!("unwritten", sentence = fault.sentence());
+                // Logged once, not every turn.
+                if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
+                    tracing::error!("{sentence}: {}", fault.remedy());
+                }
+                self.trouble = Some(ServiceTrouble { sentence, remedy: fault.remedy() });
+                self.display_only(&seen)
+            }
+        };
+        self.await_sockets(&seen, &mut concluded);
+        self.door_addresses.give_orders();
+        self.answer_previews(previews, &seen);
+        self.tally.record_turn(self.backend.now().since(began));
+        self.publish(seen, concluded)
+    }
+
+    fn pause_signals_of_stopped_guests(&self, seen: &Observation) {
+        let Some(policy) = self.policy().filter(|_| seen.is_complete()) else { return };
+        let mut paused = signal::of_stopped_guests(policy, seen);
+        paused.retain(|name| Some(name) != self.energy.price_signal.as_ref());
+        self.signals.pause(paused);
+    }
+
+    fn without_policy(&self) -> Option<ServiceTrouble> {
+        self.policy.is_none().then(|| ServiceTrouble {
+            sentence: match &self.store.ledger().policy_refused {
+                Some(sentence) => cause!("no_policy/why", sentence),
+                None => cause!("no_policy"),
+            },
+            remedy: cause!("remedy/check"),
+        })
+    }
+
+    fn service_state(&self) -> ServiceState {
+        let now = self.backend.now();
+        let in_force = self.policy.as_ref();
+        ServiceState {
+            cluster: self.settings.cluster.clone(),
+            mode: self.settings.mode,
+            here: self.settings.here.clone(),
+            policy: PolicyView {
+                commit: in_force.map(|in_force| in_force.commit.clone()),
+                age: in_force.map(|in_force| now.since(in_force.since).as_secs()),
+                // Without a policy in force none is newer, and the trouble names the fault.
+                refused: in_force.and_then(|_| self.store.ledger().policy_refused.clone()),
+                reached: self.reached.1,
+                unreached: self.source.as_ref().and_then(|source| source.borrow().trouble.clone()),
+                ..in_force.map(|_| PolicyView::remembered(self.store.ledger())).unwrap_or_default()
+            },
+            price: self.energy.price(self.settings.price.as_ref()),
+            trouble: self.trouble.clone(),
+        }
+    }
+
+    fn publish(&mut self, seen: Observation, concluded: turn::TurnResult) -> TurnReport {
+        let turn::TurnResult { plan, requests_sent: asked, pace } = concluded;
+        let now = self.backend.now();
+        let ledger = self.store.ledger();
+        let service_state = self.service_state();
+        let policy = self.policy.as_ref().map(|in_force| in_force.policy.clone());
+        let mut status = Status::of(policy.as_deref(), &seen, ledger, &plan, &service_state);
+        status.energy = self.energy.shown(ledger, self.settings.price.as_ref());
+        let shown = PlanView::of(&plan, &status);
+        let backups = ledger.backups.runs(now.civil);
+        let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
+        let entries = self.store.take_new_entries();
+        status.commands = self.commands.update(&commands::TurnSnapshot {
+            plan: &plan,
+            ledger: self.store.ledger(),
+            seen: &seen,
+            hosts: &status.hosts,
+            entries: &entries,
+            now: now.civil,
+        });
+        for kept in &entries {
+            self.tally.record(&kept.entry);
+        }
+        let links = self.store.ledger().links.clone();
+        let (tally, vote_outlook) = (self.tally.clone(), plan.vote_outlook.clone());
+        let published = Arc::new(Published {
+            status,
+            plan: shown,
+            policy,
+            backups,
+            stopped,
+            tally,
+            links,
+            vote_outlook,
+        });
+        for kept in &entries {
+            let shown = entry_view(kept);
+            tracing::info!("{}", plain(&shown.describe()));
+            // An error only means that there are no subscribers.
+            let _followers = self.entries.send(shown);
+        }
+        self.published.send_replace(published.clone());
+        for (answer, said) in self.pending_replies.drain(..) {
+            // A client that has disconnected does not cancel its command.
+            let _gone = answer.send(said);
+        }
+        self.last_observation = Some(seen);
+        let revisit = now.plus(self.until_next(&plan, pace, now.civil));
+        TurnReport { entries, published, requests_sent: asked, revisit }
+    }
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,286 @@
+//! The steps of a turn: what was observed, what follows from it, and what is
+//! requested.
+//!
+//! They have the order of [`Service::turn`]. Each step journals its result before the next one uses
+//! it; the first write that fails ends the turn.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_backend::Backend;
+use spot_gate::{Cleared, Ruling};
+use spot_model::request::{Move, Request};
+use spot_model::{Moment, Observation, Question};
+use spot_planner::detect;
+use spot_planner::ledger::Entry;
+use spot_planner::plan::{self, Plan};
+use spot_planner::reasons::{Blocked, blocked};
+use spot_policy::Policy;
+use spot_policy::votes::{NeverOff, Votes, never_off};
+
+use super::bounds::bounds;
+use super::pace::{BUSY_INTERVAL, QUIET_INTERVAL, WAITING_INTERVAL};
+use super::{Service, block_log, hooks, timekeeping};
+use crate::execute;
+use crate::journal::JournalError;
+
+/// After a clock fault longer than this, ends that were announced before it no longer apply.
+const SHORT_ABSENCE: Duration = Duration::from_secs(600);
+
+/// The plan of a turn, and how soon the next one is due.
+#[derive(Default)]
+pub(super) struct TurnResult {
+    pub plan: Plan,
+    /// The number of requests sent.
+    pub requests_sent: usize,
+    /// The time until the next observation.
+    pub pace: Duration,
+}
+
+impl<S: Backend> Service<S> {
+    /// The part of a turn after the observation: detects changes, plans, runs the safety check,
+    /// journals the decisions and sends the requests.
+    pub(super) async fn decide_and_act(
+        &mut self,
+        seen: &Observation,
+    ) -> Result<TurnResult, JournalError> {
+        let now = self.backend.now();
+        if !self.trusts_the_clock(seen, now)? {
+            return self.wait_for_the_clock(seen, now);
+        }
+        if self.latest_time.repeats(now.civil) {
+            return Ok(self.display_only(seen));
+        }
+        let changed = self.journal_changes(seen, now)?;
+        let Some(policy) = self.policy.as_ref().map(|in_force| in_force.policy.clone()) else {
+            return Ok(self.wait_for_a_policy(seen));
+        };
+        let changed = self.follow_hooks(&policy, seen, now)? || changed;
+        let mut plan = self.plan(&policy, seen, now)?;
+        let ruling = self.run_gate(&policy, &plan, seen, now);
+        self.journal_decisions(&policy, &mut plan, &ruling, seen, now)?;
+        self.save_timers(Some(seen))?;
+        let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
+        let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
+        plan.refresh_states(seen, self.store.ledger(), now.civil);
+        let anew = self.queue_questions(&plan, ruling.questions, seen);
+        let pace = self.pace(&plan, seen, waiting);
+        // Work in progress waits for answers that have not been requested yet.
+        let at_once = anew && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
+        Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
+    }
+
+    fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
+        let clock = timekeeping::check_clock(seen, &self.settings.here, self.store.ledger());
+        if clock.entry == Some(Entry::ClockSettled) {
+            self.announce_anew(now.civil);
+        }
+        self.store.record(now, clock.entry.as_slice())?;
+        Ok(clock.trusted)
+    }
+
+    /// Journals what has changed since the last observation, and returns whether anything has.
+    fn journal_changes(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
+        self.store.heartbeat(now.civil)?;
+        self.store.record(now, &self.sockets.restored())?;
+        let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
+        let mut news = detect::changes(
+            policy,
+            self.store.ledger(),
+            seen,
+            now.civil,
+            &mut self.previous_turn.ends,
+        );
+        // In the same write as the news, so that no crash comes between a boot and its hooks.
+        if let Some(policy) = policy {
+            let (ledger, mode) = (self.store.ledger(), self.settings.mode);
+            news.extend(hooks::of_ready_hosts(policy, ledger, &news, mode));
+        }
+        self.store.record(seen.at, &news)?;
+        self.apply_chosen_hours();
+        Ok(!news.is_empty())
+    }
+
+    /// Journals the hooks that have ended and begins those of `after_on`. Returns whether one has
+    /// ended.
+    fn follow_hooks(
+        &mut self,
+        policy: &Policy,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<bool, JournalError> {
+        let ended = hooks::ended(policy, self.store.ledger(), seen, now.civil);
+        self.store.record(now, &ended)?;
+        let started = hooks::next_after_on(self.store.ledger(), seen, now.civil);
+        self.store.record(now, &started)?;
+        Ok(!ended.is_empty())
+    }
+
+    fn wait_for_a_policy(&mut self, seen: &Observation) -> TurnResult {
+        self.questions = detect::questions(self.store.ledger(), seen);
+        TurnResult { pace: QUIET_INTERVAL, ..TurnResult::default() }
+    }
+
+    /// Opens doors and plans. The blocks that only the service knows are added.
+    fn plan(
+        &mut self,
+        policy: &Arc<Policy>,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<Plan, JournalError> {
+        let closed = self.open_doors(seen, now)?;
+        let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
+        let deaf = self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
+        plan.blocked.extend(
+            closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
+        );
+        plan.closed_doors = closed;
+        self.follow_door_addresses(policy, &mut plan, seen, now)?;
+        self.signals.wait_for(std::mem::take(&mut plan.awaited));
+        if *self.watched_macs.borrow() != plan.watched_macs {
+            self.watched_macs.send_replace(plan.watched_macs.clone());
+        }
+        Ok(plan)
+    }
+
+    /// Has the gate judge every planned request, together with everything in flight.
+    fn run_gate(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
+        let ledger = self.store.ledger();
+        let planned = plan.moves.iter().flat_map(|one| {
+            one.requests.iter().map(|request| (one.purpose.clone(), request.clone()))
+        });
+        let requests: Vec<(Move, Request)> = planned.collect();
+        let under_way: Vec<_> = ledger.undertakings.values().collect();
+        spot_gate::check(
+            &requests,
+            &under_way,
+            seen,
+            &bounds(policy, seen, ledger, &self.settings, now.civil),
+        )
+    }
+
+    /// Journals what the plan and the safety check have decided.
+    fn journal_decisions(
+        &mut self,
+        policy: &Policy,
+        plan: &mut Plan,
+        ruling: &Ruling,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<(), JournalError> {
+        self.previous_turn.ends.clone_from(&plan.ends);
+        self.previous_turn.pool.clone_from(&plan.pool);
+        let ledger = self.store.ledger();
+        let declined =
+            self.power_off_watch.abandon_stalled(plan, ruling, (seen, ledger), now.civil);
+        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
+        let mut entries = std::mem::take(&mut plan.entries);
+        entries.extend(declined);
+        let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));
+        // Hooks and a new choice of voters take effect with the next plan.
+        let voters = entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));
+        if voters || !of_hooks.is_empty() {
+            plan.revisit(now.civil);
+        }
+        entries.extend(of_hooks);
+        entries.extend(self.energy.count(
+            (policy, plan),
+            (seen, ledger),
+            self.settings.price.as_ref(),
+            now,
+        ));
+        entries.extend(block_log::changes(
+            plan,
+            &ruling.refusals,
+            ledger,
+            seen.is_complete(),
+            now.civil,
+        ));
+        if seen.is_complete() {
+            let mode = self.settings.mode;
+            entries.extend(self.on_causes.changes((policy, plan), ledger, mode, now.civil));
+        }
+        self.store.record(now, &entries)?;
+        self.on_causes.journaled(&entries, now.civil);
+        Ok(())
+    }
+
+    /// Sends the cleared requests, and returns how many there were.
+    async fn send_requests(
+        &mut self,
+        plan: &mut Plan,
+        cleared: Vec<Cleared>,
+    ) -> Result<usize, JournalError> {
+        let because: BTreeMap<Move, String> =
+            plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
+        let requests_sent = cleared.len();
+        execute::send_cleared(cleared, &because, &mut self.store, &self.backend).await?;
+        // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
+        // interval between turns.
+        if let Some(at) = plan.next_packets.filter(|_| requests_sent > 0) {
+            plan.revisit(at);
+        }
+        Ok(requests_sent)
+    }
+
+    /// Hosts that the policy allows to be off together but the votes never do. The search covers
+    /// months of windows, so it runs only when the policy or the votes change.
+    fn never_off_together(&mut self, policy: &Arc<Policy>, now: Moment) -> Vec<Blocked> {
+        let ledger = self.store.ledger();
+        // If the QDevice was never checked it may exist, and nothing is reported on a guess.
+        let (Some((_, hosts)), Some((_, device, _))) = (&ledger.votes, ledger.device) else {
+            return Vec::new();
+        };
+        let votes = Votes { hosts: hosts.clone(), device };
+        let known = self.never_off_together.as_ref();
+        if known.is_none_or(|(at, for_votes, _)| !Arc::ptr_eq(at, policy) || *for_votes != votes) {
+            let found = never_off(policy, &votes, now.civil);
+            let sentences = found.iter().map(NeverOff::sentence).collect();
+            self.never_off_together = Some((policy.clone(), votes, sentences));
+        }
+        let sentences = self.never_off_together.iter().flat_map(|(_, _, sentences)| sentences);
+        let blocked = |sentence: &String| blocked!("never_together", sentence);
+        sentences.map(blocked).collect()
+    }
+
+    pub(super) fn policy(&self) -> Option<&Policy> {
+        self.policy.as_ref().map(|in_force| &*in_force.policy)
+    }
+
+    /// Ends that were announced before a long clock fault no longer apply.
+    fn announce_anew(&mut self, now: Timestamp) {
+        let wrong = self.store.ledger().clock_stepped.map(|since| now.duration_since(since));
+        if wrong.is_some_and(|wrong| wrong.unsigned_abs() > SHORT_ABSENCE) {
+            for ends in self.previous_turn.ends.values_mut() {
+                (ends.at, ends.notice) = (None, None);
+            }
+        }
+    }
+
+    /// With a wrong clock nothing is decided or learned; the other machines are asked for their
+    /// time.
+    fn wait_for_the_clock(
+        &mut self,
+        seen: &Observation,
+        now: Moment,
+    ) -> Result<TurnResult, JournalError> {
+        let unsure = Plan { blocked: vec![blocked!("clock_unsure")], ..Plan::default() };
+        let ledger = self.store.ledger();
+        let told = block_log::changes(&unsure, &[], ledger, false, now.civil);
+        self.store.record(now, &told)?;
+        self.questions = seen.members().into_iter().map(Question::Readiness).collect();
+        let concluded = self.display_only(seen);
+        Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
+    }
+
+    /// The plan for display only, while nothing may be journaled.
+    pub(super) fn display_only(&self, seen: &Observation) -> TurnResult {
+        let ledger = self.store.ledger();
+        let plan =
+            |policy| plan::plan(policy, seen, ledger, self.backend.now(), &self.previous_turn);
+        let plan = self.policy().map(plan);
+        TurnResult { plan: plan.unwrap_or_default(), requests_sent: 0, pace: WAITING_INTERVAL }
+    }
+}

@@ -1,0 +1,230 @@
+//! Reads the events of a story: commands, new policies, and what happens in the home itself.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde_json::{Map, Value};
+use spot_backend::Clock;
+use spot_service::Command;
+use spot_sim::Scripted;
+use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
+
+use super::{StoryDraft, moment, plain};
+use crate::play::{ScenarioEvent, Simulation};
+use crate::times::{self, StoryCalendar};
+
+/// Requests to `spot`.
+const ASKS: &[&str] = &[
+    "up",
+    "down",
+    "release",
+    "drain",
+    "undrain",
+    "freeze",
+    "unfreeze",
+    "thaw",
+    "test-wake",
+    "prove",
+];
+/// The options of a request.
+const BESIDE: &[&str] = &["by", "for", "from", "until", "because", "yes"];
+/// The author of a request without `by`.
+const DEFAULT_USER: &str = "owner";
+
+impl StoryDraft {
+    pub(super) fn event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        times: &StoryCalendar,
+        lasts: Duration,
+    ) -> Option<()> {
+        let fields = reader.open_fields(at)?;
+        let when = fields.need(reader, "at", times::FORM)?;
+        let after = moment(reader, &when, times, lasts)?;
+        let happens: Vec<(&str, Located<'_>)> =
+            fields.all().filter(|(key, _)| *key != "at" && !BESIDE.contains(key)).collect();
+        let [(what, at)] = &happens[..] else {
+            let help = "write one thing that happens beside `at`, such as `press: host2`";
+            let message = format!("{} things happen here", happens.len());
+            reader.error(&fields.place(), message, help);
+            return None;
+        };
+        if ASKS.contains(what) {
+            return self.ask(reader, &fields, what, at, after, times);
+        }
+        for (key, at) in fields.all().filter(|(key, _)| BESIDE.contains(key)) {
+            let help = format!("it stands beside {}", either(ASKS));
+            reader.error(
+                &at.key_place(),
+                format!("this event has no command, so `{key}` has no effect"),
+                help,
+            );
+        }
+        match *what {
+            "policy" => {
+                let changes = plain(at.node);
+                let Some(changes) = changes.as_object() else {
+                    let help = "write the keys that replace those of the policy in force";
+                    reader.error(&at.place(), "a policy is a mapping", help);
+                    return None;
+                };
+                self.policy.extend(changes.clone());
+                let news = self.policy_now(reader, at);
+                self.happens.push((after, ScenarioEvent::Policy(news)));
+            }
+            "door" => self.happens.push((after, self.door_event(reader, at)?)),
+            "signal" => self.signal(reader, at, (after, lasts), times)?,
+            "hook_fails" => self.hook_fails(reader, at, after)?,
+            "hook_works" => self.hook_works(reader, at, after)?,
+            "service_down" => {
+                let lasting = reader.positive_duration(at)?;
+                self.happens.push((after, ScenarioEvent::Down { lasting }));
+            }
+            "spot_loses_power" => {
+                let lasting = reader.positive_duration(at)?;
+                let boots = move |stage: &Simulation| {
+                    stage.booted.set(Some(stage.clock.now().civil + lasting));
+                };
+                self.happens.push((after, ScenarioEvent::Custom(Rc::new(boots))));
+                self.happens.push((after, ScenarioEvent::Down { lasting }));
+            }
+            _ => self.home_event(reader, what, at, after)?,
+        }
+        Some(())
+    }
+
+    /// An event in the home itself.
+    fn home_event(
+        &mut self,
+        reader: &mut Reader<'_>,
+        what: &str,
+        at: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        let words = spot_sim::events();
+        if !words.contains(&what) {
+            let message = format!("nothing that happens is called `{what}`");
+            let help = match nearest(what, words.iter().chain(ASKS).copied()) {
+                Some(near) => format!("did you mean `{near}`?"),
+                None => format!("write {}", either(&[ASKS, words].concat())),
+            };
+            reader.error(&at.key_place(), message, help);
+            return None;
+        }
+        let value = plain(at.node);
+        let mut line = Map::new();
+        line.insert(what.to_owned(), value.clone());
+        let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
+            Ok(event) => event,
+            Err(why) => {
+                let help = "docs/reference/stories.md has an example of each event";
+                reader.error(&at.place(), format!("`{what}` does not take this: {why}"), help);
+                return None;
+            }
+        };
+        for host in event.hosts() {
+            if self.machines.contains(host.as_str()) && !event.takes_machines() {
+                let help = "docs/reference/stories.md names the events of machines";
+                reader.error(&at.place(), format!("`{what}` cannot happen to a machine"), help);
+                return None;
+            }
+            if !self.hosts.contains(host.as_str()) && !self.machines.contains(host.as_str()) {
+                self.unknown_host(reader, at, host.as_str(), &self.hosts);
+                return None;
+            }
+        }
+        if let spot_sim::Event::Load(load) = &event
+            && let Some(fault) = load.bursts.and_then(|bursts| bursts.fault())
+        {
+            reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
+            return None;
+        }
+        if let spot_sim::Event::CreateGuest(guest) = &event {
+            self.guests.insert(guest.vmid);
+        }
+        let guest = match &value {
+            Value::Number(number) if what != "expected_votes" => number.as_u64(),
+            value => value["guest"].as_u64(),
+        };
+        if let Some(guest) = guest {
+            self.guest(reader, at, &guest.to_string())?;
+        }
+        if let spot_sim::Event::Knock(_) = &event {
+            // A wake-up packet triggers a turn at once.
+            self.happens.push((after, ScenarioEvent::Custom(Rc::new(|_| ()))));
+        }
+        self.home_event.push(Scripted::after(after, event));
+        Some(())
+    }
+
+    fn ask(
+        &mut self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        want: &str,
+        at: &Located<'_>,
+        after: Duration,
+        times: &StoryCalendar,
+    ) -> Option<()> {
+        let by = match fields.get(reader, "by") {
+            Some(at) => reader.word(&at, "write who asks")?.to_owned(),
+            None => DEFAULT_USER.to_owned(),
+        };
+        let confirmed = match fields.get(reader, "yes") {
+            Some(at) => reader.yes_or_no(&at)?,
+            None => false,
+        };
+        let for_seconds = match fields.get(reader, "for") {
+            Some(at) => Some(reader.positive_duration(&at)?.as_secs()),
+            None => None,
+        };
+        let mut instant = |key| match fields.get(reader, key) {
+            Some(at) => {
+                let after = reader.value(&at, times::FORM, |text| times.after(text))?;
+                Some(Some(times.begins + after))
+            }
+            None => Some(None),
+        };
+        let (from, until) = (instant("from")?, instant("until")?);
+        let because = match fields.get(reader, "because") {
+            Some(at) => Some(reader.word(&at, "write what for")?.to_owned()),
+            None => None,
+        };
+        let mut hosts = Vec::new();
+        let mut guest = None;
+        for one in reader.list_or_one(at, "write a host or a list of hosts")? {
+            let word = reader.word(&one, "write a host")?;
+            if want == "up" && word.bytes().all(|byte| byte.is_ascii_digit()) {
+                guest = Some(self.guest(reader, &one, word)?.into());
+            } else {
+                hosts.push(self.host(reader, &one, true)?);
+            }
+        }
+        let asks = match want {
+            "up" => {
+                let alone = false;
+                vec![Command::Up { hosts, guest, from, until, for_seconds, because, alone }]
+            }
+            "down" => {
+                let leave_others = false;
+                vec![Command::Down { hosts, until, for_seconds, leave_others }]
+            }
+            _ => {
+                let one = |host| match want {
+                    "release" => Command::Release { host },
+                    "drain" => Command::Drain { host, leave_others: false },
+                    "undrain" => Command::Undrain { host },
+                    "freeze" => Command::Freeze { host },
+                    "unfreeze" | "thaw" => Command::Unfreeze { host },
+                    _ => Command::TestWake { host },
+                };
+                hosts.into_iter().map(one).collect()
+            }
+        };
+        let asked =
+            asks.into_iter().map(|ask| ScenarioEvent::Command { ask, by: by.clone(), confirmed });
+        self.happens.extend(asked.map(|event| (after, event)));
+        Some(())
+    }
+}

@@ -1,0 +1,113 @@
+//! Reads what a story says of hooks: their settings, their failures, and which are expected to run.
+
+use std::rc::Rc;
+use std::time::Duration;
+
+use spot_sim::Event;
+use spot_yaml::reader::{Located, Reader};
+
+use super::{StoryDraft, plain};
+use crate::host_hooks::{PlayedHook, PlayedHooks};
+use crate::play::ScenarioEvent;
+
+const USUALLY_TAKES: Duration = Duration::from_secs(5);
+/// As in `spot.yaml`.
+const USUAL_LIMIT: Duration = Duration::from_mins(2);
+
+impl StoryDraft {
+    /// `settings: { hooks: { set-noout: { takes: 5s, within: 2m, does: { noout: true } } } }`
+    pub(super) fn define_hooks(&mut self, reader: &mut Reader<'_>, at: &Located<'_>) {
+        let Some(hooks) = reader.open_fields(at) else { return };
+        for (name, at) in hooks.all() {
+            self.hooks.insert(name.to_owned());
+            let Some(hook) = played_hook(reader, &at) else { continue };
+            let name = name.to_owned();
+            self.change_hooks(Duration::ZERO, move |played| {
+                played.hooks.insert(name.clone(), hook.clone());
+            });
+        }
+    }
+
+    /// `hook_fails: { hook: drain-node, output: "no pod may be evicted" }`
+    pub(super) fn hook_fails(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        let help = "write `{ hook: NAME, output: TEXT }`";
+        let fields = reader.fields(at, &["hook", "output"])?;
+        let hook = fields.need(reader, "hook", help)?;
+        let hook = self.hook(reader, &hook)?;
+        let output = fields.need(reader, "output", help)?;
+        let output = reader.word(&output, help)?.to_owned();
+        self.change_hooks(after, move |played| {
+            played.failing.insert(hook.clone(), output.clone());
+        });
+        Some(())
+    }
+
+    /// `hook_works: drain-node`
+    pub(super) fn hook_works(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        after: Duration,
+    ) -> Option<()> {
+        let hook = self.hook(reader, at)?;
+        self.change_hooks(after, move |played| drop(played.failing.remove(&hook)));
+        Some(())
+    }
+
+    pub(super) fn expected_hooks(
+        &self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        at_once: bool,
+    ) -> Option<Vec<String>> {
+        if at_once {
+            let help = "write `from:` and `until:` in place of `at:`";
+            reader.error(&at.key_place(), "`hooks` are judged over a time that lasts", help);
+        }
+        let hooks = reader.list_or_one(at, "write the hooks in their order, or `[]` for none")?;
+        hooks.iter().map(|at| self.hook(reader, at)).collect()
+    }
+
+    fn hook(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<String> {
+        let name = reader.word(at, "write the name of a hook")?;
+        if !self.hooks.contains(name) {
+            let help = "write it into `settings: { hooks: … }`";
+            reader.error(&at.place(), format!("this home has no hook `{name}`"), help);
+            return None;
+        }
+        Some(name.to_owned())
+    }
+
+    fn change_hooks(&mut self, after: Duration, change: impl Fn(&mut PlayedHooks) + 'static) {
+        let event =
+            ScenarioEvent::Custom(Rc::new(move |stage| change(&mut stage.host_hooks.borrow_mut())));
+        self.happens.push((after, event));
+    }
+}
+
+fn played_hook(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<PlayedHook> {
+    let fields = reader.fields(at, &["takes", "within", "does"])?;
+    let mut length = |key, usual| match fields.get(reader, key) {
+        Some(at) => reader.positive_duration(&at),
+        None => Some(usual),
+    };
+    let (takes, within) = (length("takes", USUALLY_TAKES)?, length("within", USUAL_LIMIT)?);
+    let Some(at) = fields.get(reader, "does") else {
+        return Some(PlayedHook { takes, within, does: None });
+    };
+    match serde_json::from_value(plain(at.node)) {
+        Ok(event @ (Event::Noout(_) | Event::DisableStorage { .. })) => {
+            Some(PlayedHook { takes, within, does: Some(event) })
+        }
+        Ok(_) | Err(_) => {
+            let help = "write `{ noout: true }` or `{ disable_storage: { storage, disabled } }`";
+            reader.error(&at.place(), "a hook of a story cannot do this", help);
+            None
+        }
+    }
+}

@@ -1,0 +1,111 @@
+//! Reads the names of hosts and guests, and refuses those that the home does not have.
+
+use std::collections::BTreeSet;
+
+use spot_model::{HostName, Vmid};
+use spot_policy::scalars::{self, ValueError};
+use spot_yaml::reader::{Fields, Located, Reader, either, nearest};
+
+use super::StoryDraft;
+use crate::expect::Subject;
+
+impl StoryDraft {
+    pub(super) fn listed<'n>(
+        &self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'n>,
+        key: &str,
+    ) -> Vec<Located<'n>> {
+        let at = fields.get(reader, key);
+        at.and_then(|at| reader.list_or_one(&at, "write a list")).unwrap_or_default()
+    }
+
+    pub(super) fn guests_at(
+        &self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        key: &str,
+    ) -> Vec<Vmid> {
+        let mut guests = Vec::new();
+        for at in self.listed(reader, fields, key) {
+            let word = reader.word(&at, "write the number of a guest");
+            guests.extend(word.and_then(|word| self.guest(reader, &at, word)));
+        }
+        guests
+    }
+
+    /// A list of hosts and guests; guests are given by number.
+    pub(super) fn subjects(
+        &self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        key: &str,
+    ) -> Vec<Subject> {
+        let mut all = Vec::new();
+        for at in self.listed(reader, fields, key) {
+            let Some(word) = reader.word(&at, "write a host or the number of a guest") else {
+                continue;
+            };
+            all.extend(if word.bytes().all(|byte| byte.is_ascii_digit()) {
+                self.guest(reader, &at, word).map(Subject::Guest)
+            } else {
+                self.host(reader, &at, false).map(Subject::Host)
+            });
+        }
+        all
+    }
+
+    /// A host of the cluster or a machine; with `named`, also a name that only a policy uses.
+    pub(super) fn host(
+        &self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        named: bool,
+    ) -> Option<HostName> {
+        let word = reader.word(at, "write a host")?;
+        if self.hosts.contains(word)
+            || self.machines.contains(word)
+            || named && self.named.contains(word)
+        {
+            return Some(HostName::new(word));
+        }
+        self.unknown_host(reader, at, word, &self.hosts);
+        None
+    }
+
+    pub(super) fn unknown_host(
+        &self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        word: &str,
+        known: &BTreeSet<String>,
+    ) {
+        let known: Vec<&str> = known.iter().map(String::as_str).collect();
+        let help = match nearest(word, known.iter().copied()) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!("write {}", either(&known)),
+        };
+        reader.error(&at.place(), format!("this home has no host `{word}`"), help);
+    }
+
+    pub(super) fn guest(
+        &self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        word: &str,
+    ) -> Option<Vmid> {
+        match scalars::vmid(word) {
+            Ok(guest) if self.guests.contains(&guest) => Some(guest),
+            Ok(guest) => {
+                let known: Vec<String> = self.guests.iter().map(Vmid::to_string).collect();
+                let message = format!("this home has no guest {guest}");
+                reader.error(&at.place(), message, format!("there are {}", known.join(", ")));
+                None
+            }
+            Err(ValueError { message, help }) => {
+                reader.error(&at.place(), message, help);
+                None
+            }
+        }
+    }
+}

@@ -1,0 +1,147 @@
+//! Reads what a story has of `spot.yaml`: the mode, where `spot` runs, doors and signals.
+
+use std::time::Duration;
+
+use serde_json::Value;
+use spot_model::{Here, HostName, Mode, Period, SignalValues};
+use spot_policy::scalars;
+use spot_yaml::reader::{Fields, Located, Reader};
+use spot_yaml::yaml;
+
+use super::{StoryDraft, plain};
+use crate::BundledHome;
+use crate::play::ScenarioEvent;
+use crate::times::StoryCalendar;
+
+/// A signal with several values changes to the next one after this time, and repeats.
+const FLIPS_EVERY: Duration = Duration::from_secs(60);
+
+impl StoryDraft {
+    pub(super) fn settings(
+        &mut self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        bundled: Option<&BundledHome>,
+        times: &StoryCalendar,
+    ) -> (Mode, Here) {
+        let mut mode = Mode::Act;
+        let first = self.hosts.first().filter(|_| self.world["standalone"] != true);
+        let first = first.map_or(Here::Outside, |host| Here::Host(HostName::new(host)));
+        let mut here = bundled.map_or(first, |bundled| bundled.here.clone());
+        let settings = fields.get(reader, "settings");
+        let known = ["mode", "here", "doors", "signals", "ways", "hooks"];
+        let Some(fields) = settings.and_then(|at| reader.fields(&at, &known)) else {
+            return (mode, here);
+        };
+        if let Some(at) = fields.get(reader, "mode") {
+            let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
+            mode = reader.one_of(&at, &modes).unwrap_or(mode);
+        }
+        if let Some(at) = fields.get(reader, "here") {
+            let help = "write a host, `{ vmid: 105 }` or `outside`";
+            here = match &at.node.value {
+                yaml::Value::Map(_) => reader.fields(&at, &["vmid"]).and_then(|fields| {
+                    let at = fields.need(reader, "vmid", help)?;
+                    Some(Here::Guest(reader.value(&at, help, scalars::vmid)?))
+                }),
+                _ => match reader.word(&at, help) {
+                    Some("outside") => Some(Here::Outside),
+                    _ => self.host(reader, &at, false).map(Here::Host),
+                },
+            }
+            .unwrap_or(here);
+        }
+        if let Some(at) = fields.get(reader, "doors")
+            && let Some(doors) = reader.open_fields(&at)
+        {
+            for (name, at) in doors.all() {
+                let door = self.door(reader, &at);
+                self.doors.extend(door.map(|door| (name.to_owned(), door)));
+            }
+        }
+        if let Some(at) = fields.get(reader, "hooks") {
+            self.define_hooks(reader, &at);
+        }
+        if let Some(at) = fields.get(reader, "signals")
+            && let Some(signals) = reader.open_fields(&at)
+        {
+            let first =
+                |(name, at): (&str, Located<'_>)| (name.to_owned(), values(reader, &at, times));
+            self.signals.extend(signals.all().map(first));
+        }
+        (mode, here)
+    }
+
+    /// The values of signals from `after` on.
+    pub(super) fn signal(
+        &mut self,
+        reader: &mut Reader<'_>,
+        at: &Located<'_>,
+        (after, lasts): (Duration, Duration),
+        times: &StoryCalendar,
+    ) -> Option<()> {
+        for (name, at) in reader.open_fields(at)?.all() {
+            if !self.signals.contains_key(name) {
+                let help = format!("write `settings: {{ signals: {{ {name}: 0 }} }}`");
+                reader.error(&at.key_place(), format!("this home has no signal `{name}`"), help);
+                return None;
+            }
+            // The new values replace all later ones.
+            let its = |event: &_| matches!(event, ScenarioEvent::Signal(it, _) if it == name);
+            self.happens.retain(|(at, event)| *at < after || !its(event));
+            let values: Vec<Option<SignalValues>> = match plain(at.node) {
+                Value::Array(all) => {
+                    all.iter().map(|one| answer(one).map(SignalValues::One)).collect()
+                }
+                _ => vec![values(reader, &at, times)],
+            };
+            let times = if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
+            let minutes = times.as_secs() / FLIPS_EVERY.as_secs();
+            let values = (0..=minutes).zip(values.iter().cycle());
+            self.happens.extend(values.map(|(minute, value)| {
+                let at = after + Duration::from_secs(FLIPS_EVERY.as_secs() * minute);
+                (at, ScenarioEvent::Signal(name.to_owned(), value.clone()))
+            }));
+        }
+        Some(())
+    }
+}
+
+/// What a signal's source gives: one value, or a list such as `{ "Mon 22:00": 0.30 }`, in which
+/// each value holds until the next, and the last for a day.
+fn values(
+    reader: &mut Reader<'_>,
+    at: &Located<'_>,
+    times: &StoryCalendar,
+) -> Option<SignalValues> {
+    let Value::Object(given) = plain(at.node) else {
+        return answer(&plain(at.node)).map(SignalValues::One);
+    };
+    // A source as in `spot.yaml`, which a story cannot read.
+    if given.contains_key("url") || given.contains_key("nut") {
+        return None;
+    }
+    let price = |(time, value): (&String, &Value)| Some((times.after(time).ok()?, value.as_f64()?));
+    let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
+        let help = "write times and numbers: `{ \"Mon 22:00\": 0.30, \"Tue 01:00\": 0.10 }`";
+        reader.error(&at.place(), "this is no list of prices", help);
+        return None;
+    };
+    prices.sort_by_key(|(after, _)| *after);
+    let ends = prices.iter().skip(1).map(|(after, _)| Some(*after)).chain([None]);
+    let period = |((from, value), until): (&(Duration, f64), Option<Duration>)| {
+        let until = until.unwrap_or(*from + Duration::from_hours(24));
+        Period { from: times.begins + *from, until: times.begins + until, value: *value }
+    };
+    Some(SignalValues::List(prices.iter().zip(ends).map(period).collect()))
+}
+
+/// The value of a source; `None` if it cannot be read, or if only its location is given, as in
+/// `spot.yaml`.
+fn answer(value: &Value) -> Option<String> {
+    match value {
+        Value::Null | Value::Array(_) | Value::Object(_) => None,
+        Value::String(text) => Some(text.clone()),
+        Value::Bool(_) | Value::Number(_) => Some(value.to_string()),
+    }
+}

@@ -1,0 +1,41 @@
+//! Reads the expectations that concern a whole period: `backed_up`, `on_for` and `warned`.
+
+use spot_model::HostName;
+use spot_yaml::reader::{Fields, Located, Reader};
+
+use super::StoryDraft;
+use crate::expect::{Expectation, TimeOn};
+
+impl StoryDraft {
+    pub(super) fn totals(
+        &self,
+        reader: &mut Reader<'_>,
+        fields: &Fields<'_>,
+        expects: &mut Expectation,
+    ) {
+        expects.backed_up = self.guests_at(reader, fields, "backed_up");
+        for at in self.listed(reader, fields, "warned") {
+            let code = reader.word(&at, "write the code of a warning, such as `goes_off`");
+            expects.warned.extend(code.map(str::to_owned));
+        }
+        let hosts = fields.get(reader, "on_for").and_then(|at| reader.open_fields(&at));
+        for (host, at) in hosts.iter().flat_map(Fields::all) {
+            expects.on_for.extend(self.time_on(reader, host, &at));
+        }
+    }
+
+    fn time_on(&self, reader: &mut Reader<'_>, host: &str, at: &Located<'_>) -> Option<TimeOn> {
+        if !self.hosts.contains(host) && !self.machines.contains(host) {
+            self.unknown_host(reader, at, host, &self.hosts);
+            return None;
+        }
+        let limits = reader.fields(at, &["at_least", "at_most"])?;
+        if limits.is_empty() {
+            let help = "write `{ at_least: 9h, at_most: 11h }`, or one of the two";
+            reader.error(&at.place(), "this expects nothing", help);
+        }
+        let mut limit = |key| limits.get(reader, key).and_then(|at| reader.duration(&at));
+        let (at_least, at_most) = (limit("at_least"), limit("at_most"));
+        Some(TimeOn { host: HostName::new(host), at_least, at_most })
+    }
+}

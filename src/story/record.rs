@@ -1,0 +1,243 @@
+//! Records a story while it is played: the journal's lines, the answers to requests, the requests
+//! of `spot`, and what its owner could read in the status and in notices.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::rc::Rc;
+use std::sync::{Arc, Mutex};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_backend::{Call, Clock};
+use spot_model::Vmid;
+use spot_model::request::{Request, RequestResult};
+use spot_planner::status::{BlockView, EntryView, ReasonView, Status};
+use spot_service::alerts::{Alert, Severity};
+use spot_service::journal::{JournalStore, StoredEntry};
+use spot_service::outbox::{NoticeContent, Outbox};
+use spot_service::{Command, CommandReply, Submission, entry_view};
+use spot_sim::{LoggedEvent, Tally};
+
+use super::format::Story;
+use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
+use super::truth::GroundTruth;
+
+/// The interval of turns while nothing happens: ten times as long as in real use, with the same
+/// outcome in every story.
+pub const STRIDE: Duration = Duration::from_secs(300);
+
+/// One line of the log, with its true time.
+#[derive(Clone, Debug)]
+pub struct LogLine {
+    pub at: Duration,
+    /// `None` for an event in the home, and for a notification.
+    pub entry: Option<EntryView>,
+    pub who: String,
+    pub what: String,
+}
+
+/// The result of playing a story.
+pub struct Recording {
+    /// In order of time.
+    pub lines: Vec<LogLine>,
+    pub tally: Tally,
+    pub(super) truth: GroundTruth,
+    /// The guests that were backed up, each with the end of its job.
+    pub(super) backups: BTreeSet<(Timestamp, Vmid)>,
+    /// Requests to the cluster, and when they were sent.
+    pub(super) requests: Vec<(Duration, Request)>,
+    /// The hooks that began, and when.
+    pub(super) hooks: Vec<(Duration, String)>,
+    /// The hosts and guests that the status showed as blocked or wrong, from each time on.
+    pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
+    /// Notices of severity warning or higher, with the hosts and guests that they concern.
+    pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
+    /// The alerts in those notices.
+    pub(super) warnings: Vec<(Duration, Alert)>,
+}
+
+/// Plays the story once.
+pub async fn record(story: &Story) -> Recording {
+    record_beside(story, &Rc::new(NoHooks)).await.0
+}
+
+/// The same with a further observer.
+pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording, Simulation) {
+    let notes = Rc::new(RecordingHooks {
+        other: other.clone(),
+        outboxes: RefCell::new(outboxes()),
+        interrupted: Cell::default(),
+        lines: RefCell::default(),
+        backups: RefCell::default(),
+        asked: RefCell::default(),
+        shown: RefCell::default(),
+        notices: RefCell::default(),
+        warnings: RefCell::default(),
+        now: Cell::default(),
+    });
+    let truth = Arc::new(Mutex::new(GroundTruth::default()));
+    let home = Scenario { truth: Some(truth.clone()), ..story.home() };
+    let stage = play::play(home, &notes).await;
+    let events = |one: &LoggedEvent| LogLine {
+        at: Duration::try_from(one.at.duration_since(stage.start)).unwrap_or_default(),
+        entry: None,
+        who: one.who.clone(),
+        what: one.what.clone(),
+    };
+    let mut lines: Vec<LogLine> = stage.world().story().iter().map(events).collect();
+    lines.extend(notes.lines.take());
+    lines.sort_by_key(|line| line.at);
+    let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
+    let record = Recording {
+        lines,
+        tally: stage.world().tally(),
+        truth,
+        backups: notes.backups.take(),
+        requests: notes.asked.take(),
+        hooks: stage.host_hooks.borrow().begun.clone(),
+        shown: notes.shown.take(),
+        notices: notes.notices.take(),
+        warnings: notes.warnings.take(),
+    };
+    (record, stage)
+}
+
+/// A channel with the default severity, and one for the remarks that it leaves out.
+fn outboxes() -> [Outbox; 2] {
+    [Outbox::for_all(Severity::Warning, TimeZone::UTC), Outbox::for_remarks(TimeZone::UTC)]
+}
+
+/// A notification as lines of the log, one for each of its sentences.
+fn notice_lines(at: Duration, notice: &NoticeContent) -> impl Iterator<Item = LogLine> {
+    let kind = if notice.over { "over" } else { notice.severity.word() };
+    notice.sentences.iter().map(move |(sentence, remedy)| {
+        let remedy = if remedy.is_empty() { String::new() } else { format!(" → {remedy}") };
+        let what = format!("({kind}) {sentence}{remedy}");
+        LogLine { at, entry: None, who: "notification".into(), what }
+    })
+}
+
+/// Observes nothing, and so allows quiet turns to be skipped.
+struct NoHooks;
+
+impl Hooks for NoHooks {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+}
+
+struct RecordingHooks<K> {
+    /// The further observer.
+    other: Rc<K>,
+    outboxes: RefCell<[Outbox; 2]>,
+    /// The further observer has stopped the service.
+    interrupted: Cell<bool>,
+    lines: RefCell<Vec<LogLine>>,
+    backups: RefCell<BTreeSet<(Timestamp, Vmid)>>,
+    asked: RefCell<Vec<(Duration, Request)>>,
+    shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    warnings: RefCell<Vec<(Duration, Alert)>>,
+    /// When the current turn began.
+    now: Cell<Duration>,
+}
+
+impl<K: Hooks> Hooks for RecordingHooks<K> {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        // A real service forgets at a restart what it has sent. An interruption that is not part of
+        // the story must not add to the story's count of notices.
+        if !self.interrupted.take() {
+            self.outboxes.replace(outboxes());
+        }
+        self.other.journal(before)
+    }
+
+    fn turn_interval(&self) -> Option<Duration> {
+        self.other.turn_interval()
+    }
+
+    fn sends(&self, call: &Call) {
+        self.other.sends(call);
+    }
+
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
+        let leaves = async {
+            self.asked.borrow_mut().push((self.now.get(), request.clone()));
+            asked.await
+        };
+        self.other.asks(request, leaves).await
+    }
+
+    async fn stops(&self) {
+        self.other.stops().await;
+        self.interrupted.set(true);
+    }
+
+    fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+        self.now.set(stage.clock.now().monotonic);
+        self.other.begins(stage, asks);
+    }
+
+    fn says(&self, stage: &Simulation, by: &str, ask: &Command, said: &CommandReply) {
+        self.other.says(stage, by, ask, said);
+        let said = match said {
+            CommandReply::Accepted { .. } | CommandReply::Preview { .. } => return,
+            CommandReply::Refused { sentence, remedy } => format!("refused: {sentence}; {remedy}"),
+            CommandReply::Confirm { sentence } => format!("not confirmed: {sentence}"),
+        };
+        let wanted = serde_json::to_value(ask).expect("an ask has a form");
+        let wanted = wanted["want"].as_str().unwrap_or_default();
+        let what = format!("`{wanted}` {said}");
+        let at = self.now.get();
+        self.lines.borrow_mut().push(LogLine { at, entry: None, who: by.to_owned(), what });
+    }
+
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let line = |kept: &StoredEntry| {
+            let entry = entry_view(kept);
+            let (who, what) = (entry.who.to_string(), entry.sentence.clone());
+            LogLine { at: kept.monotonic, entry: Some(entry), who, what }
+        };
+        self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
+        self.backups.borrow_mut().extend(stage.world().completed_backups());
+        let status = turn.report.status();
+        let about = problems(status);
+        let mut shown = self.shown.borrow_mut();
+        if shown.last().is_none_or(|(_, last)| *last != about) {
+            shown.push((turn.at, about));
+        }
+        let sent = self.outboxes.borrow_mut().each_mut().map(|outbox| outbox.contents(status));
+        for notice in sent.into_iter().flatten() {
+            self.lines.borrow_mut().extend(notice_lines(stage.clock.now().monotonic, &notice));
+            if notice.over || notice.severity == Severity::Remark {
+                continue;
+            }
+            let about = notice.alerts.iter().flat_map(|alert| [&alert.key.host, &alert.key.guest]);
+            self.notices.borrow_mut().push((turn.at, about.flatten().cloned().collect()));
+            self.warnings.borrow_mut().extend(notice.alerts.into_iter().map(|one| (turn.at, one)));
+        }
+        self.other.turned(stage, turn, lasts)
+    }
+}
+
+/// The hosts and guests that `spot status` shows as blocked or wrong.
+fn problems(status: &Status) -> BTreeSet<String> {
+    let mut about = BTreeSet::new();
+    let mut blocked = |hold: &BlockView| {
+        about.extend(hold.host.iter().map(ToString::to_string));
+        about.extend(hold.guest.iter().map(ToString::to_string));
+    };
+    status.holds.iter().for_each(&mut blocked);
+    for host in &status.hosts {
+        host.holds.iter().for_each(&mut blocked);
+    }
+    let strange = |reason: &ReasonView| !reason.code.ordinary();
+    let strange = status.hosts.iter().filter(|host| host.reasons.iter().any(strange));
+    about.extend(strange.map(|host| host.name.to_string()));
+    about
+}

@@ -1,0 +1,214 @@
+//! Reopens the journals that released versions left in `tests/`, each beside its policy and its
+//! cluster. Every lease, pause, drain, freeze and door must still be in force.
+
+use std::cell::RefCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+use std::time::Duration;
+
+use serde::Serialize;
+use spot_model::{Door, DoorTarget, Here, Mode, Vmid};
+use spot_planner::ledger::Ledger;
+use spot_planner::status::Status;
+use spot_policy::text::{self, PolicyFile};
+use spot_service::PolicyUpdate;
+use spot_service::journal::{Journal, JournalStore};
+use spot_sim::World;
+
+use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
+
+/// What was in force when the journal ended, and must be again.
+const IN_FORCE: [&str; 30] = [
+    "host1 is awake: always_on",
+    "host2 is awake: lease_awake",
+    "host2 awake for anna until 2030-12-01T12:00:00Z: a long render",
+    "host2 awake for ben until 2030-11-01T12:00:00Z",
+    "host3 is awake: lease_awake",
+    "host3 awake for anna until 2030-10-01T12:00:00Z, guest 203",
+    "host4 is resting: lease_rest",
+    "host4 rest for ben until 2030-09-01T12:00:00Z",
+    "host5 is awake: emptying",
+    "host5 is drained",
+    "host6 is awake: frozen",
+    "host6 is frozen",
+    "host7 is resting: nothing",
+    "host8 is awake: knock",
+    "host8 awake for 127.0.0.1 until 2030-11-03T06:05:14.83966245Z, guest 208: games",
+    "host9 is awake: door",
+    "host10 is awake: signal",
+    "host11 is awake: pressure",
+    "host12 is awake: window",
+    "host13 is resting: nothing",
+    "host14 is resting: shut_by_hand",
+    "guest 204 will be started again: shut_down",
+    "guest 215 will be started again: hibernated",
+    "door chat is open: guest 209 on host9",
+    "ledger: host2 has 2 leases",
+    "ledger: host4 pauses for ben",
+    "ledger: host5 is drained",
+    "ledger: host6 is frozen",
+    "ledger: guest 204 should run",
+    "ledger: guest 215 should run",
+];
+
+/// What the later journal has in addition: a machine, the pool and chosen hours.
+const ALSO_IN_FORCE: [&str; 4] = [
+    "filer is awake: lease_awake",
+    "filer awake for anna until 2030-08-01T12:00:00Z: a restore",
+    "host15 is awake: pool",
+    "host16 is awake: window",
+];
+
+/// Opens the journal, and keeps the last status and ledger.
+struct Reopened {
+    journal: PathBuf,
+    last: RefCell<Option<(Status, Ledger)>>,
+}
+
+impl Hooks for Reopened {
+    fn journal(&self, _before: Option<JournalStore>) -> JournalStore {
+        Journal::open(&self.journal, "home", "outside").expect("the journal opens")
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let last = (turn.report.status().clone(), turn.store.ledger().clone());
+        *self.last.borrow_mut() = Some(last);
+        lasts
+    }
+}
+
+/// The status and the ledger after a minute of the service on the journal in this folder.
+fn reopen(name: &str) -> (Status, Ledger) {
+    let kept = Path::new(env!("CARGO_MANIFEST_DIR")).join("../../tests").join(name);
+    let read = |name: &str| std::fs::read_to_string(kept.join(name)).unwrap();
+    let folder = tempfile::tempdir().unwrap();
+    let journal = folder.path().join("journal.db");
+    std::fs::write(&journal, std::fs::read(kept.join("journal.db")).unwrap()).unwrap();
+    let file = PolicyFile { name: "policy.yaml".into(), text: read("policy.yaml") };
+    let policy = Box::new(text::read(&[file]).policy.unwrap());
+    let door = Door::new(DoorTarget::Guest(Vmid(209)), Duration::from_secs(24 * 3600));
+    let home = Scenario {
+        name: "home".into(),
+        world: World::read(&read("world.yaml")).unwrap(),
+        initial_entries: Vec::new(),
+        policy: PolicyUpdate::Valid { policy, commit: "policy.yaml".into() },
+        mode: Mode::Act,
+        here: Here::Outside,
+        doors: BTreeMap::from([("chat".to_owned(), door)]),
+        signals: BTreeMap::from([("builds".to_owned(), Some("1".to_owned().into()))]),
+        lasts: Duration::from_secs(60),
+        events: Vec::new(),
+        truth: None,
+    };
+    let reopened = Rc::new(Reopened { journal, last: RefCell::default() });
+    drop(super::block_on_local(play::play(home, &reopened)));
+    reopened.last.take().unwrap()
+}
+
+fn assert_in_force<'a>(expected: impl Iterator<Item = &'a str>, status: &Status, ledger: &Ledger) {
+    let found = in_force(status, ledger);
+    let lost: Vec<&str> = expected.filter(|line| !found.contains(*line)).collect();
+    assert!(lost.is_empty(), "lost: {lost:#?}\nfound: {found:#?}");
+}
+
+#[test]
+fn what_the_released_version_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-2");
+    assert_in_force(IN_FORCE.into_iter(), &status, &ledger);
+}
+
+#[test]
+fn a_later_lease_chosen_hours_energy_a_machine_and_the_pool_are_kept() {
+    let (status, ledger) = reopen("journal-2-pool");
+    // The magic packet for host8 came at another moment.
+    let knock = "host8 awake for 127.0.0.1 until 2030-11-03T06:02:04.657843325Z, guest 208: games";
+    let same = IN_FORCE.into_iter().filter(|line| !line.starts_with("host8 awake for"));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain([knock]), &status, &ledger);
+
+    let host = |name: &str| ledger.host(&name.into());
+    let [later] = &host("host13").bookings[..] else { panic!("host13 has one later lease") };
+    assert_eq!(later.until, "2030-07-01T12:00:00Z".parse().ok());
+    let hours = serde_json::to_string(&ledger.hours).unwrap();
+    assert!(hours.contains("2030-01-07T12:30:00Z"), "{hours}");
+    for (name, watt_hours) in [("filer", 42), ("host1", 18), ("host16", 46), ("host7", 10)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&73), Some(&124)));
+}
+
+#[test]
+fn what_version_0_2_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-3");
+    // In this home a phone holds a third lease, the magic packet came at another moment, and host14
+    // was switched on manually.
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:02:05.613643725Z, guest 208: games",
+        "host14 is awake: by_hand",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for", "host14 is"];
+    let same = IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|it| line.starts_with(it)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+
+    let host = |name: &str| ledger.host(&name.into());
+    let [later] = &host("host13").bookings[..] else { panic!("host13 has one later lease") };
+    assert_eq!(later.until, "2030-07-01T12:00:00Z".parse().ok());
+    for (name, watt_hours) in [("filer", 43), ("host1", 18), ("host16", 46), ("host7", 10)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&73), Some(&123)));
+    assert!(host("host4").hooks.prepared.is_some(), "`after_on` is owed when it is back");
+}
+
+fn word(value: &impl Serialize) -> String {
+    serde_json::to_value(value).unwrap().as_str().unwrap_or_default().to_owned()
+}
+
+/// Everything in force, one line each.
+fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
+    let mut lines = BTreeSet::new();
+    for host in &status.hosts {
+        let (name, state) = (&host.name, &host.state);
+        lines.extend(host.reasons.iter().map(|one| format!("{name} is {state}: {}", one.code)));
+        lines.extend(host.frozen.then(|| format!("{name} is frozen")));
+        lines.extend(host.draining.then(|| format!("{name} is drained")));
+        for lease in host.leases.iter().chain(&host.lease) {
+            let until = lease.until.map_or("none".into(), |until| until.to_string());
+            let guest = lease.guest.map_or(String::new(), |guest| format!(", guest {guest}"));
+            let because = lease.because.as_ref().map_or(String::new(), |why| format!(": {why}"));
+            let wants = word(&lease.wants);
+            lines.insert(format!("{name} {wants} for {} until {until}{guest}{because}", lease.by));
+        }
+        let record = ledger.host(name);
+        let leases = record.leases.len();
+        lines.insert(format!("ledger: {name} has {leases} leases"));
+        lines.extend(
+            record
+                .pause
+                .iter()
+                .map(|one| format!("ledger: {name} pauses for {}", String::from(one.by.clone()))),
+        );
+        lines.extend(record.drained().map(|_| format!("ledger: {name} is drained")));
+        lines.extend(record.frozen().map(|_| format!("ledger: {name} is frozen")));
+    }
+    for guest in &status.guests {
+        let vmid = guest.vmid;
+        let again = guest.put_away.as_ref().map(|away| word(&away.how));
+        lines.extend(again.map(|how| format!("guest {vmid} will be started again: {how}")));
+    }
+    for door in &status.doors {
+        let (guest, host) = (door.guest.map(|it| it.to_string()), door.host.as_ref());
+        let to =
+            format!("guest {} on {}", guest.unwrap_or_default(), host.map_or("", |it| it.as_str()));
+        lines.insert(format!("door {} is {}: {to}", door.name, word(&door.state)));
+    }
+    let waiting = ledger.guests.iter().filter(|(_, record)| record.should_run());
+    lines.extend(waiting.map(|(vmid, _)| format!("ledger: guest {vmid} should run")));
+    lines
+}

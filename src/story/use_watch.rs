@@ -1,0 +1,222 @@
+//! Counts a broken rule when `spot` interrupts a guest whose rule says `in_use`, although the
+//! simulated cluster knows that it is in use.
+//!
+//! This is a second opinion, and shares no code with the planner. It objects only to clear cases:
+//! the use has gone on for long, the service could see it, and no limit can have been reached.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::request::{Migration, Request};
+use spot_model::undertaking::UndertakingEvent;
+use spot_model::{HostName, SignalValues, Vmid};
+use spot_planner::ledger::{Entry, LeaseOrigin, Ledger};
+use spot_policy::{GuestRule, GuestTraits, Policy, UseSettings};
+use spot_service::TurnReport;
+use spot_sim::guests::{Guest, GuestRunState};
+use spot_sim::{SafetyRule, World};
+
+/// The first five minutes of a guest do not count, and two bursts take six more.
+const CLEAR_AFTER: Duration = Duration::from_mins(12);
+/// What the manual says of a rule that names no limit and no thresholds.
+const AT_MOST: Duration = Duration::from_hours(6);
+const CPU_PERCENT: u32 = 10;
+const BYTES_PER_SECOND: u64 = 1_000_000;
+
+/// The value of each signal's source, if it can be read.
+type Sources = BTreeMap<String, Option<SignalValues>>;
+
+#[derive(Default)]
+pub(super) struct UseWatch {
+    /// Since when each guest has been in use on its host, while the service could see that.
+    busy_since: BTreeMap<Vmid, (HostName, Timestamp)>,
+    /// The sleep of each host cannot have been due before this time.
+    due_not_before: BTreeMap<HostName, Timestamp>,
+    /// The guests that must not be interrupted in this turn.
+    protected: BTreeSet<Vmid>,
+}
+
+impl UseWatch {
+    /// A service that has just started has seen nothing yet.
+    pub fn service_starts(&mut self) {
+        self.busy_since.clear();
+    }
+
+    pub fn before_turn(
+        &mut self,
+        policy: &Policy,
+        world: &World,
+        ledger: &Ledger,
+        sources: &Sources,
+    ) {
+        self.protected.clear();
+        let known = std::mem::take(&mut self.busy_since);
+        if policy.guest_rules().iter().all(|rule| rule.use_settings().is_none()) {
+            return;
+        }
+        let now = world.now();
+        for host in policy.hosts().keys().filter(|host| is_scheduled(policy, ledger, host, now)) {
+            self.due_not_before.insert(host.clone(), now);
+        }
+        for guest in world.guests().filter(|guest| guest.run == GuestRunState::Running) {
+            let (vmid, tags, host) = (guest.vmid, guest.tags(), &guest.host);
+            let (name, pool) = (Some(guest.name.as_str()), guest.pool());
+            let traits = GuestTraits { vmid, kind: guest.kind, name, tags: &tags, pool };
+            let Some(rule) = policy.guest_rule(&traits) else { continue };
+            let Some(settings) = rule.use_settings() else { continue };
+            if !is_busy(policy, settings, guest, sources, now) {
+                continue;
+            }
+            let since = known.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);
+            self.busy_since.insert(vmid, (host.clone(), since));
+            let due = self.due_not_before.get(host).copied().unwrap_or(world.start());
+            let is_within_limit = now + CLEAR_AFTER < due + settings.at_most.unwrap_or(AT_MOST);
+            let is_clear = since.max(guest.since) + CLEAR_AFTER <= now && is_within_limit;
+            if is_clear && !is_overridden(policy, ledger, rule, (host, traits)) {
+                self.protected.insert(vmid);
+            }
+        }
+    }
+
+    pub fn after_turn(&mut self, report: &TurnReport, world: &mut World) {
+        let status = report.status();
+        if !status.gaps.is_empty() || status.quorate != Some(true) {
+            self.busy_since.clear();
+        }
+        for stored in &report.entries {
+            self.judge(&stored.entry, world);
+        }
+    }
+
+    fn judge(&mut self, entry: &Entry, world: &mut World) {
+        // A command of this turn takes effect at once.
+        if overrides(entry) {
+            self.protected.clear();
+        }
+        if let Some(guest) = interrupts(entry).filter(|guest| self.protected.contains(guest)) {
+            world.broken(SafetyRule::InUse, format!("guest {guest} was interrupted in use"));
+        }
+    }
+}
+
+/// Whether a window or a lease with a named end keeps `host` on.
+fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestamp) -> bool {
+    let record = ledger.host(host);
+    let mut leases = record.leases.iter().filter(|lease| lease.origin == LeaseOrigin::Requested);
+    let is_leased = leases.any(|lease| lease.guest.is_none() && lease.until > Some(now));
+    let is_open = policy.scheduled(host, now, &[]).next().is_some();
+    (is_leased || is_open) && record.pause.is_none() && !rests(policy, ledger, host)
+}
+
+fn rests(policy: &Policy, ledger: &Ledger, host: &HostName) -> bool {
+    policy.rest_conditions(host).any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some())
+}
+
+fn is_busy(
+    policy: &Policy,
+    settings: &UseSettings,
+    guest: &Guest,
+    sources: &Sources,
+    now: Timestamp,
+) -> bool {
+    let signalled = settings.when.as_ref().is_some_and(|when| match sources.get(&when.signal) {
+        Some(Some(SignalValues::One(value))) => when.holds(value) != Some(false),
+        Some(Some(SignalValues::List(_))) => false,
+        Some(None) | None => true,
+    });
+    let (percent, rate) = if settings.names_signs() {
+        (settings.cpu_percent, settings.traffic.map(|rate| rate.0))
+    } else {
+        let idle = policy.host(&guest.host).and_then(|host| host.idle);
+        (Some(idle.map_or(CPU_PERCENT, |idle| idle.below_percent)), Some(BYTES_PER_SECOND))
+    };
+    let loaded = guest.lasting_load(now).is_some_and(|(share, bytes_per_second)| {
+        percent.is_some_and(|percent| share * 100.0 > f64::from(percent))
+            || rate.is_some_and(|rate| bytes_per_second > rate)
+    });
+    signalled || loaded
+}
+
+/// Whether a person or the policy has said that the guest does not wait.
+fn is_overridden(
+    policy: &Policy,
+    ledger: &Ledger,
+    rule: &GuestRule,
+    (host, traits): (&HostName, GuestTraits<'_>),
+) -> bool {
+    let record = ledger.host(host);
+    let is_sent_off = record.down_since().is_some()
+        || record.drained().is_some()
+        || ledger.test_wakes.contains_key(host);
+    let is_fetched = ledger.leases().any(|(on, it)| on != host && it.guest == Some(traits.vmid));
+    let mut own_rests = policy.guest_rest_conditions(traits);
+    let guest_rests = own_rests.any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some());
+    is_sent_off || is_fetched || guest_rests || rests(policy, ledger, host) || !rule.run.is_empty()
+}
+
+fn overrides(entry: &Entry) -> bool {
+    matches!(
+        entry,
+        Entry::LeaseOrPause { .. }
+            | Entry::DrainRequested { .. }
+            | Entry::TestWakeRequested { .. }
+            | Entry::ConditionChanged { .. }
+            | Entry::PolicyApplied { .. }
+    )
+}
+
+/// The guest that an entry asks to be shut down, hibernated or restarted.
+fn interrupts(entry: &Entry) -> Option<Vmid> {
+    let Entry::Progress { event: UndertakingEvent::Intended { request, .. }, .. } = entry else {
+        return None;
+    };
+    let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
+    request.guest().filter(|_| restarts || request.stops_guest())
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_policy::text::{PolicyFile, read};
+
+    use super::*;
+
+    const WORLD: &str = "
+hosts: [{ name: a }]
+guests: [{ vmid: 100, kind: vm, host: a }]
+script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
+";
+
+    /// Whether it breaks the rule to hibernate the busy guest after so many minutes.
+    fn is_broken(in_use: &str, minutes: u64) -> bool {
+        let text = format!(
+            "hosts: {{ a: {{ tier: medium }} }}\n\
+             guests: [{{ match: {{ any: true }}, otherwise: shutdown, in_use: {in_use} }}]\n"
+        );
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+        let (mut world, mut watch) = (World::read(WORLD).unwrap(), UseWatch::default());
+        for _ in 0..minutes {
+            world.advance_to(world.now() + Duration::from_mins(1));
+            watch.before_turn(&policy, &world, &Ledger::default(), &Sources::new());
+        }
+        let request = Request::Hibernate { guest: Vmid(100), host: "a".into() };
+        let (at, by_configured_votes) = (world.now(), false);
+        let event = UndertakingEvent::Intended { request_id: 1, request, at, by_configured_votes };
+        watch.judge(&Entry::Progress { id: 1, event }, &mut world);
+        world.tally().broken.contains_key(&SafetyRule::InUse)
+    }
+
+    #[test]
+    fn only_a_clear_use_within_its_limit_must_not_be_interrupted() {
+        for (in_use, minutes, expected) in [
+            ("wait", 20, true),
+            ("wait", 2, false),
+            ("ignore", 20, false),
+            ("{ cpu: 50% }", 20, false),
+            ("{ at_most: 1h }", 20, true),
+            ("{ at_most: 1h }", 60, false),
+        ] {
+            assert_eq!(is_broken(in_use, minutes), expected, "{in_use} after {minutes} minutes");
+        }
+    }
+}

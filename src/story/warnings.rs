@@ -1,0 +1,118 @@
+//! The warnings of a story: those that it expects, and those that it sent without a cause.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use spot_service::PolicyUpdate;
+use spot_service::alerts::{Alert, AlertTopic};
+use spot_sim::Event;
+
+use super::expect::{CountedEvent, Expectation, Subject};
+use super::format::Story;
+use super::play::ScenarioEvent;
+use super::record::Recording;
+
+/// What is missing of the warnings that an expectation names under `warned`.
+pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> {
+    let mut missing = Vec::new();
+    for code in &expects.warned {
+        let sent = || {
+            let within = record.warnings.iter().filter(|(at, _)| expects.period().contains(at));
+            within.map(|(_, alert)| alert).filter(|alert| alert.key.topic.code() == code)
+        };
+        if sent().next().is_none() {
+            missing.push(format!("no warning {code} was sent"));
+            continue;
+        }
+        let untold = expects.of.iter().filter(|one| !sent().any(|alert| is_about(alert, one)));
+        missing.extend(untold.map(|subject| format!("no warning {code} was about {subject}")));
+    }
+    missing
+}
+
+/// The warnings that a story without faults sent and does not expect, each with the line that would
+/// expect it. Every story is a first start, so the hosts that were found on are left out.
+pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
+    if injects_faults(story) {
+        return Vec::new();
+    }
+    let mut unexpected = BTreeMap::new();
+    for (at, alert) in &record.warnings {
+        let expected = story.expects.iter().any(|expects| allows(expects, *at, alert));
+        if expected || alert.key.topic == AlertTopic::FoundOn {
+            continue;
+        }
+        let subject = alert.key.guest.as_ref().or(alert.key.host.as_ref());
+        let of = subject.map_or(String::new(), |subject| format!(", of: [{subject}]"));
+        let line = format!("  - {{ warned: [{}]{of} }}", alert.key.topic.code());
+        let message = format!(
+            "{}: this story injects no fault, but spot warned: {}\nIf that is a false alarm, mend \
+             spot. If the warning is right, add this line under `expect:`\n{line}",
+            story.times.shown(*at),
+            alert.sentence,
+        );
+        unexpected.entry(line).or_insert(message);
+    }
+    unexpected.into_values().collect()
+}
+
+fn is_about(alert: &Alert, subject: &Subject) -> bool {
+    match subject {
+        Subject::Host(host) => alert.key.host.as_deref() == Some(host.as_str()),
+        Subject::Guest(guest) => alert.key.guest == Some(guest.to_string()),
+    }
+}
+
+/// Whether an expectation names this warning, counts it, or says that its owner is told of it.
+fn allows(expects: &Expectation, at: Duration, alert: &Alert) -> bool {
+    let named = expects.warned.iter().any(|code| code == alert.key.topic.code());
+    let mut limits = expects.at_most.iter();
+    let counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
+    let meant = expects.of.is_empty() || expects.of.iter().any(|one| is_about(alert, one));
+    (named || counted) && meant && expects.period().contains(&at)
+        || expects.told.iter().any(|subject| is_about(alert, subject))
+}
+
+/// Whether anything goes wrong in a story. What people do on purpose is no fault, and neither is a
+/// restart of the service.
+fn injects_faults(story: &Story) -> bool {
+    let refused = |policy: &PolicyUpdate| matches!(policy, PolicyUpdate::Refused { .. });
+    let fails = |(_, event): &(Duration, ScenarioEvent)| {
+        matches!(event, ScenarioEvent::Signal(_, None))
+            || matches!(event, ScenarioEvent::Policy(policy) if refused(policy))
+    };
+    let home = story.home();
+    refused(&home.policy)
+        || home.signals.values().any(Option::is_none)
+        || home.events.iter().any(fails)
+        || !story.home_events().all(is_ordinary)
+}
+
+fn is_ordinary(event: &Event) -> bool {
+    matches!(
+        event,
+        Event::Press(_)
+            | Event::SwitchOn(_)
+            | Event::Reboot(_)
+            | Event::Knock(_)
+            | Event::Maintenance { .. }
+            | Event::StartGuest(_)
+            | Event::StopGuest(_)
+            | Event::PauseGuest(_)
+            | Event::SuspendGuest(_)
+            | Event::CreateGuest(_)
+            | Event::DeleteGuest(_)
+            | Event::Migrate { .. }
+            | Event::MoveGuest { .. }
+            | Event::Relocate { .. }
+            | Event::HaState { .. }
+            | Event::Configure { .. }
+            | Event::AddBridge { .. }
+            | Event::Upgrade { .. }
+            | Event::Load(_)
+            | Event::Backup { .. }
+            | Event::Replicate { .. }
+            | Event::Task { .. }
+            | Event::Noout(_)
+    )
+}

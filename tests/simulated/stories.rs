@@ -1,0 +1,56 @@
+//! Plays every story of `tests/stories` and checks its expectations. A story that injects no fault
+//! must also expect every warning that it sends. The cases of `tests/remedies` are played, too.
+//!
+//! `PENDING` lists the stories that are known to fail, one per line. The list may only become
+//! shorter: a listed story that passes is an error until it is removed.
+
+#[path = "../remedies/carry_out.rs"]
+mod remedies;
+
+use libtest_mimic::{Arguments, Failed, Trial};
+use spot_story::{block_on_local, judge, record, unexpected_warnings};
+use spot_testkit::files::File;
+use spot_testkit::{files, sample};
+
+/// The sample has every twelfth story, and those that have changed since the last commit.
+const SAMPLE_EVERY: usize = 12;
+
+fn main() {
+    let arguments = Arguments::from_args();
+    let files = files::all();
+    let mut unknown = files::pending();
+    unknown.retain(|name| files.iter().all(|file| file.name != *name));
+    let trial = |file: File| Trial::test(file.name.clone(), move || ends_as_it_should(&file));
+    // `tests/crash` plays and judges every story that is not pending before it interrupts it.
+    let beside_crash = std::env::var_os("SPOT_BESIDE_CRASH").is_some();
+    let own = files.into_iter().filter(|file| file.pending || !beside_crash);
+    let mut trials: Vec<Trial> = own.map(trial).collect();
+    trials.push(Trial::test("PENDING names stories that there are", move || {
+        if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
+    }));
+    trials.extend(remedies::trials());
+    let changed = changed_stories();
+    let trials = sample::of(&arguments, trials, |at, name| {
+        at % SAMPLE_EVERY == 0 || changed.contains(&format!("/{name}.yaml"))
+    });
+    libtest_mimic::run(&arguments, trials).exit();
+}
+
+/// What `git status` lists of the stories; nothing outside a repository.
+fn changed_stories() -> String {
+    let mut git = std::process::Command::new("git");
+    git.current_dir(spot_testkit::root()).args(["status", "--porcelain", "--", "tests/stories"]);
+    git.output().map(|done| String::from_utf8_lossy(&done.stdout).into_owned()).unwrap_or_default()
+}
+
+fn ends_as_it_should(file: &File) -> Result<(), Failed> {
+    let story = file.read()?;
+    let record = block_on_local(record(&story));
+    let mut failed = files::failed(&judge(&story, &record));
+    failed.extend(unexpected_warnings(&story, &record));
+    match (failed.is_empty(), file.pending) {
+        (true, false) | (false, true) => Ok(()),
+        (true, true) => Err("it ends well: take its name off tests/stories/PENDING".into()),
+        (false, false) => Err(failed.join("\n").into()),
+    }
+}
