@@ -59,7 +59,7 @@ impl Hooks for Last {
 
 /// Plays a story of `tests/stories`, with one text replaced, for so long.
 fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation, Rc<Last>) {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/stories/{name}.yaml"));
+    let file = spot_testkit::files::path(name);
     let text = fs::read_to_string(file).expect("the story exists").replace(old, new);
     let reading = Story::read(&PolicyFile { name: name.into(), text }, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();

@@ -5,7 +5,7 @@ use spot_story::{Story, block_on_local, no_bundles, record};
 
 /// The lines of a story's log that contain `words`, each with its minute since the beginning.
 fn lines(story: &str, words: &str) -> Vec<(u64, String)> {
-    let path = spot_testkit::root().join(format!("tests/stories/{story}.yaml"));
+    let path = spot_testkit::files::path(story);
     let text = std::fs::read_to_string(path).expect("the story exists");
     let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
     let lines = block_on_local(record(&reading.story.expect("valid"))).lines.into_iter();

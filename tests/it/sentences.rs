@@ -57,7 +57,7 @@ impl Said {
     }
 
     fn of_story(name: &str) -> Said {
-        let path = spot_testkit::root().join(format!("tests/stories/{name}.yaml"));
+        let path = spot_testkit::files::path(name);
         Said::of(&std::fs::read_to_string(path).expect("the story exists"))
     }
 
@@ -123,7 +123,7 @@ fn the_outlook_and_the_forecast_know_that_a_needed_guest_keeps_its_host_on() {
             "mounted",
         ),
     ] {
-        let path = spot_testkit::root().join(format!("tests/stories/{story}.yaml"));
+        let path = spot_testkit::files::path(story);
         let text = std::fs::read_to_string(path).expect("the story exists");
         // The host that is always on mounts the NFS storage too.
         let said = Said::of(&text.replace("140, hosts: [host2, host3]", "140"));
@@ -267,7 +267,7 @@ fn a_storage_that_the_hook_script_of_its_job_enables_is_no_block() {
 
 #[test]
 fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
-    let path = spot_testkit::root().join("tests/stories/door-woken-in-vain.yaml");
+    let path = spot_testkit::files::path("door-woken-in-vain");
     let story = std::fs::read_to_string(path).expect("the story exists");
     let said = Said::of(&story);
     assert!(said.blocks("door_in_vain")[0].remedy.contains("`ignore: [192.168.1.5]`"));

@@ -20,7 +20,7 @@ fn main() {
     let files = files::all();
     let mut unknown = files::pending();
     unknown.retain(|name| files.iter().all(|file| file.name != *name));
-    let trial = |file: File| Trial::test(file.name.clone(), move || ends_as_it_should(&file));
+    let trial = |file: File| Trial::test(file.title(), move || ends_as_it_should(&file));
     // `tests/crash` plays and judges every story that is not pending before it interrupts it.
     let beside_crash = std::env::var_os("SPOT_BESIDE_CRASH").is_some();
     let own = files.into_iter().filter(|file| file.pending || !beside_crash);

@@ -6,7 +6,7 @@ use super::{exit_and_output, spot};
 
 /// The notifications of a story that announce a power-off of host3.
 fn announcements(story: &str) -> Vec<String> {
-    let file = Path::new(env!("CARGO_MANIFEST_DIR")).join(format!("tests/stories/{story}.yaml"));
+    let file = spot_testkit::files::path(story);
     let played = spot().args(["demo", "-v", "--story"]).arg(file).output().expect("it runs");
     let (code, out, err) = exit_and_output(&played);
     assert_eq!(code, 0, "{out}{err}");
