@@ -1,7 +1,5 @@
 //! No host goes off unannounced. Stories expect only warnings, so the remarks are checked here.
 
-use std::path::Path;
-
 use super::{exit_and_output, spot};
 
 /// The notifications of a story that announce a power-off of host3.
