@@ -75,6 +75,8 @@ pub struct Plan {
     /// Journal entries that the plan itself produces.
     pub entries: Vec<Entry>,
     pub blocked: Vec<Blocked>,
+    /// Problems that block no action. They appear only on the list of problems.
+    pub findings: Vec<Blocked>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
     pub closed_doors: BTreeMap<String, Blocked>,
     /// The doors at the addresses of their guests, likewise.

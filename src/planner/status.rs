@@ -17,6 +17,7 @@ mod hosts;
 mod local;
 mod night;
 mod plain;
+mod problems;
 mod savings;
 mod under_way;
 mod usage;
@@ -44,6 +45,7 @@ use jiff::Timestamp;
 pub use local::{GuestNames, LocalClock, guest_names, with_names};
 pub use night::CarrierView;
 pub use plain::{needs_escape, plain};
+pub use problems::{AlertKind, Problem, Severity};
 pub use savings::{PeriodSavings, Price, Savings, Thousandths};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
@@ -112,6 +114,12 @@ pub struct Status {
     /// last ten minutes. Null until the service has made its first plan.
     #[serde(default)]
     pub commands: Option<Vec<CommandView>>,
+    /// Everything that is wrong, the most severe first.
+    #[serde(default)]
+    pub problems: Vec<Problem>,
+    /// Problems that were seen to be over in the last two minutes; absent if there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub solved: Vec<Problem>,
     pub holds: Vec<BlockView>,
     /// Guests that cannot migrate when a window opens or closes, and what will happen to them.
     #[serde(default)]
@@ -316,6 +324,8 @@ impl Status {
             booked: booked(ledger),
             undertakings: undertakings(ledger, seen),
             commands: None,
+            problems: Vec::new(),
+            solved: Vec::new(),
             holds: plan.blocked.iter().map(BlockView::from).collect(),
             forecasts: plan.forecasts.iter().map(ForecastView::from).collect(),
             night: plan.pool.night.iter().map(|one| CarrierView::of(one, &view)).collect(),

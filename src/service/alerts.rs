@@ -15,27 +15,11 @@ use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::in_use;
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
+pub use spot_planner::status::{AlertKind, Severity};
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, ReasonView,
     Status,
 };
-
-/// The kind of an alert, as named in `only:`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum AlertKind {
-    /// Quorum lost, or a host woken to restore it.
-    Quorum,
-    /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
-    Hosts,
-    /// Guests that wait to be started again or migrated.
-    Guests,
-    /// Refused policies, and the changes of a commit.
-    Policies,
-    /// Faults of the service itself: its disk, clock or rights, or a second `spot`.
-    Service,
-    /// What has been blocked for a day.
-    Holds,
-}
 
 /// The name of each kind.
 pub const KINDS: [(&str, AlertKind); 6] = [
@@ -47,30 +31,9 @@ pub const KINDS: [(&str, AlertKind); 6] = [
     ("holds", AlertKind::Holds),
 ];
 
-/// How soon a person should react.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Severity {
-    /// When there is time.
-    Remark,
-    /// Today.
-    Warning,
-    /// Now.
-    Urgent,
-}
-
 /// The name of each severity.
 pub const SEVERITIES: [(&str, Severity); 3] =
     [("remark", Severity::Remark), ("warning", Severity::Warning), ("urgent", Severity::Urgent)];
-
-impl Severity {
-    pub fn word(self) -> &'static str {
-        match self {
-            Severity::Remark => "remark",
-            Severity::Warning => "warning",
-            Severity::Urgent => "urgent",
-        }
-    }
-}
 
 /// A problem that needs a person.
 #[derive(Clone, Debug, PartialEq, Eq)]

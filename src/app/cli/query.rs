@@ -261,6 +261,8 @@ impl OfflineState {
             doors: Vec::new(),
             undertakings: self.ledger.undertakings.values().map(UndertakingView::from).collect(),
             commands: None,
+            problems: Vec::new(),
+            solved: Vec::new(),
             holds: self.holds(None),
             forecasts: Vec::new(),
             night: Vec::new(),

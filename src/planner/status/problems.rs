@@ -1,0 +1,82 @@
+//! A problem as all interfaces show it. The service keeps the list of them.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, Text};
+use spot_model::{HostName, Vmid};
+
+/// The kind of an alert, as named in `only:`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertKind {
+    /// Quorum lost, or a host woken to restore it.
+    Quorum,
+    /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
+    Hosts,
+    /// Guests that wait to be started again or migrated.
+    Guests,
+    /// Refused policies, and the changes of a commit.
+    Policies,
+    /// Faults of the service itself: its disk, clock or rights, or a second `spot`.
+    Service,
+    /// What has been blocked for a day.
+    Holds,
+}
+
+/// How soon a person should react.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Severity {
+    /// When there is time.
+    Remark,
+    /// Today.
+    Warning,
+    /// Now.
+    Urgent,
+}
+
+impl Severity {
+    pub fn word(self) -> &'static str {
+        match self {
+            Severity::Remark => "remark",
+            Severity::Warning => "warning",
+            Severity::Urgent => "urgent",
+        }
+    }
+}
+
+/// Something that is not as the policy says, until it is seen to work again.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Problem {
+    pub code: BlockCode,
+    pub host: Option<HostName>,
+    pub guest: Option<Vmid>,
+    /// The name of the door or backup job that it is about.
+    pub part: Option<String>,
+    pub kind: AlertKind,
+    pub severity: Severity,
+    pub since: Timestamp,
+    /// When it had lasted long enough for a notification. Only a fault is listed before that.
+    pub raised: Option<Timestamp>,
+    /// What is wrong, and the cause if that is known.
+    pub sentence: String,
+    pub remedy: Text,
+    /// Whether `/ok` answers 503 because of it.
+    pub fault: bool,
+    /// The policy names it under `accept`, so it is not sent.
+    pub accepted: bool,
+}
+
+impl Problem {
+    /// Whether the owner should do something about it.
+    pub fn needs_attention(&self) -> bool {
+        self.severity >= Severity::Warning && !self.accepted
+    }
+
+    /// What it is about, the most specific first. A problem of the whole cluster has no subject.
+    pub fn subjects(&self) -> impl Iterator<Item = String> {
+        let guest = self.guest.map(|guest| guest.to_string());
+        let host = self.host.as_ref().map(ToString::to_string);
+        [guest, self.part.clone(), host].into_iter().flatten()
+    }
+}
