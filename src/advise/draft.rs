@@ -129,6 +129,11 @@ impl Draft {
                     draft.settings.insert(key.into(), top[key].clone());
                 }
             }
+            if let Some(added) = top["accept"].as_sequence() {
+                let known = draft.settings.get("accept").and_then(|list| list.as_sequence());
+                let all = known.into_iter().flatten().chain(added).cloned().collect();
+                draft.settings.insert("accept".into(), all);
+            }
             for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
                 draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
             }
@@ -195,7 +200,7 @@ impl Draft {
 
     pub fn text(&self) -> String {
         let mut out = String::new();
-        for section in ["timezone", "except", "quorum", "migrations"] {
+        for section in ["timezone", "except", "quorum", "migrations", "accept"] {
             let value = self.settings.get(section);
             self.write_section(&mut out, section, value.map(|it| format!(" {}", flow(it))));
         }

@@ -210,6 +210,7 @@ async fn serve<C: Clock>(
         counting,
         told,
         visits: visits.clone(),
+        listener_faults: service.listener_faults(),
         signals: service.signals(),
         policies: policies::PolicyFeed { news, reach, reload },
         page_url: watch::Sender::default(),

@@ -23,6 +23,7 @@ mod machines;
 mod moves;
 mod needs;
 mod own_checks;
+mod problems;
 mod quorum;
 mod rights;
 mod signals;
@@ -134,7 +135,8 @@ impl CheckRecorder<'_> {
 }
 
 pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
-    let (checks, _) = examine(config).await?;
+    let (mut checks, _) = examine(config).await?;
+    problems::problems(config, &mut checks).await;
     if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {

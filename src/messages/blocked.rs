@@ -262,6 +262,73 @@ pub const ROWS: &[Row] = &[
         "remove the cause; [spot down {host}] tries again at once",
     ),
     (
+        "host_not_ready",
+        "{host} should be on, but is not ready{cause}",
+        "check {host}; `spot why {host}` shows what spot waits for",
+    ),
+    (
+        "stays_on",
+        "{host} stayed on for more than 6 hours although it should have been off{cause}",
+        "`spot why {host}` shows what keeps it on",
+    ),
+    (
+        "stays_on_daily",
+        "{host} stayed on for more than an hour too long on three days in a row{cause}",
+        "`spot history --week` shows what kept it on",
+    ),
+    (
+        "sleep_undone",
+        "spot gave up emptying {host} for a day, because guest {guest} came back three times",
+        "find out what moves or starts guest {guest}, such as the HA manager or a script; [spot down {host}] tries again at once",
+    ),
+    (
+        "backup_lost",
+        "backup job {job} failed ({time}), and {host} with its storage was off or not ready",
+        "let a policy with `for_backups` wake {host}, or raise its `before`; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/guest",
+        "backup job {job} failed ({time}), and guest {guest} with its storage was not ready",
+        "have that guest run earlier, for example with a longer `before` under `for_backups`; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/skipped",
+        "backup job {job} left out the guests of {host}, which was off at that time ({time})",
+        "let a policy with `for_backups` wake {host}, or raise its `before`; then repeat the backup in PVE",
+    ),
+    (
+        "door_unused",
+        "door {door} woke guest {guest} six times within a day, and nobody used the guest",
+        "`spot history` shows who called; add monitors and scanners to `ignore` of door {door} in spot.yaml",
+    ),
+    (
+        "needs_mismatch/startup",
+        "when {host} boots, PVE does not start guest {guest} in the order that `needs` asks for",
+        "on {host}: `{command}`",
+    ),
+    (
+        "needs_mismatch/mounted",
+        "guest {guest} is not stopped while its storage {storage} is mounted on {hosts}",
+        "if it is not used there: `{command}`, then `umount /mnt/pve/{storage}` on {hosts}",
+    ),
+    (
+        "needs_mismatch/no_storage",
+        "guest {guest} serves storage {storage} by its rule, but PVE has no such storage enabled",
+        "correct `serves` in its rule; `pvesm status` lists the storages",
+    ),
+    (
+        "no_backup_job",
+        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
+        "its jobs write to {storages}",
+    ),
+    (
+        "no_backup_job/none",
+        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
+        "no backup job is enabled: add one under Datacenter → Backup",
+    ),
+    ("votes_in_disorder", "no host can be powered off: {why}", ""),
+    ("not_listening", "{why}", ""),
+    (
         "slow_stop",
         "{host} has been shutting down since {since}",
         "check the console of {host} to see what delays the shutdown",
@@ -350,6 +417,11 @@ pub const ROWS: &[Row] = &[
         "guest_waits",
         "guest {guest} waits: {why}",
         "spot tries again; remove the cause, or move or start guest {guest} yourself",
+    ),
+    (
+        "guest_waits/down",
+        "guest {guest} should run on {host}, but does not{cause}",
+        "`spot why {guest}` shows what it waits for; you can also start guest {guest} yourself",
     ),
     (
         "guest_waits/harmed",

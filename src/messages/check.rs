@@ -67,16 +67,6 @@ pub const ROWS: &[Row] = &[
         "guests are hibernated by this rule, and the API token lacks {right} on {path} ({what})",
         "{grant}",
     ),
-    (
-        "backups",
-        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
-        "its jobs write to {storages}",
-    ),
-    (
-        "backups/none",
-        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
-        "no backup job is enabled: add one under Datacenter → Backup",
-    ),
     // This machine, and spot.yaml.
     (
         "zone",

@@ -72,6 +72,7 @@ codes! {
         AnotherSpot "another_spot"
         BackupFailed "backup_failed"
         BackupHeldOff "backup_held_off"
+        BackupLost "backup_lost"
         BackupMissed "backup_missed"
         BackupRunning "backup_running"
         BackupSoon "backup_soon"
@@ -87,9 +88,11 @@ codes! {
         DoorInVain "door_in_vain"
         DoorNotPermitted "door_not_permitted"
         DoorUnusable "door_unusable"
+        DoorUnused "door_unused"
         DrainedLong "drained_long"
         Evidence "evidence"
         GuestCannotCome "guest_cannot_come"
+        GuestInUse "guest_in_use"
         GuestLeftPaused "guest_left_paused"
         GuestNeeded "guest_needed"
         GuestOff "guest_off"
@@ -100,18 +103,23 @@ codes! {
         HookFailed "hook_failed"
         HostFrozen "host_frozen"
         HostMissing "host_missing"
+        HostNotReady "host_not_ready"
         HoursLost "hours_lost"
+        KnockDeaf "knock_deaf"
         LeaseSuspended "lease_suspended"
         LowAbsent "low_absent"
         MinOff "min_off"
         MinOn "min_on"
         NeededNotReady "needed_not_ready"
         NeedsCircle "needs_circle"
+        NeedsMismatch "needs_mismatch"
         NeedsUnknown "needs_unknown"
         NeverTogether "never_together"
+        NoBackupJob "no_backup_job"
         NoMac "no_mac"
         NoPrices "no_prices"
         NoUrl "no_url"
+        NotListening "not_listening"
         NotReady "not_ready"
         NotSent "not_sent"
         NotSilentYet "not_silent_yet"
@@ -133,9 +141,13 @@ codes! {
         ShutByHand "shut_by_hand"
         SignalAsleep "signal_asleep"
         SignalUnread "signal_unread"
+        SleepUndone "sleep_undone"
         SlowStop "slow_stop"
         SocketOff "socket_off"
         SpotStay "spot_stay"
+        StartsADay "starts_a_day"
+        StaysOn "stays_on"
+        StaysOnDaily "stays_on_daily"
         StillNeeded "still_needed"
         StopFailing "stop_failing"
         StorageMounted "storage_mounted"
@@ -143,6 +155,7 @@ codes! {
         Unproven "unproven"
         Unread "unread"
         Unseen "unseen"
+        VotesInDisorder "votes_in_disorder"
         VotesShort "votes_short"
         WakeFailing "wake_failing"
     }
@@ -175,6 +188,7 @@ impl BlockCode {
                 | VotesShort
                 | Busy
                 | RestInVain
+                | SleepUndone
         )
     }
 
@@ -187,6 +201,11 @@ impl BlockCode {
                 | BlockCode::ClockUnsure
                 | BlockCode::AnotherSpot
         )
+    }
+
+    /// Whether no host at all can be powered off, whichever one the block names.
+    pub fn stops_all_power_offs(&self) -> bool {
+        matches!(self, BlockCode::NoUrl | BlockCode::VotesInDisorder)
     }
 
     /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
@@ -209,7 +228,14 @@ impl BlockCode {
         use BlockCode::*;
         matches!(
             self,
-            VotesShort | GuestStays | GuestNeeded | NoMac | SpotStay | ServesQnetd | StorageMounted
+            VotesShort
+                | SleepUndone
+                | GuestStays
+                | GuestNeeded
+                | NoMac
+                | SpotStay
+                | ServesQnetd
+                | StorageMounted
         )
     }
 

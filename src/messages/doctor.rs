@@ -661,22 +661,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("needs", "the guests' configurations, against `needs` and `serves` of their rules", ""),
+    ("problems", "the service's list of problems, or its journal if it does not run", ""),
+    ("problems/none", "the service knows of no open problem", ""),
+    ("problems/open", "open since {since}: {sentence}", "{remedy}"),
+    ("problems/accepted", "the policy accepts this problem: {sentence}", ""),
     ("needs/fit", "PVE's settings fit the guests that need each other", ""),
-    (
-        "needs/startup",
-        "when {host} boots, PVE does not start guest {guest} in the order that `needs` asks for",
-        "on {host}: `{command}`",
-    ),
-    (
-        "needs/mounted",
-        "guest {guest} is not stopped while its storage {storage} is mounted on {hosts}",
-        "if it is not used there: `{command}`, then `umount /mnt/pve/{storage}` on {hosts}",
-    ),
-    (
-        "needs/no_storage",
-        "guest {guest} serves storage {storage} by its rule, but PVE has no such storage enabled",
-        "correct `serves` in its rule; `pvesm status` lists the storages",
-    ),
     ("serves/named", "every storage on a host that may be off is named in its policy", ""),
     (
         "serves/unnamed",

@@ -91,6 +91,14 @@ pub const TABLES: [(&str, &[Row]); 22] = [
     ("purposes", purposes::ROWS),
 ];
 
+/// Whether a problem can have this code.
+pub fn is_problem_code(code: &str) -> bool {
+    const WITHOUT_BLOCK: [&str; 6] =
+        ["host_lost", "no_quorum", "rescue", "trouble", "policy_refused", "policy_unreached"];
+    let mut rows = [BLOCKED, REFUSALS, MACHINES, QUORUM].into_iter().flatten();
+    WITHOUT_BLOCK.contains(&code) || rows.any(|(name, ..)| name.split('/').next() == Some(code))
+}
+
 /// What ends that reason for a host to be as it is, by its code; mostly a command.
 pub fn ends_by(code: &ReasonCode, host: &dyn Display) -> Text {
     let known = REASONS.iter().find(|(known, ..)| *known == code.as_str());

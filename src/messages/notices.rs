@@ -61,6 +61,8 @@ pub const ROWS: &[Row] = &[
         "{host} was shut down manually, which ended the lease of {by}",
         "if it is still needed, run spot up {host}",
     ),
+    ("still_open", "still open since {since}: {sentence}", ""),
+    ("still_open/accept", "to accept it as it is, add this to the policy: `accept: [{item}]`", ""),
     ("hour/keep", "Keep {host} on for another hour", ""),
     ("hour/wake", "Wake {host} for an hour", ""),
     ("hour/log", "a notification about {host} goes without its link: {why}", ""),

@@ -68,8 +68,11 @@ pub const ROWS: &[Row] = &[
     ("unforeseen", "spot did not say what would happen.", ""),
     ("dry/ask", "In a dry run, too, your commands are carried out.", ""),
     // Monitors.
+    ("ok/guest", "guest {guest} runs on {host}", ""),
+    ("ok/guest/off", "guest {guest} is off on purpose", ""),
+    ("ok/guest/down", "guest {guest} should run, but does not", ""),
     ("ok/host", "{host} is {state}{why}", ""),
-    ("ok/unknown", "no host is named {host}; spot knows {known}", ""),
+    ("ok/unknown", "no host or guest is named {host}; the hosts are {known}", ""),
     ("stale", "spot has not looked at the cluster for {age}", ""),
     // Doors.
     ("door/waiting", "waiting for {door}", ""),

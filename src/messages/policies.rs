@@ -85,6 +85,13 @@ pub const ROWS: &[Row] = &[
     ("quorum/qnetd", "the QDevice's server runs in guest {to}", ""),
     ("quorum/qnetd/none", "the place of the QDevice's server is no longer given", ""),
     ("quorum/qnetd/outside", "the QDevice's server runs outside the cluster", ""),
+    ("accept", "no notification is sent any more for {item}", ""),
+    ("accept/ended", "notifications are sent again for {item}", ""),
+    (
+        "accept/unknown",
+        "spot knows no problem with the code `{code}`",
+        "copy the code from the weekly notification, or from `problems` in `spot status --json`",
+    ),
     ("migrations", "migrations: {key} {from} → {to}", ""),
     ("migrations/per_host", "migrations at once per host {from} → {to}", ""),
     ("migrations/bandwidth", "migration bandwidth {from} → {to}", ""),

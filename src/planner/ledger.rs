@@ -18,6 +18,7 @@ mod durations;
 mod effect;
 mod energy;
 mod entry;
+mod evictions;
 mod failure;
 mod going_off;
 mod guest;
@@ -57,6 +58,7 @@ pub use durations::{
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
 pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
+pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
 pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
@@ -162,6 +164,8 @@ pub struct Ledger {
     pub cut_sockets: CutSockets,
     #[serde(skip_serializing_if = "HourLinks::is_empty")]
     pub links: HourLinks,
+    #[serde(skip_serializing_if = "Evictions::is_empty")]
+    pub evictions: Evictions,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.
     pub hours: Vec<Hours>,
     /// Open undertakings, and ended ones that still have requests in flight.

@@ -77,6 +77,8 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Problems that block no action. They appear only on the list of problems.
     pub findings: Vec<Blocked>,
+    /// Guests that should run and do not, each with the host that wants it.
+    pub missing_guests: Vec<(Vmid, HostName)>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
     pub closed_doors: BTreeMap<String, Blocked>,
     /// The doors at the addresses of their guests, likewise.
@@ -190,6 +192,10 @@ fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutp
 fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, all: &mut StageOutput) {
     let overdue = overdue::report(ctx, all);
     all.blocked.extend(overdue);
+    plan.missing_guests = overdue::missing_guests(ctx);
+    plan.findings.extend(reports::lost_backups::report(ctx));
+    plan.findings.extend(reports::checks::report(ctx));
+    all.blocked.extend(reports::checks::votes_in_disorder(ctx));
     all.add(harm::report(ctx).into_iter().collect());
     all.blocked.extend(outage::report(ctx, &all.blocked));
     plan.forecasts = forecast::look_ahead(ctx);

@@ -213,6 +213,9 @@ pub struct BlockView {
     pub code: BlockCode,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
+    /// Its door or backup job. It is known only in the service's process.
+    #[serde(skip)]
+    pub part: Option<String>,
     pub sentence: String,
     pub remedy: Text,
     pub until: Option<Timestamp>,
@@ -415,6 +418,7 @@ impl From<&Blocked> for BlockView {
             code: blocked.code.clone(),
             host: blocked.host.clone(),
             guest: blocked.guest,
+            part: blocked.part.as_deref().map(str::to_owned),
             sentence: blocked.sentence.clone(),
             remedy: blocked.remedy.clone(),
             until: blocked.until,

@@ -86,6 +86,7 @@ policies:
     rest_when: { is: "mains = battery", for: 5m, over_leases: true, guests: { tag: kids } }
 quorum: { spare: 1, voters: [host1], evidence: configured, rescue: tell, qnetd: 105 }
 migrations: { per_host: 2, bandwidth: 110 MiB/s }
+accept: [{ problem: stays_on, of: host3 }]
 "#;
 
 pub(crate) const NEEDS_ITSELF: &str = "guests: [{ match: { name: a }, needs: [a] }]\npolicies:";

@@ -57,6 +57,7 @@ pub(super) fn together(
         rules: rules.collect(),
         quorum: quorum.unwrap_or_default(),
         migrations: migrations.unwrap_or_default(),
+        accepted: drafts().flat_map(|draft| draft.accepted.clone()).collect(),
         zone: zone(pages),
         hosts,
     };

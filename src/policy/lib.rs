@@ -6,6 +6,7 @@
 //!
 //! **Does not know:** what is running now, or how any host is reached.
 
+mod accept;
 pub mod backups;
 pub mod calendar;
 mod carets;
@@ -47,6 +48,7 @@ use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+pub use accept::AcceptedProblem;
 use calendar::Opening;
 pub use cluster::{Migrations, QuorumPolicy};
 pub use condition::Condition;
@@ -71,6 +73,7 @@ pub struct Policy {
     pub rules: Vec<Rule>,
     pub quorum: QuorumPolicy,
     pub migrations: Migrations,
+    pub accepted: Vec<AcceptedProblem>,
     pub zone: Option<TimeZone>,
 }
 

@@ -35,6 +35,10 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
     guests(before.guest_rules(), after.guest_rules(), &mut changes);
     changes.extend(told("quorum", "", before.quorum().changes(after.quorum())));
     changes.extend(told("migrations", "", before.migrations().changes(after.migrations())));
+    let accepted = after.accepted.iter().filter(|item| !before.accepted.contains(item));
+    changes.extend(accepted.map(|item| phrase!(POLICIES, "accept", item)));
+    let withdrawn = before.accepted.iter().filter(|item| !after.accepted.contains(item));
+    changes.extend(withdrawn.map(|item| phrase!(POLICIES, "accept/ended", item)));
     if changes.is_empty() {
         changes.push(NOTHING.into());
     }

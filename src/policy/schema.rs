@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 
 use super::keys::Section;
 use super::patterns::{HOST, defined, definitions, with};
-use super::{Host, Migrations, QuorumPolicy, guests, rules, windows};
+use super::{Host, Migrations, QuorumPolicy, accept, guests, rules, windows};
 
 /// The schema of one policy file, as JSON Schema draft 2020-12.
 pub fn schema() -> Value {
@@ -40,6 +40,7 @@ pub fn schema() -> Value {
                 QuorumPolicy::schema(),
                 "How carefully votes are kept. Only one file may have this section.",
             ),
+            "accept": said(accept::schema(), "Problems that stay listed, and are not sent."),
             "migrations":
                 said(Migrations::schema(), "How guests move. Only one file may have this section."),
         },
@@ -232,6 +233,7 @@ mod tests {
             ("policies: [{ … }]", &rules::keys(), policies),
             ("quorum: { … }", QuorumPolicy::KEYS, of("quorum")),
             ("migrations: { … }", Migrations::KEYS, of("migrations")),
+            ("accept: [{ … }]", crate::AcceptedProblem::KEYS, &of("accept")["items"]),
         ] {
             let head = format!("| key of `{head}` | meaning | default |\n|---|---|---|\n");
             let (before, after) = manual.split_once(&head).expect("a table of its own");

@@ -17,6 +17,7 @@ pub use spot_yaml::diagnostic::{Diagnostic, Severity, SourceMark};
 use spot_yaml::reader::{Located, Position, Reader};
 use spot_yaml::yaml::{self, Tree, Value};
 
+use super::accept::{self, AcceptedProblem};
 pub use super::carets::{render, render_coloured};
 use super::frame::{self, ParseContext};
 use super::guests::{self, GuestDraft};
@@ -31,7 +32,7 @@ pub const LARGEST_FILE_BYTES: usize = 1 << 20;
 
 /// The top-level keys of a policy file.
 pub const SECTIONS: &[&str] =
-    &["timezone", "except", "hosts", "guests", "policies", "quorum", "migrations"];
+    &["timezone", "except", "hosts", "guests", "policies", "quorum", "migrations", "accept"];
 
 /// The text of one file, as returned by a source.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -174,6 +175,7 @@ pub(super) struct FileDraft {
     /// The hosts that `quorum.voters` names.
     pub voters: Vec<(HostName, Position)>,
     pub migrations: Option<(Migrations, Position)>,
+    pub accepted: Vec<AcceptedProblem>,
 }
 
 impl<'f> ParsedFile<'f> {
@@ -254,6 +256,7 @@ impl FileDraft {
         let rules = fields.get(reader, "policies");
         let quorum = fields.get(reader, "quorum");
         let migrations = fields.get(reader, "migrations");
+        let accepted = fields.get(reader, "accept");
         let hosts = hosts.map(|at| hosts::read(reader, &at, &mut frame)).unwrap_or_default();
         // Quiet hours also apply on holidays, so the hosts are read without the exceptions.
         let except = fields.get(reader, "except");
@@ -269,6 +272,7 @@ impl FileDraft {
                 quorum.map(|at| whole(reader, &at, &mut frame))
             },
             voters: std::mem::take(&mut frame.placed.hosts),
+            accepted: accepted.map(|at| accept::read(reader, &at, &mut frame)).unwrap_or_default(),
             migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
         };
         if let Some(at) = except.filter(|_| frame.windows == quiet_windows) {

@@ -3,7 +3,7 @@
 //! They depend only on the current state. After each turn the current alerts ([`Alert`]) are
 //! compared with those already sent ([`Outbox`]), so a missed turn or a restart loses nothing.
 //! Alerts that begin together form one notice, and another one reports their end. After a restart,
-//! current alerts are sent once more, because the last notice may not have arrived.
+//! a problem is sent again only if its notice may not have arrived.
 //!
 //! No channel delays another: each has a queue of [`QUEUE`] notices and its own task. A notice that
 //! cannot be sent is retried for about four hours ([`AGAIN_AFTER`]) and then dropped. Notices that
@@ -14,8 +14,12 @@
 
 mod links;
 mod providers;
+mod receipts;
 
+use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
+use std::path::PathBuf;
+use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
@@ -24,6 +28,7 @@ use jiff::tz::TimeZone;
 pub use links::{HourOffer, LinkMaker};
 use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
+use receipts::Receipts;
 use spot_planner::status::{LocalClock, Published, Status, plain};
 pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
 pub use spot_service::outbox::{NoticeContent, Outbox, QuietHours};
@@ -108,9 +113,10 @@ pub fn send_notices(
     mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
     links: LinkMaker,
+    state_folder: PathBuf,
 ) -> impl Future<Output = ()> {
     publications.mark_unchanged();
-    run(ways, here, publications, told, links)
+    run(ways, here, publications, told, links, state_folder)
 }
 
 async fn run(
@@ -119,18 +125,29 @@ async fn run(
     mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
     links: LinkMaker,
+    state_folder: PathBuf,
 ) {
-    let mut desks: Vec<(Outbox, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
+    let mut desks: Vec<(Outbox, Receipts, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
     for way in ways {
         let (queue, waiting) = mpsc::channel(QUEUE);
         let name = way.provider.name();
-        desks.push((way.outbox(here.clone()), queue, name, 0));
-        tokio::task::spawn_local(deliver(way.provider, waiting, told.clone(), &AGAIN_AFTER));
+        let mut outbox = way.outbox(here.clone());
+        let receipts = Receipts::resume(&state_folder, &way, &mut outbox);
+        let all_arrived = receipts.all_arrived.clone();
+        desks.push((outbox, receipts, queue, name, 0));
+        tokio::task::spawn_local(deliver(
+            way.provider,
+            waiting,
+            told.clone(),
+            all_arrived,
+            &AGAIN_AFTER,
+        ));
     }
     while publications.changed().await.is_ok() {
         let published = publications.borrow_and_update().clone();
         let zone = published.policy.as_ref().and_then(|policy| policy.zone());
-        for (outbox, queue, way, lost) in &mut desks {
+        for (outbox, receipts, queue, way, lost) in &mut desks {
+            receipts.save(outbox);
             outbox.set_zone(zone.unwrap_or(&here));
             for mut notice in due_notices(outbox, &published.status) {
                 for offer in &mut notice.offers {
@@ -139,6 +156,7 @@ async fn run(
                 if *lost > 0 {
                     notice.text += &format!("\n\n{lost} earlier notifications could not be sent.");
                 }
+                receipts.all_arrived.set(false);
                 match queue.try_send(notice) {
                     Ok(()) => *lost = 0,
                     Err(_full) => {
@@ -165,6 +183,7 @@ async fn deliver(
     how: Provider,
     mut arriving: mpsc::Receiver<Notice>,
     told: NoticeCounts,
+    all_arrived: Rc<Cell<bool>>,
     again_after: &[u64],
 ) {
     let name = how.name();
@@ -191,6 +210,7 @@ async fn deliver(
                 }
                 (heard, _) = (true, told.count(name, "told"));
                 waiting.remove(place);
+                all_arrived.set(waiting.is_empty() && arriving.is_empty());
                 continue;
             }
             Err(SendError::Never(why)) => (why, 0, "refused"),

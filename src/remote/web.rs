@@ -239,7 +239,7 @@ impl Web {
         let mut publications = self.0.feed.published.clone();
         let watch = async {
             while publications.changed().await.is_ok() {
-                self.0.watch.update(&publications.borrow_and_update().status);
+                self.0.watch.note_turn();
             }
         };
         tokio::join!(watch, socket::serve(listener, &self));

@@ -1,24 +1,24 @@
-//! What needs a person, derived from the status: each alert has a key, so that it is sent only
-//! once.
+//! What needs a person, derived from the status: the states that feed the list of problems, and the
+//! events that are only sent. Each alert has a key, so that it is sent only once.
 //!
 //! A blocked action becomes an alert only if waiting does not solve it. Blocks that end by
 //! themselves or are intended (quiet hours, `min_on`, a frozen host) are never sent; other blocks
 //! are sent after a day. What the owner asked for is a remark at most, so that an ordinary week
 //! sends no warning.
 
-use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, StateCode, Verb, advice, phrase};
+use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, phrase};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::in_use;
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
 pub use spot_planner::status::{AlertKind, Severity};
 use spot_planner::status::{
-    BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, ReasonView,
-    Status,
+    BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, Problem,
+    ReasonView, Status,
 };
 
 /// The name of each kind.
@@ -42,7 +42,7 @@ pub struct Alert {
     pub kind: AlertKind,
     pub severity: Severity,
     pub sentence: String,
-    pub remedy: String,
+    pub remedy: Text,
     /// It is sent once it has lasted for this long.
     pub after: Duration,
     /// It is an event and not a state: it is sent however late, and has no end.
@@ -52,15 +52,41 @@ pub struct Alert {
 }
 
 /// What an alert is about. An alert is sent once for each key.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct AlertKey {
     pub topic: AlertTopic,
     pub host: Option<String>,
     pub guest: Option<String>,
+    /// A door or a backup job.
+    pub part: Option<String>,
+}
+
+impl From<&Problem> for AlertKey {
+    fn from(problem: &Problem) -> AlertKey {
+        use AlertTopic::*;
+        let mut topics =
+            [Lost, NoQuorum, Rescue, Trouble, PolicyRefused, PolicyUnreached].into_iter();
+        let topic = topics.find(|topic| topic.code() == problem.code.as_str());
+        AlertKey {
+            topic: topic.unwrap_or_else(|| Blocked(problem.code.clone())),
+            host: problem.host.as_ref().map(ToString::to_string),
+            guest: problem.guest.map(|guest| guest.to_string()),
+            part: problem.part.clone(),
+        }
+    }
+}
+
+/// The list has already waited for as long as the problem might have passed.
+impl From<&Problem> for Alert {
+    fn from(problem: &Problem) -> Alert {
+        let Problem { kind, severity, sentence, remedy, .. } = problem.clone();
+        let (key, is_event, is_forecast) = (problem.into(), false, false);
+        Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, is_event, is_forecast }
+    }
 }
 
 /// Alerts of the same severity stand in this order in a notice.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum AlertTopic {
     Blocked(BlockCode),
     Lost,
@@ -83,7 +109,7 @@ pub enum AlertTopic {
 
 impl AlertTopic {
     fn of_all(self) -> AlertKey {
-        AlertKey { topic: self, host: None, guest: None }
+        AlertKey { topic: self, host: None, guest: None, part: None }
     }
 
     fn of(self, host: &HostView) -> AlertKey {
@@ -112,7 +138,10 @@ impl AlertTopic {
     pub fn needs_observation(&self) -> bool {
         !matches!(
             self,
-            AlertTopic::Trouble | AlertTopic::PolicyRefused | AlertTopic::PolicyUnreached
+            AlertTopic::Trouble
+                | AlertTopic::PolicyRefused
+                | AlertTopic::PolicyUnreached
+                | AlertTopic::Blocked(BlockCode::NotListening)
         )
     }
 }
@@ -147,10 +176,32 @@ const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// Older events were sent before the restart.
 const NEWS_FOR: Duration = Duration::from_mins(10);
 
-/// Every alert in this status. `began` is the first turn of the running service.
-pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
+/// The events in this status. `began` is the first turn of the running service.
+pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
+    let lately = |at: Timestamp| is_news(at, status);
+    let holds = status.holds.iter().filter(|hold| is_event(&hold.code));
+    let mut found = Vec::from_iter(holds.filter_map(|hold| block_alert(hold, status)));
+    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
+    found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
+    found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
+    found.extend(commit_alert(&status.policy, &lately));
+    found
+}
+
+fn is_news(at: Timestamp, status: &Status) -> bool {
+    status.at.duration_since(at).unsigned_abs() < NEWS_FOR
+}
+
+/// What was missed stays missed when its block ends, so no notice calls it over.
+fn is_event(code: &BlockCode) -> bool {
+    matches!(code, BlockCode::BackupHeldOff | BlockCode::HoursLost)
+}
+
+/// What this status shows to be wrong now, as far as its cause is known.
+pub fn states(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
-    let mut alert = |key, kind, severity, (sentence, remedy), after| {
+    let mut alert = |key, kind, severity, (sentence, remedy): (String, String), after| {
+        let remedy = remedy.into();
         let (is_event, is_forecast) = (false, false);
         found.push(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast });
     };
@@ -194,7 +245,7 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             POLICY_UNREACHED_FOR,
         );
     }
-    let lately = |at: Timestamp| status.at.duration_since(at).unsigned_abs() < NEWS_FOR;
+    let lately = |at: Timestamp| is_news(at, status);
     // A host that stands in for a drained one is what the owner asked for.
     let asked_for = status.quorate == Some(true)
         && status.hosts.iter().any(|host| host.draining && !host.state.is_down())
@@ -234,15 +285,12 @@ pub fn alerts(status: &Status, began: Timestamp) -> Vec<Alert> {
             alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, NEW_RING_WITHIN);
         }
     }
-    found.extend(status.holds.iter().filter_map(|hold| block_alert(hold, status)));
-    found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
-    found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
-    found.extend(status.guests.iter().filter_map(|guest| use_limit_alert(guest, status)));
-    found.extend(commit_alert(&status.policy, &lately));
+    let holds = status.holds.iter().filter(|hold| !is_event(&hold.code));
+    found.extend(holds.filter_map(|hold| block_alert(hold, status)));
     found
 }
 
-fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
+pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     let (key, kind, severity, after) = classify(hold)?;
     // The reminder of a long drain stands for all of its guests.
     if waits_for_undrain(hold) && !is_interrupted(hold, status) {
@@ -252,11 +300,9 @@ fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
     let after = if stays_on { after.min(WASTES_POWER_FOR) } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
-    let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.to_string());
-    // What was missed stays missed when its block ends, so no notice calls it over.
+    let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.clone());
     let is_forecast = hold.code == BlockCode::BackupHeldOff;
-    let is_event =
-        is_forecast || matches!(hold.code, BlockCode::BackupFailed | BlockCode::HoursLost);
+    let is_event = is_event(&hold.code);
     Some(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast })
 }
 
@@ -268,7 +314,7 @@ fn happened(key: AlertKey, kind: AlertKind, severity: Severity, said: (String, S
         kind,
         severity,
         sentence,
-        remedy,
+        remedy: remedy.into(),
         after: AT_ONCE,
         is_event: true,
         is_forecast: false,
@@ -404,7 +450,7 @@ fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
     let (host, vmid, until) = (&guest.host, guest.vmid, format!("{limit:.0}"));
     let said = advice!(NOTICES, "sleeps/use_limit", guest = vmid, host, until);
     let (host, guest) = (Some(host.to_string()), Some(vmid.to_string()));
-    let key = AlertKey { topic: AlertTopic::Sleeps, host, guest };
+    let key = AlertKey { topic: AlertTopic::Sleeps, host, guest, part: None };
     Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, said) })
 }
 
@@ -515,6 +561,19 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, FORECAST_STANDS_FOR),
         BlockCode::BackupHeldOff => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
         BlockCode::BackupFailed => (AlertKind::Service, Severity::Warning, AT_ONCE),
+        BlockCode::BackupLost => (AlertKind::Service, Severity::Warning, AT_ONCE),
+        BlockCode::StaysOn => (AlertKind::Hosts, Severity::Warning, WASTES_POWER_FOR),
+        BlockCode::HostNotReady | BlockCode::StaysOnDaily | BlockCode::SleepUndone => {
+            (AlertKind::Hosts, Severity::Warning, AT_ONCE)
+        }
+        BlockCode::VotesInDisorder => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
+        BlockCode::NoBackupJob | BlockCode::NeedsMismatch => {
+            (AlertKind::Policies, Severity::Remark, MAY_PASS_WITHIN)
+        }
+        BlockCode::DoorUnused => (AlertKind::Guests, Severity::Warning, AT_ONCE),
+        BlockCode::NotListening | BlockCode::KnockDeaf => {
+            (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
+        }
         BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen
         | BlockCode::PoolHidden
@@ -527,58 +586,14 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         _ => (AlertKind::Holds, Severity::Remark, MINOR_BLOCK_LASTS),
     };
     Some((
-        AlertKey { topic: AlertTopic::Blocked(hold.code.clone()), host, guest },
+        AlertKey {
+            topic: AlertTopic::Blocked(hold.code.clone()),
+            host,
+            guest,
+            part: hold.part.clone(),
+        },
         kind,
         severity,
         after,
     ))
-}
-
-/// Whether an alert has left the status only because `spot` no longer tries: its host was frozen or
-/// drained as it is, or its guest is not missed at this time. That is no all-clear.
-pub fn is_unmended(key: &AlertKey, status: &Status) -> bool {
-    let host = status.hosts.iter().find(|host| key.host.as_deref() == Some(host.name.as_str()));
-    let guest = status.guests.iter().find(|guest| key.guest == Some(guest.vmid.to_string()));
-    let set_aside = host.filter(|host| host.frozen || host.draining);
-    let left_down = set_aside.filter(|host| host.state.is_down());
-    match &key.topic {
-        AlertTopic::Lost | AlertTopic::Blocked(BlockCode::WakeFailing | BlockCode::LowAbsent) => {
-            left_down.is_some()
-        }
-        AlertTopic::Blocked(BlockCode::StopFailing) => set_aside.is_some() && left_down.is_none(),
-        AlertTopic::Blocked(BlockCode::GuestWaits) => {
-            left_down.zip(guest).is_some_and(|(host, guest)| guest.host == host.name)
-        }
-        AlertTopic::Blocked(BlockCode::GuestOff) => guest.is_some_and(|it| it.left_off.is_some()),
-        _ => false,
-    }
-}
-
-/// Keys of alerts that may still be current although the status does not show them, because a host
-/// is starting or shutting down. `None`: no alert can end now, because the observation was
-/// incomplete.
-pub fn undecided(status: &Status) -> Option<BTreeSet<AlertKey>> {
-    if status.quorate.is_none() || !status.gaps.is_empty() {
-        return None;
-    }
-    let keys = |host: &HostView| {
-        let blocked = |code| AlertTopic::Blocked(code).of(host);
-        match host.state {
-            StateCode::Starting => {
-                vec![
-                    AlertTopic::Lost.of(host),
-                    blocked(BlockCode::WakeFailing),
-                    blocked(BlockCode::LowAbsent),
-                ]
-            }
-            // The host may ignore the repeated shutdown request too.
-            StateCode::ShuttingDown => vec![blocked(BlockCode::StopFailing)],
-            _ => vec![],
-        }
-    };
-    // Between two attempts no host is being woken, but the cluster still needs one.
-    let needed =
-        |host: &&HostView| host.reasons.iter().any(|reason| reason.code == ReasonCode::Rescue);
-    let rescued = status.hosts.iter().filter(needed).map(|host| AlertTopic::Rescue.of(host));
-    Some(status.hosts.iter().flat_map(keys).chain(rescued).collect())
 }

@@ -23,7 +23,7 @@ const TOLD_DAILY: Duration = Duration::from_secs(24 * 3600);
 pub(super) fn blocked(refusal: &Refusal) -> Blocked {
     let BlockKey { code, host, guest } = BlockKey::of(refusal.code.into(), &refusal.request);
     let (sentence, remedy) = (refusal.sentence.clone(), refusal.remedy.clone());
-    Blocked { code, host, guest, until: refusal.until, sentence, remedy }
+    Blocked { code, host, guest, part: None, until: refusal.until, sentence, remedy }
 }
 
 /// The refusals that currently apply: those of this turn, and those reported earlier while the plan
@@ -52,6 +52,7 @@ pub(super) fn refusals(
             code,
             host,
             guest,
+            part: None,
             until,
             sentence: standing.sentence.clone(),
             remedy,

@@ -15,6 +15,7 @@
 mod error;
 mod history;
 mod lock;
+mod problems;
 mod replay;
 mod schema;
 mod timers;
@@ -215,7 +216,7 @@ impl Journal {
     fn acquire(self, holder: &str) -> Result<JournalStore, JournalError> {
         let ledger = self.replay()?;
         let authority = Authority { holder: holder.to_owned(), term: ledger.term + 1 };
-        for table in [ALIVE, timers::TABLE] {
+        for table in [ALIVE, timers::TABLE, problems::TABLE] {
             self.connection.execute_batch(table).map_err(|fault| self.fault(fault))?;
         }
         let alive = self.number("SELECT coalesce(max(at), 0) FROM alive")?;

@@ -26,11 +26,13 @@ mod inbox;
 mod intake;
 pub mod journal;
 mod link_key;
+mod listener_faults;
 mod on_causes;
 pub mod outbox;
 mod pace;
 mod policies;
 mod power_off_watch;
+pub mod problems;
 mod reload;
 mod restart;
 mod run_loop;
@@ -50,6 +52,7 @@ pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
 use jiff::Timestamp;
 pub use link_key::LinkKey;
+pub use listener_faults::ListenerFaults;
 pub use reload::{Reload, ReloadSender};
 pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
@@ -148,6 +151,8 @@ pub struct Service<S: Backend> {
     /// Why magic packets cannot be received, if so.
     listen_error: watch::Sender<Option<String>>,
     reloads: reload::ReloadQueue<S>,
+    listener_faults: ListenerFaults,
+    problems: problems::ProblemList,
     started: bool,
     trouble: Option<ServiceTrouble>,
     halting: Arc<AtomicBool>,
@@ -164,6 +169,11 @@ impl<S: Backend> Service<S> {
             ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
         };
         let published = Published::unplanned(service_state.blank_status(backend.now()));
+        let problems = problems::ProblemList::resumed(
+            store.journal(),
+            store.last_alive(),
+            backend.now().civil,
+        );
         Service {
             backend,
             store,
@@ -191,6 +201,8 @@ impl<S: Backend> Service<S> {
             watched_macs: watch::Sender::default(),
             listen_error: watch::Sender::default(),
             reloads: reload::ReloadQueue::new(),
+            listener_faults: ListenerFaults::default(),
+            problems,
             started: false,
             trouble: None,
             halting: Arc::new(AtomicBool::new(false)),
@@ -231,6 +243,11 @@ impl<S: Backend> Service<S> {
     /// Where the listener reports that it cannot receive magic packets, and why.
     pub fn listen_error(&self) -> watch::Sender<Option<String>> {
         self.listen_error.clone()
+    }
+
+    /// Where the web UI and the doors report that they cannot listen.
+    pub fn listener_faults(&self) -> ListenerFaults {
+        self.listener_faults.clone()
     }
 
     /// Subscribes to the state that is published after each turn.
@@ -343,6 +360,7 @@ impl<S: Backend> Service<S> {
         let shown = PlanView::of(&plan, &status);
         let backups = ledger.backups.runs(now.civil);
         let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
+        self.list_problems(&mut status, &plan, &seen, &stopped);
         let entries = self.store.take_new_entries();
         status.commands = self.commands.update(&commands::TurnSnapshot {
             plan: &plan,

@@ -1,5 +1,5 @@
-//! Decides what to send now through one channel: compares the current alerts with those already
-//! sent.
+//! Decides what to send now through one channel: compares the list of problems and the events with
+//! what was already sent. Once a week it names the warnings that are still open.
 //!
 //! Alerts that begin together are sent together: a notice includes every alert that would be due
 //! within ten minutes anyway. All alerts of one notice form an incident, and its end is sent once
@@ -15,16 +15,16 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
-use spot_planner::status::Status;
+use serde::{Deserialize, Serialize};
+use spot_messages::phrase;
+use spot_planner::status::{Problem, Status};
+use spot_policy::AcceptedProblem;
 
-use super::alerts::{
-    Alert, AlertKey, AlertKind, AlertTopic, Severity, alerts, is_unmended, undecided,
-};
+use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, events};
+use super::problems::{SETTLED, TAKEN_ALONG};
 
-/// An alert is over once it has been gone for this long.
-const SETTLED: Duration = Duration::from_secs(120);
-/// A notice includes alerts that are due within this time, and so does a notice of their end.
-const TAKEN_ALONG: Duration = Duration::from_secs(600);
+/// How often the warnings that are still open are named.
+const REMINDED_EVERY: Duration = Duration::from_hours(7 * 24);
 /// The most sentences in one notice; further ones are only counted.
 const SENTENCES: usize = 12;
 /// The most alerts that are tracked; a cluster with more faults has already been reported.
@@ -55,17 +55,44 @@ pub struct NoticeContent {
     pub sentences: Vec<(String, String)>,
     /// The alerts that begin with it; empty if it reports an end.
     pub alerts: Vec<Alert>,
+    /// What it declares over.
+    pub ended: Vec<AlertKey>,
+    /// The open warnings, if it is the weekly message.
+    pub reminded: Vec<Alert>,
 }
+
+impl NoticeContent {
+    fn new(severity: Severity, sentences: Vec<(String, String)>) -> NoticeContent {
+        let (alerts, ended, reminded) = Default::default();
+        NoticeContent {
+            severity,
+            over: false,
+            sentences: limit(sentences),
+            alerts,
+            ended,
+            reminded,
+        }
+    }
+}
+
+/// The problems that a channel has sent, so that it does not send them again after a restart.
+#[derive(Default, PartialEq, Serialize, Deserialize)]
+pub struct SentProblems(Vec<(AlertKey, AlertKind, SentAlert)>);
 
 struct OpenAlert {
     alert: Alert,
     since: Timestamp,
     gone: Option<Timestamp>,
+    /// It has gone because the thing was seen to work.
+    is_solved: bool,
     told: Option<SentAlert>,
 }
 
 /// An alert as the owner has read it.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 struct SentAlert {
+    /// When it was sent, or last named in the weekly message.
+    at: Timestamp,
     /// The notice that contained it.
     incident: u64,
     severity: Severity,
@@ -124,6 +151,43 @@ impl Outbox {
         self.zone.clone_from(zone);
     }
 
+    pub fn sent(&self) -> SentProblems {
+        let problems = self.open.iter().filter(|(_, open)| !open.alert.is_event);
+        let sent = problems
+            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.told.clone()?)));
+        SentProblems(sent.collect())
+    }
+
+    /// Takes over what this channel had sent before a restart.
+    pub fn resume(&mut self, sent: SentProblems) {
+        for (key, kind, told) in sent.0 {
+            self.incidents = self.incidents.max(told.incident);
+            let SentAlert { at: since, severity, sentence, .. } = told.clone();
+            let (remedy, after, is_event, is_forecast) = Default::default();
+            let alert = Alert {
+                key: key.clone(),
+                kind,
+                severity,
+                sentence,
+                remedy,
+                after,
+                is_event,
+                is_forecast,
+            };
+            self.open.insert(
+                key,
+                OpenAlert { alert, since, gone: None, is_solved: false, told: Some(told) },
+            );
+        }
+    }
+
+    /// Forgets what a restart of the service forgets.
+    pub fn restart(&mut self) {
+        let sent = self.sent();
+        (self.began, self.open, self.over) = Default::default();
+        self.resume(sent);
+    }
+
     /// The notices to send after this turn.
     pub fn contents(&mut self, status: &Status) -> Vec<NoticeContent> {
         let now = status.at;
@@ -131,6 +195,9 @@ impl Outbox {
         let quiet = self.quiet.is_some_and(|quiet| quiet.holds(self.zone.to_datetime(now).time()));
         let mut contents = self.ended(now, quiet);
         contents.extend(self.begun(now, quiet));
+        if !quiet {
+            contents.extend(self.reminder(status));
+        }
         contents
     }
 
@@ -140,20 +207,23 @@ impl Outbox {
             self.severities.contains(&alert.severity)
                 && (self.only.is_empty() || self.only.contains(&alert.kind))
         };
-        let standing: BTreeMap<AlertKey, Alert> = alerts(status, began)
+        let problems =
+            status.problems.iter().filter(|problem| problem.raised.is_some() && !problem.accepted);
+        let standing: BTreeMap<AlertKey, Alert> = events(status, began)
             .into_iter()
+            .chain(problems.map(Alert::from))
             .filter(wanted)
             .map(|alert| (alert.key.clone(), alert))
             .collect();
-        let undecided = undecided(status);
+        let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
+        let is_observed = status.quorate.is_some() && status.gaps.is_empty();
         for (key, one) in &mut self.open {
             let owed = one.alert.is_event && !one.alert.is_forecast && one.told.is_none();
             if standing.contains_key(key) || owed {
                 continue;
             }
-            if key.topic.needs_observation()
-                && undecided.as_ref().is_none_or(|keys| keys.contains(key))
-            {
+            one.is_solved |= solved.contains(key);
+            if one.alert.is_event && !is_observed {
                 one.gone = None;
             } else {
                 one.gone.get_or_insert(now);
@@ -162,20 +232,23 @@ impl Outbox {
         let over = &mut self.over;
         self.open.retain(|key, one| {
             let settled = settled(one, now);
-            if settled && !one.alert.is_event && !is_unmended(key, status) {
+            if settled && one.is_solved {
                 over.extend(one.told.take().map(|told| (key.clone(), (told, now))));
             }
             !settled
         });
         for (key, alert) in standing {
             if let Some(one) = self.open.get_mut(&key) {
-                one.gone = None;
+                (one.gone, one.is_solved) = (None, false);
                 if key.topic == AlertTopic::PolicyRefused && one.alert.sentence != alert.sentence {
                     (one.since, one.told) = (now, None);
                 }
                 one.alert = alert;
             } else if self.open.len() < ALERTS_AT_MOST {
-                self.open.insert(key, OpenAlert { alert, since: now, gone: None, told: None });
+                self.open.insert(
+                    key,
+                    OpenAlert { alert, since: now, gone: None, is_solved: false, told: None },
+                );
             }
         }
     }
@@ -195,6 +268,7 @@ impl Outbox {
         for incident in ended {
             let its = |key: &AlertKey, told: &SentAlert| told.incident == incident && is_over(key);
             let parts = self.over.iter().filter(|(key, (told, _))| its(key, told));
+            let ended = parts.clone().map(|(key, _)| key.clone()).collect();
             let parts = parts.map(|(_, (told, _))| told);
             let Some(severity) = parts.clone().map(|told| told.severity).max() else {
                 continue;
@@ -204,8 +278,11 @@ impl Outbox {
             }
             let sentences = parts.map(|told| (told.sentence.clone(), String::new())).collect();
             self.over.retain(|key, (told, _)| !its(key, told));
-            let (sentences, alerts) = (limit(sentences), Vec::new());
-            contents.push(NoticeContent { severity, over: true, sentences, alerts });
+            contents.push(NoticeContent {
+                over: true,
+                ended,
+                ..NoticeContent::new(severity, sentences)
+            });
         }
         contents
     }
@@ -229,7 +306,7 @@ impl Outbox {
         for one in self.open.values_mut() {
             if due(one, TAKEN_ALONG) {
                 let (severity, sentence) = (one.alert.severity, one.alert.sentence.clone());
-                one.told = Some(SentAlert { incident, severity, sentence });
+                one.told = Some(SentAlert { at: now, incident, severity, sentence });
                 self.over.remove(&one.alert.key);
                 told.push(&one.alert);
             }
@@ -238,10 +315,37 @@ impl Outbox {
         told.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
         let severity = told.iter().map(|alert| alert.severity).max()?;
         let sentences =
-            told.iter().map(|alert| (alert.sentence.clone(), alert.remedy.clone())).collect();
+            told.iter().map(|alert| (alert.sentence.clone(), alert.remedy.to_string())).collect();
         let alerts = told.into_iter().cloned().collect();
-        Some(NoticeContent { severity, over: false, sentences: limit(sentences), alerts })
+        Some(NoticeContent { alerts, ..NoticeContent::new(severity, sentences) })
     }
+
+    /// The weekly message, once a warning has been open and unmentioned for that long.
+    fn reminder(&mut self, status: &Status) -> Option<NoticeContent> {
+        let told = |problem: &Problem| self.open.get(&problem.into())?.told.as_ref();
+        let warnings = status.problems.iter().filter(|problem| problem.needs_attention());
+        let warnings = Vec::from_iter(warnings.filter(|problem| told(problem).is_some()));
+        let oldest =
+            warnings.iter().filter_map(|problem| told(problem)).map(|told| told.at).min()?;
+        if status.at < oldest + REMINDED_EVERY {
+            return None;
+        }
+        for told in self.open.values_mut().filter_map(|open| open.told.as_mut()) {
+            told.at = status.at;
+        }
+        let sentences = warnings.iter().copied().map(still_open).collect();
+        let reminded = warnings.into_iter().map(Alert::from).collect();
+        Some(NoticeContent { reminded, ..NoticeContent::new(Severity::Warning, sentences) })
+    }
+}
+
+/// A problem in the weekly message, with its remedy and the line of the policy that accepts it.
+fn still_open(problem: &Problem) -> (String, String) {
+    let Problem { code, since, sentence, remedy, .. } = problem;
+    let item = AcceptedProblem { code: code.to_string(), subject: problem.subjects().next() };
+    let accept = phrase!(NOTICES, "still_open/accept", item);
+    let remedy = if remedy.is_empty() { accept } else { format!("{remedy}; {accept}") };
+    (phrase!(NOTICES, "still_open", since = format!("{since:.0}"), sentence), remedy)
 }
 
 fn settled(one: &OpenAlert, now: Timestamp) -> bool {

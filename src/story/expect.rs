@@ -130,6 +130,12 @@ pub struct Expectation {
     pub on_for: Vec<TimeOn>,
     /// The codes of warnings that must have been sent, about each subject in `of`.
     pub warned: Vec<String>,
+    /// A warning about each of these must have been sent, whatever its code.
+    pub warned_of: Vec<Subject>,
+    /// A warning about each of these must have been declared over.
+    pub over: Vec<Subject>,
+    /// No warning about any of these may have been declared over.
+    pub not_over: Vec<Subject>,
     /// Exactly these hooks begin in that time, in this order.
     pub hooks: Option<Vec<String>>,
     pub at_most: Vec<(CountedEvent, u64)>,
@@ -163,6 +169,11 @@ impl Expectation {
         parts.extend(self.backed_up.iter().map(|guest| format!("{guest} backed up")));
         parts.extend(self.on_for.iter().map(TimeOn::to_string));
         parts.extend(self.warned.iter().map(|code| format!("warning {code}{of}")));
+        parts.extend(self.warned_of.iter().map(|subject| format!("a warning about {subject}")));
+        parts.extend(self.over.iter().map(|subject| format!("a warning about {subject} is over")));
+        parts.extend(
+            self.not_over.iter().map(|subject| format!("no warning about {subject} is over")),
+        );
         let counts = self.at_most.iter();
         parts.extend(counts.map(|(count, most)| format!("at most {most} {count}{of}")));
         format!("{when}: {}", parts.join(", "))

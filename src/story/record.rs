@@ -13,7 +13,7 @@ use spot_backend::{Call, Clock};
 use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
 use spot_planner::status::{BlockView, EntryView, ReasonView, Status};
-use spot_service::alerts::{Alert, Severity};
+use spot_service::alerts::{Alert, AlertKey, Severity};
 use spot_service::journal::{JournalStore, StoredEntry};
 use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, Submission, entry_view};
@@ -55,6 +55,8 @@ pub struct Recording {
     pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
     /// The alerts in those notices.
     pub(super) warnings: Vec<(Duration, Alert)>,
+    /// The warnings that were declared over.
+    pub(super) ended: Vec<(Duration, AlertKey)>,
 }
 
 /// Plays the story once.
@@ -74,6 +76,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         shown: RefCell::default(),
         notices: RefCell::default(),
         warnings: RefCell::default(),
+        ended: RefCell::default(),
         now: Cell::default(),
     });
     let truth = Arc::new(Mutex::new(GroundTruth::default()));
@@ -99,6 +102,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         shown: notes.shown.take(),
         notices: notes.notices.take(),
         warnings: notes.warnings.take(),
+        ended: notes.ended.take(),
     };
     (record, stage)
 }
@@ -139,16 +143,17 @@ struct RecordingHooks<K> {
     shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     warnings: RefCell<Vec<(Duration, Alert)>>,
+    ended: RefCell<Vec<(Duration, AlertKey)>>,
     /// When the current turn began.
     now: Cell<Duration>,
 }
 
 impl<K: Hooks> Hooks for RecordingHooks<K> {
     fn journal(&self, before: Option<JournalStore>) -> JournalStore {
-        // A real service forgets at a restart what it has sent. An interruption that is not part of
+        // A real service forgets the events that it has sent. An interruption that is not part of
         // the story must not add to the story's count of notices.
         if !self.interrupted.take() {
-            self.outboxes.replace(outboxes());
+            self.outboxes.borrow_mut().iter_mut().for_each(Outbox::restart);
         }
         self.other.journal(before)
     }
@@ -214,7 +219,11 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
         let sent = self.outboxes.borrow_mut().each_mut().map(|outbox| outbox.contents(status));
         for notice in sent.into_iter().flatten() {
             self.lines.borrow_mut().extend(notice_lines(stage.clock.now().monotonic, &notice));
-            if notice.over || notice.severity == Severity::Remark {
+            if notice.severity == Severity::Remark {
+                continue;
+            }
+            if notice.over {
+                self.ended.borrow_mut().extend(notice.ended.into_iter().map(|key| (turn.at, key)));
                 continue;
             }
             let about = notice.alerts.iter().flat_map(|alert| [&alert.key.host, &alert.key.guest]);

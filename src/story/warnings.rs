@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_service::PolicyUpdate;
-use spot_service::alerts::{Alert, AlertTopic};
+use spot_service::alerts::{Alert, AlertKey, AlertTopic};
 use spot_sim::Event;
 
 use super::expect::{CountedEvent, Expectation, Subject};
@@ -12,7 +12,7 @@ use super::format::Story;
 use super::play::ScenarioEvent;
 use super::record::Recording;
 
-/// What is missing of the warnings that an expectation names under `warned`.
+/// How the warnings and their ends differ from what an expectation says of them.
 pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> {
     let mut missing = Vec::new();
     for code in &expects.warned {
@@ -24,8 +24,27 @@ pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> 
             missing.push(format!("no warning {code} was sent"));
             continue;
         }
-        let untold = expects.of.iter().filter(|one| !sent().any(|alert| is_about(alert, one)));
+        let untold = expects.of.iter().filter(|one| !sent().any(|alert| is_about(&alert.key, one)));
         missing.extend(untold.map(|subject| format!("no warning {code} was about {subject}")));
+    }
+    let counts = |at: &Duration, key: &AlertKey, subject: &Subject| {
+        expects.period().contains(at) && is_about(key, subject)
+    };
+    for subject in &expects.warned_of {
+        // That a host was found on or will go off says nothing about a problem.
+        let mut problems = record.warnings.iter().filter(|(_, alert)| {
+            !matches!(alert.key.topic, AlertTopic::FoundOn | AlertTopic::Sleeps)
+        });
+        if !problems.any(|(at, alert)| counts(at, &alert.key, subject)) {
+            missing.push(format!("no warning about {subject} was sent"));
+        }
+    }
+    let ended = |subject: &Subject| record.ended.iter().find(|(at, key)| counts(at, key, subject));
+    for subject in expects.over.iter().filter(|subject| ended(subject).is_none()) {
+        missing.push(format!("no warning about {subject} was declared over"));
+    }
+    for (_, key) in expects.not_over.iter().filter_map(ended) {
+        missing.push(format!("the warning {} was declared over", key.topic.code()));
     }
     missing
 }
@@ -56,10 +75,10 @@ pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
     unexpected.into_values().collect()
 }
 
-fn is_about(alert: &Alert, subject: &Subject) -> bool {
+fn is_about(key: &AlertKey, subject: &Subject) -> bool {
     match subject {
-        Subject::Host(host) => alert.key.host.as_deref() == Some(host.as_str()),
-        Subject::Guest(guest) => alert.key.guest == Some(guest.to_string()),
+        Subject::Host(host) => key.host.as_deref() == Some(host.as_str()),
+        Subject::Guest(guest) => key.guest == Some(guest.to_string()),
     }
 }
 
@@ -68,9 +87,10 @@ fn allows(expects: &Expectation, at: Duration, alert: &Alert) -> bool {
     let named = expects.warned.iter().any(|code| code == alert.key.topic.code());
     let mut limits = expects.at_most.iter();
     let counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
-    let meant = expects.of.is_empty() || expects.of.iter().any(|one| is_about(alert, one));
-    (named || counted) && meant && expects.period().contains(&at)
-        || expects.told.iter().any(|subject| is_about(alert, subject))
+    let meant = expects.of.is_empty() || expects.of.iter().any(|one| is_about(&alert.key, one));
+    let is_awaited = expects.warned_of.iter().any(|subject| is_about(&alert.key, subject));
+    ((named || counted) && meant || is_awaited) && expects.period().contains(&at)
+        || expects.told.iter().any(|subject| is_about(&alert.key, subject))
 }
 
 /// Whether anything goes wrong in a story. What people do on purpose is no fault, and neither is a

@@ -673,6 +673,8 @@ not_played:
   # These have several steps, of which none helps alone.
   blocked backup_failed/frozen: &steps the story a-missed-backup-is-repeated-on-a-frozen-host carries it out
   causes remedy/up_server: *steps
+  # This takes several rounds.
+  blocked sleep_undone: the story the-ha-balancer-moves-it-back carries it out
   # These are no blocks, and other tests carry them out.
   blocked door_unusable/unread: a story knows the cards of its guests; tests/wake carries it out
   causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out

@@ -261,7 +261,7 @@ impl OfflineState {
             doors: Vec::new(),
             undertakings: self.ledger.undertakings.values().map(UndertakingView::from).collect(),
             commands: None,
-            problems: Vec::new(),
+            problems: spot_service::problems::remembered(&self.journal),
             solved: Vec::new(),
             holds: self.holds(None),
             forecasts: Vec::new(),
@@ -340,6 +340,7 @@ impl OfflineState {
         let told = self.ledger.blocked.iter();
         let ours = told.filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
         ours.map(|(key, standing)| BlockView {
+            part: None,
             code: key.code.clone(),
             host: key.host.clone(),
             guest: key.guest,

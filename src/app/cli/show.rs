@@ -575,6 +575,7 @@ mod tests {
     fn a_cluster_wide_block_names_the_blocked_hosts() {
         let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         let hold = |sentence: &str| BlockView {
+            part: None,
             code: "config_settled".into(),
             host: Some("host3".into()),
             guest: None,
@@ -594,6 +595,7 @@ mod tests {
         let console = Console::stdout("2026-11-23T10:06:00Z".parse().unwrap())
             .in_zone(jiff::tz::TimeZone::UTC);
         let hold = |sentence: &str| BlockView {
+            part: None,
             code: "config_settled".into(),
             host: Some("host2".into()),
             guest: None,

@@ -40,11 +40,12 @@ pub fn serve(
     counting: web::CountersFn,
     reload: &Arc<Notify>,
     visits: &spot_service::DoorVisits,
+    faults: spot_service::ListenerFaults,
     tokens: web::ApiTokens,
 ) -> ServedPage {
     let pushes = config.hook.as_ref().map(|hook| web::PushHook::new(hook.reveal(), reload.clone()));
     let url = config.page.as_ref().and_then(|page| page.url.clone());
-    let mut doors = web::Doors::new(visits.clone(), control.published.clone(), url);
+    let mut doors = web::Doors::new(visits.clone(), faults.clone(), control.published.clone(), url);
     for (name, way) in &config.doors {
         doors.add(name, way.route_token().map(Secret::new), way.answers.clone(), &way.door.ignored);
     }
@@ -60,7 +61,7 @@ pub fn serve(
         let page = self::page(page, journal, control, counting, pushes, tokens).with_doors(doors);
         served.web = Some(page.clone());
         served.listeners.spawn_local(async move {
-            page.serve(web::bind_when_available(listen).await).await;
+            page.serve(web::bind_when_available(listen, &faults).await).await;
         });
     } else if pushes.is_some() {
         tracing::warn!("`policies.hook` needs the web server, but spot.yaml has no `page`");

@@ -8,7 +8,7 @@ use spot_io::signals::{self, SignalProtocol, SignalSource};
 use spot_remote::control::ControlServer;
 use spot_remote::notify::{self, Channel, NoticeCounts};
 use spot_remote::{home_assistant, web};
-use spot_service::{DoorVisits, Signals};
+use spot_service::{DoorVisits, ListenerFaults, Signals};
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, LocalSet};
 
@@ -40,6 +40,7 @@ pub struct Links<C> {
     pub counting: web::CountersFn,
     pub told: NoticeCounts,
     pub visits: DoorVisits,
+    pub listener_faults: ListenerFaults,
     pub signals: Signals,
     pub policies: PolicyFeed,
     /// Where the links in notifications lead.
@@ -49,8 +50,16 @@ pub struct Links<C> {
 impl<C: Clock> Links<C> {
     fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
         self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
-        let counting = self.counting.clone();
-        page::serve(config, &self.control, counting, &self.policies.reload, &self.visits, tokens)
+        let (counting, faults) = (self.counting.clone(), self.listener_faults.clone());
+        page::serve(
+            config,
+            &self.control,
+            counting,
+            &self.policies.reload,
+            &self.visits,
+            faults,
+            tokens,
+        )
     }
 
     fn signals(&self, config: &Config) -> Part {
@@ -79,12 +88,18 @@ impl<C: Clock> Links<C> {
         Some(Part::start(home_assistant::serve(settings, self.cluster.clone(), mailbox, published)))
     }
 
-    fn notices(&self, channel: &Channel) -> (Channel, Part) {
+    fn notices(&self, config: &Config, channel: &Channel) -> (Channel, Part) {
         let (published, told) = (self.control.published.clone(), self.told.clone());
         let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
         let links = notify::LinkMaker { mailbox, page_url };
-        let work =
-            notify::send_notices(vec![channel.clone()], TimeZone::system(), published, told, links);
+        let work = notify::send_notices(
+            vec![channel.clone()],
+            TimeZone::system(),
+            published,
+            told,
+            links,
+            config.state.clone(),
+        );
         (channel.clone(), Part::start(work))
     }
 }
@@ -108,7 +123,7 @@ impl<C: Clock> Parts<C> {
             policies: links.policies(source, looked),
             dead_man: links.dead_man(config),
             home_assistant: links.home_assistant(config),
-            notices: config.notices.iter().map(|channel| links.notices(channel)).collect(),
+            notices: config.notices.iter().map(|channel| links.notices(config, channel)).collect(),
             links,
         }
     }
@@ -142,7 +157,7 @@ impl<C: Clock> Parts<C> {
         for channel in &new.notices {
             self.notices.push(match former.iter().position(|(known, _)| known == channel) {
                 Some(place) => former.swap_remove(place),
-                None => links.notices(channel),
+                None => links.notices(new, channel),
             });
         }
     }

@@ -1,14 +1,11 @@
 //! Guests that need each other: faults of `needs` and `serves`, and the settings of PVE that do not
 //! fit them.
 
-use spot_messages::list;
 use spot_model::Observation;
 use spot_model::Question;
+use spot_planner::plan::reports::checks::mismatched_needs;
 use spot_planner::plan::{PlanContext, fault_of_needs, plan_without_journal};
-use spot_planner::reasons::Guest;
 use spot_planner::reasons::dependencies::are_declared;
-use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
-use spot_planner::reasons::storage::{is_mounted, served_by_guest};
 use spot_policy::Policy;
 
 use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
@@ -30,12 +27,8 @@ pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     plan_without_journal(policy, &visit.seen, |ctx| {
         let mut by = checks.by(told!("needs"));
         report_faults(ctx, &mut by);
-        for server in ctx.guests() {
-            report_storages(ctx, server, &mut by);
-        }
-        for change in startup_changes(&ctx.dependencies, ctx.seen) {
-            let (guest, host, command) = (change.guest, change.host, change.command);
-            by.warning(told!("needs/startup", guest, host, command));
+        for finding in mismatched_needs(ctx) {
+            by.add(FindingState::Warning, (finding.sentence, finding.remedy.into()));
         }
     });
     if checks.0.len() == findings_before {
@@ -55,23 +48,6 @@ fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
         if !reported.contains(&finding) {
             by.add(state, finding.clone());
             reported.push(finding);
-        }
-    }
-}
-
-fn report_storages(ctx: &PlanContext<'_>, server: Guest<'_>, by: &mut CheckRecorder<'_>) {
-    let (guest, host) = (server.vmid, &server.host);
-    let may_be_stopped = server.has_schedule()
-        || (!ctx.is_always_on(host) && server.rule.is_some_and(|it| it.otherwise.interrupts()));
-    for storage in server.served_storages() {
-        let listed = Vec::from_iter(served_by_guest(ctx, server).filter(|it| it.name == *storage));
-        let mounts = listed.iter().filter(|it| is_mounted(it) && it.host != *host);
-        let hosts = list(mounts.map(|mount| &mount.host));
-        if listed.is_empty() {
-            by.warning(told!("needs/no_storage", guest, storage));
-        } else if may_be_stopped && !hosts.is_empty() {
-            let command = restrict_storage(ctx.seen, storage, host);
-            by.warning(told!("needs/mounted", guest, storage, hosts, command));
         }
     }
 }

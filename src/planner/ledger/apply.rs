@@ -44,6 +44,13 @@ impl Ledger {
         self.conditions.apply(at, entry);
         self.uses.apply(at, entry);
         self.cut_sockets.apply(entry);
+        self.evictions.apply(at, entry);
+        if let Entry::GuestMoved { guest, from: host, .. } | Entry::GuestStopped { guest, host, .. } =
+            entry
+            && self.draining(host)
+        {
+            self.evictions.evicted(at, *guest, host);
+        }
         match entry {
             Entry::Started { term, alive, .. } => {
                 self.started = Some(at);

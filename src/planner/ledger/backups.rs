@@ -120,6 +120,11 @@ impl Backups {
         watched && self.slots.iter().any(fits)
     }
 
+    /// Whether a backup began when this job was due.
+    pub fn is_run_of(&self, job: &str, task: &ObservedTask) -> bool {
+        self.slots.iter().any(|slot| slot.job == job && slot.fits(&task.host, task.started))
+    }
+
     /// When the runs of a job were or are due, the earliest first.
     pub fn due_times(&self, job: &str) -> impl Iterator<Item = Timestamp> {
         self.slots.iter().filter(move |slot| slot.job == job).map(|slot| slot.at)

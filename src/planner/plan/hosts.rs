@@ -6,6 +6,7 @@ mod hourly_limit;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
+mod undone;
 pub(super) mod wake;
 pub(super) mod warnings;
 pub(super) mod ways;

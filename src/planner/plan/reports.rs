@@ -1,7 +1,9 @@
 //! What the owner is told about the plan. Nothing here requests anything.
 
+pub mod checks;
 pub mod forecast;
 pub(super) mod guest_use;
+pub(super) mod lost_backups;
 pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;

@@ -100,6 +100,7 @@ fn policy(rng: &mut Rng) -> Policy {
         guests,
         rules,
         quorum,
+        accepted: Vec::new(),
         migrations: Migrations { per_host: 1, bandwidth: None },
         zone: None,
     }

@@ -29,6 +29,12 @@ macro_rules! about {
     ($blocked:ident, guest, $guest:expr) => {
         $blocked.guest($guest)
     };
+    ($blocked:ident, door, $door:expr) => {
+        $blocked.part(&$door)
+    };
+    ($blocked:ident, job, $job:expr) => {
+        $blocked.part(&$job)
+    };
     ($blocked:ident, $other:ident, $value:expr) => {
         $blocked
     };
@@ -40,6 +46,8 @@ pub struct Blocked {
     pub code: BlockCode,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
+    /// The door, backup job, storage or policy that it is about.
+    pub part: Option<Box<str>>,
     /// When the block ends by itself, if known.
     pub until: Option<Timestamp>,
     pub sentence: String,
@@ -123,7 +131,7 @@ impl Blocked {
     pub fn declined(host: &HostName, declined: &DeclinedPowerOff) -> Blocked {
         let DeclinedPowerOff { code, why, remedy, again, .. } = declined.clone();
         let (host, guest, until) = (Some(host.clone()), None, Some(again));
-        Blocked { code, host, guest, until, sentence: why, remedy }
+        Blocked { code, host, guest, part: None, until, sentence: why, remedy }
     }
 
     pub fn host(self, host: &HostName) -> Blocked {
@@ -132,6 +140,10 @@ impl Blocked {
 
     pub fn guest(self, guest: Vmid) -> Blocked {
         Blocked { guest: Some(guest), ..self }
+    }
+
+    pub fn part(self, name: &impl ToString) -> Blocked {
+        Blocked { part: Some(name.to_string().into()), ..self }
     }
 
     pub fn until(mut self, until: impl Into<Option<Timestamp>>) -> Blocked {
@@ -149,6 +161,14 @@ impl Blocked {
 impl<R: Into<Text>> From<(&'static str, String, R)> for Blocked {
     fn from((code, sentence, remedy): (&'static str, String, R)) -> Blocked {
         let remedy = remedy.into();
-        Blocked { code: code.into(), host: None, guest: None, until: None, sentence, remedy }
+        Blocked {
+            code: code.into(),
+            host: None,
+            guest: None,
+            part: None,
+            until: None,
+            sentence,
+            remedy,
+        }
     }
 }

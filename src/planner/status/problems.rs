@@ -5,6 +5,8 @@ use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Vmid};
 
+use super::Status;
+
 /// The kind of an alert, as named in `only:`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -51,7 +53,7 @@ pub struct Problem {
     pub code: BlockCode,
     pub host: Option<HostName>,
     pub guest: Option<Vmid>,
-    /// The name of the door or backup job that it is about.
+    /// The name of the door, backup job, storage or policy that it is about.
     pub part: Option<String>,
     pub kind: AlertKind,
     pub severity: Severity,
@@ -78,5 +80,12 @@ impl Problem {
         let guest = self.guest.map(|guest| guest.to_string());
         let host = self.host.as_ref().map(ToString::to_string);
         [guest, self.part.clone(), host].into_iter().flatten()
+    }
+}
+
+impl Status {
+    /// The problems about which the owner should do something.
+    pub fn warnings(&self) -> impl Iterator<Item = &Problem> {
+        self.problems.iter().filter(|problem| problem.needs_attention())
     }
 }

@@ -12,7 +12,7 @@ use spot_planner::status::{BlockView, HostView, LocalClock, StateCode, Status, p
 
 /// The most hosts; a PVE cluster has 32 at most.
 pub const HOSTS: usize = 64;
-/// The most blocked actions listed in an attribute.
+/// The most blocked actions or problems listed in an attribute.
 const HOLDS: usize = 8;
 
 /// Every topic of one cluster.
@@ -115,6 +115,7 @@ impl Topics {
         for (component, what, name, more) in [
             ("binary_sensor", "quorate", "Quorate", json!({ "icon": "mdi:vote" })),
             ("binary_sensor", "trouble", "Trouble", json!({ "device_class": "problem" })),
+            ("sensor", "problems", "Problems", json!({ "icon": "mdi:alert-outline" })),
             ("sensor", "spare", "Votes to spare", json!({ "icon": "mdi:vote-outline" })),
             ("sensor", "holds", "Held", json!({ "icon": "mdi:hand-back-right-outline" })),
             (
@@ -159,7 +160,11 @@ impl Topics {
     }
 
     fn cluster_payload(&self, status: &Status, clock: &LocalClock) -> Value {
+        let problems = status.warnings().take(HOLDS);
+        let problems = problems.map(|problem| clock.localised(&plain(&problem.sentence)));
         json!({
+            "problems": status.warnings().count(),
+            "about_problems": { "sentences": Vec::from_iter(problems) },
             "quorate": on(status.quorate),
             "trouble": on(Some(status.trouble.is_some())),
             "spare": known(status.votes.spare.map(|spare| json!(spare))),

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 use spot_backend::Secret;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{BlockView, PolicyView, ServiceTrouble, StateCode, Status};
+use spot_service::problems::ProblemList;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
 use tokio::net::TcpListener;
 
@@ -60,10 +61,24 @@ fn outbox(severity: Severity) -> Outbox {
     way(severity, &[], None).outbox(TimeZone::UTC)
 }
 
+fn listed(list: &mut ProblemList, mut status: Status) -> Status {
+    list.update(&mut status, Vec::new(), &[], None);
+    status
+}
+
+/// host3 may sleep, and is in this state with these blocks.
+fn managed(seconds: i64, state: &str, holds: &[BlockView]) -> Status {
+    let mut status = Status { holds: holds.to_vec(), ..missing(seconds, state) };
+    let host = &mut status.hosts[0];
+    (host.tier, host.ready) = (Some(spot_model::Tier::High), (state == "awake").then(|| at(0)));
+    status
+}
+
 /// The notices of a test run: minute, begin or end, title.
 fn describe(outbox: &mut Outbox, story: impl IntoIterator<Item = Status>) -> Vec<String> {
-    let mut lines = Vec::new();
+    let (mut lines, mut list) = (Vec::new(), ProblemList::default());
     for status in story {
+        let status = listed(&mut list, status);
         for notice in due_notices(outbox, &status) {
             let seconds = (notice.at - at(0)).get_seconds();
             lines.push(format!("{seconds} {}", notice.title));
@@ -127,7 +142,8 @@ fn simultaneous_alerts_form_one_notice() {
         holds: vec![hold("config_rose", "host2", "host2 would be thrown out")],
         ..missing(at, "missing")
     };
-    let rest = |at| held(at, &[hold("config_rose", "host2", "host2 would be thrown out")]);
+    let rest =
+        |at| managed(at, "awake", &[hold("config_rose", "host2", "host2 would be thrown out")]);
     let mut outbox = outbox(Severity::Warning);
     let mut story = every(0..300, all);
     story.extend(every(300..900, rest));
@@ -144,9 +160,9 @@ fn a_returning_alert_is_reported_again_during_its_incident() {
     let rose = || vec![hold("config_rose", "host2", "host2 would be thrown out")];
     let both = |at| Status { holds: rose(), ..missing(at, "missing") };
     let mut story = every(0..300, both);
-    story.extend(every(300..600, |at| held(at, &rose())));
+    story.extend(every(300..600, |at| managed(at, "awake", &rose())));
     story.extend(every(600..900, both));
-    story.extend(every(900..1_200, |at| held(at, &rose())));
+    story.extend(every(900..1_200, |at| managed(at, "awake", &rose())));
     story.extend(every(1_200..1_500, well));
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
@@ -166,11 +182,60 @@ fn repeated_wake_failures_form_one_incident() {
     let mut story = every(0..600, failing);
     story.extend(every(600..1_200, waking));
     story.extend(every(1_200..1_500, failing));
-    story.extend(every(1_500..2_100, well));
+    story.extend(every(1_500..2_100, |at| managed(at, "awake", &[])));
     assert_eq!(
         describe(&mut outbox(Severity::Warning), story),
         ["0 home: host3 did not wake", "1620 home: over: host3 did not wake",]
     );
+}
+
+/// host3 has this block in the first of so many hours, and stays off.
+fn after_one_failure(code: &str, hours: i64) -> impl Iterator<Item = Status> {
+    (0..hours).map(move |hour| {
+        let block = (hour == 0).then(|| hold(code, "host3", "it failed"));
+        managed(hour * 3_600, "resting", block.as_slice())
+    })
+}
+
+#[test]
+fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accepts_it() {
+    let (mut outbox, mut list) = (outbox(Severity::Warning), ProblemList::default());
+    let (mut days, mut policy) = (Vec::new(), None);
+    for mut status in after_one_failure("wake_failing", 30 * 24) {
+        list.update(&mut status, Vec::new(), &[], policy.as_ref());
+        assert_eq!(status.problems[0].accepted, policy.is_some());
+        for notice in due_notices(&mut outbox, &status) {
+            days.push(notice.at.duration_since(at(0)).as_hours() / 24);
+            if days.len() == 3 {
+                let line = notice.text.split('`').nth(1).unwrap();
+                let text = format!("hosts: {{ host1: {{ tier: low }} }}\n{line}\n");
+                policy = Some(spot_policy::text::must_read(&text));
+            }
+        }
+        outbox.restart();
+    }
+    assert_eq!(days, [0, 7, 14]);
+}
+
+#[test]
+fn a_failed_backup_is_listed_for_a_week_and_never_declared_over() {
+    let mut list = ProblemList::default();
+    let hours = after_one_failure("backup_failed", 200).map(|status| listed(&mut list, status));
+    assert_eq!(hours.filter(|status| !status.problems.is_empty()).count(), 7 * 24);
+    assert_eq!(told_of(after_one_failure("backup_failed", 200)), ["0 home: it failed"]);
+}
+
+#[test]
+fn a_restart_sends_again_only_what_has_not_arrived() {
+    let folder = tempfile::tempdir().unwrap();
+    let channel = way(Severity::Warning, &[], None);
+    for (arrives, notices) in [(false, 1), (true, 1), (true, 0)] {
+        let mut outbox = channel.outbox(TimeZone::UTC);
+        let mut receipts = Receipts::resume(folder.path(), &channel, &mut outbox);
+        assert_eq!(describe(&mut outbox, after_one_failure("wake_failing", 2)).len(), notices);
+        receipts.all_arrived.set(arrives);
+        receipts.save(&outbox);
+    }
 }
 
 #[test]
@@ -288,8 +353,8 @@ fn a_commit_with_effects_is_reported_once_in_local_time_after_quiet_hours() {
 #[test]
 fn a_notice_has_a_remedy_and_escapes_hostile_names() {
     let mut outbox = outbox(Severity::Remark);
-    let notices =
-        due_notices(&mut outbox, &held(0, &[hold("another_spot", "h", "\u{1b}[2J\nacts too")]));
+    let status = held(0, &[hold("another_spot", "h", "\u{1b}[2J\nacts too")]);
+    let notices = due_notices(&mut outbox, &listed(&mut ProblemList::default(), status));
     assert_eq!(notices[0].title, "home: \\u{1b}[2J\\u{a}acts too");
     assert_eq!(notices[0].text, "\\u{1b}[2J\nacts too\n→ do it");
     assert_eq!(notices[0].severity, Severity::Urgent);
@@ -423,7 +488,7 @@ fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
                 topic: Secret::new("t"),
                 token: None,
             };
-            deliver(how, waiting, told.clone(), again_after).await;
+            deliver(how, waiting, told.clone(), Rc::default(), again_after).await;
             heard.await.unwrap();
             told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
         };
@@ -457,7 +522,13 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
             queue.send(notice).await.unwrap();
         }
         // The pause is an hour; only an urgent notice ends it.
-        tokio::task::spawn_local(deliver(how, arriving, NoticeCounts::default(), &[3_600, 3_600]));
+        tokio::task::spawn_local(deliver(
+            how,
+            arriving,
+            NoticeCounts::default(),
+            Rc::default(),
+            &[3_600, 3_600],
+        ));
         let posts = tokio::time::timeout(LIMIT, heard).await.expect("no hour passes").unwrap();
         let titles: Vec<&Value> = posts.iter().map(|(_, body)| &body["title"]).collect();
         assert_eq!(titles, ["mild", "urgent", "urgent", "urgent too", "mild"]);
@@ -560,7 +631,7 @@ fn only_hosts_that_are_being_woken_are_reported_as_waking() {
         let reason = json!({ "code": "rescue", "sentence": why, "until": null });
         status.hosts[0].reasons = vec![serde_json::from_value(reason).unwrap()];
         status.hosts[0].wake = serde_json::from_value(wake).unwrap();
-        spot_service::alerts::alerts(&status, status.at).len()
+        spot_service::alerts::states(&status).len()
     };
     assert_eq!(rescued(Value::Null), 0, "frozen, or without an address");
     let calls = json!({
@@ -637,11 +708,12 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
     use spot_planner::status::ModeCode::{Act, DryRun};
     for (standalone, mode, offers) in [(true, Act, 1), (false, Act, 0), (true, DryRun, 0)] {
         let mut outbox = outbox(Severity::Warning);
+        let mut list = ProblemList::default();
         let notices = [0, 90].map(|seconds| {
             let mut status =
                 Status { standalone, mode: mode.clone(), ..missing(seconds, "missing") };
             status.hosts[0].node = Some("host3".into());
-            due_notices(&mut outbox, &status)
+            due_notices(&mut outbox, &listed(&mut list, status))
         });
         assert_eq!(notices[1][0].offers.len(), offers, "{standalone} {mode}");
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use spot_backend::Secret;
 use spot_model::door::{Caller, DoorCheck, Ignored};
 use spot_planner::status::{DoorState, DoorView, Published};
-use spot_service::DoorVisits;
+use spot_service::{DoorVisits, ListenerFaults};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
@@ -29,6 +29,7 @@ pub struct Doors {
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
     pub(super) visits: DoorVisits,
+    pub(super) faults: ListenerFaults,
     /// Of the doors that ignore any requests.
     pub(super) ignored: BTreeMap<String, Ignored>,
     probes: BTreeMap<String, Arc<DoorProbe>>,
@@ -46,6 +47,7 @@ pub(super) struct DoorOutcome {
 impl Doors {
     pub fn new(
         visits: DoorVisits,
+        faults: ListenerFaults,
         publications: watch::Receiver<Arc<Published>>,
         page_url: Option<String>,
     ) -> Doors {
@@ -53,6 +55,7 @@ impl Doors {
             tokens: BTreeMap::new(),
             page_url,
             visits,
+            faults,
             ignored: BTreeMap::new(),
             probes: BTreeMap::new(),
             published: publications,

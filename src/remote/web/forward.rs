@@ -11,7 +11,7 @@ use std::time::Duration;
 use socket2::{SockRef, TcpKeepalive};
 use spot_messages::phrase;
 use spot_model::door::DoorForward;
-use spot_planner::status::{DoorState, about, plain};
+use spot_planner::status::{DoorState, ServiceTrouble, about, plain};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
 use tokio::net::tcp::{ReadHalf, WriteHalf};
 use tokio::net::{TcpListener, TcpStream};
@@ -83,7 +83,7 @@ impl Places {
 }
 
 async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places) {
-    let listener = bound(&door, &forward).await;
+    let listener = bound(&doors, &door, &forward).await;
     let mut full = false;
     loop {
         let Ok((client, from)) = listener.accept().await else {
@@ -112,10 +112,10 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
     }
 }
 
-async fn bound(door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListener {
+async fn bound(doors: &Doors, door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListener {
     let refused = |fault: std::io::Error| {
-        let (why, so) = spot_messages::advice!(PAGE, "door/unbound", door, listen, fault);
-        format!("{why}; {so}")
+        let (sentence, remedy) = spot_messages::advice!(PAGE, "door/unbound", door, listen, fault);
+        doors.faults.report(Some(door), ServiceTrouble { sentence, remedy })
     };
     let listener = socket::once_available(*listen, refused).await;
     let listen = listener.local_addr().unwrap_or(*listen);

@@ -210,6 +210,17 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     }
     let holds = holds.iter().map(|(code, count)| ([("code", *code)], *count));
     writer.gauges("holds", "Blocked actions, by cause", holds)?;
+    let mut problems: BTreeMap<(&str, &str, bool), u64> = BTreeMap::new();
+    for problem in &status.problems {
+        *problems
+            .entry((problem.code.as_str(), problem.severity.word(), problem.accepted))
+            .or_default() += 1;
+    }
+    let problems = problems.into_iter().map(|((code, severity, accepted), count)| {
+        let accepted = if accepted { "true" } else { "false" };
+        ([("code", code), ("severity", severity), ("accepted", accepted)], count)
+    });
+    writer.gauges("problems", "Open problems, by code and severity", problems)?;
     let leases = [Wants::On, Wants::Off].map(|wants| {
         let of = |host: &&HostView| host.lease.as_ref().is_some_and(|one| one.wants == wants);
         ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())

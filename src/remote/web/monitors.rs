@@ -1,9 +1,8 @@
-//! `GET /ok`, `/ok/HOST` and `/summary`: for monitors and dashboards, which cannot tell a host that
-//! is off on purpose from a lost one.
+//! `GET /ok`, `/ok/HOST`, `/ok/GUEST` and `/summary`: for monitors and dashboards, which cannot
+//! tell a host that is off on purpose from a lost one.
 //!
 //! They say how things stand now. A monitor has delays of its own, so none is added here.
 
-use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard};
 use std::time::Duration;
 
@@ -13,9 +12,11 @@ use axum::http::{StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use serde_json::{Map, Value, json};
-use spot_messages::{BlockCode, phrase};
-use spot_model::HostName;
-use spot_planner::status::{BlockView, HostView, ModeCode, StateCode, Status, VERSION, about};
+use spot_messages::{list, phrase};
+use spot_planner::status::{
+    BlockView, GuestView, HostView, ModeCode, Problem, RunCode, StateCode, Status, VERSION, about,
+};
+use spot_service::problems::guest_fault;
 use tokio::time::Instant;
 
 use super::page::PageContext;
@@ -36,35 +37,22 @@ pub(super) fn serves(path: &str) -> bool {
     matches!(path, "/ok" | "/summary") || path.starts_with("/ok/")
 }
 
-/// What a single status does not show.
+/// When the last turn ended, which a single status does not show.
 #[derive(Debug, Default)]
-pub(super) struct HealthTracker(Mutex<HealthState>);
-
-#[derive(Debug, Default)]
-struct HealthState {
-    /// When the last turn ended.
-    turned: Option<Instant>,
-    faults: BTreeMap<HostName, String>,
-}
+pub(super) struct HealthTracker(Mutex<Option<Instant>>);
 
 impl HealthTracker {
-    /// Takes the status of each turn.
-    pub(super) fn update(&self, status: &Status) {
-        let mut watched = self.watched();
-        let faults = status
-            .hosts
-            .iter()
-            .filter_map(|host| watched.fault(status, host).map(|fault| (host.name.clone(), fault)));
-        *watched = HealthState { turned: Some(auth::now()), faults: faults.collect() };
+    pub(super) fn note_turn(&self) {
+        *self.last_turn() = Some(auth::now());
     }
 
-    fn watched(&self) -> MutexGuard<'_, HealthState> {
+    fn last_turn(&self) -> MutexGuard<'_, Option<Instant>> {
         self.0.lock().expect("no code panics while it watches")
     }
 
     /// Why nothing can be said about any host.
     fn blind(&self, status: &Status) -> Option<String> {
-        let turned = self.watched().turned;
+        let turned = *self.last_turn();
         let age = turned.map(|turned| auth::now().saturating_duration_since(turned));
         let stale = age.filter(|age| *age > STALE_AFTER);
         let stale = stale.map(|age| phrase!(PAGE, "stale", age = about(age)));
@@ -72,69 +60,47 @@ impl HealthTracker {
     }
 
     fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
-        let blind =
-            self.blind(status).map(|blind| sockets_off(&host.holds).next().unwrap_or(blind));
-        blind.or_else(|| self.own_fault(status, host))
+        listed_fault(status, host).or_else(|| self.blind(status)).or_else(|| state_fault(host))
     }
 
     /// What is wrong with this host itself. The page shows the same as the monitors.
     pub(super) fn own_fault(&self, status: &Status, host: &HostView) -> Option<String> {
-        self.watched().fault(status, host)
+        listed_fault(status, host).or_else(|| state_fault(host))
     }
 
     pub(super) fn is_fault(&self, status: &Status, hold: &BlockView) -> bool {
-        is_fault(status, hold)
+        faults(status).any(|fault| (&fault.code, &fault.host) == (&hold.code, &hold.host))
     }
 
     /// Everything that is not as it should be, the most urgent first.
     pub(super) fn of_all(&self, status: &Status) -> Vec<String> {
-        let trouble = status.trouble.iter().map(|trouble| trouble.sentence.clone());
+        let listed = faults(status).map(|fault| fault.sentence.clone());
         if let Some(blind) = self.blind(status) {
-            return trouble.chain(sockets_off(&status.holds)).chain([blind]).collect();
+            return listed.chain([blind]).collect();
         }
-        let lost = (status.quorate == Some(false)).then(|| phrase!(PAGE, "quorum/lost"));
-        let mut faults: Vec<String> = trouble.chain(lost).collect();
-        faults.extend(status.hosts.iter().filter_map(|host| self.of_host(status, host)));
-        let everywhere = |hold: &&BlockView| hold.host.is_none() && is_fault(status, hold);
-        faults.extend(status.holds.iter().filter(everywhere).map(|hold| hold.sentence.clone()));
-        faults.extend(status.policy.refused.as_ref().map(|_| phrase!(PAGE, "refused")));
-        faults
+        let unlisted = status.hosts.iter().filter(|host| listed_fault(status, host).is_none());
+        listed.chain(unlisted.filter_map(state_fault)).collect()
     }
 }
 
-impl HealthState {
-    fn fault(&self, status: &Status, host: &HostView) -> Option<String> {
-        let name = &host.name;
-        let held = host.holds.iter().find(|hold| is_fault(status, hold));
-        held.map(|hold| hold.sentence.clone()).or_else(|| match &host.state {
-            StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = name)),
-            StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = name)),
-            // A host in transition keeps its previous fault. Otherwise the monitor would report a
-            // recovery at every new attempt. A lost host that is woken at once has none yet.
-            state if state.is_in_transition() => self.faults.get(name).cloned().or_else(|| {
-                let lost = host.holds.iter().any(|hold| hold.code == BlockCode::HostMissing);
-                lost.then(|| phrase!(COMMANDS, "missing", host = name))
-            }),
-            _ => None,
-        })
-    }
+fn faults(status: &Status) -> impl Iterator<Item = &Problem> {
+    status.problems.iter().filter(|problem| problem.fault)
 }
 
-/// A socket that is left off is known without a look at the cluster.
-fn sockets_off(holds: &[BlockView]) -> impl Iterator<Item = String> {
-    holds.iter().filter(|hold| hold.code == BlockCode::SocketOff).map(|hold| hold.sentence.clone())
+/// The newest fault of a host. What keeps all hosts on is no fault of the one that it names.
+fn listed_fault(status: &Status, host: &HostView) -> Option<String> {
+    let own = faults(status).filter(|fault| {
+        fault.host.as_ref() == Some(&host.name) && !fault.code.stops_all_power_offs()
+    });
+    own.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
 }
 
-/// Whether something has failed. All other blocks are intended, or end by waiting.
-fn is_fault(status: &Status, hold: &BlockView) -> bool {
-    use BlockCode::*;
-    match hold.code {
-        // A dry run may have a read-only token.
-        RightMissing => status.mode == ModeCode::Act,
-        WakeFailing | StopFailing | SlowStop | NotSent | NotReady | LowAbsent | Outside => true,
-        ConfigRose | RescueImpossible | RescueTold | DeviceSilent | GuestLeftPaused => true,
-        AnotherSpot | ClockUnsure | SocketOff | HookFailed => true,
-        _ => false,
+/// A host that is not known to be on or off on purpose never counts as fine.
+fn state_fault(host: &HostView) -> Option<String> {
+    match host.state {
+        StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
+        StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
+        _ => None,
     }
 }
 
@@ -163,14 +129,38 @@ async fn one(
         if let Some(blind) = web.0.watch.blind(status) {
             return verdict(&ctx, &[blind], "");
         }
-        let known = spot_messages::list(status.hosts.iter().map(|host| &host.name));
-        let sentence = ctx.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
-        return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
+        return of_guest(&ctx, &name);
     };
     let why = host.reasons.first().map(|reason| format!(": {}", reason.sentence));
     let state = host.state.word();
     let fine = phrase!(PAGE, "ok/host", host = name, state, why = why.unwrap_or_default());
     verdict(&ctx, web.0.watch.of_host(status, host).as_slice(), &fine)
+}
+
+/// A guest by its number or name. Of several with one name, those that run are meant.
+fn of_guest(ctx: &PageContext<'_>, name: &str) -> Response {
+    let status = ctx.status();
+    let guests = || status.guests.iter().chain(&ctx.published.stopped);
+    let runs = |guest: &&GuestView| guest.status == RunCode::Running;
+    let mut meant = Vec::from_iter(guests().filter(|guest| guest.vmid.to_string() == name));
+    if meant.is_empty() {
+        meant.extend(guests().filter(|guest| guest.name.as_deref() == Some(name)));
+    }
+    if meant.iter().any(runs) {
+        meant.retain(runs);
+    }
+    let Some(first) = meant.first() else {
+        let known = list(status.hosts.iter().map(|host| &host.name));
+        let sentence = ctx.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
+        return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
+    };
+    let fine = if runs(first) {
+        phrase!(PAGE, "ok/guest", guest = first.vmid, host = first.host)
+    } else {
+        phrase!(PAGE, "ok/guest/off", guest = first.vmid)
+    };
+    let faults = Vec::from_iter(meant.iter().filter_map(|guest| guest_fault(guest, status)));
+    verdict(ctx, &faults, &fine)
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.
@@ -196,6 +186,8 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
         ("hosts_on", json!(count(StateCode::On))),
         ("hosts_off", json!(count(StateCode::Off))),
         ("hosts_lost", json!(count(StateCode::Lost))),
+        ("problems", json!(status.warnings().count())),
+        ("problem", json!(status.warnings().next().map(|first| ctx.localise(&first.sentence)))),
         ("blocked", json!(status.blocked_actions())),
         (
             "next",
@@ -214,23 +206,4 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let all: Map<String, Value> = fields.chain(status.hosts.iter().map(of_host)).collect();
     let kind = [(header::CONTENT_TYPE, "application/json")];
     (kind, format!("{}\n", Value::Object(all))).into_response()
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_lost_host_is_a_fault_also_while_it_is_being_woken() {
-        let status = Status::blank(jiff::Timestamp::UNIX_EPOCH);
-        let fault = |holds: Value| {
-            let host = json!({ "name": "host2", "state": "waking", "reasons": [], "holds": holds,
-                "guests": [], "frozen": false, "emptying": false, "proving": false,
-                "proven": true });
-            HealthState::default().fault(&status, &serde_json::from_value(host).unwrap())
-        };
-        assert_eq!(fault(json!([])), None);
-        let lost = json!([{ "code": "host_missing", "sentence": "", "remedy": "" }]);
-        assert!(fault(lost).is_some_and(|said| said.contains("host2 is lost")));
-    }
 }

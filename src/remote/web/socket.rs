@@ -11,7 +11,9 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use hyper_util::service::TowerToHyperService;
 use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::TcpUserTimeout;
+use spot_planner::reasons::Blocked;
 use spot_planner::status::ServiceTrouble;
+use spot_service::ListenerFaults;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
@@ -49,32 +51,29 @@ fn unbound(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
 }
 
 /// Binds the page's socket once the address is available; the service works without it until then.
-pub async fn bind_when_available(listen: SocketAddr) -> TcpListener {
-    let refused = |fault| {
-        let ServiceTrouble { sentence, remedy } = unbound(listen, &fault);
-        format!("{sentence}; {remedy}")
-    };
-    let listener = once_available(listen, refused).await;
+pub async fn bind_when_available(listen: SocketAddr, faults: &ListenerFaults) -> TcpListener {
+    let listener =
+        once_available(listen, |fault| faults.report(None, unbound(listen, &fault))).await;
     tracing::info!("the page is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));
     listener
 }
 
-/// Tries until the address can be bound; the log has the first failure, as `refused` words it.
+/// Tries until the address can be bound; until then the first failure is a problem on the list.
 #[expect(
     clippy::disallowed_methods,
     reason = "an address of this machine is real, whatever the clock of the cluster says"
 )]
 pub(super) async fn once_available(
     listen: SocketAddr,
-    refused: impl Fn(std::io::Error) -> String,
+    report: impl Fn(std::io::Error) -> Arc<Blocked>,
 ) -> TcpListener {
-    let mut told = false;
+    let mut reported = None;
     loop {
         match TcpListener::bind(listen).await {
             Ok(listener) => return listener,
-            Err(fault) if !told => {
-                tracing::error!("{}; it is tried again", refused(fault));
-                told = true;
+            Err(fault) if reported.is_none() => {
+                let problem = reported.insert(report(fault));
+                tracing::error!("{}; {}; it is tried again", problem.sentence, problem.remedy);
             }
             Err(_) => {}
         }

@@ -5,7 +5,8 @@ use std::time::Duration;
 
 use serde_json::json;
 use spot_model::{Here, Mode, Moment};
-use spot_planner::status::{EntryView, HostView, PolicyView, ServiceState};
+use spot_planner::status::{EntryView, HostView, PolicyView, ServiceState, Status};
+use spot_service::problems::ProblemList;
 use spot_service::{Command, CommandReply};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpStream;
@@ -680,7 +681,7 @@ fn events_report_every_turn_and_end_with_the_service() {
 }
 
 /// A quorate cluster whose host3 is in that state, with these blocks.
-fn with_host3(state: &str, codes: &[&str]) -> Arc<Published> {
+fn with_host3(state: &str, codes: &[&str]) -> Status {
     let mut status = published("host3").status.clone();
     let hold = |code: &&str| {
         let hold = json!({ "code": code, "host": "host3", "guest": null, "sentence": code,
@@ -692,13 +693,60 @@ fn with_host3(state: &str, codes: &[&str]) -> Arc<Published> {
     (host.state, host.holds) = (state.into(), status.holds.clone());
     (host.frozen, host.draining, host.testing_wake) = (false, false, false);
     (status.trouble, status.policy.refused) = (None, None);
+    status
+}
+
+/// As the service publishes it, with its list of problems.
+fn listed(list: &mut ProblemList, mut status: Status) -> Arc<Published> {
+    list.update(&mut status, Vec::new(), &[], None);
     Arc::new(Published::unplanned(status))
+}
+
+#[test]
+fn a_member_that_spot_does_not_know_is_a_fault_of_the_whole_and_not_of_that_host() {
+    inside(async {
+        let fixture = fixture("host3", false, false);
+        let status = with_host3("awake", &["no_url"]);
+        fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
+        assert_eq!(fixture.get("/ok", "").await.status, 503);
+        assert_eq!(fixture.get("/ok/host3", "").await.status, 200);
+        assert!(fixture.get("/summary", "").await.body.contains(r#""problems":1"#));
+        let metric = r#"spot_problems{code="no_url",severity="warning",accepted="false"} 1"#;
+        assert!(fixture.get("/metrics", "").await.body.contains(metric));
+    });
+}
+
+#[test]
+fn monitors_are_content_with_a_guest_that_is_off_on_purpose() {
+    inside(async {
+        let fixture = fixture("host3", false, false);
+        for (state, codes, stopped, expected) in [
+            ("awake", &[][..], None, 200),
+            ("resting", &[], Some("shut_down"), 200),
+            ("waking", &[], Some("hibernated"), 200),
+            ("awake", &[], Some("by_policy"), 200),
+            ("awake", &[], Some("died"), 503),
+            ("resting", &["wake_failing"], Some("shut_down"), 503),
+            ("missing", &["host_missing"], Some("with_host"), 503),
+        ] {
+            let mut status = with_host3(state, codes);
+            let put_away = stopped.map(|how| json!({ "how": how, "since": status.at }));
+            let guests = json!([{ "vmid": 201, "kind": "vm", "name": "films", "host": "host3",
+                "status": stopped.map_or("running", |_| "stopped"), "put_away": put_away }]);
+            status.guests = serde_json::from_value(guests).unwrap();
+            fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
+            for path in ["/ok/201", "/ok/films"] {
+                assert_eq!(fixture.get(path, "").await.status, expected, "{state} {stopped:?}");
+            }
+        }
+    });
 }
 
 #[test]
 fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
     inside(async {
         let fixture = fixture("host3", false, false);
+        let mut list = ProblemList::default();
         for (state, codes, expected) in [
             ("resting", &[][..], 200),
             ("waking", &[], 200),
@@ -712,7 +760,7 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
             ("resting", &["socket_off"], 503),
             ("unknown", &[], 503),
         ] {
-            fixture.publications.send_replace(with_host3(state, codes));
+            fixture.publications.send_replace(listed(&mut list, with_host3(state, codes)));
             for path in ["/ok", "/ok/host3"] {
                 let answer = fixture.get(path, "").await;
                 assert_eq!(answer.status, expected, "{path} {state} {codes:?}: {}", answer.body);
@@ -725,16 +773,16 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
         }
         assert_eq!(fixture.get("/ok/host9", "").await.status, 404);
         for (quorate, of_host) in [(Some(false), 200), (None, 503)] {
-            let mut status = with_host3("resting", &[]).status.clone();
+            let mut status = with_host3("resting", &[]);
             status.quorate = quorate;
-            fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+            fixture.publications.send_replace(listed(&mut list, status));
             assert_eq!(fixture.get("/ok", "").await.status, 503);
             assert_eq!(fixture.get("/ok/host3", "").await.status, of_host);
         }
         // A socket that is off is named although the cluster cannot be seen.
-        let mut status = with_host3("unknown", &["socket_off"]).status.clone();
+        let mut status = with_host3("unknown", &["socket_off"]);
         status.quorate = None;
-        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+        fixture.publications.send_replace(listed(&mut list, status));
         for path in ["/ok", "/ok/host3"] {
             assert!(fixture.get(path, "").await.body.contains("socket_off"), "{path}");
         }

@@ -35,6 +35,9 @@ impl StoryDraft {
             "backed_up",
             "on_for",
             "warned",
+            "warned_of",
+            "over",
+            "not_over",
             "hooks",
         ];
         let fields = reader.fields(at, &known)?;
@@ -113,8 +116,12 @@ impl StoryDraft {
             }
         }
         self.totals(reader, &fields, &mut expects);
-        let no_totals =
-            expects.backed_up.is_empty() && expects.on_for.is_empty() && expects.warned.is_empty();
+        let no_totals = expects.backed_up.is_empty()
+            && expects.on_for.is_empty()
+            && expects.warned.is_empty()
+            && expects.warned_of.is_empty()
+            && expects.over.is_empty()
+            && expects.not_over.is_empty();
         if let Some(at) = fields.get(reader, "hooks") {
             expects.hooks = Some(self.expected_hooks(reader, &at, at_once)?);
         } else if no_totals

@@ -1,4 +1,4 @@
-//! Reads the expectations that concern a whole period: `backed_up`, `on_for` and `warned`.
+//! Reads the expectations that concern a whole period: `backed_up`, `on_for` and warnings.
 
 use spot_model::HostName;
 use spot_yaml::reader::{Fields, Located, Reader};
@@ -18,6 +18,9 @@ impl StoryDraft {
             let code = reader.word(&at, "write the code of a warning, such as `goes_off`");
             expects.warned.extend(code.map(str::to_owned));
         }
+        expects.warned_of = self.subjects(reader, fields, "warned_of");
+        expects.over = self.subjects(reader, fields, "over");
+        expects.not_over = self.subjects(reader, fields, "not_over");
         let hosts = fields.get(reader, "on_for").and_then(|at| reader.open_fields(&at));
         for (host, at) in hosts.iter().flat_map(Fields::all) {
             expects.on_for.extend(self.time_on(reader, host, &at));

@@ -88,6 +88,7 @@ pub const STATUS: Shape = Fields(&[
     ),
     ("undertakings", List(&Fields(&[("id", Figure), ("host", HOST), ("since", Time)]))),
     ("holds", HOLDS),
+    ("problems", HOLDS),
 ]);
 
 /// The ledger that results from the journal.

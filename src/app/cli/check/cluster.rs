@@ -202,7 +202,8 @@ impl ClusterComparison {
         }
         for storage in user.served_storages() {
             if !served_by_guest(ctx, user).any(|listed| listed.name == *storage) {
-                let advice = advice!(DOCTOR, "needs/no_storage", guest = user.vmid, storage);
+                let advice =
+                    advice!(BLOCKED, "needs_mismatch/no_storage", guest = user.vmid, storage);
                 self.warnings.push(about_rule(advice));
             }
         }

@@ -9,9 +9,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde::Serialize;
 use spot_messages::{advice, list, phrase};
 use spot_model::rights::{ROLES, RightsScope};
-use spot_model::{
-    Answer, BackupJob, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier,
-};
+use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier};
+use spot_planner::plan::reports::checks::policies_without_job;
 use spot_planner::plan::{
     missed_with_voters, plan_without_journal, unknown_ways, voters_without_journal,
 };
@@ -247,32 +246,9 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 
 /// Policies that wait for backups that no job makes.
 pub fn jobless(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
-    let Some(Ok(Answer::BackupJobs(jobs))) =
-        seen.answers.get(&Question::BackupJobs).map(|one| &one.answer)
-    else {
-        return Vec::new();
-    };
-    let coming: Vec<&BackupJob> = jobs.iter().filter(|job| job.enabled).collect();
-    let mut storages: Vec<&str> = coming.iter().filter_map(|job| job.storage.as_deref()).collect();
-    storages.sort_unstable();
-    storages.dedup();
-    let mut warnings = Vec::new();
-    for rule in policy.rules() {
-        let Some(wanted) = &rule.for_backups else { continue };
-        if storages.contains(&wanted.storage.as_str()) {
-            continue;
-        }
-        let (storage, policy) = (&wanted.storage, &rule.name);
-        let (sentence, remedy) = if storages.is_empty() {
-            advice!(CHECK, "backups/none", storage, policy)
-        } else {
-            advice!(CHECK, "backups", storage, policy, storages = storages.join(", "))
-        };
-        warnings.push(PolicyWarning {
-            about: WarningSubject::Rule(rule.name.clone()),
-            sentence,
-            remedy,
-        });
-    }
-    warnings
+    let warnings = policies_without_job(policy, seen).into_iter().filter_map(|finding| {
+        let about = WarningSubject::Rule(finding.part?.into());
+        Some(PolicyWarning::of(about, (finding.sentence, finding.remedy.into())))
+    });
+    warnings.collect()
 }

@@ -22,6 +22,7 @@ use spot_policy::Host;
 use super::hourly_limit::below_hourly_limit;
 use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
+use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, StopCause, Wants};
 use crate::plan::constraints::inhibit::inhibitors;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
@@ -66,7 +67,10 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         if desired.left_alone.is_some() || should_be_off(ctx, host, desired) {
             continue;
         }
-        off.output.add(drain(ctx, promised, host).planned(host, &drained.sentence));
+        off.output.add(match may_evict_again(ctx, host) {
+            Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
+            Err(blocker) => StageOutput::objections([&blocker]),
+        });
         off.output.add(StageOutput::objections(&votes_suffice(ctx, host, &BTreeSet::new()).err()));
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
@@ -188,6 +192,9 @@ fn next_step(
                 (StageOutput::blocked(blocked!("busy", host, with)), PowerOffStep::Waits)
             }
         };
+    }
+    if let Err(blocker) = may_evict_again(ctx, host) {
+        return (StageOutput::objections([&blocker]), PowerOffStep::Stays);
     }
     let may =
         may_go_off(ctx, host, settings, desired).and_then(|()| votes_suffice(ctx, host, going));

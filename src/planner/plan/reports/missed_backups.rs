@@ -89,7 +89,7 @@ fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timest
 }
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
-fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };

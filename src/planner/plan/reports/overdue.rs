@@ -32,19 +32,36 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
         .collect()
 }
 
-fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let vmid = guest.vmid;
+/// Every guest that should run now and does not, whatever the cause, with the host that wants it.
+pub fn missing_guests(ctx: &PlanContext<'_>) -> Vec<(Vmid, HostName)> {
+    let is_due = |guest: &Guest<'_>| ctx.should_run(*guest) || ctx.asked_for(guest.vmid);
+    let missing = ctx.guests().filter(is_due).filter_map(|guest| {
+        let (host, since) = awaited_on(ctx, guest)?;
+        let is_left_off = !ctx.should_run(guest) && guest.record.shut_since(since).is_some();
+        (!is_left_off).then_some((guest.vmid, host))
+    });
+    missing.collect()
+}
+
+/// The host that waits for a guest which does not run, and since when.
+fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
     if guest.preemptible() || (guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
         return None;
     }
-    let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
-    let stopped = guest.record.last_event_at().max(opened)?;
     let (host, since) = host_that_wants(ctx, guest)?;
     // A guest is not fetched from a host that is off or frozen; both are reported elsewhere.
     let frozen = ctx.ledger.host(&guest.host).frozen().is_some();
     if frozen || (host != guest.host && !ctx.seen.is_member(&guest.host)) {
         return None;
     }
+    Some((host, since))
+}
+
+fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let vmid = guest.vmid;
+    let (host, since) = awaited_on(ctx, guest)?;
+    let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
+    let stopped = guest.record.last_event_at().max(opened)?;
     let ready = ctx.ledger.host(&host).ready;
     let due = match ready {
         Some(ready) => since.max(ready).max(stopped) + STARTS_WITHIN,

@@ -257,13 +257,13 @@ paths:
   /ok/{host}:
     get:
       tags: [monitors]
-      summary: The same for one host.
+      summary: The same for one host, or else for the guest with this number or name.
       security: *monitor
       parameters: [*host]
       responses:
         "200": { description: "Its state, and the reason.", content: *text }
         "401": *private
-        "404": { description: There is no such host. Some monitors count that as up., content: *text }
+        "404": { description: There is no such host or guest. Some monitors count that as up., content: *text }
         "421": *foreign
         "429": *locked
         "503": { description: What is wrong with it., content: *text }

@@ -1,4 +1,4 @@
-# A restart forgets what was sent, so a host that is still lost is reported once more.
+# A host that is still lost after a restart of spot is neither reported again nor declared over.
 home: reference
 policy:
   timezone: Europe/Berlin
@@ -13,4 +13,4 @@ events:
 ends: Mon 09:25
 expect:
   - { from: "Mon 09:02", until: "Mon 09:14", warned: [host_lost], of: [host2] }
-  - { from: "Mon 09:15", until: "Mon 09:25", warned: [host_lost], of: [host2] }
+  - { from: "Mon 09:15", until: "Mon 09:25", not_over: [host2], at_most: { notices: 0 } }

@@ -1,0 +1,52 @@
+//! The file in which a channel remembers the problems that it has delivered.
+
+use std::cell::Cell;
+use std::fs;
+use std::path::{Path, PathBuf};
+use std::rc::Rc;
+
+use ring::digest::{SHA256, digest};
+use spot_service::outbox::{Outbox, SentProblems};
+
+use super::{Channel, Provider};
+
+pub(super) struct Receipts {
+    file: PathBuf,
+    saved: SentProblems,
+    /// The last notice was delivered, and no other one waits.
+    pub all_arrived: Rc<Cell<bool>>,
+}
+
+impl Receipts {
+    /// Tells `outbox` what its channel has delivered. Without a readable file, that is sent again.
+    pub fn resume(folder: &Path, channel: &Channel, outbox: &mut Outbox) -> Receipts {
+        let file = folder.join(file_name(channel));
+        let sent = fs::read(&file).ok().and_then(|json| serde_json::from_slice(&json).ok());
+        outbox.resume(sent.unwrap_or_default());
+        Receipts { file, saved: outbox.sent(), all_arrived: Rc::new(Cell::new(true)) }
+    }
+
+    /// Writes the file if it is outdated. After a failure the next turn tries again.
+    pub fn save(&mut self, outbox: &Outbox) {
+        let sent = outbox.sent();
+        if self.all_arrived.get() && sent != self.saved {
+            let json = serde_json::to_vec(&sent).expect("problems are always JSON");
+            if fs::write(&self.file, json).is_ok() {
+                self.saved = sent;
+            }
+        }
+    }
+}
+
+/// A new recipient gets a new file. The digest is too short to give a secret address away.
+fn file_name(Channel { provider, severity, only, .. }: &Channel) -> String {
+    let recipient = match provider {
+        Provider::Ntfy { server, topic, .. } => format!("{}/{}", server.reveal(), topic.reveal()),
+        Provider::Gotify { server, token } => format!("{}/{}", server.reveal(), token.reveal()),
+        Provider::Webhook { url, .. } => url.reveal().to_owned(),
+        Provider::Mail(mail) => mail.to.to_string(),
+    };
+    let digest = digest(&SHA256, format!("{recipient} {severity:?} {only:?}").as_bytes());
+    let bytes = digest.as_ref();
+    format!("sent-{}-{:02x}{:02x}.json", provider.name(), bytes[0], bytes[1])
+}

@@ -1,0 +1,59 @@
+//! Which warning explains which symptom, so that one fault makes one notification.
+
+use spot_messages::BlockCode;
+use spot_planner::status::{Problem, Severity};
+
+use super::Tracked;
+use super::proof::Proof;
+use crate::alerts::AlertTopic;
+
+/// The order in which problems are raised: each one after those that may explain it.
+pub(super) fn rank(problem: &Problem) -> u8 {
+    match problem.code {
+        _ if problem.severity == Severity::Remark => 4,
+        BlockCode::StaysOn | BlockCode::StaysOnDaily | BlockCode::BackupLost => 3,
+        BlockCode::GuestWaits => 2,
+        BlockCode::HostNotReady => 1,
+        _ => 0,
+    }
+}
+
+/// Whether the owner, who was told of `cause`, needs no notification of `symptom`.
+pub(super) fn explains(topic: &AlertTopic, cause: &Tracked, symptom: &Problem) -> bool {
+    use BlockCode::*;
+    let Tracked { problem: cause, proof, is_found, .. } = cause;
+    if cause.severity == Severity::Remark {
+        return false;
+    }
+    let stops_everything =
+        cause.code.blocks_all() || matches!(topic, AlertTopic::NoQuorum | AlertTopic::Trouble);
+    let same_host = cause.host.is_some() && cause.host == symptom.host;
+    let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
+    match &symptom.code {
+        HostNotReady => stops_everything || host_is_down || (same_host && cause.code == SocketOff),
+        GuestWaits => {
+            let is_same_stop =
+                *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
+            host_is_down || (cause.guest == symptom.guest && is_same_stop)
+        }
+        StaysOn | StaysOnDaily => {
+            let keeps_on = matches!(proof, Proof::HostOff | Proof::WakeProven)
+                || (*is_found
+                    && matches!(
+                        cause.code,
+                        SleepUndone | StaysOnDaily | BackupsUnseen | OutageHeld | RightMissing
+                    ));
+            stops_everything || cause.code.stops_all_power_offs() || (same_host && keeps_on)
+        }
+        BackupLost => {
+            let same_job = same_host && cause.part == symptom.part;
+            host_is_down || (same_job && matches!(cause.code, BackupFailed | BackupMissed))
+        }
+        // The warning has quoted this remark as its cause.
+        _ => {
+            symptom.severity == Severity::Remark
+                && same_host
+                && cause.sentence.ends_with(&*symptom.sentence)
+        }
+    }
+}

@@ -1,0 +1,133 @@
+//! Symptoms that show only when they repeat: a host that loses an hour every day, and a door that
+//! keeps waking its guest for nobody.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::civil::Date;
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+use spot_model::{HostName, Vmid};
+use spot_planner::ledger::{LastUse, Ledger};
+use spot_planner::status::{DoorState, DoorView, Status};
+
+const LOST_A_DAY: Duration = Duration::from_hours(1);
+const DAYS_IN_A_ROW: u32 = 3;
+const UNUSED_WAKES: usize = 6;
+const WAKES_COUNT_FOR: Duration = Duration::from_hours(24);
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub(super) struct SymptomCounts {
+    /// The last day on which each host lost an hour, and how many such days there were in a row.
+    lost_days: BTreeMap<HostName, (Date, u32)>,
+    /// When each door began its last wakes that nobody used.
+    unused_wakes: BTreeMap<String, Vec<Timestamp>>,
+    #[serde(skip)]
+    lost_today: BTreeMap<HostName, LostTime>,
+    #[serde(skip)]
+    wakes: BTreeMap<String, DoorWake>,
+}
+
+#[derive(Clone, Default, PartialEq)]
+struct LostTime {
+    day: Date,
+    length: Duration,
+    /// Set while the host is losing time.
+    counted_until: Option<Timestamp>,
+}
+
+/// A wake by a door whose guest has not stopped again.
+#[derive(Clone, PartialEq)]
+struct DoorWake {
+    began: Timestamp,
+    opened: Option<Timestamp>,
+}
+
+impl SymptomCounts {
+    /// What outlasts a restart: all but the day and the wakes that are still being measured.
+    pub fn completed(&self) -> SymptomCounts {
+        let (lost_days, unused_wakes) = (self.lost_days.clone(), self.unused_wakes.clone());
+        SymptomCounts { lost_days, unused_wakes, ..SymptomCounts::default() }
+    }
+
+    /// Counts one turn, and returns whether `host` is losing time on yet another day in a row.
+    pub fn loses_hours_daily(
+        &mut self,
+        host: &HostName,
+        is_losing: bool,
+        now: Timestamp,
+        zone: &TimeZone,
+    ) -> bool {
+        let lost = self.lost_today.entry(host.clone()).or_default();
+        let counted_until = std::mem::replace(&mut lost.counted_until, is_losing.then_some(now));
+        let Some(counted_until) = counted_until.filter(|_| is_losing) else { return false };
+        let today = zone.to_datetime(now).date();
+        if lost.day != today {
+            (lost.day, lost.length) = (today, Duration::ZERO);
+        }
+        lost.length += Duration::try_from(now.duration_since(counted_until)).unwrap_or_default();
+        if lost.length <= LOST_A_DAY {
+            return false;
+        }
+        let (last, days) = self.lost_days.entry(host.clone()).or_insert((today, 1));
+        if *last != today {
+            *days = if last.tomorrow().ok() == Some(today) { *days + 1 } else { 1 };
+            *last = today;
+        }
+        *days >= DAYS_IN_A_ROW
+    }
+
+    /// Follows one turn, and returns the doors that have just had one unused wake too many.
+    pub fn doors_woken_in_vain<'a>(
+        &mut self,
+        status: &'a Status,
+        ledger: &Ledger,
+    ) -> Vec<(&'a str, Vmid)> {
+        self.unused_wakes.retain(|name, _| status.doors.iter().any(|door| door.name == *name));
+        let mut doors = Vec::new();
+        for door in &status.doors {
+            let Some(guest) = door.guest else { continue };
+            let Some(began) = self.ended_unused(door, guest, ledger, status.at) else { continue };
+            let wakes = self.unused_wakes.entry(door.name.clone()).or_default();
+            wakes.retain(|earlier| began < *earlier + WAKES_COUNT_FOR);
+            wakes.push(began);
+            doors.extend((wakes.len() >= UNUSED_WAKES).then_some((door.name.as_str(), guest)));
+        }
+        doors
+    }
+
+    /// The beginning of a wake whose guest has stopped in this turn without having been used.
+    fn ended_unused(
+        &mut self,
+        door: &DoorView,
+        guest: Vmid,
+        ledger: &Ledger,
+        now: Timestamp,
+    ) -> Option<Timestamp> {
+        let record = ledger.guest(guest);
+        let Some(wake) = self.wakes.get_mut(&door.name) else {
+            if door.state == DoorState::Opening && record.runs().is_none() {
+                self.wakes.insert(door.name.clone(), DoorWake { began: now, opened: None });
+            }
+            return None;
+        };
+        if door.state == DoorState::Open {
+            let opened = *wake.opened.get_or_insert(now);
+            let had_load = ledger.uses.guests.get(&guest).is_some_and(|last| match last {
+                LastUse::Ongoing => true,
+                LastUse::Ended(at) => wake.began < *at,
+            });
+            let had_requests = door.own_address.is_none() && door.asked > Some(opened);
+            if had_load || had_requests || record.brought_up.is_some_and(|brought| brought.used) {
+                self.wakes.remove(&door.name);
+            }
+            return None;
+        }
+        if record.runs().is_some() || (door.state == DoorState::Opening && wake.opened.is_none()) {
+            return None;
+        }
+        self.wakes.remove(&door.name).and_then(|wake| wake.opened.and(Some(wake.began)))
+    }
+}

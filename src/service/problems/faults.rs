@@ -1,0 +1,58 @@
+//! What makes a monitor raise an alarm: fewer things than lead to a warning, but without delay.
+
+use spot_messages::{BlockCode, StateCode, phrase};
+use spot_planner::ledger::StopCause;
+use spot_planner::status::{AlertKind, GuestView, ModeCode, Problem, RunCode, Severity, Status};
+
+use super::symptoms;
+use crate::alerts::{self, AlertKey, AlertTopic};
+
+/// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
+pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
+    let host = status.hosts.iter().find(|host| host.name == guest.host);
+    let is_lost = host.is_some_and(|host| host.state == StateCode::Lost);
+    if guest.status == RunCode::Running && !is_lost {
+        return None;
+    }
+    let holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
+    let mut alerts = holds.filter_map(|hold| alerts::block_alert(hold, status));
+    let cause =
+        alerts.find(|alert| alert.kind == AlertKind::Guests && alert.severity > Severity::Remark);
+    let is_listed = status.problems.iter().any(|problem| {
+        problem.guest == Some(guest.vmid)
+            && problem.code == BlockCode::GuestWaits
+            && problem.severity > Severity::Remark
+    });
+    let host_has_failed = status.problems.iter().any(|problem| {
+        problem.fault
+            && problem.host.as_ref() == Some(&guest.host)
+            && !host.is_some_and(symptoms::is_ready)
+    });
+    let is_down = match guest.put_away.as_ref().map(|stopped| stopped.how) {
+        Some(StopCause::Died) => true,
+        Some(StopCause::WithHost | StopCause::ShutDown | StopCause::Hibernated) => host_has_failed,
+        Some(StopCause::ByPolicy) | None => {
+            host_has_failed && (guest.asked.is_some() || guest.status == RunCode::Running)
+        }
+    };
+    let symptom =
+        (is_down || is_listed).then(|| phrase!(PAGE, "ok/guest/down", guest = guest.vmid));
+    cause.map(|cause| cause.sentence).or(symptom)
+}
+
+/// Whether a host has failed, or `spot` cannot do its job as a whole.
+pub(super) fn is_fault(problem: &Problem, status: &Status) -> bool {
+    use AlertTopic::{Lost, NoQuorum, PolicyRefused, Trouble};
+    use BlockCode::*;
+    match problem.code {
+        // A dry run may have a read-only token.
+        RightMissing => status.mode == ModeCode::Act,
+        // A single answer that is missing is no fault.
+        Unseen => problem.raised.is_some(),
+        WakeFailing | StopFailing | SlowStop | NotSent | NotReady | LowAbsent | Outside => true,
+        ConfigRose | RescueImpossible | RescueTold | DeviceSilent | GuestLeftPaused => true,
+        AnotherSpot | ClockUnsure | SocketOff | HookFailed | NoUrl | PoolHidden => true,
+        _ if problem.code.stops_all_power_offs() => problem.raised.is_some(),
+        _ => matches!(AlertKey::from(problem).topic, Lost | NoQuorum | PolicyRefused | Trouble),
+    }
+}

@@ -1,0 +1,147 @@
+//! What must be seen before a problem is over. That it is no longer found is not enough: nobody
+//! misses a dead host outside its window.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
+
+use super::host_of;
+use super::symptoms::{is_kept_on_by_policy, is_ready};
+use crate::alerts::AlertTopic;
+
+/// A count or a single job stays on the list for this long after it last occurred.
+const FORGOTTEN_AFTER: Duration = Duration::from_hours(7 * 24);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Proof {
+    /// Every complete observation would show the problem.
+    NotFound,
+    /// Only an observation of its host would.
+    HostSeen,
+    HostBack,
+    HostReady,
+    HostOff,
+    WakeProven,
+    VotesSuffice,
+    GuestRuns,
+    DoorListens,
+    QuietWeek,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Ending {
+    /// The thing was seen to work.
+    Solved,
+    /// Its subject is gone, the owner has chosen this state, or it is long past. That is no all-clear.
+    Dropped,
+}
+
+impl Proof {
+    /// The proof for a problem that is found in this status.
+    pub(super) fn of(topic: &AlertTopic, problem: &Problem, status: &Status) -> Proof {
+        use BlockCode::*;
+        let host = host_of(problem, status);
+        let should_be_off = host.is_some_and(HostView::should_be_off);
+        let runs = || {
+            guest_of(problem, &status.guests).is_some_and(|guest| guest.status == RunCode::Running)
+        };
+        let is_closed =
+            || door_of(problem, status).is_some_and(|door| door.state != DoorState::Open);
+        match &problem.code {
+            _ if *topic == AlertTopic::Lost => Proof::HostBack,
+            _ if *topic == AlertTopic::Rescue => Proof::VotesSuffice,
+            WakeFailing | NotSent | LowAbsent | NotReady | Outside | HostNotReady => {
+                Proof::HostReady
+            }
+            StopFailing | SlowStop | StaysOn => Proof::HostOff,
+            BackupFailed | BackupLost | DoorUnused | SleepUndone | StaysOnDaily => Proof::QuietWeek,
+            Unproven if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
+            GuestWaits | NeededNotReady | GuestOff | GuestLeftPaused if !runs() => Proof::GuestRuns,
+            DoorAddressTaken | DoorNotPermitted | DoorUnusable if is_closed() => Proof::DoorListens,
+            code if should_be_off && (code.keeps_on() || *code == GuestWaits) => Proof::HostOff,
+            GuestWaits | HookFailed | RunsWithout | NeedsMismatch => Proof::HostSeen,
+            _ => Proof::NotFound,
+        }
+    }
+
+    /// How a problem ends that a complete observation no longer shows; `None` while it stays.
+    pub(super) fn ending(
+        self,
+        problem: &Problem,
+        last_found: Timestamp,
+        status: &Status,
+        stopped: &[GuestView],
+    ) -> Option<Ending> {
+        let host = host_of(problem, status);
+        let guest = guest_of(problem, &status.guests).or_else(|| guest_of(problem, stopped));
+        let door = door_of(problem, status);
+        let is_in = |state| host.is_some_and(|host| host.state == state);
+        let is_retried = host.is_some_and(|host| host.state.is_in_transition());
+        if problem.fault && is_retried {
+            return None;
+        }
+        let is_set_aside = host
+            .is_some_and(|host| host.frozen || host.draining || host.tier.is_none())
+            && !is_retried;
+        let is_long_past = last_found + FORGOTTEN_AFTER <= status.at;
+        let (is_solved, is_dropped) = match self {
+            Proof::NotFound => (true, false),
+            Proof::HostSeen => {
+                (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past)
+            }
+            // It counts as off once it is known to have left in order.
+            Proof::HostBack => (is_in(StateCode::On), is_set_aside || is_in(StateCode::Off)),
+            Proof::HostReady => {
+                let may_sleep_now =
+                    problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep);
+                (host.is_some_and(is_ready), is_set_aside || may_sleep_now)
+            }
+            Proof::HostOff => {
+                let is_chosen = host.is_some_and(|host| is_kept_on_by_policy(host, status));
+                (is_in(StateCode::Off), is_set_aside || is_chosen || is_long_past)
+            }
+            Proof::WakeProven => (
+                host.is_some_and(|host| host.proven),
+                is_set_aside || host.is_some_and(HostView::always_on),
+            ),
+            // Between two attempts no host is being woken, but the cluster still needs one.
+            Proof::VotesSuffice => {
+                let mut reasons = host.iter().flat_map(|host| &host.reasons);
+                (reasons.all(|reason| reason.code != ReasonCode::Rescue), false)
+            }
+            Proof::GuestRuns => {
+                let left_off = guest.and_then(|guest| guest.left_off);
+                let is_chosen =
+                    left_off > Some(problem.since) || problem.code == BlockCode::GuestOff;
+                (
+                    guest.is_some_and(|guest| guest.status == RunCode::Running),
+                    is_set_aside || is_chosen,
+                )
+            }
+            Proof::DoorListens => {
+                let address = door.and_then(|door| door.own_address.as_ref());
+                (address.is_some_and(|address| address.standing_in), address.is_none())
+            }
+            Proof::QuietWeek => {
+                (false, is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()))
+            }
+        };
+        let is_removed = (problem.host.is_some() && host.is_none())
+            || (problem.guest.is_some() && guest.is_none());
+        let was_never_raised = problem.raised.is_none();
+        let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
+        is_solved.then_some(Ending::Solved).or(dropped)
+    }
+}
+
+fn guest_of<'a>(problem: &Problem, guests: &'a [GuestView]) -> Option<&'a GuestView> {
+    guests.iter().find(|guest| problem.guest == Some(guest.vmid))
+}
+
+fn door_of<'a>(problem: &Problem, status: &'a Status) -> Option<&'a DoorView> {
+    status.doors.iter().find(|door| problem.part.as_ref() == Some(&door.name))
+}

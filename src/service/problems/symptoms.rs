@@ -1,0 +1,155 @@
+//! Outcomes that differ from the policy, whatever their cause. What the owner has chosen is listed
+//! here, so that a cause which nobody has foreseen leads to a warning.
+
+use std::time::Duration;
+
+use jiff::tz::TimeZone;
+use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode};
+use spot_model::{HostName, Observation, Vmid};
+use spot_planner::ledger::{Ledger, Wants};
+use spot_planner::plan::Plan;
+use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::status::{BlockView, HostView, OtherwiseCode, Status};
+use spot_policy::Policy;
+
+use super::counts::SymptomCounts;
+use crate::alerts::{Alert, block_alert};
+
+/// Added to `boot_within`, so that the warning about a failed wake, which says more, comes first.
+const WAKE_IS_JUDGED_WITHIN: Duration = Duration::from_mins(2);
+/// A wake that goes on, for example by another way, delays the warning by this much at most.
+const WAKE_LASTS_AT_MOST: Duration = Duration::from_hours(1);
+/// A task that has run for longer is taken to hang.
+const WORK_LASTS_AT_MOST: Duration = Duration::from_hours(24);
+
+/// What a turn of an armed service has led to.
+pub(super) struct Outcomes<'a> {
+    pub status: &'a Status,
+    pub policy: &'a Policy,
+    pub plan: &'a Plan,
+    pub seen: &'a Observation,
+    pub ledger: &'a Ledger,
+}
+
+impl Outcomes<'_> {
+    pub fn symptoms(&self, counts: &mut SymptomCounts) -> Vec<Alert> {
+        let mut found = Vec::new();
+        for host in &self.status.hosts {
+            found.extend(self.not_ready(host));
+            found.extend(self.stays_on(host, counts));
+        }
+        let missing = self.plan.missing_guests.iter();
+        found.extend(missing.filter_map(|(guest, host)| self.guest_down(*guest, host)));
+        for (door, guest) in counts.doors_woken_in_vain(self.status, self.ledger) {
+            found.extend(self.alert(blocked!("door_unused", door, guest), None));
+        }
+        found
+    }
+
+    fn not_ready(&self, host: &HostView) -> Option<Alert> {
+        let is_missed = host.desired == Some(Wants::On) && !is_ready(host);
+        if !is_missed || host.state == StateCode::ShuttingDown || is_off_by_choice(host) {
+            return None;
+        }
+        let block = host.holds.iter().rfind(|hold| hold.guest.is_none() && hold.part.is_none());
+        let alert =
+            self.alert(blocked!("host_not_ready", host = host.name, cause = quoted(block)), block)?;
+        let margin = if host.wake.is_some() { WAKE_LASTS_AT_MOST } else { WAKE_IS_JUDGED_WITHIN };
+        Some(Alert { after: self.policy.host(&host.name)?.boot_within + margin, ..alert })
+    }
+
+    fn guest_down(&self, guest: Vmid, host: &HostName) -> Option<Alert> {
+        let view = self.status.hosts.iter().find(|view| view.name == *host)?;
+        let blocks = || self.status.holds.iter().filter(|hold| hold.guest == Some(guest));
+        let is_reported = blocks().any(|hold| hold.code == BlockCode::GuestWaits);
+        if is_reported || view.draining || (!is_ready(view) && is_off_by_choice(view)) {
+            return None;
+        }
+        let block = blocks().next_back();
+        self.alert(blocked!("guest_waits/down", guest, host, cause = quoted(block)), block)
+    }
+
+    fn stays_on(&self, view: &HostView, counts: &mut SymptomCounts) -> Vec<Alert> {
+        let host = &view.name;
+        let is_wasted = view.should_be_off()
+            && !is_kept_on_by_policy(view, self.status)
+            && !view.holds.iter().any(|hold| self.is_chosen(hold));
+        // Guests with large disks may need an hour to leave, every day.
+        let is_leaving = view.stage == StageCode::Draining && view.holds.is_empty();
+        let zone = self.policy.zone().cloned().unwrap_or(TimeZone::UTC);
+        let is_daily =
+            counts.loses_hours_daily(host, is_wasted && !is_leaving, self.status.at, &zone);
+        if !is_wasted {
+            return Vec::new();
+        }
+        // The refusals of the safety check come last.
+        let block = (view.holds.iter().find(|hold| hold.code.keeps_on()))
+            .or_else(|| self.status.holds.iter().find(|hold| hold.code.blocks_all()))
+            .or_else(|| view.holds.iter().rfind(|hold| hold.part.is_none()));
+        let cause = quoted(block);
+        let daily = is_daily.then(|| blocked!("stays_on_daily", host, cause));
+        let symptoms = [blocked!("stays_on", host, cause)].into_iter().chain(daily);
+        symptoms.filter_map(|symptom| self.alert(symptom, block)).collect()
+    }
+
+    /// Whether the owner wants a host to wait for this.
+    fn is_chosen(&self, hold: &BlockView) -> bool {
+        use BlockCode::*;
+        match hold.code {
+            MinOn | VotesShort | BusyWhile | GuestInUse | GuestNeeded | ServesGuests
+            | BackupSoon => true,
+            BackupRunning | ServesBackups | ReplicationRunning | TaskRunning => {
+                !self.has_hanging_task()
+            }
+            _ => false,
+        }
+    }
+
+    fn has_hanging_task(&self) -> bool {
+        self.seen.tasks.iter().any(|task| {
+            let counts =
+                task.running() && task.forgotten_at().is_none() && self.seen.is_member(&task.host);
+            counts && task.started + WORK_LASTS_AT_MOST < self.status.at
+        })
+    }
+
+    /// A symptom, with the remedy of its cause if that is known.
+    fn alert(&self, symptom: Blocked, cause: Option<&BlockView>) -> Option<Alert> {
+        let symptom = match cause.filter(|cause| !cause.remedy.is_empty()) {
+            Some(cause) => symptom.remedy(cause.remedy.clone()),
+            None => symptom,
+        };
+        block_alert(&(&symptom).into(), self.status)
+    }
+}
+
+fn quoted(cause: Option<&BlockView>) -> String {
+    cause.map_or_else(String::new, |cause| format!("; {}", cause.sentence))
+}
+
+pub(super) fn is_ready(host: &HostView) -> bool {
+    host.state == StateCode::On && host.ready.is_some()
+}
+
+/// Whether the owner has said that this host does not sleep as things are.
+pub(super) fn is_kept_on_by_policy(host: &HostView, status: &Status) -> bool {
+    let guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
+    let mut rules = guests.filter_map(|guest| guest.rule.as_ref());
+    host.always_on()
+        || rules.any(|rule| rule.otherwise == OtherwiseCode::KeepAwake)
+        || host
+            .holds
+            .iter()
+            .any(|hold| matches!(hold.code, BlockCode::SpotStay | BlockCode::ServesQnetd))
+}
+
+/// Whether a person or the policy keeps a host off although it has a reason to be on.
+fn is_off_by_choice(host: &HostView) -> bool {
+    use BlockCode::*;
+    let is_chosen = |hold: &BlockView| {
+        matches!(hold.code, Quiet | MinOff | NotSilentYet | OffOnBattery | ShutByHand | StartsADay)
+    };
+    host.draining
+        || host.holds.iter().any(is_chosen)
+        || host.reasons.iter().any(|reason| reason.code == ReasonCode::ShutByHand)
+}
