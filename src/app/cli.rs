@@ -16,6 +16,7 @@ mod demo;
 pub(crate) mod files;
 pub(crate) mod hints;
 pub(crate) mod init;
+mod job;
 mod manual;
 mod narrow;
 pub(crate) mod notify;
@@ -36,6 +37,7 @@ mod week;
 mod why;
 mod without_service;
 
+use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -131,7 +133,7 @@ pub enum ClusterCommand {
     Release(HostArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
-    Drain(HostWaitArgs),
+    Drain(DrainArgs),
     /// End the drain of a host; its guests may return
     Undrain(HostArgs),
     /// Leave a host and its guests exactly as they are
@@ -169,11 +171,15 @@ pub struct RunArgs {
 }
 
 #[derive(Debug, Args)]
-#[command(group(clap::ArgGroup::new("whom").required(true).args(["hosts", "guest"])))]
+#[command(group(clap::ArgGroup::new("whom").args(["hosts", "guest", "all"])))]
 pub struct UpArgs {
     /// Hosts, as their policy names them
     #[arg(value_name = "HOST", value_parser = parse::host)]
+    #[arg(required_unless_present_any = ["guest", "all", "program"])]
     pub hosts: Vec<HostName>,
+    /// All hosts of the cluster
+    #[arg(long)]
+    pub all: bool,
     /// Run this guest, named by number or name, on the first host that its rule prefers
     #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     pub guest: Option<GuestRef>,
@@ -192,6 +198,24 @@ pub struct UpArgs {
     /// Return at once; the service carries on
     #[arg(long)]
     pub no_wait: bool,
+    /// Run this program here once the hosts are ready, keep them on until it ends, and exit with
+    /// its code
+    #[arg(last = true, value_name = "PROGRAM")]
+    pub program: Vec<OsString>,
+}
+
+#[derive(Debug, Args)]
+pub struct DrainArgs {
+    /// A host, as its policy names it; with a program, several in the order of their turns
+    #[arg(value_name = "HOST", value_parser = parse::host, required_unless_present = "program")]
+    pub hosts: Vec<HostName>,
+    /// Return at once; the service carries on
+    #[arg(long)]
+    pub no_wait: bool,
+    /// Run this program here for each drained host, wait out its reboot, and undrain it. `{host}`
+    /// stands for the host's name
+    #[arg(last = true, value_name = "PROGRAM")]
+    pub program: Vec<OsString>,
 }
 
 #[derive(Debug, Args)]
@@ -419,6 +443,8 @@ pub enum Exit {
     /// A fault, a refusal, an exceeded limit or a failed expectation; the command itself has
     /// reported it.
     Failure,
+    /// The exit code of the program that the command has run.
+    OfProgram(u8),
 }
 
 /// For usage errors, and for anything that prevents a command from doing its work.
@@ -439,6 +465,7 @@ pub fn main() -> ExitCode {
     match dispatch(&cli) {
         Ok(Exit::Success) => ExitCode::SUCCESS,
         Ok(Exit::Failure) => ExitCode::FAILURE,
+        Ok(Exit::OfProgram(code)) => ExitCode::from(code),
         Err(error) if matches!(error.downcast_ref(), Some(OutputError::Closed)) => {
             ExitCode::SUCCESS
         }
@@ -542,14 +569,12 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
             bundle::write(config()?, place, *names).await
         }
         ClusterCommand::History(args) => query::history(service, args).await,
-        ClusterCommand::Up(args) => ask(command::up(service, args)?, !args.no_wait).await,
+        ClusterCommand::Up(args) => command::up(cli, service, args).await,
         ClusterCommand::Down(args) => ask(command::down(service, args)?, !args.no_wait).await,
         ClusterCommand::Undo(HostArgs { host }) => {
             ask(Command::Undo { host: host.clone() }, false).await
         }
-        ClusterCommand::Drain(HostWaitArgs { host, no_wait }) => {
-            ask(Command::Drain { host: host.clone(), leave_others: false }, !no_wait).await
-        }
+        ClusterCommand::Drain(args) => command::drain(cli, service, args).await,
         ClusterCommand::TestWake(HostWaitArgs { host, no_wait }) => {
             ask(Command::TestWake { host: host.clone() }, !no_wait).await
         }

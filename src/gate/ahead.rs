@@ -1,5 +1,5 @@
 //! Checks ahead of a power-off: before its host is drained, before one of its guests is stopped,
-//! and for displays of which hosts may be off together.
+//! before a program that may reboot it, and for displays of which hosts may be off together.
 //!
 //! The same clauses answer that judge a power-off, so nothing is promised here that the gate would
 //! refuse for the same reason. Nothing here clears a request.
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use spot_model::quorum::VoteTally;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::Undertaking;
-use spot_model::{HostName, Observation};
+use spot_model::{HostName, Observation, Question};
 
 use super::{
     Bounds, Clause, ClauseInput, ClauseStage, Cleared, Objection, Refusal, Topic, clauses, judge,
@@ -39,6 +39,23 @@ pub(super) fn against_its_power_off(
     let (purpose, request) =
         (Move::PowerOff(host.clone()), Request::PowerOff { host: host.clone() });
     judge(&applies, &ClauseInput { purpose: &purpose, request: &request, ..*case })
+}
+
+/// The objection to a reboot of `host` by its owner's program, and what must be read to lift it.
+///
+/// The host may not come back, so a reboot is judged like a power-off. Only the clauses that say
+/// whether `spot` itself may switch this host are left out.
+pub fn against_reboot(
+    host: &HostName,
+    under_way: &[&Undertaking],
+    seen: &Observation,
+    bounds: &Bounds,
+) -> Option<(Refusal, BTreeSet<Question>)> {
+    let applies = |clause: &Clause| !["rehearsal", "never_low", "may_rest"].contains(&clause.name);
+    let (purpose, request) =
+        (&Move::PowerOff(host.clone()), &Request::PowerOff { host: host.clone() });
+    let case = ClauseInput { purpose, request, under_way, cleared: &[], seen, bounds };
+    judge(&applies, &case).map(|against| (against.refusal, against.questions))
 }
 
 /// The result of the vote clauses for powering several hosts off together.

@@ -175,6 +175,8 @@ pub(super) fn rehearsal(case: &ClauseInput<'_>) -> ClauseResult {
         let guest = case.request.guest();
         case.bounds.commanded.contains(case.purpose.host())
             || guest.is_some_and(|guest| case.bounds.commanded_guests.contains(&guest))
+            || matches!(case.request, Request::Migrate { guest, to, .. }
+                if case.bounds.left_for_test.get(guest) == Some(to))
     };
     let rehearse = match case.bounds.mode {
         Mode::DryRun => !commanded(),

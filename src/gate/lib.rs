@@ -38,7 +38,7 @@ use spot_model::undertaking::Undertaking;
 use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
 
 use self::ahead::against_its_power_off;
-pub use self::ahead::{QuorumOutlook, against_all, outlook, stays};
+pub use self::ahead::{QuorumOutlook, against_all, against_reboot, outlook, stays};
 
 /// The guest in which the QDevice's server runs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -84,6 +84,8 @@ pub struct Bounds {
     /// Hosts and guests that a person's command concerns: in a dry run, only these are touched.
     pub commanded: BTreeSet<HostName>,
     pub commanded_guests: BTreeSet<Vmid>,
+    /// Guests that left a host for its test wake. They may move back there in a dry run too.
+    pub left_for_test: BTreeMap<Vmid, HostName>,
     pub here: Here,
     /// Hosts on which the QDevice's server runs, according to the policy.
     pub qnetd_on: BTreeSet<HostName>,

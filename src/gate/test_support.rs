@@ -96,6 +96,7 @@ pub(crate) fn home(request: Request) -> World {
         locks_ignored: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),
+        left_for_test: Default::default(),
         here: Here::Host(host("host1")),
         qnetd_on: BTreeSet::new(),
         qnetd_in: QnetdIn::None,

@@ -251,6 +251,7 @@ impl World {
 
     fn tank(&mut self, kind: &str) {
         let tank = StorageConfig {
+            server: None,
             kind: kind.into(),
             disabled: false,
             hosts: Some([host("host2")].into()),

@@ -167,6 +167,7 @@ pub const ROWS: &[Row] = &[
         "guest {guest} is not listed: it was deleted, or spot's API token cannot see it",
         "",
     ),
+    ("lease_extended", "{by} extended its lease of {host} until {until}", ""),
     ("lease_booked", "{by} booked a lease of {host} from {from} until {until}{because}", ""),
     ("booking_ended", "the booking of {by} for {host} from {from} is over: {why}", ""),
     (

@@ -193,6 +193,21 @@ pub const ROWS: &[Row] = &[
         "[spot release {host} --yes] ends that; then test its wake",
     ),
     ("in_use/drained", "{host} is drained", "[spot undrain {host}] first"),
+    (
+        "job/own_host",
+        "spot itself runs on {host}, so it could not watch that host reboot",
+        "leave {host} out; update it by hand after `spot up --all` and `spot drain {host}`",
+    ),
+    (
+        "job/unchecked",
+        "{host} is not on and drained, so its reboot cannot be checked",
+        "spot status shows its state",
+    ),
+    (
+        "job/no_lease",
+        "the lease of this program has ended, so its host may go off",
+        "spot history shows what ended it",
+    ),
     ("long_reason", "the reason is longer than {most} characters", "give a shorter --because"),
     (
         "no_guest",

@@ -173,6 +173,8 @@ impl ObservedCeph {
 /// A storage in the cluster's configuration.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StorageConfig {
+    /// The address or name of its server, if it has one.
+    pub server: Option<String>,
     /// `nfs`, `cifs`, `dir`, …
     pub kind: String,
     pub disabled: bool,

@@ -403,6 +403,8 @@ pub struct StandaloneHost {
 /// Everything observed of the cluster in one look.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Observation {
+    /// Set by the service: only what people ask for is carried out.
+    pub is_dry_run: bool,
     /// When this look began.
     pub at: Moment,
     /// When the turn began; later than `at` if it uses an earlier look that was late.
@@ -448,6 +450,7 @@ impl Observation {
     /// An observation without any data.
     pub fn blank(at: Moment) -> Observation {
         Observation {
+            is_dry_run: false,
             at,
             turn_began: at,
             clock: ClockState::Unknown,

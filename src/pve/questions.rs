@@ -711,7 +711,15 @@ impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
         let named = |node: &String| self.context.endpoints().host(node);
         let one = |entry: wire::StorageEntry| {
             let hosts = entry.nodes.map(|nodes| nodes.iter().map(named).collect());
-            (entry.name, StorageConfig { kind: entry.kind, disabled: entry.disabled, hosts })
+            (
+                entry.name,
+                StorageConfig {
+                    server: entry.server,
+                    kind: entry.kind,
+                    disabled: entry.disabled,
+                    hosts,
+                },
+            )
         };
         Ok(Answer::Storages(entries.into_iter().map(one).collect()))
     }

@@ -5,7 +5,7 @@
 //!
 //! The bounds must never be derived from the plan: the gate uses them as a second opinion on it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use jiff::Timestamp;
 use spot_gate::{Bounds, MachineUses, QnetdIn};
@@ -115,6 +115,7 @@ pub fn bounds(
         // In a dry run only a command stops guests, and starting them again is part of that
         // command.
         commanded_guests: stopped(true).chain(leased).chain(for_leased.clone()).collect(),
+        left_for_test: left_for_test(ledger),
         here: settings.here.clone(),
         qnetd_on: qnetd_on(policy, seen),
         qnetd_in: qnetd_in(policy, seen, ledger),
@@ -129,6 +130,11 @@ pub fn bounds(
             .filter_map(|name| Some((name.clone(), uses(policy, name)?)))
             .collect(),
     }
+}
+
+fn left_for_test(ledger: &Ledger) -> BTreeMap<Vmid, HostName> {
+    let guests = ledger.guests.iter();
+    guests.filter_map(|(vmid, record)| Some((*vmid, record.left_for_test.clone()?.0))).collect()
 }
 
 /// The guests for which a `rest_when` holds; with `over_leases`, only one that suspends leases.

@@ -18,6 +18,7 @@ mod door;
 mod drain_freeze;
 mod failed_hooks;
 mod guest;
+mod job;
 mod knock;
 mod lease;
 mod progress;
@@ -183,6 +184,7 @@ impl CommandContext<'_> {
                 self.make_link(host, *goes_off, digest)?
             }
             Command::UseLink { digest } => self.use_link(digest, by)?,
+            Command::Job { number, step } => self.job(*number, step, asker)?,
             // A preview is shown but never carried out.
             Command::Preview { of } => return self.evaluate(of, Requester { by, confirmed: true }),
         };
@@ -533,7 +535,12 @@ pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSe
         }
         _ => false,
     };
-    seen.answers.keys().filter(may_have_changed).cloned().collect()
+    let mut questions = BTreeSet::from_iter(seen.answers.keys().filter(may_have_changed).cloned());
+    if matches!(ask, Command::Drain { .. }) {
+        // Its last sentence names what remains on the host.
+        questions.extend([Question::Replications, Question::Storages]);
+    }
+    questions
 }
 
 /// A lease as the object of a sentence: `anna's lease of host3 until 18:00`.

@@ -106,10 +106,35 @@ pub enum Command {
     UseLink {
         digest: String,
     },
+    /// A step of `spot up` or `spot drain` with a program. The program itself runs at the caller.
+    Job {
+        /// Chosen at random by the caller, so that each job has leases of its own.
+        number: u32,
+        step: JobStep,
+    },
     /// Shows what a command would do now, without doing or journaling anything.
     Preview {
         of: Box<Command>,
     },
+}
+
+/// What the command line asks for while it runs a program.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case", deny_unknown_fields)]
+pub enum JobStep {
+    /// Takes leases that run out unless they are extended.
+    Lease { hosts: Vec<HostName>, guest: Option<GuestRef>, because: Option<String>, alone: bool },
+    /// Refused if the job has no lease any more.
+    Extend,
+    /// Ends all leases of the job.
+    End,
+    /// Refused if one of these hosts can never pass [`JobStep::CheckReboot`].
+    CheckHosts(Vec<HostName>),
+    /// Accepted if this drained host may reboot now. A refusal has no remedy while the safety
+    /// check only waits for answers.
+    CheckReboot(HostName),
+    /// Ends a drain, but not an earlier `spot down`.
+    Undrain(HostName),
 }
 
 /// A guest by its number, or by its name in PVE.
@@ -142,6 +167,7 @@ impl Command {
             | Command::AnotherHour { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
+            | Command::Job { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. }
             | Command::TestWake { .. }
@@ -165,6 +191,7 @@ impl Command {
             | Command::AnotherHour { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
+            | Command::Job { .. }
             | Command::Freeze { .. }
             | Command::Unfreeze { .. } => &[],
         }

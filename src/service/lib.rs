@@ -33,6 +33,7 @@ mod pace;
 mod policies;
 mod power_off_watch;
 pub mod problems;
+mod reboot_check;
 mod reload;
 mod restart;
 mod run_loop;
@@ -49,7 +50,7 @@ pub use bounds::bounds;
 pub use door_addresses::{StandInOrders, StandInReports};
 pub use doors::DoorVisits;
 pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
-pub use inbox::{Command, CommandReply, GuestRef, Inbox, PolicyUpdate, Submission};
+pub use inbox::{Command, CommandReply, GuestRef, Inbox, JobStep, PolicyUpdate, Submission};
 use jiff::Timestamp;
 pub use link_key::LinkKey;
 pub use listener_faults::ListenerFaults;
@@ -270,11 +271,13 @@ impl<S: Backend> Service<S> {
         let began = self.backend.now();
         self.restore_due_sockets().await;
         let previews = self.take_previews(&mut inbox);
+        let reboot_checks = self.take_reboot_checks(&mut inbox);
         self.refresh_rights(&inbox).await;
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
+        seen.is_dry_run = self.settings.mode == Mode::DryRun;
         seen.doors = self.observed_doors(&seen);
         self.pause_signals_of_stopped_guests(&seen);
         self.resume_signals(seen.at.civil);
@@ -307,6 +310,7 @@ impl<S: Backend> Service<S> {
         self.await_sockets(&seen, &mut concluded);
         self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
+        self.answer_reboot_checks(reboot_checks, &seen);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
     }
@@ -363,6 +367,7 @@ impl<S: Backend> Service<S> {
         self.list_problems(&mut status, &plan, &seen, &stopped);
         let entries = self.store.take_new_entries();
         status.commands = self.commands.update(&commands::TurnSnapshot {
+            policy: policy.as_deref(),
             plan: &plan,
             ledger: self.store.ledger(),
             seen: &seen,

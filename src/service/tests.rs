@@ -3,6 +3,7 @@
 //! simulated cluster.
 
 mod another_hour;
+mod jobs;
 mod sockets;
 
 use std::cell::{Cell, RefCell};

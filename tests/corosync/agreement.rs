@@ -300,6 +300,7 @@ fn bounds(seen: &Observation, known_off: BTreeSet<HostName>) -> Bounds {
         drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),
+        left_for_test: Default::default(),
         here: Here::Outside,
         qnetd_on: BTreeSet::new(),
         qnetd_in: QnetdIn::None,

@@ -243,3 +243,13 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     let (code, said) = home.laptop(ANNA, &["up", "--guest", "games"]);
     assert!(code == 0 && said.matches("runs on host2").count() == 1, "{said}");
 }
+
+#[test]
+fn a_program_runs_on_the_machine_of_a_caller_who_may_act() {
+    let home = Home::start();
+    let (code, said) = home.laptop(CI, &["up", "host3", "--", "sh", "-c", "ls; exit 3"]);
+    assert!(code == 3 && said.starts_with("home.yaml\n"), "{code}: {said}");
+    assert_eq!(holders(&home, "host3"), [""; 0]);
+    let (code, said) = home.laptop(READER, &["up", "host3", "--", "ls"]);
+    assert!(code == 2 && !said.contains("home.yaml"), "{code}: {said}");
+}

@@ -121,6 +121,7 @@ impl Watch {
             | Command::AnotherHour { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
+            | Command::Job { .. }
             | Command::Preview { .. } => {}
         }
     }

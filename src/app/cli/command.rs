@@ -9,6 +9,7 @@
 //! **Does not know:** whether a command can be carried out, or when it is done: the service judges
 //! that.
 
+use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
@@ -16,16 +17,19 @@ use anyhow::Context;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_messages::{Text, advice, phrase, reply};
-use spot_model::HostName;
+use spot_model::{HostName, Tier};
 use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
-use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
+use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Query, Subscription};
 use spot_service::{Command, CommandReply};
 
 use super::questions::Progress;
 use super::target::Target;
-use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, without_service};
+use super::{
+    Cli, DownArgs, DrainArgs, Exit, LeaseArgs, UpArgs, check, hints, job, output, parse, query,
+    without_service,
+};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
@@ -67,11 +71,69 @@ fn lease_term(
     Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
 }
 
-pub fn up(service: Target<'_>, args: &UpArgs) -> anyhow::Result<Command> {
+pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result<Exit> {
+    let (hosts, program) = if args.all {
+        (switchable_hosts(service).await?, &args.program[..])
+    } else if args.guest.is_some() {
+        (Vec::new(), &args.program[..])
+    } else {
+        hosts_and_program(&args.hosts, &args.program)?
+    };
+    if !program.is_empty() {
+        return job::up(cli, service, args, hosts).await;
+    }
+    if args.all && hosts.is_empty() {
+        output::line(&phrase!(COMMANDS, "all/on"))?;
+        return Ok(Exit::Success);
+    }
     let LeaseTerm { from, until, for_seconds } =
         lease_term(service, args.from.as_ref(), &args.lease)?;
-    let (hosts, guest, alone) = (args.hosts.clone(), args.guest.clone(), args.alone);
-    Ok(Command::Up { hosts, guest, from, until, for_seconds, because: args.because.clone(), alone })
+    let (guest, because, alone) = (args.guest.clone(), args.because.clone(), args.alone);
+    let up = Command::Up { hosts, guest, from, until, for_seconds, because, alone };
+    execute(cli, service, up, !args.no_wait).await
+}
+
+pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
+    let (hosts, program) = hosts_and_program(&args.hosts, &args.program)?;
+    if !program.is_empty() {
+        return job::drain(cli, service, args).await;
+    }
+    let [host] = &hosts[..] else { anyhow::bail!(phrase!(COMMANDS, "rolling/one_host")) };
+    let drain = Command::Drain { host: host.clone(), leave_others: false };
+    execute(cli, service, drain, !args.no_wait).await
+}
+
+/// The words after `--` are a program only if a host stands before it, and else the hosts.
+fn hosts_and_program<'a>(
+    hosts: &[HostName],
+    after_dashes: &'a [OsString],
+) -> anyhow::Result<(Vec<HostName>, &'a [OsString])> {
+    if !hosts.is_empty() {
+        return Ok((hosts.to_vec(), after_dashes));
+    }
+    let hosts = after_dashes.iter().map(|word| {
+        let word = word.to_string_lossy();
+        parse::host(&word).ok().with_context(|| phrase!(COMMANDS, "job/no_host", word))
+    });
+    Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
+}
+
+/// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.
+async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> {
+    let Some(status) = query::query_service::<Status>(service, Query::Status).await? else {
+        let config = service.config().with_context(|| phrase!(COMMANDS, "stopped/long"))?;
+        let policy = check::current_policy(config)?;
+        let hosts = config.hosts.iter().map(|(host, _)| host.clone());
+        return Ok(hosts
+            .filter(|host| policy.host(host).is_some_and(|settings| settings.tier != Tier::Low))
+            .collect());
+    };
+    anyhow::ensure!(status.commands.is_some(), phrase!(COMMANDS, "all/unknown"));
+    let hosts = status.hosts.into_iter().filter(|host| {
+        host.node.is_some()
+            && (host.switchable() || host.answering.is_none() || host.state.is_down())
+    });
+    Ok(hosts.map(|host| host.name).collect())
 }
 
 pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
@@ -92,11 +154,7 @@ pub async fn execute(
         }
         return without_service::execute(cli, command, wait).await;
     }
-    let submit = async |command: Command, yes: bool| {
-        let client = query::connect_service(service).await?;
-        let mut client = client.context("the service has stopped meanwhile")?;
-        client.submit(command, yes).await.map_err(query::with_remedy)
-    };
+    let submit = async |command: Command, yes: bool| submit(service, command, yes).await;
     let Submitted { reply, other_leases_remain } =
         confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
     if print_reply(&reply)? == Exit::Failure || other_leases_remain {
@@ -108,6 +166,17 @@ pub async fn execute(
         }
         _ => Ok(Exit::Success),
     }
+}
+
+/// Sends one command over a connection of its own.
+pub async fn submit(
+    service: Target<'_>,
+    command: Command,
+    confirmed: bool,
+) -> anyhow::Result<CommandReply> {
+    let client = query::connect_service(service).await?;
+    let mut client = client.context("the service has stopped meanwhile")?;
+    client.submit(command, confirmed).await.map_err(query::with_remedy)
 }
 
 /// The service's reply to a command, after any confirmation.
@@ -199,16 +268,16 @@ pub async fn confirm_and_submit(
 }
 
 /// What a command that drains hosts would do.
-struct DrainPreview {
+pub(super) struct DrainPreview {
     sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
-    others: Vec<Text>,
+    pub others: Vec<Text>,
     effects: Vec<CommandPreview>,
 }
 
 impl DrainPreview {
     /// Prints the effects after these sentences.
-    fn print(&self, first: &[Text]) -> anyhow::Result<()> {
+    pub fn print(&self, first: &[Text]) -> anyhow::Result<()> {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
         let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
         let console = output::Console::stdout(super::now()).with_guest_names(names);
@@ -229,7 +298,7 @@ impl DrainPreview {
     }
 }
 
-async fn preview(
+pub(super) async fn preview(
     command: &Command,
     submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Option<DrainPreview>> {
@@ -339,7 +408,7 @@ fn print_refusal(sentence: &str, remedy: &str) {
 }
 
 /// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
-async fn confirm(sentence: &str) -> anyhow::Result<bool> {
+pub(super) async fn confirm(sentence: &str) -> anyhow::Result<bool> {
     let console = output::Console::stdout(super::now());
     let mut sentence = console.localised(&hints::adapt_commands(&output::plain(sentence)));
     if !sentence.ends_with('.') {
@@ -353,7 +422,7 @@ async fn confirm(sentence: &str) -> anyhow::Result<bool> {
 
 /// Asks a yes-or-no question. The answer is read on another thread, because without a service the
 /// turns run in this process and must not be blocked.
-async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
+pub(super) async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
     let mut err = std::io::stderr();
     write!(err, "{sentence}Go on? [y/N] ")?;
     err.flush()?;
@@ -388,7 +457,7 @@ pub async fn print_progress(
             Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
             Ok(Some(FeedEvent::Status(status))) => {
                 if let Some(exit) = printer.update(&status)? {
-                    if printer.still_running() {
+                    if printer.offers_undo && printer.still_running() {
                         printer.print_undo_hint();
                     }
                     return Ok(exit);
@@ -438,6 +507,8 @@ pub struct ProgressPrinter {
     progress: CommandTracker,
     terminal: bool,
     status_line_shown: bool,
+    /// Whether it says how to undo a command that the service carries on with.
+    pub offers_undo: bool,
     names: GuestNames,
 }
 
@@ -445,7 +516,7 @@ impl ProgressPrinter {
     pub fn new(follow: Vec<String>) -> ProgressPrinter {
         let terminal = std::io::stderr().is_terminal() && output::terminal();
         let (progress, names) = (CommandTracker::new(follow), GuestNames::new());
-        ProgressPrinter { progress, terminal, status_line_shown: false, names }
+        ProgressPrinter { progress, terminal, status_line_shown: false, offers_undo: true, names }
     }
 
     /// Prints an entry of the journal that concerns the command.
@@ -495,6 +566,11 @@ impl ProgressPrinter {
             print_refusal(&sentence, &console.localised(&one.remedy));
         }
         Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
+    }
+
+    /// How many of the followed commands the service has shown so far.
+    pub fn listed_commands(&self) -> usize {
+        self.progress.commands().count()
     }
 
     /// Whether the service continues with what is not done yet.

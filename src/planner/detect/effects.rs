@@ -49,7 +49,8 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 gone: Some(at).filter(|_| gone.is_none()),
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
-            effects_of_leave(ledger, host, off, *config_version)
+            [effects_of_leave(ledger, host, off, *config_version), end_of_returns(ledger, host)]
+                .concat()
         }
         Entry::HostUp { host, booted, how, until } => {
             let since = if *how == BootCause::Found { at } else { *booted };
@@ -98,9 +99,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
         Entry::GuestStopped { host, how: StopCause::Died, .. } => {
             vec![Effect::MigrationKilledGuest(host.clone())]
         }
-        Entry::GuestStopped { guest, host, .. } if ledger.test_wakes.contains_key(host) => {
-            left_for_test(ledger, *guest, Some(host))
-        }
+        Entry::GuestStopped { guest, host, .. } => left_for_test(ledger, *guest, Some(host)),
         Entry::GuestLeftPaused { guest, host } => {
             let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
             vec![Effect::MigrationKilledGuest(host.clone()), failed]
@@ -282,6 +281,18 @@ fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Vec<E
     let tested = host.filter(|host| ledger.test_wakes.contains_key(*host));
     let news = tested.is_some() || ledger.guest(guest).left_for_test.is_some();
     Vec::from_iter(news.then(|| Effect::LeftForTest(guest, tested.cloned())))
+}
+
+/// Once a host goes off again, the guests that left for its test wake no longer return for that.
+fn end_of_returns(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
+    if ledger.test_wakes.contains_key(host) {
+        return Vec::new();
+    }
+    let absent = ledger
+        .guests
+        .iter()
+        .filter(|(_, record)| record.left_for_test.as_ref().is_some_and(|(from, _)| from == host));
+    absent.map(|(guest, _)| Effect::LeftForTest(*guest, None)).collect()
 }
 
 /// A guest that was started manually keeps the host on to which it has moved.

@@ -66,6 +66,7 @@ impl Ledger {
             Entry::Stopped => self.watched = false,
             Entry::LeaseOrPause { host, .. }
             | Entry::LeaseEnded { host, .. }
+            | Entry::LeaseExtended { host, .. }
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }
             | Entry::ScheduleResumed { host, .. }

@@ -51,6 +51,9 @@ impl LeaseTally {
             let longest = held.zip(*until).map(|(held, until)| held.max(until));
             *held = if shut { *until } else { longest };
         }
+        if let Entry::LeaseExtended { host, by, guest, until } = entry {
+            self.0.entry(host.clone()).or_default().insert(key(by, *guest), Some(*until));
+        }
         if let Entry::HostUp { host, booted, until, .. } = entry {
             let claims = self.0.entry(host.clone()).or_default();
             claims.remove(SHUT);

@@ -136,6 +136,13 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         opens: Option<Timestamp>,
     },
+    /// The program that holds a lease still runs. Only the end of the lease changes.
+    LeaseExtended {
+        host: HostName,
+        by: String,
+        guest: Option<Vmid>,
+        until: Timestamp,
+    },
     /// A lease that begins later.
     LeaseBooked {
         host: HostName,

@@ -382,6 +382,11 @@ impl HostRecord {
                 }
                 self.leases.retain(|lease| !its(lease));
             }
+            Entry::LeaseExtended { by, guest, until, .. } => {
+                let held =
+                    self.leases.iter_mut().filter(|lease| (&lease.by, lease.guest) == (by, *guest));
+                held.for_each(|lease| lease.until = Some(*until));
+            }
             Entry::LeaseBooked { lease, .. } => self.bookings.push(lease.clone()),
             Entry::BookingEnded { by, from, guest, .. } => {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));

@@ -99,6 +99,9 @@ impl fmt::Display for Entry {
                 entry!("link_made", host = link.host, until = end(Some(link.expires)))
             }
             Entry::LinkUsed { host, .. } => entry!("link_used", host),
+            Entry::LeaseExtended { host, by, until, .. } => {
+                entry!("lease_extended", by, host, until = end(Some(*until)))
+            }
             Entry::LeaseBooked { host, lease } => {
                 let (from, until) = (end(Some(lease.since)), end(lease.until));
                 let because = behind(": ", lease.because.as_ref());

@@ -367,7 +367,16 @@ impl<'a> PlanContext<'a> {
         let left = self.ledger.guest(guest).left_for_test.as_ref();
         left.is_some_and(|(from, at)| from == host && self.now < *at + PROOF_WITHIN)
             && !self.ledger.test_wakes.contains_key(host)
-            && self.lasts(host, Duration::ZERO)
+            && self.stays_on_after_test(host)
+    }
+
+    /// A lease does not count, because it says itself which guests come along. In a dry run a host
+    /// stays on without a reason, unless a person has sent it off.
+    fn stays_on_after_test(&self, host: &HostName) -> bool {
+        let has_reason = self.reasons(host).iter().any(|reason| {
+            reason.lasts(self.now) && !matches!(reason.source, ReasonSource::Lease { .. })
+        });
+        has_reason || (self.seen.is_dry_run && self.ledger.host(host).down_since().is_none())
     }
 
     /// Whether a host has a reason to be on and is being woken or not quite ready.

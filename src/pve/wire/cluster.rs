@@ -470,6 +470,7 @@ pub fn shutdown_policy(body: &[u8]) -> Result<Option<String>, String> {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StorageEntry {
     pub name: String,
+    pub server: Option<String>,
     pub kind: String,
     pub disabled: bool,
     pub nodes: Option<Vec<String>>,
@@ -486,10 +487,13 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         disable: Option<bool>,
         #[serde(default, deserialize_with = "text")]
         nodes: Option<String>,
+        #[serde(default, deserialize_with = "text")]
+        server: Option<String>,
     }
     let one = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
         Ok(StorageEntry {
+            server: entry.server,
             name: entry.storage.ok_or("a storage without a name")?,
             kind: entry.kind.unwrap_or_default(),
             disabled: entry.disable == Some(true),

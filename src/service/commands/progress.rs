@@ -5,6 +5,8 @@
 //! commands are derived from it and not journaled twice, and a restart of the service forgets only
 //! how ended ones had ended.
 
+mod remains;
+mod starts;
 mod step;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -19,6 +21,7 @@ use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
 use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
+use spot_policy::Policy;
 
 use super::undo::UndoLog;
 use crate::journal::StoredEntry;
@@ -76,6 +79,7 @@ pub(crate) struct ProgressTracker {
 
 /// The data of a turn from which the progress of commands is computed.
 pub(crate) struct TurnSnapshot<'a> {
+    pub policy: Option<&'a Policy>,
     pub plan: &'a Plan,
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
@@ -107,6 +111,11 @@ impl ProgressTracker {
                 known.insert(id, command);
             }
             for (id, gone) in before {
+                if let Some(returning) = turn.while_guests_return(&gone) {
+                    self.look_at(turn.now + READ_WITHIN);
+                    known.entry(id).or_insert(returning);
+                    continue;
+                }
                 let gone = if gone.has_ended() { gone } else { turn.ended(gone) };
                 if turn.now < gone.at + SHOWN_FOR {
                     known.entry(id).or_insert(gone);
@@ -138,6 +147,7 @@ impl ProgressTracker {
         let calm = !busy.contains(&one.host);
         let settled = calm && !self.busy.contains(&one.host);
         match turn.reached(&one) {
+            Some(_) if turn.awaits_starts(&one) => {}
             Some(reached) if settled || reached.at_once => {
                 return one.with_state(turn.now, CommandState::Done, reached.sentence);
             }
@@ -288,21 +298,22 @@ impl TurnSnapshot<'_> {
                         phrase!(COMMANDS, "reached/serves/guests", host, guests = all.join(", "))
                     }
                 };
-                ready.then_some((sentence, false))?
+                ready.then(|| (self.with_unstarted_guests(host, sentence), false))?
             }
             (CommandWant::Down, _) => {
                 let off = state == HostState::Off;
                 off.then(|| (phrase!(COMMANDS, "reached/rests", host), true))?
             }
             (CommandWant::Drain, _) if state == HostState::Off => {
-                (phrase!(COMMANDS, "reached/empty/off", host), true)
+                (self.with_remains(host, phrase!(COMMANDS, "reached/empty/off", host)), true)
             }
             // Another host may first have to replace its votes.
             (CommandWant::Drain, _) => {
                 let needed =
                     self.its_blocks(one).any(|blocked| blocked.code == BlockCode::VotesShort);
-                (state.serves() && guests.is_empty() && !needed)
-                    .then(|| (phrase!(COMMANDS, "reached/empty", host), false))?
+                (state.serves() && guests.is_empty() && !needed).then(|| {
+                    (self.with_remains(host, phrase!(COMMANDS, "reached/empty", host)), false)
+                })?
             }
             // A test wake ends with a journal entry of its own.
             (CommandWant::TestWake, _) => return None,

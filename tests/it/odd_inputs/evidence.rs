@@ -102,6 +102,7 @@ fn verdict(reports: &[Result<String, &str>]) -> Option<Refusal> {
         drained: BTreeSet::new(),
         commanded: BTreeSet::new(),
         commanded_guests: BTreeSet::new(),
+        left_for_test: Default::default(),
         here: Here::Outside,
         qnetd_on: BTreeSet::new(),
         qnetd_in: QnetdIn::None,

@@ -270,7 +270,7 @@ policies:
             let guest = ObservedGuest::plain(GuestKind::Ct, host.into(), RunState::Running);
             seen.guests.insert(Vmid(vmid), guest);
         }
-        let nas = StorageConfig { kind: "nfs".into(), disabled, hosts: None };
+        let nas = StorageConfig { server: None, kind: "nfs".into(), disabled, hosts: None };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
         let found = crate::plan::plan_without_journal(&policy, &seen, |it| {
             missed(it, std::slice::from_ref(job), &storages)

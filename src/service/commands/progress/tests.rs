@@ -83,7 +83,15 @@ impl Home {
         let (entries, now) = (std::mem::take(entries), at(seconds));
         seen.at.civil = now;
         progress
-            .update(&TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &entries, now })
+            .update(&TurnSnapshot {
+                policy: None,
+                plan,
+                ledger,
+                seen,
+                hosts: &[],
+                entries: &entries,
+                now,
+            })
             .unwrap()
     }
 
@@ -111,6 +119,19 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
     assert_eq!(home.one(9_000, HostState::Lost), done);
+}
+
+#[test]
+fn up_waits_five_minutes_for_a_start_and_then_names_the_guest() {
+    let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    let stopped = spot_model::ObservedGuest::plain(GuestKind::Ct, host3(), RunState::Stopped);
+    home.seen.guests.insert(Vmid(201), stopped);
+    let waits = blocked!("guest_waits", guest = Vmid(201), why = "its storage is not active");
+    home.plan.blocked.push(waits.host(&host3()));
+    assert_eq!(home.one(299, HostState::On).state, CommandState::UnderWay);
+    let done = home.one(300, HostState::On);
+    assert!(done.state == CommandState::Done && done.sentence.contains("guest 201"), "{done:?}");
 }
 
 #[test]
@@ -208,7 +229,15 @@ fn a_wait_that_ends_during_a_turn_is_no_refusal() {
         assert_eq!(waiting.state, CommandState::UnderWay, "{waiting:#?}");
         // The cluster was read at second 599, and the turn ends at second 601.
         let Home { progress, plan, ledger, seen, .. } = &mut home;
-        let turn = TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &[], now: at(601) };
+        let turn = TurnSnapshot {
+            policy: None,
+            plan,
+            ledger,
+            seen,
+            hosts: &[],
+            entries: &[],
+            now: at(601),
+        };
         let shown = progress.update(&turn).unwrap().remove(0);
         assert_eq!((shown.state, shown.sentence), (waiting.state, waiting.sentence));
     }
@@ -329,6 +358,7 @@ fn without_a_plan_no_command_ends() {
         let (plan, entries) = (Plan::default(), []);
         let Home { progress, ledger, seen, .. } = home;
         progress.update(&TurnSnapshot {
+            policy: None,
             plan: &plan,
             ledger,
             seen,

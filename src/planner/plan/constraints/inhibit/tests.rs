@@ -136,7 +136,7 @@ fn cases() -> Vec<(&'static str, &'static str, Observation, bool)> {
         }],
         ..Replications::default()
     });
-    let enabled = StorageConfig { kind: "nfs".into(), disabled: false, hosts: None };
+    let enabled = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
     let uses =
         spot_model::GuestFacts { storages: ["media".to_owned()].into(), ..Default::default() };
     vec![
@@ -276,7 +276,7 @@ fn work_on_other_hosts_blocks_no_power_off() {
 #[test]
 fn a_reported_block_stands_until_the_new_answer() {
     let mut seen = quiet();
-    let config = StorageConfig { kind: "nfs".into(), disabled: false, hosts: None };
+    let config = StorageConfig { server: None, kind: "nfs".into(), disabled: false, hosts: None };
     answer(&mut seen, Question::Storages, Answer::Storages([("media".to_owned(), config)].into()));
     let (policy, before) = (policy(SERVES), PreviousTurn::default());
     let later = Moment { monotonic: now().monotonic + Duration::from_secs(540), ..now() };

@@ -1,0 +1,145 @@
+//! `spot up host3 -- make render`: a program that runs here while the service keeps its hosts on.
+//!
+//! The service learns only the program's name, because its arguments may contain secrets.
+
+mod program;
+mod rolling;
+mod signals;
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use anyhow::Context;
+use program::Program;
+use ring::rand::{SystemRandom, generate};
+pub use rolling::drain;
+use signals::Signals;
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_service::{Command, CommandReply, JobStep};
+
+use super::command::{self, ProgressPrinter};
+use super::target::Target;
+use super::{Cli, Exit, UpArgs, output, query};
+
+/// How often the service is told that the job still runs.
+const EXTEND_EVERY: Duration = Duration::from_secs(30);
+
+/// One run of the command line with a program. It holds leases of its own.
+struct Job<'a> {
+    service: Target<'a>,
+    number: u32,
+}
+
+pub async fn up(
+    cli: &Cli,
+    service: Target<'_>,
+    args: &UpArgs,
+    hosts: Vec<HostName>,
+) -> anyhow::Result<Exit> {
+    let has_times =
+        args.from.is_some() || args.lease.until.is_some() || args.lease.length.is_some();
+    anyhow::ensure!(!has_times && !args.no_wait, phrase!(COMMANDS, "job/options"));
+    let (job, program) = (Job::new(service).await?, Program::new(&args.program)?);
+    let because = args.because.clone().or_else(|| Some(program.name()));
+    let (guest, alone) = (args.guest.clone(), args.alone);
+    let up =
+        Command::Up { hosts, guest, from: None, until: None, for_seconds: None, because, alone };
+    let reply = job.lease(up, cli.yes).await?;
+    let result = run_when_ready(&job, reply, &program).await;
+    job.end().await;
+    result
+}
+
+async fn run_when_ready(
+    job: &Job<'_>,
+    reply: CommandReply,
+    program: &Program,
+) -> anyhow::Result<Exit> {
+    let mut signals = Signals::listen()?;
+    command::print_reply(&reply)?;
+    let has_lease = matches!(&reply, CommandReply::Accepted { follow, .. } if !follow.is_empty());
+    if has_lease {
+        output::remark(&phrase!(COMMANDS, "job/extended", program = program.name()));
+    }
+    let work = async {
+        if signals.unless_interrupted(job.is_carried_out(reply)).await.transpose()? != Some(true) {
+            output::remark(&phrase!(COMMANDS, "job/not_run", program = program.name()));
+            return Ok(Exit::Failure);
+        }
+        program.run(None, &mut signals).await.map(Exit::OfProgram)
+    };
+    tokio::select! {
+        result = work => result,
+        never = job.keep_leases(output::remark), if has_lease => match never {},
+    }
+}
+
+impl<'a> Job<'a> {
+    async fn new(service: Target<'a>) -> anyhow::Result<Job<'a>> {
+        query::connect_service(service)
+            .await?
+            .with_context(|| phrase!(COMMANDS, "job/no_service"))?;
+        let random =
+            generate(&SystemRandom::new()).ok().context("the system has no random numbers")?;
+        Ok(Job { service, number: u32::from_le_bytes(random.expose()) % 100_000_000 })
+    }
+
+    async fn submit(&self, step: JobStep, confirmed: bool) -> anyhow::Result<CommandReply> {
+        command::submit(self.service, Command::Job { number: self.number, step }, confirmed).await
+    }
+
+    /// Sends a step that takes effect at once. A refusal is an error.
+    async fn take_step(&self, step: JobStep) -> anyhow::Result<()> {
+        if let CommandReply::Refused { sentence, remedy } = self.submit(step, true).await? {
+            anyhow::bail!("{sentence}; {remedy}");
+        }
+        Ok(())
+    }
+
+    /// Takes the leases of an `up` for this job, with the questions that `spot up` asks.
+    async fn lease(&self, up: Command, yes: bool) -> anyhow::Result<CommandReply> {
+        let submit = async |command: Command, confirmed: bool| match command {
+            Command::Up { hosts, guest, because, alone, .. } => {
+                self.submit(JobStep::Lease { hosts, guest, because, alone }, confirmed).await
+            }
+            preview => command::submit(self.service, preview, confirmed).await,
+        };
+        Ok(command::confirm_and_submit(up, yes, yes, submit).await?.reply)
+    }
+
+    /// Prints the progress of a command until it has ended.
+    async fn is_carried_out(&self, reply: CommandReply) -> anyhow::Result<bool> {
+        let CommandReply::Accepted { follow, .. } = reply else { return Ok(false) };
+        let mut printer = ProgressPrinter::new(follow.clone());
+        printer.offers_undo = false;
+        let exit = command::print_progress(self.service, &mut printer).await?;
+        // A command that was ended at once by another one is never listed.
+        Ok(exit == Exit::Success && printer.listed_commands() == follow.len())
+    }
+
+    /// Extends the leases for ever. Of several failures in a row, `warn` gets the first.
+    async fn keep_leases(&self, warn: fn(&str)) -> Infallible {
+        let mut has_failed = false;
+        loop {
+            pause(EXTEND_EVERY).await;
+            let result = self.take_step(JobStep::Extend).await;
+            if let (Err(why), false) = (&result, has_failed) {
+                warn(&phrase!(COMMANDS, "job/not_extended", why));
+            }
+            has_failed = result.is_err();
+        }
+    }
+
+    /// A failure changes no exit code, because the leases run out by themselves.
+    async fn end(&self) {
+        if let Err(why) = self.take_step(JobStep::End).await {
+            output::remark(&phrase!(COMMANDS, "job/not_ended", why));
+        }
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "a real program runs, whatever a site's clock says")]
+async fn pause(length: Duration) {
+    tokio::time::sleep(length).await;
+}

@@ -1,0 +1,266 @@
+//! `spot drain host2 host3 -- ./update {host}`: a program for one drained host after the other.
+//!
+//! The program may reboot its host. Neither the plan nor the safety check counts the votes of a
+//! drained host, so the other voters stay on until it is undrained, even if this process is killed.
+
+use std::collections::BTreeSet;
+use std::io::IsTerminal;
+use std::time::Duration;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use spot_messages::{about, advice, list, phrase, reply};
+use spot_model::HostName;
+use spot_planner::status::{HostView, ModeCode, StateCode, Status};
+use spot_remote::control::Query;
+use spot_service::{Command, CommandReply, JobStep};
+
+use super::{Job, Program, Signals, pause};
+use crate::cli::target::Target;
+use crate::cli::{Cli, DrainArgs, Exit, command, output, query};
+
+/// A program may return before its reboot begins, so its host must be ready for this long.
+const READY_FOR: Duration = Duration::from_mins(2);
+const BACK_WITHIN: Duration = Duration::from_mins(30);
+/// How long the safety check may object, for example to a backup that runs.
+const SAFE_WITHIN: Duration = Duration::from_mins(15);
+const POLL_EVERY: Duration = Duration::from_millis(500);
+const AFTER_OBJECTION: Duration = Duration::from_secs(5);
+
+struct RollingDrain<'a> {
+    job: Job<'a>,
+    program: Program,
+}
+
+pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
+    anyhow::ensure!(!args.no_wait, phrase!(COMMANDS, "rolling/no_wait"));
+    let mut named = BTreeSet::new();
+    let hosts = Vec::from_iter(args.hosts.iter().filter(|host| named.insert(*host)).cloned());
+    let rolling =
+        RollingDrain { job: Job::new(service).await?, program: Program::new(&args.program)? };
+    let checked = rolling.job.submit(JobStep::CheckHosts(hosts.clone()), false).await?;
+    if command::print_reply(&checked)? == Exit::Failure {
+        return Ok(Exit::Failure);
+    }
+    if !rolling.is_confirmed(&hosts, cli.yes).await? {
+        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
+        return command::print_reply(&CommandReply::Refused { sentence, remedy: remedy.into() });
+    }
+    let mut signals = Signals::listen()?;
+    let exit = tokio::select! {
+        exit = rolling.take_all(&hosts, &mut signals) => exit,
+        // A reboot ends the lease of its host, which is worth no warning.
+        never = rolling.job.keep_leases(|_| ()) => match never {},
+    };
+    rolling.job.end().await;
+    Ok(exit)
+}
+
+impl RollingDrain<'_> {
+    /// Shows one preview for all hosts, and asks once.
+    async fn is_confirmed(&self, hosts: &[HostName], yes: bool) -> anyhow::Result<bool> {
+        let program = self.program.name();
+        output::remark(&phrase!(COMMANDS, "rolling/preview", hosts = list(hosts), program));
+        let status = self.status().await?;
+        let submit = async |command: Command, yes: bool| {
+            command::submit(self.job.service, command, yes).await
+        };
+        for host in hosts {
+            if ready_since(&status, host).is_none() {
+                output::remark(&phrase!(COMMANDS, "rolling/off", host));
+            } else if let Some(preview) = command::preview(&drain_of(host), &submit).await? {
+                preview.print(&preview.others)?;
+            }
+        }
+        if yes {
+            Ok(true)
+        } else if status.mode == ModeCode::DryRun {
+            command::confirm(&reply!("dry/acts")).await
+        } else if std::io::stdin().is_terminal() {
+            command::prompt_yes_no("").await
+        } else {
+            Ok(true)
+        }
+    }
+
+    async fn take_all(&self, hosts: &[HostName], signals: &mut Signals) -> Exit {
+        for (done, host) in hosts.iter().enumerate() {
+            if let Err(why) = self.take_host(host, hosts.get(done + 1), signals).await {
+                remark(&phrase!(COMMANDS, "rolling/stopped", host, why));
+                self.say_how_to_go_on(&hosts[done..]).await;
+                return Exit::Failure;
+            }
+        }
+        remark(&phrase!(
+            COMMANDS,
+            "rolling/done",
+            program = self.program.name(),
+            hosts = list(hosts)
+        ));
+        Exit::Success
+    }
+
+    async fn take_host(
+        &self,
+        host: &HostName,
+        next: Option<&HostName>,
+        signals: &mut Signals,
+    ) -> anyhow::Result<()> {
+        let interrupted = phrase!(COMMANDS, "rolling/interrupted");
+        signals.unless_interrupted(self.prepare(host)).await.context(interrupted.clone())??;
+        output::remark(&phrase!(COMMANDS, "rolling/runs", program = self.program.line(Some(host))));
+        let (code, program) = (self.program.run(Some(host), signals).await?, self.program.name());
+        anyhow::ensure!(code == 0, phrase!(COMMANDS, "rolling/failed", program, code));
+        signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
+        if let Some(next) = next {
+            // Without a lease, one of the two would go off now and be woken again at once. If the
+            // next host refuses it, that shows in its own turn.
+            self.job.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
+        }
+        self.job.take_step(JobStep::Undrain(host.clone())).await?;
+        remark(&reply!("undrain", host));
+        Ok(())
+    }
+
+    fn lease_of(&self, hosts: Vec<HostName>) -> JobStep {
+        JobStep::Lease { hosts, guest: None, because: Some(self.program.name()), alone: true }
+    }
+
+    /// Wakes and drains a host, and waits until it may reboot.
+    async fn prepare(&self, host: &HostName) -> anyhow::Result<()> {
+        // The owner has confirmed a dry run, but no update during a power outage.
+        let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
+        let woken = self.job.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
+        anyhow::ensure!(self.follow(woken).await?, phrase!(COMMANDS, "rolling/not_woken"));
+        let drained = command::submit(self.job.service, drain_of(host), true).await?;
+        anyhow::ensure!(self.follow(drained).await?, phrase!(COMMANDS, "rolling/not_drained"));
+        self.wait_until_safe(host).await
+    }
+
+    async fn follow(&self, reply: CommandReply) -> anyhow::Result<bool> {
+        match reply {
+            CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
+            CommandReply::Confirm { sentence } => anyhow::bail!(sentence),
+            accepted => self.job.is_carried_out(accepted).await,
+        }
+    }
+
+    async fn wait_until_safe(&self, host: &HostName) -> anyhow::Result<()> {
+        remark(&phrase!(COMMANDS, "rolling/checks", host));
+        let (limit, mut objection) = (self.status().await?.at + SAFE_WITHIN, None);
+        loop {
+            let (sentence, remedy) =
+                match self.job.submit(JobStep::CheckReboot(host.clone()), false).await? {
+                    CommandReply::Accepted { .. } => return Ok(()),
+                    CommandReply::Refused { sentence, remedy } => (sentence, remedy),
+                    other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
+                };
+            if !remedy.is_empty() && objection.as_ref() != Some(&sentence) {
+                let (why, at) = (format!("{sentence}; {remedy}"), format!("{limit:.0}"));
+                remark(&phrase!(COMMANDS, "waits/limit", why, at));
+                objection = Some(sentence.clone());
+            }
+            anyhow::ensure!(self.status().await?.at < limit, objection.unwrap_or(sentence));
+            pause(if remedy.is_empty() { POLL_EVERY } else { AFTER_OBJECTION }).await;
+        }
+    }
+
+    /// Counts by the times of the service's observations, and only by those after the program.
+    async fn wait_until_back(&self, host: &HostName) -> anyhow::Result<()> {
+        remark(&phrase!(COMMANDS, "rolling/waits", host));
+        let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
+        for _ in 0..BACK_WITHIN.as_millis() / POLL_EVERY.as_millis() {
+            pause(POLL_EVERY).await;
+            match self.status().await {
+                Ok(status) if status.at == before => {}
+                Ok(status) if status.at > before + BACK_WITHIN => break,
+                Ok(status) => {
+                    if stretch.is_long_enough(status.at, ready_since(&status, host)) {
+                        return Ok(());
+                    }
+                }
+                // The service may be restarting, and sees nothing meanwhile.
+                Err(_) => stretch = ReadyStretch::default(),
+            }
+        }
+        anyhow::bail!(phrase!(COMMANDS, "rolling/not_back", host, limit = about(BACK_WITHIN)))
+    }
+
+    /// `open` begins with the host at which the command has stopped.
+    async fn say_how_to_go_on(&self, open: &[HostName]) {
+        let (host, status) = (&open[0], self.status().await.ok());
+        if status.as_ref().and_then(|status| view(status, host)).is_none_or(|view| view.draining) {
+            remark(&phrase!(COMMANDS, "rolling/drained", host));
+        }
+        let hosts = Vec::from_iter(open.iter().map(HostName::as_str)).join(" ");
+        let command = format!("spot drain {hosts} -- {}", self.program.line(None));
+        output::remark(&phrase!(COMMANDS, "rolling/again", host, command));
+    }
+
+    async fn status(&self) -> anyhow::Result<Status> {
+        let status = query::query_service(self.job.service, Query::Status).await?;
+        status.with_context(|| phrase!(COMMANDS, "job/no_service"))
+    }
+}
+
+/// The time in which a host was seen to be ready without a break.
+#[derive(Default)]
+struct ReadyStretch {
+    began: Timestamp,
+    ready_since: Option<Timestamp>,
+}
+
+impl ReadyStretch {
+    /// Takes the next observation. Another `ready_since` shows a reboot between two of them.
+    fn is_long_enough(&mut self, at: Timestamp, ready_since: Option<Timestamp>) -> bool {
+        if ready_since != self.ready_since {
+            *self = ReadyStretch { began: at, ready_since };
+        }
+        ready_since.is_some() && at >= self.began + READY_FOR
+    }
+}
+
+fn view<'a>(status: &'a Status, host: &HostName) -> Option<&'a HostView> {
+    status.hosts.iter().find(|view| view.name == *host)
+}
+
+fn ready_since(status: &Status, host: &HostName) -> Option<Timestamp> {
+    view(status, host)
+        .filter(|view| view.state == StateCode::On && status.quorate == Some(true))?
+        .ready
+}
+
+fn drain_of(host: &HostName) -> Command {
+    Command::Drain { host: host.clone(), leave_others: false }
+}
+
+/// Prints a sentence with its times in the local zone.
+fn remark(sentence: &str) {
+    output::remark(&output::Console::stdout(crate::cli::now()).localised(&output::plain(sentence)));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_break_begins_the_two_minutes_anew() {
+        let at = |second| Timestamp::from_second(second).unwrap();
+        let mut stretch = ReadyStretch::default();
+        for (second, ready_since, is_back) in [
+            (1000, Some(0), false),
+            (1119, Some(0), false),
+            (1120, None, false),
+            (1300, None, false),
+            (1310, Some(1305), false),
+            (1430, Some(1425), false),
+            (1550, Some(1425), true),
+        ] {
+            assert_eq!(
+                stretch.is_long_enough(at(second), ready_since.map(at)),
+                is_back,
+                "{second}"
+            );
+        }
+    }
+}

@@ -1,0 +1,56 @@
+//! What a drain leaves on its host. It would be lost or fail if the host were retired.
+
+use std::collections::BTreeSet;
+
+use spot_messages::{list, phrase};
+use spot_model::{Answer, HostName, Question};
+use spot_policy::Serves;
+
+use super::TurnSnapshot;
+
+impl TurnSnapshot<'_> {
+    /// `sentence`, followed by what remains on `host`.
+    pub(super) fn with_remains(&self, host: &HostName, sentence: String) -> String {
+        let guests = self.seen.guests_on(host).map(|(guest, seen)| match seen.template {
+            true => phrase!(COMMANDS, "remains/template", guest),
+            false => phrase!(COMMANDS, "remains/guest", guest),
+        });
+        let storages = self.served_storages(host).into_iter();
+        let storages = storages.map(|storage| phrase!(COMMANDS, "remains/storage", storage));
+        let remains = list(guests.chain(self.replication_jobs(host)).chain(storages));
+        if remains.is_empty() {
+            sentence
+        } else {
+            phrase!(COMMANDS, "remains", sentence, host, remains)
+        }
+    }
+
+    fn replication_jobs(&self, host: &HostName) -> Vec<String> {
+        let Some(Answer::Replications(all)) = self.seen.last_answer(&Question::Replications) else {
+            return Vec::new();
+        };
+        // PVE reverses a job when its guest migrates, so the job still concerns this host.
+        let jobs = all.jobs.iter().filter(|job| job.from == *host || job.to == *host);
+        jobs.map(|job| phrase!(COMMANDS, "remains/replication", guest = job.guest)).collect()
+    }
+
+    /// Those that the policy names, and those whose server in PVE is this host.
+    fn served_storages(&self, host: &HostName) -> BTreeSet<&String> {
+        let settings = self.policy.and_then(|policy| policy.host(host));
+        let declared = settings.into_iter().flat_map(|settings| &settings.serves);
+        let mut names = BTreeSet::from_iter(declared.filter_map(|served| match served {
+            Serves::Storage { name, .. } => Some(name),
+            Serves::Qnetd => None,
+        }));
+        if let Some(Answer::Storages(all)) = self.seen.last_answer(&Question::Storages)
+            && let Some(seen) = self.seen.hosts.get(host)
+        {
+            let is_host =
+                |server: &String| *server == seen.node || Some(server) == seen.address.as_ref();
+            let served =
+                all.iter().filter(|(_, storage)| storage.server.as_ref().is_some_and(is_host));
+            names.extend(served.map(|(name, _)| name));
+        }
+        names
+    }
+}

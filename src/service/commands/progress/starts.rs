@@ -1,0 +1,101 @@
+//! The guests that `spot up` and a test wake wait for after their host is ready.
+
+use std::time::Duration;
+
+use spot_messages::{BlockCode, phrase};
+use spot_model::request::Move;
+use spot_model::{HostName, RunState, TaskKind, Vmid};
+use spot_planner::ledger::AttemptKind;
+use spot_planner::reasons::Blocked;
+use spot_planner::status::{CommandState, CommandView, CommandWant};
+
+use super::TurnSnapshot;
+
+/// How long a command waits for a start that has not begun.
+const STARTS_WITHIN: Duration = Duration::from_mins(5);
+/// A host that is ready reports its guests and its memory within this time.
+const REPORTS_WITHIN: Duration = Duration::from_secs(30);
+/// How long a test wake that has passed waits for its guests.
+const RETURN_WITHIN: Duration = Duration::from_mins(30);
+
+impl TurnSnapshot<'_> {
+    /// Whether this is a `spot up` for a host on which guests are about to start.
+    pub(super) fn awaits_starts(&self, command: &CommandView) -> bool {
+        let (CommandWant::Up, None, host) = (command.want, command.guest, &command.host) else {
+            return false;
+        };
+        let ready = self.ledger.host(host).ready.unwrap_or(command.since);
+        let pve_starts =
+            self.seen.tasks.iter().any(|task| {
+                task.host == *host && task.kind == TaskKind::StartAll && task.running()
+            });
+        self.now < ready.max(command.since) + STARTS_WITHIN
+            && (pve_starts || self.not_running(host).any(|guest| self.is_coming(guest, host)))
+    }
+
+    /// `sentence`, followed by each guest that should run on `host` and does not.
+    pub(super) fn with_unstarted_guests(&self, host: &HostName, sentence: String) -> String {
+        let unstarted =
+            self.not_running(host).filter_map(|guest| match self.block_of(guest, host) {
+                Some(block) => Some(block.sentence.to_string()),
+                None => self
+                    .is_planned(guest, host)
+                    .then(|| phrase!(COMMANDS, "reached/unstarted", guest)),
+            });
+        Vec::from_iter([sentence].into_iter().chain(unstarted)).join("; ")
+    }
+
+    /// A test wake that has passed goes on until the guests that left for it are back.
+    pub(super) fn while_guests_return(&self, test: &CommandView) -> Option<CommandView> {
+        if test.want != CommandWant::TestWake || test.state != CommandState::UnderWay {
+            return None;
+        }
+        let (host, record) = (&test.host, self.ledger.host(&test.host));
+        let passed = record.proven_at.filter(|at| *at >= test.since)?;
+        let mut absent = self.ledger.guests.iter().filter(|(_, guest)| {
+            guest.left_for_test.as_ref().is_some_and(|(from, _)| from == host)
+                && guest.runs().is_none_or(|run| run.host != *host)
+        });
+        let is_unreported =
+            self.now < record.ready.unwrap_or(self.now).max(passed) + REPORTS_WITHIN;
+        let waits = record.member
+            && self.now < passed + RETURN_WITHIN
+            && absent.any(|(guest, _)| is_unreported || self.is_coming(*guest, host));
+        let step = phrase!(COMMANDS, "step/guests", host);
+        waits.then(|| test.clone().with_state(self.now, CommandState::UnderWay, step))
+    }
+
+    fn not_running(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
+        let guests = self.seen.guests_on(host);
+        guests.filter(|(_, guest)| guest.status != RunState::Running).map(|(vmid, _)| *vmid)
+    }
+
+    /// Whether `guest` can be expected to run on `host` soon.
+    fn is_coming(&self, guest: Vmid, host: &HostName) -> bool {
+        let record = self.ledger.guest(guest);
+        let Some(block) = self.block_of(guest, host) else {
+            let status = self.seen.guests.get(&guest).map(|seen| &seen.status);
+            return self.is_planned(guest, host)
+                || (record.should_run() && status == Some(&RunState::Unknown));
+        };
+        let since = self.ledger.blocked.get(&block.key()).map_or(self.now, |told| told.since);
+        let since = self.ledger.host(host).ready.map_or(since, |ready| ready.max(since));
+        let failure = record.failures.get(&AttemptKind::Guest);
+        failure.is_none_or(|failure| failure.until(AttemptKind::Guest) <= self.now)
+            && self.now < since + STARTS_WITHIN
+    }
+
+    fn is_planned(&self, guest: Vmid, host: &HostName) -> bool {
+        let place = Move::Place(guest, host.clone());
+        self.ledger.undertaking(&place).is_some()
+            || self.plan.moves.iter().any(|planned| planned.purpose == place)
+    }
+
+    /// What keeps a guest from `host`, unless its owner has stopped it.
+    fn block_of(&self, guest: Vmid, host: &HostName) -> Option<&Blocked> {
+        self.plan.blocked.iter().find(|block| {
+            (block.guest, block.host.as_ref()) == (Some(guest), Some(host))
+                && block.code != BlockCode::GuestOff
+        })
+    }
+}

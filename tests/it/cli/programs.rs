@@ -1,0 +1,153 @@
+//! `spot up` and `spot drain` with a program, `--all`, and what both wait for and report.
+
+use std::fs;
+use std::os::unix::process::CommandExt;
+
+use serde_json::{Value, json};
+use spot_testkit::running::Running;
+
+use super::Home;
+
+const WORLD: &str = "
+cluster: homelab
+start: 2026-11-23T05:00:00Z
+hosts:
+  - { name: host1, votes: 1, always_on: true }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02' }
+  - { name: host3, votes: 1, mac: 'a8:a1:59:00:00:03', state: off }
+storages: [{ name: nas, shared: true, kind: nfs }]
+guests:
+  - { vmid: 201, kind: vm, name: web, host: host2, disks: [{ storage: nas }] }
+tokens: [{ id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }]
+";
+const POLICY: &str = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+";
+const WAITS: [&str; 4] = ["--", "sh", "-c", "echo RUNS | tr S Z; exec tail -f /dev/null"];
+
+fn host(home: &Home, name: &str) -> Value {
+    home.json(&["status", name, "--json"])["hosts"][0].clone()
+}
+
+/// Starts a command with a program that runs until it gets a signal.
+fn waiting(home: &Home, args: &[&str]) -> Running {
+    let mut job = Running::start(home.command(args).args(WAITS).process_group(0));
+    job.says("RUNZ");
+    job
+}
+
+#[test]
+fn a_program_has_a_lease_of_its_own_and_gets_its_output_signals_and_exit_code() {
+    let home = Home::new();
+    let _service = home.service();
+    let leases = |name| host(&home, name)["leases"].as_array().expect("a list").len();
+    let first = waiting(&home, &["up", "host3"]);
+    assert_eq!(host(&home, "host3")["state"], "awake");
+
+    let (code, out, err) =
+        home.spot(&["up", "--all", "--", "sh", "-c", "echo \"$0\"; exit 7", "$HOME *"]);
+    assert_eq!((code, out.as_str()), (7, "$HOME *\n"), "{err}");
+    assert!(err.contains("host2 is on and ready"), "{err}");
+    assert_eq!((leases("host2"), leases("host3")), (0, 1));
+    first.signal("TERM");
+    assert_eq!((first.ends().0, leases("host3")), (143, 0));
+
+    assert_eq!(home.spot(&["up", "--guest", "router", "--", "./missing"]).0, 127);
+    assert_eq!(home.spot(&["up", "host3", "--for", "1h", "--", "true"]).0, 2);
+    assert_eq!((home.spot(&["up", "--", "host3"]).0, leases("host3")), (0, 1));
+    assert_eq!((home.spot(&["up", "--all"]).0, leases("host2")), (0, 1));
+}
+
+#[test]
+fn no_program_runs_for_a_host_that_does_not_wake_or_whose_vote_is_needed() {
+    let home = Home::of(WORLD, &POLICY.replace("00:03',", "00:99', boot_within: 2m,"));
+    let _service = home.service();
+    for command in [["up", "host3"], ["drain", "host2"]] {
+        let (code, _, err) = home.spot(&[&command[..], &["--", "touch", "ran"]].concat());
+        assert!(code == 1 && !home.path("ran").exists(), "{code}: {err}");
+    }
+    assert_eq!(host(&home, "host3")["leases"], json!([]));
+}
+
+#[test]
+fn a_rolling_drain_refuses_its_own_host_and_stops_at_a_failure_or_ctrl_c() {
+    let home = Home::of(WORLD, POLICY);
+    home.configure(|config| config.replace("here: outside", "here: host1"));
+    let _service = home.service();
+    let drained = || ["host2", "host3"].map(|name| host(&home, name)["emptying"] == true);
+    let (code, _, err) = home.spot(&["drain", "host2", "host1", "--", "true"]);
+    assert!(code == 1 && err.contains("spot itself runs on host1"), "{code}: {err}");
+    assert_eq!(drained(), [false, false]);
+
+    let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "false"]);
+    assert!(code == 1 && err.contains("Stopped at host2: false ended with exit code 1"), "{err}");
+    assert!(err.contains("drain host2 host3 -- false"), "{err}");
+    assert_eq!(drained(), [true, false]);
+
+    let job = waiting(&home, &["drain", "host2", "host3"]);
+    job.signal("INT");
+    let (code, said) = job.ends();
+    assert!(code == 1 && said.contains("host2 stays drained"), "{code}: {said}");
+    assert_eq!(drained(), [true, false]);
+}
+
+#[test]
+#[ignore = "needs curl"]
+fn hosts_with_equal_votes_reboot_one_after_the_other() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+    let config: Value = serde_yaml::from_str(&home.config).expect("YAML");
+    let update = format!(
+        "'{}' --config spot.yaml status --json > $1.json
+curl -fsSk --noproxy '*' -H \"Authorization: PVEAPIToken=root@pam!full=$SPOT_TOKEN\" \
+-d command=reboot {}/api2/json/nodes/$1/status",
+        env!("CARGO_BIN_EXE_spot"),
+        config["hosts"]["host1"]["url"].as_str().expect("an address"),
+    );
+    fs::write(home.path("update"), update).expect("written");
+    let (code, _, err) = home.spot(&["drain", "host3", "host2", "--", "sh", "update", "{host}"]);
+    assert_eq!(code, 0, "{err}");
+    for (at, name) in [(1, "host2"), (2, "host3")] {
+        let before = fs::read_to_string(home.path(&format!("{name}.json"))).expect("it ran");
+        let hosts = serde_json::from_str::<Value>(&before).expect("JSON")["hosts"].take();
+        assert!((0..3).all(|other| hosts[other]["state"] == "awake"), "{hosts:#}");
+        assert_eq!(hosts[at]["guests"], json!([]));
+        let after = host(&home, name);
+        assert!(after["emptying"] == false && after["since"] != hosts[at]["since"], "{after:#}");
+    }
+}
+
+#[test]
+fn a_drain_names_what_remains_on_its_host() {
+    let more = "kind: nfs }, { name: films, shared: true, kind: nfs, served_by: host2 }, { name: tank, kind: zfspool }]
+guests:
+  - { vmid: 100, kind: vm, host: host1, disks: [{ storage: tank }], replicated_to: [host2] }
+  - { vmid: 202, kind: vm, host: host2, state: stopped }
+  - { vmid: 900, kind: vm, host: host2, state: stopped, template: true }";
+    let home = Home::of(&WORLD.replace("kind: nfs }]\nguests:", more), POLICY);
+    let _service = home.service();
+    let (code, out, err) = home.spot(&["drain", "--", "host2"]);
+    for part in ["stopped guest 202", "template 900", "a replication job of", "storage films"] {
+        assert!(code == 0 && out.contains(part), "{part}: {out}{err}");
+    }
+}
+
+#[test]
+fn a_test_wake_and_up_return_only_when_the_guests_of_the_host_run_again() {
+    let more = "guests:
+  - { vmid: 202, kind: ct, name: wiki, host: host2 }
+  - { vmid: 203, kind: vm, name: mail, host: host2, onboot: true, startup: { order: 1, up: 90 } }";
+    let world = WORLD.replace("guests:", more).replace("votes: 1, always", "votes: 3, always");
+    let rule = "guests: [{ match: { vmid: [202, 203] }, prefer: [host2], otherwise: shutdown }]";
+    let home = Home::of(&world, &format!("{POLICY}{rule}"));
+    let _service = home.service();
+    let all = json!([201, 202, 203]);
+    for (command, guests) in [("test-wake", &all), ("down", &json!([])), ("up", &all)] {
+        let (code, out, err) = home.spot(&[command, "host2"]);
+        assert_eq!((code, &host(&home, "host2")["guests"]), (0, guests), "{command}: {out}{err}");
+    }
+}
