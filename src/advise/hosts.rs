@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use spot_backend::Transport;
 use spot_messages::phrase;
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
@@ -47,8 +46,8 @@ pub fn proposed_tier(
 }
 
 /// The hardware addresses that wake `node`, and how they were found.
-pub async fn wake_addresses<T: Transport>(
-    survey: &Survey<T>,
+pub async fn wake_addresses(
+    survey: &Survey,
     to: &HostName,
     node: &SurveyedNode,
     progress: &dyn Fn(&str),
@@ -57,8 +56,8 @@ pub async fn wake_addresses<T: Transport>(
 }
 
 /// The same for a caller that may have the `report` of that host already.
-pub(super) async fn wake_addresses_with_report<T: Transport>(
-    survey: &Survey<T>,
+pub(super) async fn wake_addresses_with_report(
+    survey: &Survey,
     to: &HostName,
     node: &SurveyedNode,
     report: Option<Result<ReportFacts, String>>,
@@ -104,8 +103,8 @@ pub struct ServedStorage {
 
 /// The storages that each node serves. If PVE does not report them there are none here; `doctor`
 /// checks again.
-pub async fn served<T: Transport>(
-    survey: &Survey<T>,
+pub async fn served(
+    survey: &Survey,
     to: &HostName,
     cluster: &SurveyedCluster,
 ) -> BTreeMap<String, Vec<ServedStorage>> {

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use spot_backend::{Clock, Transport, Waker};
+use spot_backend::Clock;
 use spot_messages::phrase;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
 use spot_policy::Policy;
@@ -72,9 +72,9 @@ impl Findings {
 }
 
 /// Reads the cluster. If no host answers, the error is the observation that says why.
-pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
-    backend: &mut PveBackend<T, W, C>,
-    survey: &Survey<S>,
+pub async fn read(
+    backend: &mut PveBackend,
+    survey: &Survey,
     policy: Option<&Policy>,
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
@@ -143,8 +143,8 @@ pub async fn read<T: Transport, W: Waker, C: Clock, S: Transport>(
 
 /// The report of each member of a cluster, which alone shows a QDevice and the host's bridges. One
 /// takes up to 11 s, so all hosts are asked at the same time.
-async fn read_reports<S: Transport>(
-    survey: &Survey<S>,
+async fn read_reports(
+    survey: &Survey,
     seen: &Observation,
     asked: &HostName,
 ) -> BTreeMap<HostName, Result<ReportFacts, String>> {
@@ -162,8 +162,8 @@ async fn read_reports<S: Transport>(
 }
 
 /// Reads two histories at a time. PVE runs three workers, and one is left for the owner's browser.
-async fn read_histories<S: Transport>(
-    survey: &Survey<S>,
+async fn read_histories(
+    survey: &Survey,
     seen: &Observation,
     asked: &HostName,
     progress: &dyn Fn(ReadingStep<'_>),
@@ -182,8 +182,8 @@ async fn read_histories<S: Transport>(
 }
 
 /// If PVE does not report its storages, there are none here.
-async fn remote_storages<S: Transport>(
-    survey: &Survey<S>,
+async fn remote_storages(
+    survey: &Survey,
     asked: &HostName,
     cluster: &SurveyedCluster,
 ) -> Vec<RemoteStorage> {

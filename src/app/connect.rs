@@ -20,7 +20,7 @@ use crate::cli::output;
 use crate::config::Config;
 
 /// The cluster of `spot.yaml`, with its calls counted.
-pub type ConnectedBackend<C> = PveBackend<CountingTransport<TlsTransport>, NetworkWaker, C>;
+pub type ConnectedBackend = PveBackend;
 
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
@@ -96,7 +96,7 @@ pub fn backend<C: Clock>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,
-) -> anyhow::Result<ConnectedBackend<C>> {
+) -> anyhow::Result<ConnectedBackend> {
     Ok(counted_backend(config, policy, clock)?.0)
 }
 
@@ -105,7 +105,7 @@ pub fn counted_backend<C: Clock>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,
-) -> anyhow::Result<(ConnectedBackend<C>, CallCounts)> {
+) -> anyhow::Result<(ConnectedBackend, CallCounts)> {
     let transport = TlsTransport::new(config)
         .map_err(anyhow::Error::msg)
         .context("cannot prepare the connections to the cluster")?;

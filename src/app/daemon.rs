@@ -27,7 +27,7 @@ use jiff::Timestamp;
 use log::ServiceLog;
 use parts::{Links, Parts};
 use reload::{Reloader, RunningConfig};
-use spot_backend::{Backend, Clock, RealClock};
+use spot_backend::{AnyClock, Backend, RealClock};
 use spot_io::address::Address;
 use spot_io::checks::WithChecks;
 use spot_io::hooks::WithHooks;
@@ -60,13 +60,14 @@ pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Resul
             None => {
                 let clock = RealClock::new(config.clock_trusted);
                 clock.ask_state().await;
-                serve(place, config, clock, |_| Ok(()), &log).await
+                serve(place, config, AnyClock::new(clock), |_| Ok(()), &log).await
             }
             Some(clock) => {
                 only_loopback(config)?;
                 let clock =
                     ScaledClock::new(clock.start, clock.speed).map_err(anyhow::Error::msg)?;
-                serve(place, config, clock.vouched(config.clock_trusted), only_loopback, &log).await
+                let clock = AnyClock::new(clock.vouched(config.clock_trusted));
+                serve(place, config, clock, only_loopback, &log).await
             }
         }
     };
@@ -122,10 +123,10 @@ pub fn build_service<S: Backend>(
 }
 
 /// `allowed` judges each `spot.yaml` that is reloaded later.
-async fn serve<C: Clock>(
+async fn serve(
     place: &Path,
     config: &Config,
-    clock: C,
+    clock: AnyClock,
     allowed: fn(&Config) -> anyhow::Result<()>,
     log: &ServiceLog,
 ) -> anyhow::Result<Exit> {

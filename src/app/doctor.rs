@@ -207,7 +207,7 @@ struct DoctorContext<'a> {
     config: &'a Config,
     policy: Option<&'a Policy>,
     seen: Observation,
-    survey: Rc<Survey<TlsTransport>>,
+    survey: Rc<Survey>,
     /// Hosts whose own API answered, with PVE's name of each.
     awake: BTreeMap<HostName, String>,
     reports: BTreeMap<HostName, Result<ReportFacts, String>>,

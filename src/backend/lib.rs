@@ -8,6 +8,7 @@
 //!
 //! **Does not know:** PVE, policies, the gate.
 
+mod boxed;
 pub mod connection_error;
 pub mod link;
 pub mod revision;
@@ -17,6 +18,7 @@ use std::collections::BTreeMap;
 use std::future::Future;
 use std::time::Duration;
 
+pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
 use jiff::Timestamp;
 pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};

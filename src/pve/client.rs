@@ -9,7 +9,7 @@ use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_backend::{Call, Method, Reply, Transport, TransportError};
+use spot_backend::{AnyTransport, Call, Method, Reply, Transport, TransportError};
 use spot_model::request::RequestResult;
 use spot_model::{CpuModel, DeviceLink, HostName, Mac, Memory, rights};
 
@@ -62,8 +62,8 @@ impl ReadError {
 
 /// The API as one token may use it.
 #[derive(Clone, Debug)]
-pub struct Client<T> {
-    transport: T,
+pub struct Client {
+    transport: AnyTransport,
     /// `user@realm!name`, for messages; the transport holds the secret.
     token: String,
     /// `spot.yaml` says that the host is in no cluster.
@@ -72,8 +72,9 @@ pub struct Client<T> {
     pub only_reads: Cell<bool>,
 }
 
-impl<T: Transport> Client<T> {
-    pub fn new(transport: T, token: String) -> Client<T> {
+impl Client {
+    pub fn new(transport: impl Transport, token: String) -> Client {
+        let transport = AnyTransport::new(transport);
         Client { transport, token, standalone: Cell::new(false), only_reads: Cell::new(false) }
     }
 

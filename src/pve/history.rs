@@ -10,7 +10,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Deserialize;
-use spot_backend::Transport;
 use spot_model::{GuestKind, HostName, Vmid, outside_time};
 
 use super::client::{ReadError, STORAGE_LIMIT};
@@ -80,7 +79,7 @@ fn amount(value: &Scalar) -> Option<f64> {
     value.real().filter(|value| value.is_finite() && *value >= 0.0)
 }
 
-impl<T: Transport> Survey<T> {
+impl Survey {
     /// The history of a guest as far back as its steps are short enough, oldest first. It is empty
     /// for a guest that was just created.
     pub async fn history(

@@ -56,7 +56,7 @@ use poll::PollResult;
 pub use probe::{PresentedCertificate, presented_certificate};
 use questions::ApiJob;
 use read_limiter::ReadLimiter;
-use spot_backend::{Backend, Clock, Transport, Waker, WorkGuard};
+use spot_backend::{AnyClock, AnyWaker, Backend, Clock, Transport, Waker, WorkGuard};
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::{
     Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation,
@@ -156,10 +156,10 @@ impl Endpoints {
 }
 
 /// A real cluster, or any other server that speaks PVE's API.
-pub struct PveBackend<T, W, C> {
-    context: Rc<JobContext<T, C>>,
-    waker: W,
-    clock: C,
+pub struct PveBackend {
+    context: Rc<JobContext>,
+    waker: AnyWaker,
+    clock: AnyClock,
     /// The owner's guard; `None` only while the owner waits in here.
     caller_guard: RefCell<Option<WorkGuard>>,
     /// Aborted when the backend is dropped.
@@ -167,16 +167,16 @@ pub struct PveBackend<T, W, C> {
 }
 
 /// State shared by the jobs.
-struct JobContext<T, C> {
-    client: Client<DateRecorder<T, C>>,
+struct JobContext {
+    client: Client,
     dates: HostClocks,
-    clock: C,
+    clock: AnyClock,
     endpoints: RefCell<Rc<Endpoints>>,
     limiter: RefCell<ReadLimiter>,
     cache: RefCell<ResultCache>,
 }
 
-impl<T, C: Clock> JobContext<T, C> {
+impl JobContext {
     /// How hosts are reached now; a policy may change their node names at any turn.
     fn endpoints(&self) -> Rc<Endpoints> {
         self.endpoints.borrow().clone()
@@ -285,8 +285,14 @@ impl ResultCache {
     }
 }
 
-impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
-    pub fn new(transport: T, waker: W, clock: C, endpoints: Endpoints) -> PveBackend<T, W, C> {
+impl PveBackend {
+    pub fn new(
+        transport: impl Transport,
+        waker: impl Waker,
+        clock: impl Clock,
+        endpoints: Endpoints,
+    ) -> PveBackend {
+        let (waker, clock) = (AnyWaker::new(waker), AnyClock::new(clock));
         let transport = DateRecorder::new(transport, clock.clone());
         let context = JobContext {
             dates: transport.dates(),
@@ -308,7 +314,7 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
 
     /// With `standalone`, the one host with an address is in no cluster.
     #[must_use]
-    pub fn standalone(self, standalone: bool) -> PveBackend<T, W, C> {
+    pub fn standalone(self, standalone: bool) -> PveBackend {
         self.context.client.standalone.set(standalone);
         self
     }
@@ -316,7 +322,7 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     /// For a caller that never acts. If the token may not ask whether a VM can migrate, that is
     /// then judged by its configuration, which does not show everything.
     #[must_use]
-    pub fn only_reading(self) -> PveBackend<T, W, C> {
+    pub fn only_reading(self) -> PveBackend {
         self.context.client.only_reads.set(true);
         self
     }
@@ -558,7 +564,7 @@ fn after_look(question: &Question, blind: bool) -> bool {
     }
 }
 
-impl<T: Transport, W: Waker, C: Clock> Backend for PveBackend<T, W, C> {
+impl Backend for PveBackend {
     fn now(&self) -> Moment {
         self.clock.now()
     }

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_backend::{Clock, Transport};
+use spot_backend::Clock;
 use spot_model::{
     Answer, CLOCK_SKEW, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment,
     Observation, ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, ObservedTask,
@@ -46,10 +46,7 @@ pub struct PollResult {
 }
 
 /// Asks the first host that answers; `began` is when the look was asked for.
-pub async fn look<T: Transport, C: Clock>(
-    asking: &mut ApiJob<'_, T, C>,
-    began: Moment,
-) -> PollResult {
+pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
     let mut look = PollResult::blank(began);
     let context = asking.context();
     let client = &context.client;

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::time::Duration;
 
-use spot_backend::{Clock, Transport, WorkGuard};
+use spot_backend::{Clock, WorkGuard};
 use spot_model::{
     Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HaPlacement, HaStatus, HookScript,
     HostName, LiveGuest, Membership, Moment, ObservedCeph, ObservedEquipment, ObservedReplication,
@@ -35,8 +35,8 @@ const CLOCK_SLACK: Duration = Duration::from_secs(60);
 
 /// API access for one background job. It holds the job's [`WorkGuard`], so that a simulated clock
 /// does not jump while the job runs, and it respects the limit on concurrent reads per host.
-pub struct ApiJob<'a, T, C> {
-    context: &'a JobContext<T, C>,
+pub struct ApiJob<'a> {
+    context: &'a JobContext,
     working: Option<WorkGuard>,
     /// Hosts whose last failure was transient, so that a retry may succeed.
     unreached: BTreeSet<HostName>,
@@ -109,12 +109,12 @@ pub fn name(question: &Question) -> String {
     }
 }
 
-impl<'a, T: Transport, C: Clock> ApiJob<'a, T, C> {
-    pub fn new(context: &'a JobContext<T, C>, working: WorkGuard) -> ApiJob<'a, T, C> {
+impl<'a> ApiJob<'a> {
+    pub fn new(context: &'a JobContext, working: WorkGuard) -> ApiJob<'a> {
         ApiJob { context, working: Some(working), unreached: BTreeSet::new() }
     }
 
-    pub fn context(&self) -> &'a JobContext<T, C> {
+    pub fn context(&self) -> &'a JobContext {
         self.context
     }
 

@@ -16,8 +16,8 @@ use super::wire::{self, Scalar};
 use super::{Fingerprint, evidence};
 
 /// The API calls of `spot init` and `spot doctor`.
-pub struct Survey<T> {
-    pub(crate) client: Client<T>,
+pub struct Survey {
+    pub(crate) client: Client,
 }
 
 /// One node as the queried host lists it.
@@ -91,8 +91,8 @@ pub struct SurveyedJob {
 
 type SurveyResult<R> = Result<R, String>;
 
-impl<T: Transport> Survey<T> {
-    pub fn new(transport: T, token: String) -> Survey<T> {
+impl Survey {
+    pub fn new(transport: impl Transport, token: String) -> Survey {
         Survey { client: Client::new(transport, token) }
     }
 

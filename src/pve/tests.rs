@@ -71,7 +71,7 @@ fn body(bytes: Vec<u8>) -> Result<Reply, TransportError> {
 struct Fixture {
     clock: LeapClock,
     transport: Recorded,
-    backend: PveBackend<Recorded, Mute, LeapClock>,
+    backend: PveBackend,
 }
 
 const HOSTS: [(&str, &str); 3] = [("host1", "pve1"), ("host2", "pve2"), ("host3", "pve3")];

@@ -8,13 +8,13 @@
 
 use std::collections::BTreeSet;
 
-use spot_backend::{Clock, Transport, Waker};
+use spot_backend::{Clock, Waker};
 use spot_model::request::RequestResult;
 use spot_model::{HostName, Mac, WolTarget};
 
 use super::{JobContext, PveBackend};
 
-impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
+impl PveBackend {
     /// Sends one round of packets to `host`.
     pub(super) async fn wake(&self, host: &HostName, targets: &[WolTarget]) -> RequestResult {
         let (mut packets, mut via, mut failures) = match self.waker.send_wake_packets(targets).await
@@ -42,7 +42,7 @@ impl<T: Transport, W: Waker, C: Clock> PveBackend<T, W, C> {
     }
 }
 
-impl<T: Transport, C: Clock> JobContext<T, C> {
+impl JobContext {
     /// Asks `relay` to send PVE's packet to `host`.
     async fn wake_by_relay(
         &self,

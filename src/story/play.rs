@@ -12,7 +12,7 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{Backend, Call, Clock, Reply, Transport, TransportError};
+use spot_backend::{AnyBackend, Backend, Call, Clock, Reply, Transport, TransportError};
 use spot_io::machines::WithMachines;
 use spot_messages::ReasonCode;
 use spot_model::door::Caller;
@@ -305,7 +305,8 @@ impl ScenarioRun {
         hooks: &Rc<K>,
         store: JournalStore,
     ) -> Option<(Duration, JournalStore)> {
-        let mut service = Service::new(stage.backend(hooks), store, self.settings.clone());
+        let mut service =
+            Service::new(AnyBackend::new(stage.backend(hooks)), store, self.settings.clone());
         service.set_doors(&self.doors);
         self.use_watch.service_starts();
         let readings = service.signals();
@@ -566,7 +567,7 @@ impl Simulation {
 
 /// The service's access to the simulated cluster, observed by the hooks.
 struct ObservedSite<K> {
-    live: WithMachines<PveBackend<ObservedTransport<K>, MemoryWaker, LeapClock>, MemoryLink>,
+    live: WithMachines<PveBackend, MemoryLink>,
     hooks: Rc<K>,
     world: SharedWorld,
     host_hooks: Rc<RefCell<PlayedHooks>>,

@@ -30,7 +30,7 @@ use spot_story::block_on_local;
 const TURNS: u32 = 30;
 const FIRST: u32 = 5;
 
-type Over = PveBackend<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>;
+type Over = PveBackend;
 
 /// The most hosts of a cluster, at which growth with the guests is measured.
 const MOST_HOSTS: usize = 32;

@@ -472,7 +472,7 @@ impl Living {
         serving: &RunningServer,
         clock: ScaledClock,
         journal: &Path,
-    ) -> Service<PveBackend<TlsTransport, NetworkWaker, ScaledClock>> {
+    ) -> Service<PveBackend> {
         let (token, secret) = serving.token.clone();
         let mut addresses = BTreeMap::new();
         let mut hosts = BTreeMap::new();

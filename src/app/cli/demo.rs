@@ -23,7 +23,7 @@ use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp};
 use narrator::{EventPrinter, Narrator};
-use spot_backend::{Backend, Clock, WorkGuard};
+use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
 use spot_io::wol::NetworkWaker;
 use spot_messages::{list, phrase};
 use spot_model::{Here, HostName, Mode, Tier};
@@ -140,7 +140,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         here: cast.here.clone(),
         price: Some(page::price()),
     };
-    let service = Service::new(backend, store, settings);
+    let service = Service::new(AnyBackend::new(backend), store, settings);
 
     let console = Console::stdout(start).in_zone(cast.zone.clone());
     let broken = Arc::new(Notify::new());
@@ -340,7 +340,7 @@ fn backend(
     policy: &Policy,
     serving: &RunningServer,
     clock: LeapClock,
-) -> anyhow::Result<PveBackend<TlsTransport, NetworkWaker, LeapClock>> {
+) -> anyhow::Result<PveBackend> {
     let (token, secret) = serving.token.clone();
     let mut addresses = BTreeMap::new();
     let mut hosts = BTreeMap::new();

@@ -29,7 +29,7 @@ use crate::local_machine;
 /// How often new hosts are asked for the name of their cluster.
 const OBSERVATIONS: usize = 3;
 
-type LiveBackend<C> = Equipped<ConnectedBackend<C>>;
+type LiveBackend = Equipped<ConnectedBackend>;
 
 /// The settings with which the service runs, and the file that they came from.
 #[derive(Clone)]
@@ -87,7 +87,7 @@ impl RunningConfig {
 pub struct Reloader<C> {
     pub running: RunningConfig,
     pub parts: Parts<C>,
-    pub service: ReloadSender<LiveBackend<C>>,
+    pub service: ReloadSender<LiveBackend>,
     /// Refuses settings that conflict with the command line.
     pub allowed: fn(&Config) -> anyhow::Result<()>,
 }
@@ -200,7 +200,7 @@ impl<C: Clock> Reloader<C> {
             price_signal: next.price_signal.clone(),
             new_ways: old.beside.ways != next.beside.ways,
             new_source: old.policies != next.policies,
-            backend: Box::new(move |backend: &mut LiveBackend<C>| {
+            backend: Box::new(move |backend: &mut LiveBackend| {
                 let hooks = backend.reconfigure(config.checks.clone(), config.host_names());
                 let machines = hooks.reconfigure(config.host_hooks.clone(), config.host_names());
                 let present = machines.reconfigure(config.beside, link);
@@ -225,7 +225,7 @@ impl<C: Clock> Reloader<C> {
         &self,
         old: &Config,
         next: &Config,
-    ) -> anyhow::Result<Option<(ConnectedBackend<C>, CallCounts)>> {
+    ) -> anyhow::Result<Option<(ConnectedBackend, CallCounts)>> {
         if (&old.hosts, &old.access, &old.wake_only, &old.here)
             == (&next.hosts, &next.access, &next.wake_only, &next.here)
         {

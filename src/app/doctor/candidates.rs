@@ -10,11 +10,7 @@ const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
 
 /// A sentence and the lines to paste for each server, as `host` knows them. `known` are the
 /// addresses and names of hosts and machines.
-pub async fn offers(
-    survey: &Survey<TlsTransport>,
-    host: &HostName,
-    known: &[String],
-) -> Vec<(String, String)> {
+pub async fn offers(survey: &Survey, host: &HostName, known: &[String]) -> Vec<(String, String)> {
     let servers = survey.servers(host).await.unwrap_or_default();
     let local = |server: &str| ["localhost", "127.0.0.1", "::1"].contains(&server);
     let strange =

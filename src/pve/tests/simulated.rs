@@ -12,7 +12,7 @@ use super::alone;
 use crate::{Endpoint, Endpoints, PveBackend};
 
 struct Home {
-    backend: PveBackend<MemoryTransport<LeapClock>, MemoryWaker, LeapClock>,
+    backend: PveBackend,
     world: SharedWorld,
 }
 

@@ -96,7 +96,7 @@ impl SimClock for Still {
 
 /// The service's access to the simulated cluster, with checks.
 struct Door {
-    live: PveBackend<MemoryTransport<Still>, MemoryWaker, Still>,
+    live: PveBackend,
     watch: Rc<Watch>,
     left: Rc<RefCell<Vec<Request>>>,
 }

@@ -36,7 +36,7 @@ pub(super) struct DiscoveredCluster {
     pub alone: bool,
     first: HostName,
     access: Access,
-    survey: Survey<TlsTransport>,
+    survey: Survey,
 }
 
 /// Where `spot` runs.
@@ -307,7 +307,7 @@ fn first_host(
     pin: Fingerprint,
     token: &str,
     secret: &Secret,
-) -> anyhow::Result<(HostName, Access, Survey<TlsTransport>)> {
+) -> anyhow::Result<(HostName, Access, Survey)> {
     let first = HostName::from("this host");
     let door = ApiAddress { url: url.to_owned(), trust: Trust::Pins(vec![pin]) };
     let access = Access {
