@@ -31,6 +31,7 @@ mod poll;
 mod probe;
 mod questions;
 mod read_limiter;
+mod requests;
 mod survey;
 pub mod tasks;
 pub mod tls;
@@ -415,6 +416,16 @@ impl PveBackend {
             .spawn_local(async move { ApiJob::new(&context, working).watch(task).await });
     }
 
+    /// Sends a call, and follows the task that it starts.
+    async fn post(&self, call: requests::ApiCall) -> RequestResult {
+        let entry = self.context.entry_host(&call.host);
+        let result = self.context.client.post(&entry, call.path, call.form).await;
+        if let RequestResult::Accepted { task: Some(upid) } = &result {
+            self.watch(upid);
+        }
+        result
+    }
+
     /// Whether a request is a live migration between two hosts that can both hand over the
     /// firewall's state of connections. PVE's web UI decides the same way, and PVE 8 rejects the
     /// parameter.
@@ -685,17 +696,10 @@ impl Backend for PveBackend {
             | Request::ResumeGuest { .. }
             | Request::StartGuest { .. }
             | Request::PowerOff { .. } => match self.context.endpoints().api_call(request) {
-                Ok((about, path, mut params)) => {
-                    if self.keeps_connections(request).await {
-                        params.push(("with-conntrack-state".into(), "1".into()));
-                    }
-                    let to = self.context.entry_host(&about);
-                    let answered = self.context.client.post(&to, path, params).await;
-                    if let RequestResult::Accepted { task: Some(upid) } = &answered {
-                        self.watch(upid);
-                    }
-                    answered
+                Ok(call) if self.keeps_connections(request).await => {
+                    self.post(call.with("with-conntrack-state", 1)).await
                 }
+                Ok(call) => self.post(call).await,
                 Err(sentence) => RequestResult::Refused { sentence },
             },
         }
@@ -734,98 +738,6 @@ impl<C: Clock> Drop for Wait<'_, C> {
     /// Takes the guard before the sleep is dropped; otherwise time could jump in between.
     fn drop(&mut self) {
         self.caller_guard.borrow_mut().get_or_insert_with(|| self.clock.working());
-    }
-}
-
-type ApiCall = (HostName, String, Vec<(String, String)>);
-
-impl Endpoints {
-    /// A request as PVE's API expects it: the host it concerns, the path, the form.
-    fn api_call(&self, request: &Request) -> Result<ApiCall, String> {
-        let form = |pairs: &[(&str, &str)]| {
-            pairs.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect::<Vec<_>>()
-        };
-        let path_of = |host: &HostName, kind: GuestKind, guest: Vmid, verb: &str| {
-            let kind = api_name(kind);
-            Ok::<_, String>(format!("/nodes/{}/{kind}/{guest}/{verb}", self.plain_node(host)?))
-        };
-        match request {
-            Request::Wake { host, .. } => Err(format!("packets to {host} are no call of the API")),
-            Request::Migrate {
-                guest,
-                kind,
-                from,
-                to,
-                how,
-                local_disks,
-                bandwidth,
-                timeout_seconds,
-            } => {
-                let mut params = form(&[("target", self.plain_node(to)?)]);
-                match (kind, how) {
-                    (GuestKind::Vm, Migration::Live) => {
-                        params.extend(form(&[("online", "1")]));
-                        if *local_disks {
-                            params.extend(form(&[("with-local-disks", "1")]));
-                        }
-                    }
-                    (GuestKind::Ct, Migration::Restart) => {
-                        params.extend(form(&[("restart", "1")]));
-                        if let Some(seconds) = timeout_seconds {
-                            params.extend(form(&[("timeout", &seconds.to_string())]));
-                        }
-                    }
-                    (GuestKind::Vm | GuestKind::Ct, Migration::Offline) => {}
-                    (GuestKind::Ct, Migration::Live) => {
-                        return Err(format!("container {guest} cannot migrate live in PVE"));
-                    }
-                    (GuestKind::Vm, Migration::Restart) => {
-                        return Err(format!("PVE has no migration by restart for vm {guest}"));
-                    }
-                }
-                if let Some(bytes) = bandwidth {
-                    // PVE counts in KiB, and 0 would mean no limit.
-                    params.extend(form(&[("bwlimit", &(bytes / 1024).max(1).to_string())]));
-                }
-                Ok((from.clone(), path_of(from, *kind, *guest, "migrate")?, params))
-            }
-            Request::Hibernate { guest, host } => {
-                let path = path_of(host, GuestKind::Vm, *guest, "status/suspend")?;
-                Ok((host.clone(), path, form(&[("todisk", "1")])))
-            }
-            Request::ShutDownGuest { guest, kind, host, timeout_seconds } => {
-                let path = path_of(host, *kind, *guest, "status/shutdown")?;
-                Ok((host.clone(), path, form(&[("timeout", &timeout_seconds.to_string())])))
-            }
-            Request::StartGuest { guest, kind, host } => {
-                Ok((host.clone(), path_of(host, *kind, *guest, "status/start")?, Vec::new()))
-            }
-            Request::ResumeGuest { guest, host } => {
-                let path = path_of(host, GuestKind::Vm, *guest, "status/resume")?;
-                Ok((host.clone(), path, Vec::new()))
-            }
-            Request::PowerOff { host } => {
-                if !self.has_url(host) {
-                    return Err(format!(
-                        "spot.yaml names no address for {host}, and a power-off is asked only of the \
-                         host itself; add its URL under `hosts`"
-                    ));
-                }
-                let path = format!("/nodes/{}/status", self.plain_node(host)?);
-                Ok((host.clone(), path, form(&[("command", "shutdown")])))
-            }
-        }
-    }
-
-    /// The node name, checked for use in a path. PVE resolves `localhost` to the node that is
-    /// asked, and characters that PVE does not allow in names could change the path.
-    fn plain_node<'a>(&'a self, host: &'a HostName) -> Result<&'a str, String> {
-        let node = self.node(host);
-        let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
-        if node.is_empty() || !node.bytes().all(plain) || node.eq_ignore_ascii_case("localhost") {
-            return Err(format!("`{node}` is no node's name that spot will send requests to"));
-        }
-        Ok(node)
     }
 }
 
