@@ -88,8 +88,7 @@ fn spellings(text: &str) -> Vec<String> {
 
 /// Undoes percent-encoding, and nothing else.
 fn decoded(text: &str) -> String {
-    let one_field = text.replace('+', "%2B").replace('&', "%26").replace('=', "%3D");
-    url::form_urlencoded::parse(one_field.as_bytes()).map(|(text, _)| text).collect()
+    percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 #[cfg(test)]

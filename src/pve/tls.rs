@@ -21,6 +21,7 @@ use http::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, DATE, HeaderValue, TRANSFER_ENCODING,
 };
 use jiff::fmt::rfc2822;
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 pub(super) use public::public_name;
 use public::{NotPublic, PublicAuthorities};
 use rustls::client::WebPkiServerVerifier;
@@ -534,26 +535,18 @@ fn chain(error: &reqwest::Error) -> String {
     }
 }
 
-/// Percent-encodes characters with a meaning in URLs, so that a UPID's `!` and `@` stay intact.
-fn encoded(text: &str, also_plain: &[u8]) -> String {
-    let mut url = String::with_capacity(text.len());
-    for byte in text.bytes() {
-        if byte.is_ascii_alphanumeric() || b"-_.~".contains(&byte) || also_plain.contains(&byte) {
-            url.push(byte as char);
-        } else {
-            url.push_str(&format!("%{byte:02X}"));
-        }
-    }
-    url
-}
+/// The characters with a meaning in URLs are escaped, so that a UPID's `!` and `@` stay intact.
+const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.').remove(b'~');
+const ESCAPED_IN_PATHS: &AsciiSet = &ESCAPED.remove(b'/').remove(b':');
 
 fn encoded_path(path: &str) -> String {
-    encoded(path, b"/:")
+    utf8_percent_encode(path, ESCAPED_IN_PATHS).to_string()
 }
 
 fn encoded_params(params: &[(String, String)]) -> String {
-    let pair =
-        |(key, value): &(String, String)| format!("{}={}", encoded(key, b""), encoded(value, b""));
+    let pair = |(key, value): &(String, String)| {
+        format!("{}={}", utf8_percent_encode(key, ESCAPED), utf8_percent_encode(value, ESCAPED))
+    };
     params.iter().map(pair).collect::<Vec<_>>().join("&")
 }
 

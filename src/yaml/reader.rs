@@ -516,32 +516,11 @@ pub fn nearest<'a>(word: &str, names: impl Iterator<Item = &'a str>) -> Option<&
     let names = names.filter(|name| name.chars().count() <= LONGEST && !another(name));
     let near = names.map(|name| {
         let limit = (name.chars().count().min(lower.chars().count()) / 3).max(1);
-        (distance(&lower, &name.to_lowercase()), limit, name)
+        (strsim::osa_distance(&lower, &name.to_lowercase()), limit, name)
     });
     near.filter(|(distance, limit, _)| distance <= limit)
         .min_by_key(|(distance, _, _)| *distance)
         .map(|(_, _, name)| name)
-}
-
-/// The edit distance: letters omitted, inserted or replaced, or neighbours swapped.
-fn distance(one: &str, other: &str) -> usize {
-    let (one, other): (Vec<char>, Vec<char>) = (one.chars().collect(), other.chars().collect());
-    let mut before: Vec<usize> = vec![];
-    let mut last: Vec<usize> = (0..=other.len()).collect();
-    for i in 1..=one.len() {
-        let mut row = vec![i; other.len() + 1];
-        for j in 1..=other.len() {
-            let changed = usize::from(one[i - 1] != other[j - 1]);
-            row[j] = (last[j] + 1).min(row[j - 1] + 1).min(last[j - 1] + changed);
-            let swapped =
-                i > 1 && j > 1 && one[i - 1] == other[j - 2] && one[i - 2] == other[j - 1];
-            if swapped {
-                row[j] = row[j].min(before[j - 2] + 1);
-            }
-        }
-        before = std::mem::replace(&mut last, row);
-    }
-    last[other.len()]
 }
 
 #[cfg(test)]

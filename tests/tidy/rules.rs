@@ -30,7 +30,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("planner", &["jiff", "serde", "serde_json", "spot-messages", "spot-model", "spot-policy"]),
     ("model", &["jiff", "serde", "spot-messages", "spot-yaml", "thiserror"]),
     ("messages", &["serde"]),
-    ("yaml", &["jiff", "saphyr-parser"]),
+    ("yaml", &["jiff", "saphyr-parser", "strsim"]),
     (
         "policy",
         &[

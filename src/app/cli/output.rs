@@ -11,6 +11,7 @@ use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use serde::Serialize;
 use spot_model::Vmid;
+use unicode_width::UnicodeWidthChar;
 
 /// The time zone of the policies, once they are read; the machine of `spot` is often in UTC.
 static ZONE: OnceLock<TimeZone> = OnceLock::new();
@@ -252,7 +253,7 @@ pub fn display_width(text: &str) -> usize {
     for c in text.chars() {
         match (escape, c) {
             (false, '\x1b') => escape = true,
-            (false, _) => places += 1,
+            (false, _) => places += c.width().unwrap_or(0),
             (true, 'm') => escape = false,
             (true, _) => {}
         }

@@ -642,7 +642,8 @@ mod tests {
     }
 
     #[test]
-    fn colour_codes_do_not_count_towards_the_width() {
+    fn the_width_counts_columns_and_no_colour_codes() {
+        assert_eq!(crate::cli::output::display_width("映画 cafe\u{301}"), 9);
         let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         assert_eq!(styled(&console, Style::Yellow, "! one\n  two").lines().count(), 2);
         assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);

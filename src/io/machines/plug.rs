@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use percent_encoding::{NON_ALPHANUMERIC, utf8_percent_encode};
 use serde_json::Value;
 use spot_backend::TransportError;
 use spot_backend::link::{MachineLink, WebCall};
@@ -96,7 +97,7 @@ impl SmartPlug {
             (PlugFirmware::Tasmota, false) => {
                 // `Delay` counts tenths of a second.
                 let steps = format!("Power{outlet} Off;Delay {};Power{outlet} On", seconds * 10);
-                format!("/cm?cmnd=Backlog%20{}", steps.replace(' ', "%20").replace(';', "%3B"))
+                format!("/cm?cmnd=Backlog%20{}", utf8_percent_encode(&steps, NON_ALPHANUMERIC))
             }
         };
         web::request(link, self.call(name, &path)).await

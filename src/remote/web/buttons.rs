@@ -1,5 +1,6 @@
 //! The buttons of a host: their names and addresses, and the commands that they stand for.
 
+use percent_encoding::{AsciiSet, NON_ALPHANUMERIC, utf8_percent_encode};
 use spot_messages::{SuggestedCommand, Verb, advice};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
@@ -151,11 +152,6 @@ pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(S
 
 /// Percent-encodes `text` for a URL.
 pub(super) fn encoded(text: &str) -> String {
-    let one = |byte: u8| match byte {
-        b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' => {
-            char::from(byte).to_string()
-        }
-        _ => format!("%{byte:02X}"),
-    };
-    text.bytes().map(one).collect()
+    const ESCAPED: &AsciiSet = &NON_ALPHANUMERIC.remove(b'-').remove(b'_').remove(b'.');
+    utf8_percent_encode(text, ESCAPED).to_string()
 }

@@ -228,7 +228,7 @@ fn guest_kind(word: &str) -> GuestKind {
 
 /// Decodes `%21` and similar escapes in a UPID.
 fn unescaped(text: &str) -> String {
-    text.replace("%3A", ":").replace("%3a", ":").replace("%40", "@").replace("%21", "!")
+    percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 /// Forwards, checks the parameters, then executes: PVE's order.

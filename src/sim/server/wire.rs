@@ -72,25 +72,8 @@ fn pairs(text: &str) -> Vec<(String, String)> {
 
 /// Decodes percent escapes, and in forms `+` as a blank; invalid escapes stay as they are.
 fn unescaped(text: &str, plus_is_blank: bool) -> String {
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut rest = text.as_bytes();
-    while let [first, tail @ ..] = rest {
-        rest = tail;
-        match first {
-            b'+' if plus_is_blank => bytes.push(b' '),
-            b'%' => match tail {
-                [high, low, tail @ ..] if high.is_ascii_hexdigit() && low.is_ascii_hexdigit() => {
-                    let pair = [*high, *low];
-                    let hex = std::str::from_utf8(&pair).expect("two ASCII digits");
-                    bytes.push(u8::from_str_radix(hex, 16).expect("two hexadecimal digits"));
-                    rest = tail;
-                }
-                _ => bytes.push(b'%'),
-            },
-            other => bytes.push(*other),
-        }
-    }
-    String::from_utf8_lossy(&bytes).into_owned()
+    let text = if plus_is_blank { &text.replace('+', " ") } else { text };
+    percent_encoding::percent_decode_str(text).decode_utf8_lossy().into_owned()
 }
 
 pub(super) fn refused(HttpRefusal(status, text): HttpRefusal) -> Response<Full<Bytes>> {
