@@ -6,7 +6,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
-use spot_backend::Clock;
 use spot_messages::phrase;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
 use spot_policy::Policy;

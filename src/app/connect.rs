@@ -19,9 +19,6 @@ use spot_service::journal::Journal;
 use crate::cli::output;
 use crate::config::Config;
 
-/// The cluster of `spot.yaml`, with its calls counted.
-pub type ConnectedBackend = PveBackend;
-
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
 
@@ -96,7 +93,7 @@ pub fn backend<C: Clock>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,
-) -> anyhow::Result<ConnectedBackend> {
+) -> anyhow::Result<PveBackend> {
     Ok(counted_backend(config, policy, clock)?.0)
 }
 
@@ -105,7 +102,7 @@ pub fn counted_backend<C: Clock>(
     config: &Config,
     policy: Option<&Policy>,
     clock: C,
-) -> anyhow::Result<(ConnectedBackend, CallCounts)> {
+) -> anyhow::Result<(PveBackend, CallCounts)> {
     let transport = TlsTransport::new(config)
         .map_err(anyhow::Error::msg)
         .context("cannot prepare the connections to the cluster")?;

@@ -61,7 +61,7 @@ impl ReadError {
 }
 
 /// The API as one token may use it.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Client {
     transport: AnyTransport,
     /// `user@realm!name`, for messages; the transport holds the secret.

@@ -61,7 +61,7 @@ use spot_backend::{AnyClock, AnyWaker, Backend, Clock, Transport, Waker, WorkGua
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::{
     Answer, Answers, CowArc, Gap, GuestKind, Guests, HostName, Moment, Observation,
-    ObservedEquipment, Question, StampedAnswer, Vmid,
+    ObservedEquipment, Question, StampedAnswer,
 };
 pub use survey::{
     HaOptions, ReportFacts, Survey, SurveyedCluster, SurveyedJob, SurveyedNode, WakeProperty,

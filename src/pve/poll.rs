@@ -7,7 +7,6 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_backend::Clock;
 use spot_model::{
     Answer, CLOCK_SKEW, CowArc, Gap, GuestKind, Guests, HostName, LiveGuest, Memory, Moment,
     Observation, ObservationPart, ObservedGuest, ObservedHost, ObservedStorage, ObservedTask,

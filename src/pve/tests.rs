@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use spot_backend::{Call, Method, Reply, TransportError};
-use spot_model::{Answer, ClockState, ReportedStatus, RunState, WolTarget};
+use spot_model::{Answer, ClockState, ReportedStatus, RunState, Vmid, WolTarget};
 #[cfg(test)]
 use spot_sim::{LeapClock, SimClock};
 
@@ -639,7 +639,7 @@ fn requests_use_the_parameters_of_pve() {
         timeout_seconds: (how == Migration::Restart).then_some(600),
     };
     let api_call = |request: &Request| match ends.api_call(request) {
-        Ok((to, path, params)) => {
+        Ok(crate::requests::ApiCall { host: to, path, form: params }) => {
             let form: Vec<String> = params.iter().map(|(k, v)| format!("{k}={v}")).collect();
             format!("{to} {path} {}", form.join("&"))
         }

@@ -14,6 +14,7 @@ use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
 use spot_pve::CallCounts;
+use spot_pve::PveBackend;
 use spot_remote::control::{Upkeep, UpkeepRequest};
 use spot_service::{Reload, ReloadSender, ServiceSettings};
 use tokio::sync::{Notify, mpsc};
@@ -23,13 +24,13 @@ use super::{Equipped, NAMELESS, trials};
 use crate::cli::{hints, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
-use crate::connect::{self, ConnectedBackend};
+use crate::connect;
 use crate::local_machine;
 
 /// How often new hosts are asked for the name of their cluster.
 const OBSERVATIONS: usize = 3;
 
-type LiveBackend = Equipped<ConnectedBackend>;
+type LiveBackend = Equipped<PveBackend>;
 
 /// The settings with which the service runs, and the file that they came from.
 #[derive(Clone)]
@@ -225,7 +226,7 @@ impl<C: Clock> Reloader<C> {
         &self,
         old: &Config,
         next: &Config,
-    ) -> anyhow::Result<Option<(ConnectedBackend, CallCounts)>> {
+    ) -> anyhow::Result<Option<(PveBackend, CallCounts)>> {
         if (&old.hosts, &old.access, &old.wake_only, &old.here)
             == (&next.hosts, &next.access, &next.wake_only, &next.here)
         {

@@ -3,7 +3,7 @@
 
 use spot_messages::{advice, list};
 use spot_model::HostName;
-use spot_pve::{Survey, TlsTransport};
+use spot_pve::Survey;
 
 /// The types of storage that a machine can serve, and the port at which it does.
 const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
