@@ -1,0 +1,133 @@
+//! Which guests may be stopped, hibernated, restarted and started.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_model::{Observation, ObservedGuest, Vmid};
+use spot_planner::ledger::{GuestState, LeaseOrigin, Ledger};
+use spot_planner::reasons::dependencies::Dependencies;
+use spot_policy::{GuestRule, GuestTraits, OrElse, Otherwise, Policy};
+
+#[derive(Default)]
+pub(super) struct GuestBounds {
+    pub may_stop: BTreeSet<Vmid>,
+    pub may_hibernate: BTreeSet<Vmid>,
+    pub may_restart: BTreeSet<Vmid>,
+    /// Apart from those that a command has asked for.
+    pub may_start: BTreeSet<Vmid>,
+}
+
+pub(super) fn guest_bounds(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    dependencies: &Dependencies,
+    now: Timestamp,
+) -> GuestBounds {
+    let mut bounds = GuestBounds::default();
+    for (vmid, rule) in ruled(policy, seen, ledger) {
+        let has_hours = !rule.run.is_empty();
+        let within_its_hours = has_hours && rule.window_at(now).0.is_some();
+        if stops(rule) || (has_hours && !within_its_hours) {
+            bounds.may_stop.insert(vmid);
+        }
+        if hibernates(rule) {
+            bounds.may_hibernate.insert(vmid);
+        }
+        if rule.restart {
+            bounds.may_restart.insert(vmid);
+        }
+        if within_its_hours || (rule.preemptible && !has_ended_since_boot(vmid, ledger)) {
+            bounds.may_start.insert(vmid);
+        }
+    }
+    bounds.may_stop.extend(rested(policy, seen, ledger, false));
+
+    let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
+    bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
+    let leases = ledger.hosts.values().flat_map(|record| &record.leases);
+    let at_doors = leases.filter(|lease| lease.origin == LeaseOrigin::Door);
+    bounds.may_start.extend(at_doors.filter_map(|lease| lease.guest));
+    bounds
+        .may_start
+        .extend(dependencies.all_needed().filter(|vmid| !was_stopped_by_others(*vmid, ledger)));
+    bounds
+}
+
+fn was_stopped_by_others(guest: Vmid, ledger: &Ledger) -> bool {
+    ledger.guest(guest).last.as_ref().is_some_and(|last| last.what == GuestState::Off)
+}
+
+/// Whether it has ended by itself since its host came up.
+fn has_ended_since_boot(guest: Vmid, ledger: &Ledger) -> bool {
+    ledger.since_boot(guest).is_some_and(|last| last.what == GuestState::Off)
+}
+
+/// The guests for which a `rest_when` holds; with `over_leases`, only one that suspends leases.
+pub(super) fn rested(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    over_leases: bool,
+) -> Vec<Vmid> {
+    let rested = seen.guests.iter().filter(|(vmid, guest)| {
+        let mut rests = policy.guest_rest_conditions(GuestTraits::of(**vmid, guest, || None));
+        rests.any(|(_, rest)| {
+            rest.over_leases >= over_leases && ledger.conditions.counting(&rest.is).is_some()
+        })
+    });
+    rested.map(|(vmid, _)| *vmid).collect()
+}
+
+/// Whether PVE shows the pool of every guest to the API token.
+fn shows_pools(seen: &Observation) -> bool {
+    match seen.permissions() {
+        Some(rights) => {
+            let mut deeper = rights.by_path.keys().filter(|path| path.starts_with("/pool"));
+            rights.allow("/pool/any", "Pool.Audit")
+                && deeper.all(|path| rights.allow(path, "Pool.Audit"))
+        }
+        // If the token's rights could not be read, any guest shown in a pool proves it.
+        None => seen.guests.values().any(|guest| guest.pool.is_some()),
+    }
+}
+
+/// The rule of each guest, if it is certain which one applies.
+fn ruled<'a>(
+    policy: &'a Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> Vec<(Vmid, &'a GuestRule)> {
+    let by_name = policy.guest_rules().iter().any(|rule| rule.matches.name.is_some());
+    let by_pool = policy.guest_rules().iter().any(|rule| rule.matches.pool.is_some());
+    let pools_told = !by_pool || shows_pools(seen);
+    let matcher = policy.matcher();
+    let ruled = |(vmid, guest): (&Vmid, &ObservedGuest)| {
+        let known = || ledger.guest(*vmid).name.as_deref();
+        let traits = GuestTraits::of(*vmid, guest, known);
+        // A guest whose name or pool is unknown might match another rule, so none applies.
+        if traits.name.is_none() && by_name || guest.pool.is_none() && !pools_told {
+            return None;
+        }
+        Some((*vmid, matcher.rule(&traits)?))
+    };
+    seen.guests.iter().filter_map(ruled).collect()
+}
+
+/// Whether the rule allows a shutdown if the guest cannot migrate.
+fn stops(rule: &GuestRule) -> bool {
+    match rule.otherwise {
+        Otherwise::ShutDown | Otherwise::Hibernate { or: OrElse::ShutDown } => true,
+        Otherwise::Hibernate { or: OrElse::Migrate | OrElse::KeepAwake }
+        | Otherwise::Migrate
+        | Otherwise::KeepAwake => false,
+    }
+}
+
+/// Whether the rule allows hibernation if the guest cannot migrate.
+fn hibernates(rule: &GuestRule) -> bool {
+    match rule.otherwise {
+        Otherwise::Hibernate { .. } => true,
+        Otherwise::ShutDown | Otherwise::Migrate | Otherwise::KeepAwake => false,
+    }
+}

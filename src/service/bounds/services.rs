@@ -1,0 +1,59 @@
+//! What hosts and machines serve to the cluster: storages, backups and the QDevice.
+
+use std::collections::BTreeSet;
+
+use spot_gate::{MachineUses, QnetdIn};
+use spot_model::{HostName, Observation};
+use spot_planner::ledger::Ledger;
+use spot_policy::{BusyWhen, Host, Policy, Qnetd, Serves};
+
+pub(super) fn uses(policy: &Policy, machine: &HostName) -> Option<MachineUses> {
+    let host = policy.host(machine)?;
+    let mut uses = MachineUses { checks: host.busy_while.clone(), ..MachineUses::default() };
+    uses.backups.extend(policy.backups(machine).map(|(_, jobs)| jobs.storage.clone()));
+    for served in &host.serves {
+        match served {
+            Serves::Storage { name, busy_when: BusyWhen::Guests } => {
+                uses.storages.insert(name.clone())
+            }
+            Serves::Storage { name, busy_when: BusyWhen::Backups } => {
+                uses.backups.insert(name.clone())
+            }
+            Serves::Qnetd => false,
+        };
+    }
+    Some(uses)
+}
+
+/// Hosts whose power-off would stop the QDevice's server, which runs on them or in one of their
+/// guests.
+pub(super) fn qnetd_on(policy: &Policy, seen: &Observation) -> BTreeSet<HostName> {
+    let serves = |host: &Host| host.serves.contains(&Serves::Qnetd);
+    let hosts = policy.hosts().iter().filter(|(_, host)| serves(host)).map(|(name, _)| name);
+    let guest = match policy.quorum().qnetd {
+        Some(Qnetd::Guest(guest)) => seen.guests.get(&guest).map(|guest| &guest.host),
+        Some(Qnetd::Outside) | None => None,
+    };
+    hosts.chain(guest).cloned().collect()
+}
+
+pub(super) fn qnetd_in(policy: &Policy, seen: &Observation, ledger: &Ledger) -> QnetdIn {
+    match policy.quorum().qnetd {
+        Some(Qnetd::Guest(guest)) => return QnetdIn::Guest(guest),
+        Some(Qnetd::Outside) => return QnetdIn::None,
+        None => {}
+    }
+    let on_host = policy.hosts().values().any(|host| host.serves.contains(&Serves::Qnetd));
+    let (Some((_, votes)), Some((_, device, true))) = (&ledger.votes, ledger.device) else {
+        return QnetdIn::None;
+    };
+    let (members, stopping) = (seen.members(), ledger.stopping());
+    let stays = |host: &HostName| members.contains(host) && !stopping.contains(host);
+    let present: u32 = votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum();
+    let needed = (votes.values().sum::<u32>() + device) / 2 + 1;
+    match on_host {
+        true => QnetdIn::None,
+        false if present < needed => QnetdIn::Any,
+        false => QnetdIn::Undeclared,
+    }
+}

@@ -1,0 +1,186 @@
+//! When a host may be powered off, as a table.
+
+use std::time::Duration;
+
+use serde_json::json;
+use spot_model::{MachineInfo, Moment, Signal, StampedAnswer};
+use spot_planner::ledger::{Entry, HoldRecord, HostHold, LeaseOrigin, PausedBy, Wants};
+use spot_policy::text::{PolicyFile, read};
+
+use self::Given::*;
+use super::*;
+
+const POLICY: &str = r#"
+timezone: UTC
+hosts:
+  router: { tier: low }
+  idle: { tier: high, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+  office: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  untested: { tier: high, mac: "a8:a1:59:00:00:04" }
+  archive: { tier: high, mac: "a8:a1:59:00:00:05", wake: { proven: true } }
+  watched: { tier: high, mac: "a8:a1:59:00:00:06", wake: { proven: true }, busy_while: [smb] }
+policies:
+  - { name: day, hosts: [office], run: [{ from: "0 8 * * *", for: 10h }] }
+  - { name: builds, hosts: [idle], when: "builds > 0" }
+  - { name: backups, hosts: [archive], for_backups: { storage: attic } }
+  - { name: dear, hosts: [idle, office], rest_when: { is: "price > 1" } }
+  - { name: outage, hosts: [idle], rest_when: { is: "mains = battery", over_leases: true } }
+"#;
+
+/// What is known at noon. Numbers are hours of that day.
+#[derive(Clone, Copy, Debug)]
+enum Given {
+    LeaseUntil(u8),
+    DownAt(u8),
+    ShutDownManually,
+    DrainedAt(u8),
+    Frozen,
+    TestWake,
+    CameUpAt(u8),
+    WokenBySpot,
+    WakeSeen,
+    WakeSeenWithAnotherMac,
+    WakeFailed,
+    /// A condition, and the reading for which it holds.
+    Holds(&'static str, &'static str),
+    MainsComeFromUps,
+    Nas,
+    BackupServer,
+    /// A backup job to this storage, and its next run.
+    Job(&'static str, Option<u8>),
+}
+
+const DEAR: Given = Holds("price > 1", "2");
+const OUTAGE: Given = Holds("mains = battery", "Battery");
+
+type Case = (&'static str, &'static [Given], Result<(), StaysOn>);
+
+const CASES: &[Case] = &[
+    ("idle", &[], Ok(())),
+    ("router", &[DownAt(11), TestWake], Err(StaysOn::AlwaysOn)),
+    ("idle", &[Frozen, DownAt(11), TestWake, OUTAGE], Err(StaysOn::Frozen)),
+    ("idle", &[DrainedAt(10), TestWake], Err(StaysOn::Drained)),
+    ("idle", &[DownAt(9), DrainedAt(10)], Err(StaysOn::Drained)),
+    ("idle", &[DownAt(10), DrainedAt(10)], Err(StaysOn::Drained)),
+    ("idle", &[DrainedAt(10), ShutDownManually], Err(StaysOn::Drained)),
+    ("idle", &[DrainedAt(10), DownAt(11)], Ok(())),
+    ("idle", &[LeaseUntil(12)], Ok(())),
+    ("idle", &[LeaseUntil(13)], Err(StaysOn::Leased)),
+    ("idle", &[LeaseUntil(13), DownAt(11)], Err(StaysOn::Leased)),
+    ("idle", &[LeaseUntil(13), DEAR], Err(StaysOn::Leased)),
+    ("idle", &[LeaseUntil(13), OUTAGE], Ok(())),
+    ("idle", &[LeaseUntil(13), TestWake], Ok(())),
+    ("idle", &[Nas], Err(StaysOn::UseUnknown)),
+    ("idle", &[Nas, DEAR], Err(StaysOn::UseUnknown)),
+    ("idle", &[Nas, DownAt(9), CameUpAt(10)], Err(StaysOn::UseUnknown)),
+    ("idle", &[Nas, CameUpAt(10), DownAt(10)], Ok(())),
+    ("idle", &[Nas, CameUpAt(10), DownAt(11)], Ok(())),
+    ("idle", &[Nas, WokenBySpot], Ok(())),
+    ("idle", &[Nas, OUTAGE], Ok(())),
+    ("idle", &[Nas, MainsComeFromUps], Err(StaysOn::UseUnknown)),
+    ("idle", &[Nas, MainsComeFromUps, Holds("mains = battery", "OB")], Ok(())),
+    ("idle", &[BackupServer], Ok(())),
+    ("watched", &[Nas], Ok(())),
+    ("office", &[], Err(StaysOn::Scheduled)),
+    ("office", &[DownAt(11)], Ok(())),
+    ("office", &[ShutDownManually], Ok(())),
+    ("office", &[DEAR], Ok(())),
+    ("idle", &[Holds("builds > 0", "3")], Err(StaysOn::Scheduled)),
+    ("archive", &[], Err(StaysOn::BackupTimeUnknown)),
+    ("archive", &[Job("attic", None)], Err(StaysOn::BackupTimeUnknown)),
+    ("archive", &[Job("attic", Some(23))], Ok(())),
+    ("archive", &[Job("cellar", None)], Ok(())),
+    ("untested", &[], Err(StaysOn::WakeUnproven)),
+    ("untested", &[ShutDownManually], Err(StaysOn::WakeUnproven)),
+    ("untested", &[DownAt(11)], Ok(())),
+    ("untested", &[TestWake], Ok(())),
+    ("untested", &[WakeSeen], Ok(())),
+    ("idle", &[WakeSeenWithAnotherMac], Err(StaysOn::WakeUnproven)),
+    ("idle", &[WakeFailed], Err(StaysOn::WakeUnproven)),
+];
+
+#[test]
+fn a_host_may_go_off_only_if_nothing_keeps_it_on() {
+    let reading = read(&[PolicyFile { name: "home.yaml".into(), text: POLICY.into() }]);
+    let policy = reading.policy.unwrap_or_else(|| panic!("{:?}", reading.faults));
+    for (host, givens, expected) in CASES {
+        let host = HostName::from(*host);
+        let mut seen = Observation::blank(Moment { civil: at(12), monotonic: Duration::ZERO });
+        let mut ledger = Ledger::default();
+        for given in *givens {
+            arrange(*given, &host, &policy, &mut seen, &mut ledger);
+        }
+        let found = verdicts(&policy, &seen, &ledger, at(12));
+        assert!(found.contains(&(&host, *expected)), "{host} with {givens:?}: {found:?}");
+    }
+}
+
+fn at(hour: u8) -> Timestamp {
+    format!("2026-11-23T{hour:02}:00:00Z").parse().unwrap()
+}
+
+fn arrange(
+    given: Given,
+    host: &HostName,
+    policy: &Policy,
+    seen: &mut Observation,
+    ledger: &mut Ledger,
+) {
+    let record = ledger.hosts.entry(host.clone()).or_default();
+    let by = "anna".to_owned();
+    match given {
+        DownAt(hour) => {
+            record.pause = Some(Pause { by: PausedBy::Command(by), since: at(hour), until: None })
+        }
+        ShutDownManually => {
+            record.pause = Some(Pause { by: PausedBy::Shutdown, since: at(11), until: None })
+        }
+        DrainedAt(hour) => {
+            record.mark = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })
+        }
+        Frozen => record.mark = Some(HoldRecord { what: HostHold::Frozen, by, since: at(10) }),
+        TestWake => _ = ledger.test_wakes.insert(host.clone(), at(11)),
+        CameUpAt(hour) => record.came_up = Some(at(hour)),
+        WokenBySpot => record.woken = true,
+        WakeSeen => record.proof = policy.host(host).map(Host::wake_fingerprint),
+        WakeSeenWithAnotherMac => {
+            record.proof = policy.host(&"office".into()).map(Host::wake_fingerprint)
+        }
+        WakeFailed => record.unproven_because = Some("it did not wake".into()),
+        LeaseUntil(hour) => {
+            let lease = Entry::LeaseOrPause {
+                host: host.clone(),
+                wants: Wants::On,
+                until: Some(at(hour)),
+                because: None,
+                by,
+                guest: None,
+                origin: LeaseOrigin::Requested,
+                alone: false,
+                opens: Default::default(),
+            };
+            ledger.write(at(10), &lease, &[]).unwrap();
+        }
+        Holds(condition, reading) => {
+            let (condition, reading) = (condition.into(), reading.into());
+            let change = Entry::ConditionChanged { condition, counts: true, reading };
+            ledger.write(at(11), &change, &[]).unwrap();
+        }
+        MainsComeFromUps => {
+            seen.signals.insert("mains".into(), Signal { ups: true, ..Signal::default() });
+        }
+        Nas | BackupServer => {
+            let lists_tasks = matches!(given, BackupServer);
+            let machine = MachineInfo { address: "nas".into(), lists_tasks, stoppable: true };
+            seen.machines.insert(host.clone(), machine);
+        }
+        Job(storage, next_run) => {
+            let jobs = json!([{
+                "id": "nightly", "storage": storage, "schedule": "unreadable", "enabled": true,
+                "next_run": next_run.map(at),
+            }]);
+            let answer = Ok(Answer::BackupJobs(serde_json::from_value(jobs).unwrap()));
+            seen.answers.insert(Question::BackupJobs, StampedAnswer { asked: seen.at, answer });
+        }
+    }
+}
