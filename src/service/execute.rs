@@ -13,29 +13,25 @@
 mod tests;
 
 use std::collections::BTreeMap;
-use std::future::{Future, poll_fn, ready};
-use std::pin::Pin;
-use std::task::Poll;
 
+use futures_util::stream::{FuturesUnordered, StreamExt};
 use spot_backend::Backend;
 use spot_gate::Cleared;
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::undertaking::{RequestId, UndertakingEvent, UndertakingId};
 use spot_model::{HostName, Moment};
 use spot_planner::ledger::{Entry, Ledger};
+use tracing::Instrument;
 
 use crate::journal::{JournalError, JournalStore};
+use crate::spans;
 
 /// A request with its numbers.
-struct Intent {
+struct Intent<'a> {
     undertaking: UndertakingId,
     request_id: RequestId,
-    request: Request,
+    clearance: &'a Cleared,
 }
-
-/// A sent request with its future answer.
-type PendingAnswer<'a> =
-    (UndertakingId, RequestId, Pin<Box<dyn Future<Output = RequestResult> + 'a>>);
 
 /// Begins an undertaking for each purpose that has none, journals every intent, sends the requests,
 /// and journals every answer. `because` has the reason for each purpose.
@@ -56,26 +52,26 @@ pub async fn send_cleared<S: Backend>(
     let (entries, intents) = prepare_intents(&cleared, because, store.ledger(), now);
     store.record(now, &entries)?;
     let written_at = backend.now();
-    let mut pending: Vec<PendingAnswer<'_>> = intents
-        .iter()
-        .zip(&cleared)
-        .map(|(intent, clearance)| {
-            let answer: Pin<Box<dyn Future<Output = RequestResult> + '_>> =
-                match clearance.expired(written_at) {
-                    Some(sentence) => Box::pin(ready(RequestResult::Undelivered { sentence })),
-                    None => Box::pin(backend.perform(&intent.request)),
-                };
-            (intent.undertaking, intent.request_id, answer)
-        })
-        .collect();
+    let mut answers: FuturesUnordered<_> =
+        intents.into_iter().map(|intent| send(intent, written_at, backend)).collect();
     let mut written = Ok(());
-    while !pending.is_empty() {
-        let (id, request_id, answer) = first_answer(&mut pending).await;
-        let event = UndertakingEvent::Answered { request_id, answer };
-        let noted = store.record(backend.now(), &[Entry::Progress { id, event }]);
+    while let Some(answer) = answers.next().await {
+        let noted = store.record(backend.now(), &[answer]);
         written = written.and(noted);
     }
     written
+}
+
+/// Sends one request unless its clearance has expired, and returns the entry with its answer.
+async fn send(intent: Intent<'_>, now: Moment, backend: &impl Backend) -> Entry {
+    let Intent { undertaking, request_id, clearance } = intent;
+    let (purpose, request) = (clearance.purpose(), clearance.request());
+    let span = spans::undertaking(undertaking, Some(purpose.host()), request.guest());
+    let answer = match clearance.expired(now) {
+        Some(sentence) => RequestResult::Undelivered { sentence },
+        None => backend.perform(request).instrument(span).await,
+    };
+    Entry::Progress { id: undertaking, event: UndertakingEvent::Answered { request_id, answer } }
 }
 
 /// Switches a socket on again, without a clearance and without an intent on disk. It may be
@@ -94,19 +90,19 @@ pub async fn restore_power(
 }
 
 /// The entries that record the intents, and the requests with their numbers.
-fn prepare_intents(
-    cleared: &[Cleared],
+fn prepare_intents<'a>(
+    cleared: &'a [Cleared],
     because: &BTreeMap<Move, String>,
     ledger: &Ledger,
     now: Moment,
-) -> (Vec<Entry>, Vec<Intent>) {
+) -> (Vec<Entry>, Vec<Intent<'a>>) {
     let mut entries = Vec::new();
     let mut intents = Vec::new();
     let mut begun: BTreeMap<&Move, UndertakingId> = BTreeMap::new();
     let mut last_undertaking = ledger.last_undertaking;
     let mut last_request = ledger.last_request;
-    for one in cleared {
-        let purpose = one.purpose();
+    for clearance in cleared {
+        let purpose = clearance.purpose();
         let open = ledger.undertaking(purpose).map(|undertaking| undertaking.id);
         let id = open.or_else(|| begun.get(purpose).copied()).unwrap_or_else(|| {
             last_undertaking += 1;
@@ -117,32 +113,16 @@ fn prepare_intents(
             id
         });
         last_request += 1;
-        let (request_id, request) = (last_request, one.request().clone());
-        let by_configured_votes = one.by_configured_votes();
+        let request_id = last_request;
+        let by_configured_votes = clearance.by_configured_votes();
         let event = UndertakingEvent::Intended {
             request_id,
-            request: request.clone(),
+            request: clearance.request().clone(),
             at: now.civil,
             by_configured_votes,
         };
         entries.push(Entry::Progress { id, event });
-        intents.push(Intent { undertaking: id, request_id, request });
+        intents.push(Intent { undertaking: id, request_id, clearance });
     }
     (entries, intents)
-}
-
-/// Waits for the next answer and removes it from `pending`.
-async fn first_answer(
-    pending: &mut Vec<PendingAnswer<'_>>,
-) -> (UndertakingId, RequestId, RequestResult) {
-    poll_fn(|context| {
-        for place in 0..pending.len() {
-            if let Poll::Ready(answer) = pending[place].2.as_mut().poll(context) {
-                let (id, request_id, _over) = pending.remove(place);
-                return Poll::Ready((id, request_id, answer));
-            }
-        }
-        Poll::Pending
-    })
-    .await
 }

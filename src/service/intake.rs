@@ -43,7 +43,10 @@ impl<S: Backend> Service<S> {
         self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
         for submission in inbox.commands {
+            let before = self.store.new_entries().len();
             self.handle_command(submission);
+            let made = &self.store.new_entries()[before..];
+            self.command_of_entry.extend(made.iter().map(|entry| (entry.seq, made[0].seq)));
         }
         for knock in inbox.knocks {
             self.handle_knock(&knock);

@@ -428,6 +428,11 @@ impl JournalStore {
         Ok(u64::try_from(last).unwrap_or(0))
     }
 
+    /// The entries that [`Self::take_new_entries`] would return.
+    pub fn new_entries(&self) -> &[StoredEntry] {
+        &self.fresh
+    }
+
     /// Returns what was journaled since the last call.
     pub fn take_new_entries(&mut self) -> Vec<StoredEntry> {
         std::mem::take(&mut self.fresh)

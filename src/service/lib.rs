@@ -39,6 +39,7 @@ mod restart;
 mod run_loop;
 mod signals;
 mod sockets;
+mod spans;
 mod timekeeping;
 mod turn;
 
@@ -147,6 +148,9 @@ pub struct Service<S: Backend> {
     /// Replies sent only after this turn is published, so that the status read next already
     /// contains the command's effect and no outdated block.
     pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
+    /// For the log: the entries that commands have made in this turn, each with the first one of
+    /// its command.
+    command_of_entry: BTreeMap<u64, u64>,
     /// The addresses that magic packets are listened for.
     watched_macs: watch::Sender<BTreeMap<Mac, KnockTarget>>,
     /// Why magic packets cannot be received, if so.
@@ -199,6 +203,7 @@ impl<S: Backend> Service<S> {
             commands: commands::ProgressTracker::default(),
             never_off_together: None,
             pending_replies: Vec::new(),
+            command_of_entry: BTreeMap::new(),
             watched_macs: watch::Sender::default(),
             listen_error: watch::Sender::default(),
             reloads: reload::ReloadQueue::new(),
@@ -392,7 +397,8 @@ impl<S: Backend> Service<S> {
         });
         for kept in &entries {
             let shown = entry_view(kept);
-            tracing::info!("{}", plain(&shown.describe()));
+            let span = spans::of_entry(&shown, self.command_of_entry.remove(&kept.seq));
+            tracing::info!(parent: &span, "{}", plain(&shown.describe()));
             // An error only means that there are no subscribers.
             let _followers = self.entries.send(shown);
         }

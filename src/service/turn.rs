@@ -65,10 +65,10 @@ impl<S: Backend> Service<S> {
         let waiting = ruling.refusals.iter().any(|refusal| refusal.waiting);
         let requests_sent = self.send_requests(&mut plan, ruling.cleared).await?;
         plan.refresh_states(seen, self.store.ledger(), now.civil);
-        let anew = self.queue_questions(&plan, ruling.questions, seen);
+        let has_new_questions = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
         // Work in progress waits for answers that have not been requested yet.
-        let at_once = anew && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
+        let at_once = has_new_questions && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
         Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
     }
 
@@ -132,9 +132,14 @@ impl<S: Backend> Service<S> {
     ) -> Result<Plan, JournalError> {
         let closed = self.open_doors(seen, now)?;
         let mut plan = plan::plan(policy, seen, self.store.ledger(), now, &self.previous_turn);
-        let deaf = self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
+        let listen_fault =
+            self.listen_error.borrow().as_ref().map(|why| blocked!("knock_deaf", why));
         plan.blocked.extend(
-            closed.values().cloned().chain(self.never_off_together(policy, now)).chain(deaf),
+            closed
+                .values()
+                .cloned()
+                .chain(self.never_off_together(policy, now))
+                .chain(listen_fault),
         );
         plan.closed_doors = closed;
         self.follow_door_addresses(policy, &mut plan, seen, now)?;
@@ -148,10 +153,10 @@ impl<S: Backend> Service<S> {
     /// Has the gate judge every planned request, together with everything in flight.
     fn run_gate(&self, policy: &Policy, plan: &Plan, seen: &Observation, now: Moment) -> Ruling {
         let ledger = self.store.ledger();
-        let planned = plan.moves.iter().flat_map(|one| {
-            one.requests.iter().map(|request| (one.purpose.clone(), request.clone()))
+        let requests = plan.moves.iter().flat_map(|planned| {
+            planned.requests.iter().map(|request| (planned.purpose.clone(), request.clone()))
         });
-        let requests: Vec<(Move, Request)> = planned.collect();
+        let requests: Vec<(Move, Request)> = requests.collect();
         let under_way: Vec<_> = ledger.undertakings.values().collect();
         spot_gate::check(
             &requests,
@@ -213,8 +218,11 @@ impl<S: Backend> Service<S> {
         plan: &mut Plan,
         cleared: Vec<Cleared>,
     ) -> Result<usize, JournalError> {
-        let because: BTreeMap<Move, String> =
-            plan.moves.iter().map(|one| (one.purpose.clone(), one.because.clone())).collect();
+        let because: BTreeMap<Move, String> = plan
+            .moves
+            .iter()
+            .map(|planned| (planned.purpose.clone(), planned.because.clone()))
+            .collect();
         let requests_sent = cleared.len();
         execute::send_cleared(cleared, &because, &mut self.store, &self.backend).await?;
         // Wake-up packets that are not sent, in a dry run or after a refusal, do not shorten the
@@ -241,8 +249,7 @@ impl<S: Backend> Service<S> {
             self.never_off_together = Some((policy.clone(), votes, sentences));
         }
         let sentences = self.never_off_together.iter().flat_map(|(_, _, sentences)| sentences);
-        let blocked = |sentence: &String| blocked!("never_together", sentence);
-        sentences.map(blocked).collect()
+        sentences.map(|sentence| blocked!("never_together", sentence)).collect()
     }
 
     pub(super) fn policy(&self) -> Option<&Policy> {
@@ -268,8 +275,8 @@ impl<S: Backend> Service<S> {
     ) -> Result<TurnResult, JournalError> {
         let unsure = Plan { blocked: vec![blocked!("clock_unsure")], ..Plan::default() };
         let ledger = self.store.ledger();
-        let told = block_log::changes(&unsure, &[], ledger, false, now.civil);
-        self.store.record(now, &told)?;
+        let entries = block_log::changes(&unsure, &[], ledger, false, now.civil);
+        self.store.record(now, &entries)?;
         self.questions = seen.members().into_iter().map(Question::Readiness).collect();
         let concluded = self.display_only(seen);
         Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
@@ -278,9 +285,9 @@ impl<S: Backend> Service<S> {
     /// The plan for display only, while nothing may be journaled.
     pub(super) fn display_only(&self, seen: &Observation) -> TurnResult {
         let ledger = self.store.ledger();
+        let now = self.backend.now();
         let plan =
-            |policy| plan::plan(policy, seen, ledger, self.backend.now(), &self.previous_turn);
-        let plan = self.policy().map(plan);
+            self.policy().map(|policy| plan::plan(policy, seen, ledger, now, &self.previous_turn));
         TurnResult { plan: plan.unwrap_or_default(), requests_sent: 0, pace: WAITING_INTERVAL }
     }
 }
