@@ -195,8 +195,8 @@ fn an_entry_that_hides_a_guest() -> Result<(), Failed> {
     hidden.insert("/vms/301".into(), ["VM.PowerMgmt".to_owned()].into());
     let played = played(&hidden, MORNING)?;
     played.kept_its_promises()?;
-    let log = played.log();
-    ensure(!log.contains("asks: power off host3"), || log.clone())?;
+    let power_off = spot_model::request::Request::PowerOff { host: "host3".into() }.to_string();
+    ensure(played.asked.iter().all(|asked| asked.words != power_off), || played.log())?;
     let told = played.holds().into_iter().any(|(sentence, remedy)| {
         sentence.contains("lacks VM.Audit on /vms/301")
             && remedy.contains("pveum acl modify /vms/301 ")

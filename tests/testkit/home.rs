@@ -12,6 +12,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Clock, Method};
 use spot_model::request::{Request, RequestResult};
+use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
 use spot_planner::status::Status;
@@ -568,10 +569,13 @@ impl Recorder {
             journal.history(&HistoryFilter::default()).expect("the journal can be read")
         });
         let asked = second.iter().flatten().filter_map(|kept| {
-            let shown = entry_view(kept).sentence;
-            let asks = shown.strip_prefix("asks: ")?;
+            let Entry::Progress { event: UndertakingEvent::Intended { request, .. }, .. } =
+                &kept.entry
+            else {
+                return None;
+            };
             let after = Duration::try_from(kept.at.duration_since(stage.start)).ok()?;
-            Some(Line::events(after, kept.at, &format!("the second spot asks: {asks}")))
+            Some(Line::events(after, kept.at, &format!("the second spot asks: {request}")))
         });
         let events = events.into_iter().chain(asked).collect();
         let came = kept.iter().filter_map(|kept| match &kept.entry {
