@@ -16,9 +16,36 @@ jobs:
   test:
     uses: ./.github/workflows/test.yaml
 
-  # It pushes images, so it waits for the tests too.
+  # Installs, upgrades and removes the package under a real systemd, which a container cannot boot.
+  package:
+    runs-on: ubuntu-24.04
+    permissions: { contents: read }
+    steps:
+      - uses: actions/checkout@v7
+      - name: Build the program on Debian 12, as for the release
+        run: |
+          docker run --rm --volume "$PWD:/spot" --workdir /spot docker.io/library/rust:1-bookworm \
+            cargo build --locked --profile dist
+      - name: Install what the test needs
+        run: |
+          sudo apt-get update
+          sudo apt-get install --yes debootstrap debian-archive-keyring systemd-container
+          rustup update stable
+      - run: sudo --preserve-env env "PATH=$PATH" "HOME=$HOME" PACKAGE_BUILD=no tests/run package
+
+  # Known security holes, licences and sources of the dependencies.
+  deny:
+    runs-on: ubuntu-24.04
+    permissions: { contents: read }
+    container: docker.io/library/rust:1-bookworm
+    steps:
+      - uses: actions/checkout@v7
+      - run: cargo install --locked cargo-deny
+      - run: tests/run deny
+
+  # It pushes images, so it waits for all checks too.
   build:
-    needs: test
+    needs: [test, package, deny]
     strategy:
       matrix:
         include:
