@@ -111,6 +111,16 @@ pub const ROWS: &[Row] = &[
         "[spot up {host}], or set `quorum: {rescue: wake}`",
     ),
     (
+        "ha_no_spare_vote",
+        "the cluster has HA guests, and no vote to spare while a host sleeps. If {voter} reboots or fails then, the quorum is lost. After a minute, the HA watchdog resets the remaining hosts with all their guests",
+        "keep more hosts on with `quorum: { spare: {spare} }` in a policy; or run `spot up --all` before every reboot",
+    ),
+    (
+        "watchdog_reset",
+        "{host} was probably reset by its HA watchdog at {at}. Another host had gone down, which left the cluster without quorum",
+        "check the guests of {host}, which were not shut down; `spot quorum` shows which hosts must be on before one of them reboots",
+    ),
+    (
         "device_silent",
         "{host} reports that the QDevice does not vote; fewer hosts may be off",
         "check corosync-qnetd on the QDevice's machine; `spot quorum` shows the votes",
@@ -647,6 +657,11 @@ pub const ROWS: &[Row] = &[
         "obstacle/no_restart",
         "is a container, which moves only by a restart, and no rule allows that",
         "set `restart: true` in a rule for guest {guest}",
+    ),
+    (
+        "obstacle/no_restart_ha",
+        "is an HA container, which spot does not shut down, and no rule lets it move",
+        "set both `restart: true` and `otherwise: migrate` in the rule for guest {guest}",
     ),
     (
         "obstacle/qnetd",

@@ -38,6 +38,8 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("ha", "the HA manager runs it", ""),
+    ("voter/host", "another host", ""),
+    ("voter/device", "the QDevice", ""),
     ("ha_maintenance", "{target} is in the HA manager's maintenance mode", ""),
     ("ha_unseen", "the HA manager does not see {target} online yet", ""),
     ("in_state", "it is {status} and can neither be moved nor stopped", ""),

@@ -100,6 +100,7 @@ codes! {
         GuestStays "guest_stays"
         GuestWaits "guest_waits"
         Ha "ha"
+        HaNoSpareVote "ha_no_spare_vote"
         HookFailed "hook_failed"
         HostFrozen "host_frozen"
         HostMissing "host_missing"
@@ -158,6 +159,7 @@ codes! {
         VotesInDisorder "votes_in_disorder"
         VotesShort "votes_short"
         WakeFailing "wake_failing"
+        WatchdogReset "watchdog_reset"
     }
 }
 
@@ -210,7 +212,7 @@ impl BlockCode {
 
     /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
     pub fn is_limit(&self) -> bool {
-        *self == BlockCode::NeverTogether
+        matches!(self, BlockCode::NeverTogether | BlockCode::HaNoSpareVote)
     }
 
     /// Whether a guest goes on running because others need it, which is what the policy asks for.

@@ -62,6 +62,7 @@ pub const ROWS: &[Row] = &[
         "{host} is back after an interruption; it now stays on at least until {until}",
         "",
     ),
+    ("host_up/watchdog", "{host} is back, probably after a reset by its HA watchdog", ""),
     ("host_up/power_back", "{host} is back after the power outage", ""),
     (
         "host_up/power_back/lease",
@@ -74,7 +75,11 @@ pub const ROWS: &[Row] = &[
         "{host} came up within 10 min of its power-off; it stays on until {until}",
         "",
     ),
-    ("host_up/enforced", "{host} was switched on manually, which its policy ignores (enforce)", ""),
+    (
+        "host_up/enforced",
+        "{host} was switched on manually, but `enforce` or a later `spot down` overrides that",
+        "",
+    ),
     ("host_up/always_on", "{host} booted", ""),
     ("power_was_out/unseen", "the power was out until {until}", ""),
     ("power_was_out", "the power failed after {from} and was back by {until}", ""),

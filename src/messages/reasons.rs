@@ -125,7 +125,7 @@ pub const ROWS: &[Row] = &[
     (
         "votes",
         "the cluster needs its votes for the quorum",
-        "wake another host that has votes; spot quorum --advise names other set-ups",
+        "keep another host that has votes on with `spot up HOST`; spot quorum --advise names other set-ups",
     ),
     ("votes/turn", "the cluster needs its votes until it is replaced by {next}", ""),
     (

@@ -18,7 +18,7 @@ pub const ROWS: &[Row] = &[
     ("door", "a door is used", ""),
     ("in_use", "it or one of its guests is in use", ""),
     ("vote", "the cluster needs its vote", ""),
-    ("switching", "it is being woken or put to sleep", ""),
+    ("switching", "it is about to be powered off", ""),
     ("dry_run", "spot is in a dry run", ""),
     // What would save the hours.
     (

@@ -18,6 +18,7 @@ mod outcome;
 mod proofs;
 mod standalone;
 mod votes;
+mod watchdog;
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};

@@ -10,6 +10,7 @@ pub mod constraints;
 mod context;
 pub mod guests;
 pub mod hosts;
+mod main_reason;
 pub mod placement;
 pub mod reports;
 mod state;
@@ -27,6 +28,7 @@ pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MEASURED_FOR, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
+pub use main_reason::MainReason;
 use placement::capacity::Reservations;
 use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
@@ -85,6 +87,8 @@ pub struct Plan {
     pub door_addresses: BTreeMap<String, DoorAddressView>,
     /// What hosts on their way off wait for, if they do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
+    /// The first objection of the plan or the safety check to emptying or powering off each host.
+    pub objections: BTreeMap<HostName, Blocked>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<Forecast>,
     /// The guests that are in use, as far as that matters.
@@ -121,6 +125,22 @@ impl Plan {
         self.states.get(host).copied().unwrap_or(HostState::Unknown)
     }
 
+    /// Adds what the safety check has refused.
+    pub fn add_refusals(&mut self, refusals: Vec<Blocked>) {
+        for refusal in refusals {
+            if let Some(host) = &refusal.host {
+                self.objections.entry(host.clone()).or_insert_with(|| refusal.clone());
+            }
+            self.blocked.push(refusal);
+        }
+    }
+
+    /// What keeps `host` from being emptied or powered off. Its other blocks may only be reports.
+    pub fn block_against_sleep(&self, host: &HostName) -> Option<&Blocked> {
+        let of_cluster = self.blocked.iter().find(|block| block.code.blocks_all());
+        self.objections.get(host).or(of_cluster)
+    }
+
     /// Whether a move waits for answers.
     pub fn awaits(&self, purpose: &Move) -> bool {
         self.moves.iter().any(|planned| planned.requests.is_empty() && planned.purpose == *purpose)
@@ -141,6 +161,7 @@ pub fn plan(
     let needed = needs::start_needed(&mut ctx);
     let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled).and(needed);
     all.add(hooks::report(&ctx));
+    all.blocked.extend(reports::watchdog::report(&ctx));
     let wakes = wake::wake(&mut ctx);
     all.add(wakes.output);
     let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
@@ -179,6 +200,7 @@ fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutp
     let mut promised = Reservations::in_flight(ctx);
     let off = power_off::power_off(ctx, &mut promised);
     all.add(off.output);
+    plan.objections = off.objections;
     (plan.waits, plan.transitions.sleeping) = (off.waits, off.sleeping);
     ctx.follow(&plan.transitions);
     all.add(place::place(ctx, &mut promised));

@@ -304,7 +304,8 @@ impl Status {
             .collect();
         let price = service_state.price.as_ref();
         let view = StatusInputs { policy, seen, ledger, plan, price };
-        let mut hosts: Vec<HostView> = names.into_iter().map(|name| view.host(name)).collect();
+        let mut hosts: Vec<HostView> =
+            names.into_iter().map(|name| view.host(name, service_state.mode)).collect();
         hosts.sort_by(|a, b| {
             (a.tier.is_none(), a.tier, &a.name).cmp(&(b.tier.is_none(), b.tier, &b.name))
         });

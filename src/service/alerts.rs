@@ -151,6 +151,8 @@ const AT_ONCE: Duration = Duration::ZERO;
 const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
 /// A fault that needs the owner is sent when further turns have shown it too.
 const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
+/// The reboot of a standalone host can look like its loss, so it is given this long to return.
+const REBOOTS_WITHIN: Duration = Duration::from_mins(5);
 /// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
 const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
 /// A guest that should run has waited this long before the owner is told.
@@ -271,7 +273,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
                 AlertKind::Hosts,
                 Severity::Urgent,
                 said,
-                CONFIRMED_AFTER,
+                if status.standalone { REBOOTS_WITHIN } else { CONFIRMED_AFTER },
             );
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
@@ -524,6 +526,8 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::RescueImpossible | BlockCode::RescueTold => {
             (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
         }
+        BlockCode::HaNoSpareVote => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
+        BlockCode::WatchdogReset => (AlertKind::Quorum, Severity::Warning, AT_ONCE),
         BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, CONFIRMED_AFTER),
         BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER),
         BlockCode::DoorNotPermitted | BlockCode::DoorUnusable => {

@@ -180,7 +180,7 @@ impl<S: Backend> Service<S> {
         let ledger = self.store.ledger();
         let declined =
             self.power_off_watch.abandon_stalled(plan, ruling, (seen, ledger), now.civil);
-        plan.blocked.extend(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
+        plan.add_refusals(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
         let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));

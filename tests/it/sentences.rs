@@ -407,3 +407,31 @@ fn a_host_is_not_called_idle_while_a_backup_or_a_restart_hides_a_use() {
     let backed_up = Said::of_story("a-backup-hides-a-film-on-a-host-that-sleeps-when-idle");
     assert_eq!([restarted, backed_up].map(|said| said.lines("host3 is idle").len()), [0, 0]);
 }
+
+#[test]
+fn the_spare_vote_that_the_warning_about_ha_proposes_ends_it() {
+    let day = Said::of_story("ha-without-a-spare-vote-is-warned-of");
+    let warning = day.blocks("ha_no_spare_vote").pop().expect("a warning");
+    assert!(warning.remedy.contains("`quorum: { spare: 1 }`"), "{}", warning.remedy);
+    assert!(day.last().holds.iter().all(|block| block.code != warning.code));
+}
+
+#[test]
+fn a_reset_by_the_watchdog_is_not_called_a_power_outage() {
+    for story in ["is-reported", "while-spot-is-down"] {
+        let day = Said::of_story(&format!("a-reset-by-the-watchdog-{story}"));
+        assert_eq!(day.lines("host2 is back, probably after a reset").len(), 1, "{story}");
+        assert_eq!(day.lines("the power"), [""; 0], "{story}");
+    }
+}
+
+#[test]
+fn a_down_that_waits_for_ha_blames_no_other_guest() {
+    let day = Said::of_story("an-ha-container-whose-rule-says-shutdown");
+    let statuses = day.statuses.borrow();
+    let commands = statuses.iter().flat_map(|status| status.commands.iter().flatten());
+    let mut holds = Vec::from_iter(commands.filter_map(|down| Some(down.hold.as_ref()?.as_str())));
+    holds.dedup();
+    assert_eq!(holds, ["guest_stays", "ha"]);
+    assert!(day.blocks("guest_stays")[0].remedy.contains("`otherwise: migrate`"));
+}

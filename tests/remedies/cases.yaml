@@ -664,6 +664,8 @@ cases:
       ends: Mon 08:20
 
 not_played:
+  blocked ha_no_spare_vote: the warning outlasts a lease on purpose; tests/it/sentences.rs tries the spare vote
+  blocked obstacle/no_restart_ha: both lines are needed together; the story an-ha-container-whose-rule-says-shutdown sets them
   # These change neither a policy nor anything by a command of spot.
   blocked no_url: it is a line of spot.yaml
   blocked door_in_vain: it is a line of spot.yaml

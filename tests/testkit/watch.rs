@@ -59,7 +59,10 @@ impl Own {
             let stands = |until: Option<Timestamp>| {
                 until.is_none_or(|until| until.duration_since(status.at) > A_FEW_TURNS)
             };
-            if host.reasons.iter().any(|one| asked(one.code.as_str()) && stands(one.until)) {
+            let is_needed =
+                host.reasons.iter().any(|one| asked(one.code.as_str()) && stands(one.until));
+            // A test wake asks for one power-off for each way, and a later `spot up` ends it.
+            if is_needed && !host.testing_wake {
                 self.needed.insert(host.name.clone());
             }
             let now = (host.since, Vec::new());

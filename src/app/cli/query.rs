@@ -316,6 +316,7 @@ impl OfflineState {
             stage: state.stage(),
             desired: None,
             since: record.since,
+            main_reason: None,
             reasons: Vec::new(),
             holds: self.holds(Some(name)),
             lease: leases.first().cloned(),

@@ -185,7 +185,9 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
         let since = console.when(wake.since);
         parts.push(phrase!(COMMANDS, "packets", packets = wake.wake_rounds, since));
     }
-    parts.extend(host.reasons.first().map(|one| reason(console, one)));
+    let reasons = host.reasons.first().into_iter().chain(host.kept_on_by());
+    let reasons = reasons.map(|shown| reason(console, shown));
+    parts.extend(reasons.reduce(|to_go_off, obstacle| format!("{to_go_off}, but {obstacle}")));
     parts.extend(host.ahead.iter().map(|ahead| console.localised(&plain(&ahead.sentence))));
     if host.testing_wake
         && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
@@ -494,6 +496,10 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     let since = since.map_or(String::new(), |at| format!(" since {}", console.when(at)));
     let name = console.style(Style::Bold, host.name.as_str());
     let mut out = format!("{name} is {}{since}{}.\n", state(console, host), should(host));
+    if let Some(obstacle) = host.kept_on_by() {
+        out +=
+            &format!("{}\n", console.wrapped("  still on: ", "    ", &reason(console, obstacle)));
+    }
     // A reason to be off does not explain why a host is on.
     let off = host.should_be_off();
     let on = host.desired == Some(Wants::On);

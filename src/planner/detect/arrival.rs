@@ -1,9 +1,10 @@
 //! How a host came up, and so whether that is a reason to stay on: decided once, when it has
 //! reported its boot time.
 //!
-//! The first that applies: `spot` woke it; it was off for ten minutes at most, which is a reboot or
-//! a short interruption; the power returned after an outage; otherwise it was switched on manually,
-//! and stays on for its `lease:`. A guest that is started manually also keeps its host on.
+//! The first that applies: the watchdog of the HA manager reset it; `spot` woke it; it was off for
+//! ten minutes at most, which is a reboot or a short interruption; the power returned after an
+//! outage; otherwise it was switched on manually, and stays on for its `lease:`. A guest that is
+//! started manually also keeps its host on.
 
 use std::time::Duration;
 
@@ -13,11 +14,11 @@ use spot_model::{HostName, Tier};
 use spot_policy::Host;
 
 use super::effects::in_same_outage;
-use super::{BOOT_MARGIN, proofs};
+use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord,
 };
-use crate::reasons::votes::quorum_hosts;
+use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
     Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
 };
@@ -70,6 +71,9 @@ fn witness_is_back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook);
     match off {
         None => vec![host_up(host, booted, BootCause::Found, None)],
+        Some(_) if watchdog::has_reset(facts, host, booted) => {
+            vec![host_up(host, booted, BootCause::Watchdog, None)]
+        }
         Some(off) if was_an_outage(facts, host, off, booted) => vec![
             Entry::PowerWasOut { from: off.at, until: booted },
             host_up(host, booted, BootCause::PowerBack, None),
@@ -84,6 +88,17 @@ fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Tim
     (went_down || !was_a_short_break(off, booted))
         && !facts.seen.is_machine(host)
         && !failed_alone(facts, host, off)
+        && !led_to_a_reset(facts, off)
+}
+
+/// Whether the watchdog reset another host after this one went `off`. That one had power, then.
+fn led_to_a_reset(facts: &Facts<'_>, off: OffRecord) -> bool {
+    facts.ledger.hosts.iter().any(|(other, record)| {
+        let undecided =
+            boot_time(facts, other).filter(|booted| watchdog::has_reset(facts, other, *booted));
+        let reset = undecided.or(record.reset_by_watchdog);
+        reset.is_some_and(|reset| off.at < reset && in_same_outage(off.at, reset))
+    })
 }
 
 /// The crash of one host is no outage: another host of the cluster ran on, and none failed with it.
@@ -155,8 +170,9 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
             let mut entries =
                 end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
             entries.push(host_up(host, booted, cause, lease_end));
-            // The power button ends the pause of `spot down`.
-            if cause == BootCause::ByHand && lease.is_some() && record.down_since().is_some() {
+            // The power button ends the pause of a `spot down` that named no end.
+            let is_open_ended = record.down_since().is_some() && !record.pause_has_named_end();
+            if cause == BootCause::ByHand && lease.is_some() && is_open_ended {
                 let why = reason!("over/button");
                 entries.push(Entry::ScheduleResumed { host: host.clone(), why });
             }
@@ -175,6 +191,8 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     let power_came_back = returns.any(|back| in_same_outage(back, booted));
     Some(if booted + BOOT_MARGIN < off.at {
         Arrival::NeverOff
+    } else if watchdog::has_reset(facts, host, booted) {
+        Arrival::Resumed(BootCause::Watchdog)
     } else if was_woken(record, off, booted) {
         Arrival::Woken
     } else if left_by_itself && was_a_short_break(off, booted) {
@@ -210,7 +228,11 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
         let has_no_uptime =
             facts.seen.hosts.get(host).is_some_and(|it| it.uptime_seconds.is_none());
         let has_just_booted = has_no_uptime && record.member && !facts.seen.is_machine(host);
+        // After an outage, the first host to boot finds the slower ones lost.
+        let may_be_booting = record.off.is_some_and(|its| its.is_unwanted())
+            && record.since.is_some_and(|missed| facts.now < missed + QUORUM_FORMS_WITHIN);
         has_just_booted
+            || may_be_booting
             || record.off.is_some_and(|its| record.member || in_same_outage(its.at, off.at))
     })
 }

@@ -161,9 +161,10 @@ fn effects_of_boot(
     let ends_pause = match how {
         BootCause::ByHand | BootCause::CameBack => true,
         BootCause::Found | BootCause::Reboot | BootCause::PowerBack => was_shut_manually,
-        BootCause::Woken => false,
+        BootCause::Woken | BootCause::Watchdog => false,
     };
-    let is_new_period = how != BootCause::Reboot || record.came_up.is_none();
+    let is_new_period =
+        !matches!(how, BootCause::Reboot | BootCause::Watchdog) || record.came_up.is_none();
     // What the returning mains start is in nobody's use if it slept before, or `spot` had woken it.
     let slept = record.off.is_some_and(|off| !off.is_unwanted());
     let woken = how == BootCause::Woken || (how == BootCause::PowerBack && (slept || record.woken));
@@ -186,9 +187,11 @@ fn lease_for_switching_on(
     let origin = match how {
         BootCause::Found => LeaseOrigin::Found,
         BootCause::CameBack => LeaseOrigin::CameBack,
-        BootCause::Woken | BootCause::Reboot | BootCause::PowerBack | BootCause::ByHand => {
-            LeaseOrigin::Button
-        }
+        BootCause::Woken
+        | BootCause::Reboot
+        | BootCause::Watchdog
+        | BootCause::PowerBack
+        | BootCause::ByHand => LeaseOrigin::Button,
     };
     let (mut leases, by, until) = (ledger.host(host).leases.clone(), BY_HAND.into(), Some(until));
     match leases.iter_mut().find(|lease| lease.origin.is_manual()) {

@@ -169,7 +169,11 @@ impl ChangeDetector<'_> {
             .max_by_key(|task| task.started);
         match task {
             Some(task) if self.by_person(task) => {
-                (true, cause!("started/by_hand", label = task.label))
+                // A start that is noticed late does not undo a `spot down` that came after it.
+                let down_since = self.ledger.host(&observed.host).down_since();
+                let started = observed.up_since(self.at).unwrap_or(self.at).max(task.started);
+                let is_last_word = down_since <= Some(started);
+                (is_last_word, cause!("started/by_hand", label = task.label))
             }
             // PVE starts it at boot, whoever switched the host on.
             Some(task) if task.starter == TaskStarter::System => (false, cause!("started/host")),

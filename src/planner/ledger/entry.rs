@@ -71,6 +71,8 @@ pub enum BootCause {
     /// A reboot, or a short power cut.
     #[serde(rename = "break")]
     Reboot,
+    /// It vanished and booted while the cluster had HA guests and no quorum.
+    Watchdog,
     /// With an always-on host, after an outage.
     PowerBack,
     ByHand,

@@ -13,7 +13,7 @@ use spot_model::{CpuModel, Equipment, HookRun, HostName, WolState};
 use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
 use super::energy::MonthlyEnergy;
-use super::entry::{Entry, LeaveCause, Wants};
+use super::entry::{BootCause, Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::hooks::HookRecord;
 use super::learned::{ExpectedWake, keep};
@@ -220,6 +220,9 @@ pub struct HostRecord {
     pub ready: Option<Timestamp>,
     /// When it booted, by the uptime it reported itself.
     pub booted: Option<Timestamp>,
+    /// When it last booted after a probable reset by the watchdog of the HA manager.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub reset_by_watchdog: Option<Timestamp>,
     /// When the last wake-up packet was sent.
     #[serde(rename = "called")]
     pub last_wake_packet: Option<Timestamp>,
@@ -300,6 +303,11 @@ impl HostRecord {
         self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
     }
 
+    /// Whether its schedule is paused until a time that a person named.
+    pub fn pause_has_named_end(&self) -> bool {
+        self.pause.as_ref().is_some_and(|pause| pause.until.is_some())
+    }
+
     /// How often `spot` has powered it off since then.
     pub fn power_offs_since(&self, since: Timestamp) -> usize {
         self.power_offs.iter().filter(|at| **at >= since).count()
@@ -354,6 +362,9 @@ impl HostRecord {
                     self.booted = None;
                     self.on_periods.came(at);
                 }
+            }
+            Entry::HostUp { how: BootCause::Watchdog, booted, .. } => {
+                (self.off, self.reset_by_watchdog) = (None, Some(*booted));
             }
             Entry::HostUp { .. } => self.off = None,
             Entry::HostLeft { seconds, leaving, .. } => {

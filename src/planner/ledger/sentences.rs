@@ -131,6 +131,7 @@ impl fmt::Display for Entry {
                 (BootCause::Reboot, Some(_)) => {
                     entry!("host_up/break/lease", host, until = end(*until))
                 }
+                (BootCause::Watchdog, _) => entry!("host_up/watchdog", host),
                 (BootCause::PowerBack, None) => entry!("host_up/power_back", host),
                 (BootCause::PowerBack, Some(_)) => {
                     entry!("host_up/power_back/lease", host, until = end(*until))

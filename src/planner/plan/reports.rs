@@ -8,3 +8,4 @@ pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
+pub(super) mod watchdog;

@@ -1,5 +1,6 @@
 //! The result for one host: its reasons, and what else decides about it.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 use std::time::Duration;
 
@@ -49,6 +50,13 @@ pub struct ReasonText {
 impl ReasonText {
     fn new((code, sentence): (&'static str, String)) -> ReasonText {
         ReasonText { code: code.into(), sentence, since: None, until: None }
+    }
+}
+
+impl From<&Reason> for ReasonText {
+    fn from(reason: &Reason) -> ReasonText {
+        let Reason { code, sentence, since, until, .. } = reason.clone();
+        ReasonText { code, sentence, since: Some(since), until }
     }
 }
 
@@ -145,12 +153,20 @@ impl DesiredState {
         ends?.into_iter().max()
     }
 
+    /// The reason that explains best why it is on: by its kind, and then the last to end. A window
+    /// that is still to open explains it only if nothing else does.
+    pub fn strongest(&self) -> Option<&Reason> {
+        self.reasons.iter().min_by_key(|reason| {
+            let end = reason.until.unwrap_or(Timestamp::MAX);
+            (reason.code == ReasonCode::Ahead, reason.kind(), Reverse(end))
+        })
+    }
+
     /// All reasons for its present state, the decisive one first.
     pub fn texts(&self) -> Vec<ReasonText> {
-        let reasons =
-            self.reasons.iter().cloned().map(|Reason { code, sentence, since, until, .. }| {
-                ReasonText { code, sentence, since: Some(since), until }
-            });
+        let strongest = self.strongest();
+        let others = self.reasons.iter().filter(|reason| Some(*reason) != strongest);
+        let reasons = strongest.into_iter().chain(others).map(ReasonText::from);
         let set_aside = self.left_alone.iter().chain(&self.drained).cloned();
         let mut texts: Vec<ReasonText> = set_aside.chain(reasons).collect();
         texts.extend(self.paused.iter().map(|pause| self.describe_pause(pause)));

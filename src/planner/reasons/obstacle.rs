@@ -225,6 +225,10 @@ fn kept_by_pve(
 /// A running container migrates by a restart, which its rule must allow.
 pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
     if runs && guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
+        // A rule that stops its guest names no host to move to, and an HA guest is never stopped.
+        if guest.ha.is_some() && guest.rule.is_some_and(|rule| rule.otherwise.interrupts()) {
+            return blocked!("obstacle/no_restart_ha", guest = guest.vmid).intrinsic();
+        }
         return blocked!("obstacle/no_restart", guest = guest.vmid).intrinsic();
     }
     Ok(())

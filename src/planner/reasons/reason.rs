@@ -4,7 +4,7 @@ use jiff::Timestamp;
 use spot_messages::{ReasonCode, coded, list};
 use spot_model::{HostName, Vmid};
 
-use crate::ledger::SHORT_STAY;
+use crate::ledger::{OnKind, SHORT_STAY};
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Reason {
@@ -134,6 +134,33 @@ impl Reason {
     /// A reason without an end that brings no guests.
     pub fn new(source: ReasonSource, (code, sentence): (&str, String), since: Timestamp) -> Reason {
         Reason { source, code: code.into(), sentence, since, until: None, guests: GuestScope::None }
+    }
+
+    /// Its kind, by which reasons are ranked.
+    pub fn kind(&self) -> OnKind {
+        use ReasonCode::{AtWork, Door, Knock, Storage};
+        match &self.source {
+            ReasonSource::AlwaysOn => OnKind::AlwaysOn,
+            ReasonSource::Window | ReasonSource::Ahead | ReasonSource::Signal { .. } => {
+                OnKind::Schedule
+            }
+            ReasonSource::Lease { .. } | ReasonSource::Use => {
+                if matches!(self.code, AtWork | Door | Knock) {
+                    OnKind::InUse
+                } else if self.code == Storage {
+                    OnKind::Guests
+                } else {
+                    OnKind::Person
+                }
+            }
+            ReasonSource::Postponed => OnKind::InUse,
+            ReasonSource::Pressure { .. }
+            | ReasonSource::Pool
+            | ReasonSource::Fetch
+            | ReasonSource::NeededGuest => OnKind::Guests,
+            ReasonSource::Rescue | ReasonSource::Votes | ReasonSource::NextVoter => OnKind::Vote,
+            ReasonSource::Notice | ReasonSource::TestWake => OnKind::Switching,
+        }
     }
 
     /// Whether this reason brings `guest` to the host.

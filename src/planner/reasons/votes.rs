@@ -19,12 +19,13 @@ use spot_policy::Rescue;
 
 use super::cost::costs;
 use super::facts::Facts;
+use super::lease;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::{kept_off, paused};
 use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
-const QUORUM_FORMS_WITHIN: Duration = Duration::from_secs(120);
+pub(crate) const QUORUM_FORMS_WITHIN: Duration = Duration::from_secs(120);
 /// A stand-in may be needed only for minutes, so it gets guests only after this time.
 const STAND_IN_GETS_GUESTS_AFTER: Duration = SHORT_STAY;
 
@@ -55,6 +56,8 @@ enum Rank {
     Chosen,
     /// It is on, but not for its vote.
     On,
+    /// Its schedule is paused by `spot down`, but it has been started since then.
+    StartedInPause,
     /// It is on, and a person wants it off. No host is woken for that.
     SentOff,
     /// It is off, or its power-off has been requested.
@@ -132,7 +135,7 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         // Hosts that are on stay on: none of them can be spared.
         let on = available.into_iter().filter(|host| facts.seen.is_member(host));
         let hosts: BTreeSet<HostName> = on.cloned().collect();
-        let in_vain = facts.seen.quorate == Some(false);
+        let in_vain = facts.seen.quorate == Some(false) && !others_may_be_booting(facts);
         return QuorumHosts { usual: hosts.clone(), hosts, in_vain, ..QuorumHosts::default() };
     }
     let (fixed, candidates): (Vec<&HostName>, Vec<&HostName>) =
@@ -147,6 +150,36 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
         .partition(|host| may_wake || facts.ledger.host(host).member);
     let candidates = candidates.into_iter().cloned().collect();
     QuorumHosts { hosts, usual, candidates, open_votes, reported_only, in_vain: false }
+}
+
+/// Whether a host has just come up for an unknown cause. After an outage, the others follow it.
+fn others_may_be_booting(facts: &Facts<'_>) -> bool {
+    facts.ledger.hosts.values().any(|record| {
+        let is_new = record.since.is_some_and(|joined| facts.now < joined + QUORUM_FORMS_WITHIN);
+        record.member && record.off.is_some() && is_new
+    })
+}
+
+/// Whether the HA manager looks after any guest. Its watchdog then resets hosts that have been
+/// without quorum for a minute.
+pub fn has_ha_guests(facts: &Facts<'_>) -> bool {
+    facts.guests().any(|guest| guest.ha.as_deref().is_some_and(|state| state != "ignored"))
+}
+
+/// The hosts with votes that remain when as many sleep as the policy allows, and none has failed.
+pub(crate) fn on_when_the_rest_sleeps(facts: &Facts<'_>) -> BTreeSet<HostName> {
+    let mut sleepers = by_cost(facts);
+    sleepers.retain(|host| !is_fixed(facts, host));
+    let all = facts.ledger.votes.iter().flat_map(|(_, votes)| votes.keys());
+    let mut on: BTreeSet<HostName> = all.filter(|host| !sleepers.contains(host)).cloned().collect();
+    let spare = facts.policy.quorum().spare;
+    for host in sleepers {
+        let count = facts.ledger.vote_count(&on, true);
+        if count.is_some_and(|count| count.present < count.needed.saturating_add(spare)) {
+            on.insert(host.clone());
+        }
+    }
+    on
 }
 
 /// The votes that the hosts of the policy must have together.
@@ -193,9 +226,10 @@ pub fn votes_of(facts: &Facts<'_>, host: &HostName) -> u32 {
     facts.ledger.votes.as_ref().and_then(|(_, votes)| votes.get(host)).copied().unwrap_or(0)
 }
 
-/// Whether a person has sent `host` off with `spot down`.
+/// Whether a person has sent `host` off with `spot down`, and no lease keeps it on.
 pub fn sent_off(facts: &Facts<'_>, host: &HostName) -> bool {
     paused(facts, host).is_some_and(|paused| paused.asked())
+        && lease::unsuspended(facts, host).next().is_none()
 }
 
 /// The hosts of the policy that have votes: the fixed voters first, then the cheapest.
@@ -215,13 +249,18 @@ fn is_fixed(facts: &Facts<'_>, host: &HostName) -> bool {
 }
 
 fn rank(facts: &Facts<'_>, host: &HostName) -> Rank {
-    let member = facts.ledger.host(host).member;
+    let record = facts.ledger.host(host);
+    let member = record.member;
     if is_fixed(facts, host) {
         Rank::Fixed
     } else if member && facts.ledger.power_off_progress(host).is_requested() {
         Rank::Off
     } else if sent_off(facts, host) {
-        if member { Rank::SentOff } else { Rank::Off }
+        match member {
+            true if record.came_up > record.down_since() => Rank::StartedInPause,
+            true => Rank::SentOff,
+            false => Rank::Off,
+        }
     } else if facts.ledger.voters.hosts.contains(host) {
         Rank::Chosen
     } else if member {

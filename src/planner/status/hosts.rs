@@ -5,13 +5,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes};
-use spot_model::{HostName, Observation, Tier, Vmid};
+use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes, text};
+use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
 use super::{BlockView, Price, ReasonView, Savings, UndertakingView, Usage, drawing};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
-use crate::plan::Plan;
+use crate::plan::{MainReason, Plan};
 use crate::reasons::{Blocked, watts};
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -27,6 +27,10 @@ pub struct HostView {
     /// `null` if the host is left alone.
     pub desired: Option<Wants>,
     pub since: Option<Timestamp>,
+    /// Why it is on: the first of its `reasons`, or else what keeps it from going off. Absent if it
+    /// is not on, or nothing keeps it on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub main_reason: Option<ReasonView>,
     pub reasons: Vec<ReasonView>,
     pub holds: Vec<BlockView>,
     /// The last lease to end, otherwise the pause of its schedule as `wants: rest`.
@@ -100,6 +104,16 @@ impl HostView {
     /// Whether it is still on although it should be off: its reasons then say why it goes off.
     pub fn should_be_off(&self) -> bool {
         self.state == StateCode::On && self.desired == Some(Wants::Off)
+    }
+
+    /// The one reason to show for its state.
+    pub fn why(&self) -> Option<&ReasonView> {
+        self.main_reason.as_ref().or(self.reasons.first())
+    }
+
+    /// Its main reason, if it stays on only because of a block or a dry run.
+    pub fn kept_on_by(&self) -> Option<&ReasonView> {
+        self.main_reason.as_ref().filter(|main| !self.reasons.contains(main))
     }
 
     /// Since when it has been in its state. The field `since` is when it last joined or left the
@@ -217,7 +231,7 @@ pub(super) struct StatusInputs<'a> {
 }
 
 impl StatusInputs<'_> {
-    pub(super) fn host(&self, name: &HostName) -> HostView {
+    pub(super) fn host(&self, name: &HostName, mode: Mode) -> HostView {
         let described = self.policy.and_then(|policy| policy.host(name));
         let observed = self.seen.hosts.get(name);
         let record = self.ledger.host(name);
@@ -241,6 +255,7 @@ impl StatusInputs<'_> {
             stage: state.stage(),
             desired: desired.and_then(|desired| desired.wants(record)),
             since: record.since,
+            main_reason: self.main_reason(name, mode).filter(|_| self.seen.is_member(name)),
             reasons: desired
                 .iter()
                 .flat_map(|desired| desired.texts())
@@ -269,6 +284,21 @@ impl StatusInputs<'_> {
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, drawing),
         }
+    }
+
+    fn main_reason(&self, host: &HostName, mode: Mode) -> Option<ReasonView> {
+        let (code, sentence, remedy, until) = match self.plan.main_reason(host, mode) {
+            MainReason::SetAside(cause) => return Some(ReasonView::of(host, cause.clone())),
+            MainReason::Needed(reason) => return Some(ReasonView::of(host, reason.into())),
+            MainReason::GoingOff => return None,
+            MainReason::DryRun => {
+                ("dry_run", phrase!(WEEK, "dry_run"), text!(WEEK, "change/dry_run"), None)
+            }
+            MainReason::Blocked(block) => {
+                (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), block.until)
+            }
+        };
+        Some(ReasonView { code: code.into(), sentence, since: None, until, remedy })
     }
 
     fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeView> {

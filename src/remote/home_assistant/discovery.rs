@@ -199,8 +199,8 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         // Home Assistant drops an attribute that is called `state`.
         "host_state": state,
         "desired": host.desired.map(|desired| desired.to_string()),
-        "reason": host.reasons.first().map(|reason| clock.localised(&plain(&reason.sentence))),
-        "until": host.reasons.first().and_then(|reason| reason.until),
+        "reason": host.why().map(|reason| clock.localised(&plain(&reason.sentence))),
+        "until": host.why().and_then(|reason| reason.until),
         "holds": sentences(&host.holds, clock),
         // The newest command for it, whoever gave it.
         "command": command.map(|one| clock.localised(&plain(&one.sentence))),

@@ -46,32 +46,30 @@ pub(super) fn is_hint(hold: &BlockView) -> bool {
     matches!(hold.code, BlockCode::Unproven | BlockCode::DrainedLong)
 }
 
-/// What explains the host's state best: the block that keeps it from the state that it should
-/// have, or the reason that lasts longest, or its next window.
+/// The main reason of a host that is on. For one that is off: what keeps it from waking, or its
+/// pause, or its next window.
 fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
-    let waits = host.should_be_off() || host.state.is_down() && host.desired == Some(Wants::On);
     // What is wrong stands above this line already.
-    let holds = host.holds.iter().filter(|hold| waits && !ctx.is_fault(hold));
-    // A hint explains only why a host stays on.
-    let holds = holds.filter(|hold| host.should_be_off() || !is_hint(hold));
-    let down = buttons::turning_off(ctx.status(), host);
-    let awaited = |hold: &BlockView| down.is_some_and(|it| it.hold.as_ref() == Some(&hold.code));
-    if let Some(hold) = holds.min_by_key(|hold| (!awaited(hold), is_hint(hold))) {
+    let fault = ctx.fault(host);
+    let obstacle = host.kept_on_by().filter(|main| fault.as_ref() != Some(&main.sentence));
+    let should_wake = host.state.is_down() && host.desired == Some(Wants::On);
+    let hold = host.holds.iter().find(|hold| should_wake && !ctx.is_fault(hold) && !is_hint(hold));
+    let obstacle = obstacle.map(|main| (&main.sentence, main.until));
+    if let Some((sentence, until)) = obstacle.or(hold.map(|hold| (&hold.sentence, hold.until))) {
         return html! {
-            (ctx.words(&hold.sentence))
-            @if let Some(until) = hold.until { span.dim { " · until " (ctx.when(until)) } }
+            (ctx.words(sentence))
+            @if let Some(until) = until { span.dim { " · until " (ctx.when(until)) } }
         };
     }
-    if let Some(down) = down {
+    if let Some(down) = buttons::turning_off(ctx.status(), host) {
         return ctx.words(&down.sentence);
     }
-    // Of reasons that last equally long, the first one counts.
-    let longest = host.reasons.iter().rev().max_by_key(|one| (one.until.is_none(), one.until));
+    let first = host.reasons.first();
     let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
-    let by_schedule = by_schedule && longest.is_none_or(|one| one.until.is_none());
-    match (next(ctx, host, windows), longest) {
+    let by_schedule = by_schedule && first.is_none_or(|reason| reason.until.is_none());
+    match (next(ctx, host, windows), first) {
         (Some(next), _) if by_schedule => next,
-        (_, Some(longest)) => reason(ctx, longest),
+        (_, Some(first)) => reason(ctx, first),
         (next, None) => next.unwrap_or_default(),
     }
 }

@@ -131,7 +131,7 @@ async fn one(
         }
         return of_guest(&ctx, &name);
     };
-    let why = host.reasons.first().map(|reason| format!(": {}", reason.sentence));
+    let why = host.why().map(|reason| format!(": {}", reason.sentence));
     let state = host.state.word();
     let fine = phrase!(PAGE, "ok/host", host = name, state, why = why.unwrap_or_default());
     verdict(&ctx, web.0.watch.of_host(status, host).as_slice(), &fine)

@@ -337,7 +337,7 @@ impl TurnSnapshot<'_> {
                 ..one.clone().with_state(self.now, CommandState::Cancelled, sentence)
             });
         }
-        let (reason, until) = (desired.reasons.first()?, desired.until());
+        let (reason, until) = (desired.strongest()?, desired.until());
         let why = match until {
             Some(_) => reason.sentence.clone(),
             None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
@@ -347,7 +347,7 @@ impl TurnSnapshot<'_> {
 
     fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {
         // If the command was for one guest, blocks of other guests do not matter. No command waits
-        // for a door, or for a backup that will be missed.
+        // for a door, for a backup that will be missed, or for what has only been reported.
         let concerns = |blocked: &&Blocked| {
             blocked.host.as_ref() == Some(&one.host)
                 && !matches!(
@@ -356,10 +356,19 @@ impl TurnSnapshot<'_> {
                         | BlockCode::BackupMissed
                         | BlockCode::BackupHeldOff
                         | BlockCode::BackupFailed
+                        | BlockCode::GuestOff
+                        | BlockCode::WatchdogReset
                 )
                 && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
         };
         self.plan.blocked.iter().filter(concerns)
+    }
+
+    /// Whether the next step of a command is to drain or power off a host that is on.
+    fn empties_its_host(&self, command: &CommandView) -> bool {
+        let Some(desired) = self.plan.desired.get(&command.host) else { return false };
+        let is_due = command.want == CommandWant::Drain || !desired.wanted();
+        is_due && desired.left_alone.is_none() && self.seen.is_member(&command.host)
     }
 
     /// Whether the safety check has refused this very command.
@@ -387,7 +396,11 @@ impl TurnSnapshot<'_> {
         let wakes = self.ledger.waking(&one.host).is_some();
         let everywhere = |blocked: &&Blocked| !wakes && blocked.code.blocks_all();
         let all = || self.plan.blocked.iter().find(everywhere);
-        let blocked = self.its_blocks(one).next().or_else(all).filter(|_| calm)?;
+        let blocked = match self.empties_its_host(one) {
+            true => self.plan.block_against_sleep(&one.host),
+            false => self.its_blocks(one).next().or_else(all),
+        };
+        let blocked = blocked.filter(|_| calm)?;
         if self.declined(one, blocked) {
             return Some((blocked, self.now));
         }

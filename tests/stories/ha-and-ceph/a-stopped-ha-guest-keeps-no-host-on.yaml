@@ -23,5 +23,6 @@ events:
   - { at: "Mon 20:00", stop_guest: 140 }
 ends: Tue 12:00
 expect:
+  - { warned: [ha_no_spare_vote] }
   - { from: "Tue 01:00", until: "Tue 12:00", off: [host3], stopped: [140] }
   - { from: "Mon 22:00", at_most: { moves: 1 }, of: [140] }

@@ -12,4 +12,5 @@ policy:
 begins: Mon 08:00
 ends: Mon 09:00
 expect:
+  - { warned: [ha_no_spare_vote] }
   - { from: "Mon 08:45", running: { 101: host2 } }

@@ -14,5 +14,6 @@ policy:
 begins: Mon 08:30
 ends: Mon 11:00
 expect:
+  - { warned: [ha_no_spare_vote] }
   - { on: [host2], running: [103] }
   - { from: "Mon 09:05", on: [host3] }

@@ -54,6 +54,17 @@ pub struct PowerOffOutput {
     pub sleeping: BTreeSet<HostName>,
     /// What those wait for that do not go on in this turn.
     pub waits: BTreeMap<HostName, Blocked>,
+    /// The first objection to the drain or the power-off of each host.
+    pub objections: BTreeMap<HostName, Blocked>,
+}
+
+impl PowerOffOutput {
+    fn add(&mut self, host: &HostName, output: StageOutput) {
+        if let Some(block) = output.blocked.first() {
+            self.objections.entry(host.clone()).or_insert_with(|| block.clone());
+        }
+        self.output.add(output);
+    }
 }
 
 /// Plans the drain and power-off of every host without a reason to be on, and the drain of those
@@ -67,11 +78,14 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         if desired.left_alone.is_some() || should_be_off(ctx, host, desired) {
             continue;
         }
-        off.output.add(match may_evict_again(ctx, host) {
-            Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
-            Err(blocker) => StageOutput::objections([&blocker]),
-        });
-        off.output.add(StageOutput::objections(&votes_suffice(ctx, host, &BTreeSet::new()).err()));
+        off.add(
+            host,
+            match may_evict_again(ctx, host) {
+                Ok(()) => drain(ctx, promised, host).planned(host, &drained.sentence),
+                Err(blocker) => StageOutput::objections([&blocker]),
+            },
+        );
+        off.add(host, StageOutput::objections(&votes_suffice(ctx, host, &BTreeSet::new()).err()));
     }
     let mut going: BTreeSet<HostName> = BTreeSet::new();
     for host in candidates(ctx) {
@@ -101,9 +115,9 @@ pub fn power_off(ctx: &PlanContext<'_>, promised: &mut Reservations) -> PowerOff
         let refused = !under_way && was_refused(ctx, &host);
         let goes_soon = matches!(step, PowerOffStep::WaitsBriefly) && ctx.runs_no_guest(&host);
         if (sleeps && !refused) || goes_soon {
-            going.insert(host);
+            going.insert(host.clone());
         }
-        off.output.add(output);
+        off.add(&host, output);
     }
     off
 }

@@ -199,7 +199,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
                 for_seconds: None,
             };
             home.happened(0, &[told]);
-            home.plan.blocked.push(blocked.until(until.map(at)));
+            home.plan.add_refusals(vec![blocked.until(until.map(at))]);
         }
         let shown = home.one(seconds, state);
         assert_eq!(shown.state, expected, "{shown:#?}");
@@ -212,7 +212,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
 #[test]
 fn a_wait_that_ends_during_a_turn_is_no_refusal() {
     let mut blocked = Home::paused();
-    blocked.plan.blocked.push(blocked!("min_on", host = host3()).until(at(600)));
+    blocked.plan.add_refusals(vec![blocked!("min_on", host = host3()).until(at(600))]);
     let told = Entry::Blocked {
         code: BlockCode::MinOn,
         host: Some(host3()),
@@ -287,10 +287,11 @@ fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
 }
 
 #[test]
-fn a_command_waits_for_its_host_and_not_for_a_door() {
+fn a_command_waits_for_its_host_and_not_for_a_door_or_a_stopped_guest() {
     let mut home = Home::paused();
     let door = blocked!("door", door = "door web", why = "it was ended").host(&host3());
-    home.plan.blocked.extend([door, blocked!("min_on", host = host3()).until(at(60))]);
+    home.plan.blocked.extend([door, blocked!("guest_off", guest = Vmid(131)).host(&host3())]);
+    home.plan.add_refusals(vec![blocked!("min_on", host = host3()).until(at(60))]);
     assert_eq!(home.one(0, HostState::On).hold, Some(BlockCode::MinOn));
 }
 
@@ -302,7 +303,12 @@ fn a_guest_that_stays_is_a_refusal_as_soon_as_it_has_been_read_anew() {
         (Some(-9), CommandState::UnderWay),
     ] {
         let (guest, mut home) = (Vmid(202), Home::paused());
-        home.plan.blocked.push(blocked!("guest_stays", host = host3(), guest, why = "pinned"));
+        home.plan.add_refusals(vec![blocked!(
+            "guest_stays",
+            host = host3(),
+            guest,
+            why = "pinned"
+        )]);
         if let Some(read) = read {
             let asked = Moment { civil: at(read), monotonic: Duration::ZERO };
             let answer = Ok(Answer::Guest(Default::default()));

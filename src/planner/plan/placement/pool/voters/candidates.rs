@@ -12,9 +12,9 @@ use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::hysteresis::may_start;
 use crate::plan::placement::pool::stay::{Stay, TURN_LASTS};
-use crate::reasons::cost::costs;
+use crate::reasons::cost::{costs, saves_enough};
 use crate::reasons::schedule::{kept_off, openings};
-use crate::reasons::votes::{sent_off, votes_of};
+use crate::reasons::votes::{has_ha_guests, sent_off, votes_of};
 
 /// A handover is given the slowest boot, but no less than this …
 const SHORTEST_BOOT: Duration = Duration::from_mins(5);
@@ -139,7 +139,8 @@ impl<'a> Candidates<'a> {
         let instruction = if ctx.left_alone(host) {
             Some(Instruction::LeaveAlone)
         } else {
-            sent_off(ctx, host).then_some(Instruction::GoOff)
+            (sent_off(ctx, host) || self.would_stay_on_in_its_pause(ctx, host))
+                .then_some(Instruction::GoOff)
         };
         ReadyHost {
             role,
@@ -149,6 +150,13 @@ impl<'a> Candidates<'a> {
             window_opens_soon: !kept_off(ctx, host)
                 && openings(ctx, host).any(|opens| opens < ctx.now + TURN_LASTS),
         }
+    }
+
+    /// Whether a host is to be off until a named time, and could not give the vote back after its
+    /// lease, because only a cheaper host is woken for that.
+    fn would_stay_on_in_its_pause(&self, ctx: &PlanContext<'_>, host: &HostName) -> bool {
+        ctx.ledger.host(host).pause_has_named_end()
+            && !self.voters.iter().any(|voter| saves_enough(self.costs[*voter], self.costs[host]))
     }
 
     /// Whether a host is ready and may have the vote.
@@ -172,10 +180,8 @@ pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
     if let (None, Some(host)) = (ctx.ledger.plain_majority, &ctx.seen.seen_from) {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }
-    let has_ha_guests =
-        ctx.guests().any(|guest| guest.ha.as_deref().is_some_and(|ha| ha != "ignored"));
     ctx.ledger.plain_majority == Some(true)
-        && !has_ha_guests
+        && !has_ha_guests(ctx)
         && ctx.policy.quorum().rescue == Rescue::Wake
 }
 

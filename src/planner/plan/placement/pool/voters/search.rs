@@ -13,7 +13,9 @@ use crate::plan::placement::pool::stay::TURN_LASTS;
 use crate::plan::placement::postponement::keeps_its_place;
 use crate::plan::placement::staying::{kept_for_others, possible_disk_users};
 use crate::reasons::Guest;
-use crate::reasons::cost::saves_enough;
+use crate::reasons::activity::use_state;
+use crate::reasons::cost::{saves_enough, weighted};
+use crate::reasons::load::UseState;
 use crate::reasons::storage::keeps_server_on;
 
 pub struct VoterChoice<'a> {
@@ -40,11 +42,17 @@ pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> Vo
         let inhibited = candidates.voters.difference(&choice.next_voters).copied().find(|host| {
             let has_own_reason = candidates.ready[*host].expected.has_own_reason();
             let is_inhibited = || !has_own_reason && !is_uninhibited(ctx, host);
-            !free.contains(*host) && (is_inhibited() || keeps_its_place(ctx, host))
+            // A usual voter that is still on does not begin a sleep for the last minutes of a use.
+            let is_ending = candidates.stand_ins.contains(*host) && !is_used_now(ctx, host);
+            !free.contains(*host) && (is_inhibited() || (!is_ending && keeps_its_place(ctx, host)))
         });
         let Some(inhibited) = inhibited else { return choice };
         free.insert(inhibited);
     }
+}
+
+fn is_used_now(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.running_on(host).any(|guest| use_state(ctx, guest) == UseState::Active)
 }
 
 /// Which hosts a search may take.
@@ -58,7 +66,7 @@ enum Among {
 
 /// The order in which hosts that are on get the vote.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Precedence {
+pub enum Precedence {
     /// A voter that stays on for two hours or more remains one, a usual voter first.
     UsualVoterThatStays,
     VoterThatStays,
@@ -68,6 +76,20 @@ enum Precedence {
     UsualVoter,
     Voter,
     Other,
+}
+
+impl Precedence {
+    /// `is_usual`: it is a usual voter, and on anyway.
+    pub fn of(is_voter: bool, is_usual: bool, stays_long: bool) -> Precedence {
+        match (is_voter, is_usual) {
+            (true, true) if stays_long => Precedence::UsualVoterThatStays,
+            (true, false) if stays_long => Precedence::VoterThatStays,
+            (true, true) => Precedence::UsualVoterThatVotes,
+            (false, true) => Precedence::UsualVoter,
+            (true, false) => Precedence::Voter,
+            (false, false) => Precedence::Other,
+        }
+    }
 }
 
 struct VoteSearch<'s, 'a> {
@@ -166,12 +188,19 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
     fn cheapest_set(&self, among: Among, kept: &Hosts<'a>) -> Hosts<'a> {
         let mut open = self.options.clone();
         open.retain(|host| self.admits(among, host) && !kept.contains(host));
-        let costs: Vec<u64> = open.iter().map(|host| self.candidates.costs[*host]).collect();
+        open.sort_by_key(|host| self.weight(host));
+        let costs: Vec<u64> = open.iter().map(|host| self.weight(host)).collect();
         let taken = cheapest(&costs, |taken| {
             let set = with_taken(kept, &open, taken);
             self.contains_its_servers(&set, &open) && self.is_enough(&set)
         });
         with_taken(kept, &open, &taken)
+    }
+
+    /// The cost of a host in the search. None is woken in place of one that costs about the same.
+    fn weight(&self, host: &HostName) -> u64 {
+        let is_on = self.candidates.is_ready(host) || is_called(self.ctx, host);
+        weighted(self.candidates.costs[host], is_on)
     }
 
     /// A host keeps the servers of its storages on, and the hosts of the guests that its own need.
@@ -238,14 +267,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         let stays_long =
             self.candidates.ready.get(host).is_some_and(|stay| stay.expected.is_long());
         let is_usual = self.ctx.quorum_hosts.is_usual(host) && self.free.contains(host);
-        match (is_voter, is_usual) {
-            (true, true) if stays_long => Precedence::UsualVoterThatStays,
-            (true, false) if stays_long => Precedence::VoterThatStays,
-            (true, true) => Precedence::UsualVoterThatVotes,
-            (false, true) => Precedence::UsualVoter,
-            (true, false) => Precedence::Voter,
-            (false, false) => Precedence::Other,
-        }
+        Precedence::of(is_voter, is_usual, stays_long)
     }
 }
 

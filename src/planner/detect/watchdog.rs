@@ -1,0 +1,69 @@
+//! Whether a host was reset by the watchdog of the HA manager.
+//!
+//! The API shows such a reset just like a power cut, so it is inferred from the circumstances: the
+//! cluster has HA guests, another host went down and took the quorum with it, and this host then
+//! vanished and booted within minutes.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{HostName, TaskKind, TaskStarter};
+
+use crate::ledger::{LeaveCause, OffRecord};
+use crate::reasons::Facts;
+use crate::reasons::votes::has_ha_guests;
+
+/// The watchdog fires after a minute without quorum, but a leave is noticed up to 30 seconds late.
+const FIRES_AFTER: Duration = Duration::from_secs(30);
+/// Enough for the other host to stop its guests, for the watchdog, and for the firmware.
+const BOOTS_WITHIN: Duration = Duration::from_mins(10);
+
+/// Whether the watchdog probably caused the boot of a host whose arrival is not decided yet.
+pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> bool {
+    let Some(off) = facts.ledger.host(host).off else { return false };
+    let has_crashed = off.by == LeaveCause::Vanished && !off.in_order && off.at <= booted;
+    if !has_crashed || facts.seen.is_machine(host) || !has_ha_guests(facts) {
+        return false;
+    }
+    let down_by = off.gone.map_or(booted, |gone| gone.min(booted));
+    departures(facts, off).any(|(other, left)| {
+        other != host
+            && !facts.seen.is_machine(other)
+            && left + FIRES_AFTER <= down_by
+            && booted <= left + BOOTS_WITHIN
+            && took_the_quorum(facts, other, left, host)
+    })
+}
+
+/// The hosts that went down, and when. One that vanished counts only if it did so well before the
+/// `crash`, because a power cut takes all hosts at once.
+fn departures<'a>(
+    facts: &Facts<'a>,
+    crash: OffRecord,
+) -> impl Iterator<Item = (&'a HostName, Timestamp)> {
+    let still_off = facts.ledger.hosts.iter().filter_map(move |(host, record)| {
+        let off = record.off?;
+        let failed_first = off.by == LeaveCause::Vanished && off.at + FIRES_AFTER <= crash.at;
+        (off.is_manual() || failed_first).then_some((host, off.at))
+    });
+    // Of a host that is back already, only the task that stopped its guests is left.
+    let tasks = facts.seen.tasks.iter();
+    let shutdowns =
+        tasks.filter(|task| task.kind == TaskKind::StopAll && task.starter == TaskStarter::System);
+    still_off.chain(shutdowns.map(|task| (&task.host, task.started)))
+}
+
+/// Whether `host` and the others that were on had too few votes after `departed` had `left`.
+fn took_the_quorum(
+    facts: &Facts<'_>,
+    departed: &HostName,
+    left: Timestamp,
+    host: &HostName,
+) -> bool {
+    let remaining = facts.ledger.hosts.iter().filter(|(name, record)| {
+        let was_on = record.came_up <= Some(left) && record.off.is_none_or(|off| left < off.at);
+        *name == host || (was_on && *name != departed)
+    });
+    let remaining = remaining.map(|(name, _)| name.clone()).collect();
+    facts.ledger.vote_count(&remaining, false).is_some_and(|count| count.present < count.needed)
+}

@@ -1,0 +1,37 @@
+//! Warns of the HA manager's watchdog, which resets a host after a minute without quorum.
+
+use std::time::Duration;
+
+use spot_messages::cause;
+
+use crate::plan::context::PlanContext;
+use crate::reasons::votes::{has_ha_guests, on_when_the_rest_sleeps, votes_of};
+use crate::reasons::{Blocked, blocked};
+
+/// A reset is shown for this long.
+const RESET_SHOWN_FOR: Duration = Duration::from_hours(24);
+
+pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let resets = ctx.ledger.hosts.iter().filter_map(|(host, record)| {
+        let at = record.reset_by_watchdog.filter(|at| ctx.waits_until(*at + RESET_SHOWN_FOR))?;
+        Some(blocked!("watchdog_reset", host, at = format!("{at:.0}")))
+    });
+    resets.chain(no_spare_vote(ctx)).collect()
+}
+
+/// The warning if one failure costs the quorum while hosts sleep, and would not with all hosts on.
+/// It follows from the policy and not from the time of day, so it is sent once, and in advance.
+fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
+    let (_, device_votes, _) = ctx.ledger.device.filter(|_| has_ha_guests(ctx))?;
+    let on = on_when_the_rest_sleeps(ctx);
+    let count = ctx.ledger.vote_count(&on, true)?;
+    let spare_with_all_on = count.expected.checked_sub(count.needed)?;
+    let fatal_losses = count.present.saturating_sub(count.needed) + 1..=spare_with_all_on;
+    // The failure of the only running host leaves none to be reset.
+    let hosts = on.iter().filter(|_| on.len() > 1);
+    let hosts = hosts.map(|host| (votes_of(ctx, host), cause!("voter/host")));
+    let voters = [(device_votes, cause!("voter/device"))].into_iter().chain(hosts);
+    let (spare, voter) =
+        voters.filter(|(votes, _)| fatal_losses.contains(votes)).max_by_key(|(votes, _)| *votes)?;
+    Some(blocked!("ha_no_spare_vote", voter, spare))
+}
