@@ -1,4 +1,4 @@
-//! The hours in which the windows of a policy leave a host off, in words.
+//! The hours in which a policy and the votes leave a host off, in words.
 
 use std::time::Duration;
 
@@ -7,12 +7,17 @@ use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use spot_messages::{list, phrase};
 use spot_model::HostName;
+use spot_planner::ledger::OnKind;
+use spot_planner::plan::VoteOutlook;
+use spot_planner::status::week::Outlook;
 use spot_policy::Policy;
 
 use super::week::{DAYS, day_names};
 
 const DAY: Duration = Duration::from_hours(24);
 const WEEK: Duration = Duration::from_hours(7 * 24);
+/// The week that is described, the one before it, and one for the ends of its periods.
+const DAYS_AHEAD: u32 = 21;
 /// More kinds of windows than this are not listed.
 const LISTED_AT_MOST: usize = 8;
 
@@ -26,14 +31,28 @@ struct LikeWindows {
 }
 
 /// `off from 01:00 to 07:00`, or `off except Mon-Fri 08:30 to 17:30`, in the week after `now`.
-pub(super) fn described(
+pub fn described(
     policy: &Policy,
+    voters: &VoteOutlook,
     host: &HostName,
     now: Timestamp,
     zone: &TimeZone,
 ) -> String {
-    let is_open = policy.opening(host, now, &[]).is_some();
-    match like_windows(policy, host, now, zone).as_slice() {
+    let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
+    let spans = hours.spans();
+    // In the first week it still matters which host has the vote today.
+    let settled = now + WEEK;
+    if hours.periods.iter().any(|period| period.kind == OnKind::Vote && settled < period.until) {
+        let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
+        return phrase!(
+            ADVISE,
+            "hours/voter",
+            hours = sleeps_text(&like_windows(sleeps, settled, zone))
+        );
+    }
+    let hours = Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
+    let is_open = hours.next_sleep(now).0 > now;
+    match like_windows(hours.spans().into_iter(), now, zone).as_slice() {
         [] if is_open => phrase!(ADVISE, "hours/never"),
         [] => phrase!(ADVISE, "hours/always"),
         [daily] if daily.days.len() == DAYS.len() => {
@@ -44,29 +63,33 @@ pub(super) fn described(
     }
 }
 
+/// The times in which a voter is off.
+fn sleeps_text(sleeps: &[LikeWindows]) -> String {
+    match sleeps {
+        [] => phrase!(ADVISE, "hours/never"),
+        many if many.len() > LISTED_AT_MOST => phrase!(ADVISE, "hours/replaced"),
+        some => phrase!(ADVISE, "hours/only", times = list(some.iter().map(window_text))),
+    }
+}
+
+/// Groups the periods that begin in the week `after` that time.
 fn like_windows(
-    policy: &Policy,
-    host: &HostName,
-    now: Timestamp,
+    periods: impl Iterator<Item = (Timestamp, Timestamp)>,
+    after: Timestamp,
     zone: &TimeZone,
 ) -> Vec<LikeWindows> {
     let weekday =
         |at| usize::from(zone.to_datetime(at).weekday().to_monday_zero_offset().unsigned_abs());
-    let (mut found, mut after) = (Vec::<LikeWindows>::new(), now);
-    while let Some((_, opening)) = policy.next_opening(host, after, &[])
-        && opening.opens <= now + WEEK
-        && let Some(end) = opening.closes
-    {
-        let (opens, closes) =
-            (zone.to_datetime(opening.opens).time(), zone.to_datetime(end).time());
-        let last_day = (end > opening.opens + DAY).then(|| weekday(end));
-        let day = weekday(opening.opens);
+    let mut found = Vec::<LikeWindows>::new();
+    for (from, end) in periods.filter(|(from, _)| after < *from && *from <= after + WEEK) {
+        let (opens, closes) = (zone.to_datetime(from).time(), zone.to_datetime(end).time());
+        let last_day = (end > from + DAY).then(|| weekday(end));
+        let day = weekday(from);
         let mut known = found.iter_mut();
         match known.find(|it| (it.opens, it.closes, it.last_day) == (opens, closes, last_day)) {
             Some(like) => like.days.push(day),
             None => found.push(LikeWindows { days: vec![day], opens, closes, last_day }),
         }
-        after = opening.opens;
     }
     for like in &mut found {
         like.days.sort_unstable();
@@ -107,7 +130,10 @@ mod tests {
 policies: [{{ name: day, hosts: [b], run: [{run}] }}]"
             ));
             let wednesday = "2026-11-25T12:00:00Z".parse().unwrap();
-            assert_eq!(described(&policy, &"b".into(), wednesday, &TimeZone::UTC), told);
+            assert_eq!(
+                described(&policy, &VoteOutlook::default(), &"b".into(), wednesday, &TimeZone::UTC),
+                told
+            );
         }
     }
 }

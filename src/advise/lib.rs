@@ -31,4 +31,5 @@ mod week;
 mod whole;
 
 pub use home::{Home, Setting};
+pub use hours::described as hours_in_words;
 pub use whole::WholeAdvice;

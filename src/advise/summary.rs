@@ -7,6 +7,7 @@ use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::plan::Forecast;
+use spot_planner::plan::{VoteOutlook, voters_of_proposal};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
 
@@ -80,22 +81,21 @@ struct Telling<'a> {
 
 impl AdviceSummary {
     pub fn of(home: &Home, advice: &WholeAdvice, mover: Mover) -> AdviceSummary {
-        let ordinary = without_holidays(home, advice);
-        let hours = advice
-            .votes
-            .may_sleep
-            .iter()
-            .map(|host| (host, hours::described(&ordinary, host, home.now(), &home.zone)));
         let forecasts = forecasts(&advice.policy, &after_choices(home, &advice.guests));
-        let telling = Telling {
+        let mut telling = Telling {
             home,
             advice,
             mover,
             forecasts,
             needs: advice.needs_of_guests(home),
-            hours: hours.collect(),
+            hours: hours_of_sleepers(home, advice, &[]),
         };
         let running = home.uses.iter().filter(|(_, usage)| usage.runs != RunPattern::Never);
+        // A host that a guest keeps on takes the vote, which changes the hours of the others.
+        let fates = Vec::from_iter(running.clone().map(|(vmid, _)| telling.guest(*vmid)));
+        let holders = fates.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
+        telling.hours =
+            hours_of_sleepers(home, advice, &Vec::from_iter(holders.map(|guest| &guest.host)));
         let mut guests = Vec::from_iter(running.map(|(vmid, _)| telling.guest(*vmid)));
         guests.sort_by(|one, other| one.host.cmp(&other.host));
         let hosts = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
@@ -112,6 +112,25 @@ impl AdviceSummary {
             guests,
         }
     }
+}
+
+/// The hours of each host that may sleep, if the `kept_on` hosts never do.
+fn hours_of_sleepers<'a>(
+    home: &Home,
+    advice: &'a WholeAdvice,
+    kept_on: &[&HostName],
+) -> BTreeMap<&'a HostName, String> {
+    let (policy, no_voters) = (without_holidays(home, advice), VoteOutlook::default());
+    let voters = home.findings.evidence().map(|evidence| {
+        voters_of_proposal(&policy, &home.findings.seen, votes::counted(home).hosts, evidence)
+            .with_hosts_kept_on(kept_on)
+    });
+    let mut all = BTreeMap::new();
+    for host in &advice.votes.may_sleep {
+        let voters = voters.as_ref().filter(|_| !kept_on.contains(&host)).unwrap_or(&no_voters);
+        all.insert(host, hours::described(&policy, voters, host, home.now(), &home.zone));
+    }
+    all
 }
 
 /// The advised policy as it is in a week without holidays.
@@ -132,7 +151,11 @@ impl Telling<'_> {
             None if self.home.sleepers().contains(&host) => phrase!(ADVISE, "line/voter"),
             None => phrase!(ADVISE, "line/always_on"),
             Some(_) if !can_sleep => phrase!(ADVISE, "line/held", guests = holders),
-            Some(hours) if votes::is_on_for_vote(self.home, host, &kept_on) => {
+            // Without the report of a host, it is unknown whether hosts may take turns.
+            Some(hours)
+                if self.home.findings.evidence().is_none()
+                    && votes::is_on_for_vote(self.home, host, &kept_on) =>
+            {
                 phrase!(ADVISE, "line/takes_turns", hours)
             }
             Some(hours) => hours.clone(),

@@ -329,6 +329,9 @@ pub const ROWS: &[Row] = &[
     ("hours/except", "off except {windows}", ""),
     ("hours/many", "off outside its many windows", ""),
     ("hours/always", "off unless something wakes it", ""),
+    ("hours/only", "off only {times}", ""),
+    ("hours/replaced", "off only during the long windows of other hosts", ""),
+    ("hours/voter", "{hours}, because the quorum needs its vote", ""),
     ("hours/never", "never off", ""),
     ("line/host", "It is {hours}.", ""),
     (

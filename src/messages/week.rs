@@ -39,6 +39,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("change/dry_run", "set `mode: act` in spot.yaml", ""),
+    (
+        "agenda/other_reason",
+        "on outside its windows, for example because the quorum needs its vote",
+        "",
+    ),
     ("entry", "{host} is on: {why}", ""),
     ("saves_most", "{host} was on for {hours}{energy}: {why}", ""),
     ("saves_most/title", "The change that would save most", ""),

@@ -38,6 +38,7 @@ use self::outcome::{PendingRequest, outcome};
 pub use self::proofs::{SILENT_FOR, wake_failed};
 pub use self::standalone::complete_standalone;
 pub use self::votes::ledger_of_votes;
+pub(crate) use self::votes::ledger_with_votes;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;

@@ -273,6 +273,18 @@ pub fn voters_without_journal(
     VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
 }
 
+/// The turns with the vote under a proposed policy, whichever hosts happen to be on now.
+pub fn voters_of_proposal(
+    policy: &Policy,
+    seen: &Observation,
+    votes: BTreeMap<HostName, u32>,
+    evidence: &spot_model::Evidence,
+) -> VoteOutlook {
+    let all = votes.keys().cloned().collect();
+    let ledger = crate::detect::ledger_with_votes((0, votes), evidence, all);
+    VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+}
+
 /// The input of all stages.
 fn build_context<'a>(
     policy: &'a Policy,

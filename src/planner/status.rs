@@ -492,12 +492,6 @@ impl Published {
         Published { status, plan, policy: None, backups, stopped, tally, links, vote_outlook }
     }
 
-    /// The periods from now `until` then in which a host is expected to be on only for its vote.
-    pub fn planned_voters(&self, until: Timestamp) -> Vec<(HostName, Timestamp, Timestamp)> {
-        let Some(policy) = &self.policy else { return Vec::new() };
-        self.vote_outlook.periods(policy, self.status.at, until)
-    }
-
     /// The details of one host, including its next window; `None` if it is unknown.
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let policy = self.policy.as_deref();

@@ -587,7 +587,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
     for (choice, voters) in [("games=stop", 2), ("games=keep", 0)] {
         let advice = home.advice(&["--choose", "dns,desktop=stop", "--choose", choice]);
         let hours = advice["summary"]["hosts"].to_string();
-        assert_eq!(hours.matches("the quorum does not need it").count(), voters, "{hours}");
+        assert_eq!(hours.matches("the quorum needs its vote").count(), voters, "{hours}");
         let is_cheap = advice["guests"].to_string().contains("host2 is on for its vote");
         assert_eq!(is_cheap, voters > 0, "{advice:#}");
     }

@@ -11,7 +11,10 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
+use spot_messages::phrase;
 use spot_model::HostName;
+use spot_planner::ledger::OnKind;
+use spot_planner::status::week::{WeekPeriod, kind_name};
 use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
 use spot_remote::control::Query;
@@ -27,6 +30,8 @@ const DRAWN_DAYS: u32 = 31;
 /// If there are more days than this, those without a window share a line.
 const UNFOLDED_DAYS: u32 = 14;
 const EMPTY: char = '·';
+/// An hour in which a host is on outside its windows.
+const OTHER_REASON: char = '▒';
 const HOURS: usize = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
@@ -98,15 +103,17 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 }
 
 /// One host after the other, with a line for each day, or for each window if there are many days.
-fn draw(console: &Console, agenda: &Agenda) -> String {
+pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     let doors: String =
         agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
     let doors = doors + &super::show::night(console, &agenda.night);
     let doors = doors + &super::show::voters(console, &agenda.voters);
-    if agenda.windows.is_empty() && agenda.on_demand.is_empty() {
+    let planned = agenda.hours.iter().filter(|hours| !hours.periods.is_empty());
+    let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> =
+        planned.map(|hours| (&hours.host, Vec::new())).collect();
+    if agenda.windows.is_empty() && agenda.on_demand.is_empty() && by_host.is_empty() {
         return format!("No window opens within {} days.\n{doors}", agenda.days);
     }
-    let mut by_host: BTreeMap<&HostName, Vec<&WindowView>> = BTreeMap::new();
     for one in &agenda.on_demand {
         by_host.entry(&one.host).or_default();
     }
@@ -122,17 +129,21 @@ fn draw(console: &Console, agenda: &Agenda) -> String {
     let mut out = console.style(Style::Dim, &format!("times in {zone}")) + "\n";
     for (host, windows) in &by_host {
         out += &format!("\n{}\n", console.style(Style::Bold, host.as_str()));
+        let planned = agenda.hours_of(host).map(|hours| hours.periods.as_slice());
         let rows = if agenda.days <= DRAWN_DAYS {
-            days(console, agenda, windows)
+            days(console, agenda, windows, planned)
         } else {
             windows.iter().map(|one| listed(console, one)).collect()
         };
-        if !windows.is_empty() {
+        if !windows.is_empty() || planned.is_some_and(|periods| !periods.is_empty()) {
             out += &table(console, &rows);
         }
         for one in agenda.on_demand.iter().filter(|one| one.host == **host) {
             out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&one.sentence)));
         }
+    }
+    if out.contains(OTHER_REASON) {
+        out += &format!("\n{OTHER_REASON} {}\n", phrase!(WEEK, "agenda/other_reason"));
     }
     if let Some(at) = agenda.cut_at {
         out += &format!(
@@ -150,24 +161,50 @@ fn listed(console: &Console, window: &WindowView) -> Vec<String> {
 }
 
 /// One row for each day: its hours, and the windows that open on it.
-fn days(console: &Console, agenda: &Agenda, windows: &[&WindowView]) -> Vec<Vec<String>> {
+fn days(
+    console: &Console,
+    agenda: &Agenda,
+    windows: &[&WindowView],
+    planned: Option<&[WeekPeriod]>,
+) -> Vec<Vec<String>> {
+    let mut named = periods_outside_windows(windows, planned.unwrap_or_default(), agenda.end());
+    named.extend(windows.iter().map(|window| (window.opens, window.closes, window.named())));
+    named.sort_by_key(|(opens, ..)| *opens);
     let first = console.local(agenda.at).date();
     let count = i64::from(agenda.days);
     let row = |day: i64| {
         let date = first.checked_add(day.days()).ok()?;
         // A window that opened before the first day is shown on the first day.
-        let opened = |one: &&&WindowView| match console.local(one.opens).date() {
-            opened if day == 0 => opened <= date,
-            opened => opened == date,
-        };
-        let told: Vec<String> =
-            windows.iter().filter(opened).map(|one| brief(console, date, one)).collect();
+        let of_day =
+            named.iter().filter(|(opens, ..)| console.local(*opens).date().max(first) == date);
+        let told: Vec<String> = of_day.map(|period| brief(console, date, period)).collect();
         let name = format!("  {}", date.strftime("%a %m-%d"));
-        Some(vec![name, hours(console, date, agenda, windows), told.join(", ")])
+        Some(vec![name, hours(console, date, agenda, windows, planned), told.join(", ")])
     };
     // One more day would be shown only in part.
     let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();
     if agenda.days <= UNFOLDED_DAYS { rows } else { folded(&rows) }
+}
+
+/// A beginning, an end if it is known, and what keeps the host on in between.
+type NamedPeriod = (Timestamp, Option<Timestamp>, String);
+
+/// The periods that no window explains. Those that last until the `end` have no known end.
+fn periods_outside_windows(
+    windows: &[&WindowView],
+    planned: &[WeekPeriod],
+    end: Timestamp,
+) -> Vec<NamedPeriod> {
+    let others = planned.iter().filter(|period| {
+        let is_booked = period.kind == OnKind::Person
+            && windows.iter().any(|window| window.opens == period.from);
+        !matches!(period.kind, OnKind::Schedule | OnKind::Switching) && !is_booked
+    });
+    others
+        .map(|period| {
+            (period.from, Some(period.until).filter(|until| *until < end), kind_name(period.kind))
+        })
+        .collect()
 }
 
 /// One row for days in a row that have no window, so that the weeks of a month stand out.
@@ -182,25 +219,42 @@ fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
     rows.chunk_by(|one, next| empty(one) && empty(next)).map(fold).collect()
 }
 
-/// One cell for each hour of the day, filled if a window is open in it.
-fn hours(console: &Console, date: Date, agenda: &Agenda, windows: &[&WindowView]) -> String {
+/// One cell for each hour of the day, filled if the host is on in it. The windows stand in where
+/// nothing is `planned`: without a service, and for the hours that are over.
+fn hours(
+    console: &Console,
+    date: Date,
+    agenda: &Agenda,
+    windows: &[&WindowView],
+    planned: Option<&[WeekPeriod]>,
+) -> String {
     let zone = console.local(console.now).time_zone().clone();
     let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
     let backup = agenda.backup_seconds.map(Duration::from_secs);
     let until = |one: &WindowView| one.drawn_until(backup, agenda.at);
     let open = |from: Timestamp, to: Timestamp| {
-        windows.iter().any(|one| one.opens < to && until(one) > from)
+        // Only the agenda knows how long the backups took for which a window without an end opens.
+        let is_unplanned = planned.is_none() || to <= agenda.at;
+        let mut drawn = windows.iter().filter(|window| is_unplanned || window.closes.is_none());
+        drawn.any(|window| window.opens < to && until(window) > from)
     };
     let cell = |at: usize| {
         let from = i8::try_from(at).ok().and_then(hour)?;
         let to = from.checked_add(1.hour()).ok()?;
-        Some(if open(from.timestamp(), to.timestamp()) { '█' } else { EMPTY })
+        let (from, to) = (from.timestamp(), to.timestamp());
+        let periods =
+            planned.into_iter().flatten().filter(|period| period.from < to && from < period.until);
+        Some(match periods.map(|period| period.kind).min() {
+            kind if kind == Some(OnKind::Schedule) || open(from, to) => '█',
+            Some(_) => OTHER_REASON,
+            None => EMPTY,
+        })
     };
     (0..HOURS).filter_map(cell).collect()
 }
 
 /// `08:00-18:00 office-hours`
-fn brief(console: &Console, date: Date, window: &WindowView) -> String {
+fn brief(console: &Console, date: Date, (from, until, name): &NamedPeriod) -> String {
     /// Beyond a week, the name of a weekday is ambiguous.
     const A_WEEK: i64 = 6;
     let clock = |at: Timestamp| {
@@ -212,15 +266,15 @@ fn brief(console: &Console, date: Date, window: &WindowView) -> String {
         };
         at.strftime(form).to_string()
     };
-    let (opens, closes) = (clock(window.opens), window.closes.map_or("?".into(), clock));
+    let (opens, closes) = (clock(*from), until.map_or("?".into(), clock));
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
     let letters = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();
-    let (opens, closes) = match window.closes {
-        Some(at) if closes == opens => (letters(window.opens), letters(at)),
+    let (opens, closes) = match *until {
+        Some(at) if closes == opens => (letters(*from), letters(at)),
         Some(_) | None => (opens, closes),
     };
-    format!("{opens}-{closes} {}", plain(&window.named()))
+    format!("{opens}-{closes} {}", plain(name))
 }
 
 #[cfg(test)]

@@ -11,6 +11,8 @@ mod page;
 mod setup;
 mod stories;
 mod summary;
+#[cfg(test)]
+mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::SocketAddr;

@@ -1,9 +1,9 @@
 //! The last lines of the setup: the web UI, what happens next, and how to undo everything.
 
 use jiff::Timestamp;
-use spot_messages::{list, phrase};
+use spot_messages::{ReasonCode, list, phrase};
 use spot_model::Mode;
-use spot_planner::status::{Agenda, HostView, StateCode, Status, WindowView};
+use spot_planner::status::{Agenda, HostView, StateCode, Status};
 use spot_remote::control::Query;
 
 use super::arming::PASSWORD_CREDENTIAL;
@@ -30,12 +30,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         if config.mode == Mode::Act {
             let agenda = Query::Agenda { days: AGENDA_DAYS, from: None };
             let agenda: Option<Agenda> = query_service(&config, agenda).await?;
-            let windows = agenda.map(|agenda| agenda.windows).unwrap_or_default();
             say(&phrase!(SETUP, "end/tonight"))?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
             let sleepers = sleepers.filter(|host| !self.kept_on.contains(&host.name));
             let limits = status.holds.iter().filter(|block| block.code.is_limit());
-            let lines = sleepers.map(|host| outlook(host, &status, &windows));
+            let lines = sleepers.map(|host| outlook(host, &status, agenda.as_ref()));
             for line in lines.chain(limits.map(|block| block.sentence.to_string()).take(1)) {
                 say(&format!("  {}", console.localised(&line)))?;
             }
@@ -112,10 +111,19 @@ pub fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
 }
 
 /// When a host goes off next and returns, or why it stays on.
-fn outlook(view: &HostView, status: &Status, windows: &[WindowView]) -> String {
+fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String {
     let host = &view.name;
     let is_off = view.state == StateCode::Off;
-    let open_ended = view.reasons.iter().find(|it| it.until.is_none() && !it.keeps_off());
+    let earliest = view.reasons_end().unwrap_or(status.at);
+    let (off_at, on_at) = agenda
+        .and_then(|agenda| Some(agenda.hours_of(host)?.next_sleep(earliest.max(agenda.at))))
+        .unwrap_or((earliest, None));
+    // The hours say when a vote ends, if it does.
+    let sleeps = agenda.is_some_and(|agenda| off_at < agenda.end());
+    let open_ended = view.reasons.iter().find(|reason| {
+        let has_end = reason.until.is_some() || reason.code == ReasonCode::Votes;
+        !(reason.keeps_off() || (has_end && sleeps))
+    });
     let block = view.holds.iter().find(|block| block.code.keeps_on());
     if !view.proven && !is_off {
         return phrase!(SETUP, "end/untested", host);
@@ -126,19 +134,12 @@ fn outlook(view: &HostView, status: &Status, windows: &[WindowView]) -> String {
     } else if let Some(block) = block {
         return block.sentence.to_string();
     }
-    let mut off_at = view.reasons_end().unwrap_or(status.at);
-    let mut on_at = None;
-    for window in windows.iter().filter(|window| window.host == *host) {
-        if window.opens > off_at {
-            on_at = Some(window.opens);
-            break;
-        }
-        off_at = off_at.max(window.closes.unwrap_or(off_at));
-    }
     let instant = |at: Timestamp| format!("{at:.0}");
     let off = match is_off {
         true => phrase!(SETUP, "end/is_off", host),
-        false if off_at <= status.at => phrase!(SETUP, "end/goes_off/now", host),
+        false if off_at <= agenda.map_or(status.at, |agenda| agenda.at) => {
+            phrase!(SETUP, "end/goes_off/now", host)
+        }
         false => phrase!(SETUP, "end/goes_off", host, at = instant(off_at)),
     };
     match on_at {

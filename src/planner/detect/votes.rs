@@ -1,8 +1,10 @@
 //! Changes of corosync.conf, and whether the QDevice votes.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use spot_model::quorum::Evidence;
 use spot_model::quorum::disorder::written_device_votes;
-use spot_model::{Answer, DeviceLink, Moment, Observation, Question};
+use spot_model::{Answer, DeviceLink, HostName, Moment, Observation, Question};
 
 use super::ChangeDetector;
 use crate::ledger::{Entry, Ledger};
@@ -76,17 +78,26 @@ pub fn ledger_of_votes(seen: &Observation, evidence: Option<&Evidence>) -> Optio
     let evidence = evidence.or_else(|| Some(newest_evidence(seen)?.1))?;
     let read = seen.answers.get(&Question::ConfiguredVotes)?;
     let Ok(Answer::ConfiguredVotes(file)) = &read.answer else { return None };
-    let (votes, cast) = device_votes(evidence);
+    Some(ledger_with_votes((file.config_version, file.hosts.clone()), evidence, seen.members()))
+}
+
+/// A ledger that knows only these members, and the votes of this version of corosync.conf.
+pub(crate) fn ledger_with_votes(
+    (version, votes): (u64, BTreeMap<HostName, u32>),
+    evidence: &Evidence,
+    members: BTreeSet<HostName>,
+) -> Ledger {
+    let (of_device, cast) = device_votes(evidence);
     let mut ledger = Ledger {
-        votes: Some((file.config_version, file.hosts.clone())),
-        device: Some((file.config_version, votes, cast)),
+        votes: Some((version, votes)),
+        device: Some((version, of_device, cast)),
         plain_majority: Some(is_plain_majority(evidence)),
         ..Ledger::default()
     };
-    for host in seen.members() {
+    for host in members {
         ledger.hosts.entry(host).or_default().member = true;
     }
-    Some(ledger)
+    ledger
 }
 
 /// The last report of any member on its quorum, and when it was asked for.

@@ -15,11 +15,14 @@ use spot_policy::preview::guests_matching;
 use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
 
 use super::backup_runs::later_runs;
-use super::{CarrierView, DoorView, VERSION, VoterView};
+use super::week::{HostHours, Outlook};
+use super::{CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::ledger::Lease;
 
 /// The longest agenda in days, which is also how far windows are computed.
 const DAYS: u32 = 400;
+/// How far ahead the hours of hosts are worked out.
+const DAYS_WITH_HOURS: u32 = 31;
 /// The longest list; a longer one would fill the memory of a small host.
 const WINDOWS: usize = 100_000;
 
@@ -50,6 +53,10 @@ pub struct Agenda {
     /// The hosts that are on for their votes now.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub voters: Vec<VoterView>,
+    /// When each host that may sleep will be on, for whatever reason. Only the service knows this,
+    /// for an agenda that lies within the next 31 days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hours: Vec<HostHours>,
 }
 
 /// One such rule for one host.
@@ -188,9 +195,34 @@ impl QuietView {
 }
 
 impl Agenda {
+    /// Adds the hours in which each host will be on.
+    pub fn with_hours(mut self, published: &Published) -> Agenda {
+        let (status, end) = (&published.status, self.end());
+        let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
+        let Some(days) = days.filter(|_| status.at <= self.at && self.cut_at.is_none()) else {
+            return self;
+        };
+        let outlook = Outlook::of(published, days);
+        for host in status.hosts.iter().filter(|host| host.may_sleep()) {
+            let mut hours = outlook.hours(status, host);
+            hours.periods.retain(|period| self.at < period.until && period.from < end);
+            self.hours.push(hours);
+        }
+        self
+    }
+
+    pub fn hours_of(&self, host: &HostName) -> Option<&HostHours> {
+        self.hours.iter().find(|hours| hours.host == *host)
+    }
+
+    /// The end of its last day.
+    pub fn end(&self) -> Timestamp {
+        self.at.checked_add(A_DAY * self.days).unwrap_or(Timestamp::MAX)
+    }
+
     /// Adds the leases that begin later.
     pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
-        let end = self.at.checked_add(A_DAY * self.days).unwrap_or(Timestamp::MAX);
+        let end = self.end();
         let within = |one: &&WindowView| one.opens < end && one.closes > Some(self.at);
         self.windows.extend(booked.iter().filter(within).cloned());
         self.windows.sort_by_key(|one| one.opens);
@@ -241,6 +273,7 @@ impl Agenda {
             on_demand,
             night: Vec::new(),
             voters: Vec::new(),
+            hours: Vec::new(),
         }
     }
 }

@@ -11,7 +11,7 @@ pub use cause::on_cause;
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
 pub use past::OnTimes;
-use planned::Outlook;
+pub use planned::{HostHours, Outlook};
 use serde::{Deserialize, Serialize};
 use spot_messages::{Text, phrase};
 use spot_model::{HostName, Vmid};
@@ -89,13 +89,13 @@ impl Week {
         let status = &published.status;
         let from = status.at.checked_sub(LENGTH).unwrap_or(Timestamp::MIN);
         let until = status.at.checked_add(LENGTH).unwrap_or(Timestamp::MAX);
-        let outlook = Outlook::of(published, until);
+        let outlook = Outlook::of(published, DAYS);
         let shown = status.hosts.iter().filter(|host| only.is_none_or(|only| host.name == *only));
         let hosts: Vec<HostWeek> = shown
             .map(|host| {
                 let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
                 let (past, causes) = past_of(times, from, status.at);
-                let planned = outlook.periods(published, host);
+                let planned = outlook.hours(status, host).periods;
                 HostWeek { host: host.name.clone(), past, planned, causes }
             })
             .collect();

@@ -336,6 +336,7 @@ impl ControlServer {
                         days,
                     )
                     .with_booked(&status.booked)
+                    .with_hours(&published)
                 }),
                 None => return error(advice!(SERVICE, "no_agenda")),
             },

@@ -1,16 +1,23 @@
 //! Which hosts will be on for their votes at later times, by the turns that can be foreseen.
 //!
+//! At each edge of a window or a lease it asks [`vote_cost`], as the plan will when that time comes.
 //! Each plan keeps the few facts that this needs, so that others can look ahead when they want to.
+
+use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::HostName;
 use spot_policy::Policy;
 
 use super::candidates::turns_are_safe;
+use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
+use super::search::Precedence;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::pool::stay::{TURN_LASTS, stays_indefinitely, was_rebooted_in};
+use crate::plan::placement::pool::stay::{
+    ExpectedStay, TURN_LASTS, stays_indefinitely, was_rebooted_in,
+};
 use crate::reasons::ReasonSource;
-use crate::reasons::cost::{costs, saves_enough};
+use crate::reasons::cost::{costs, saves_enough, weighted};
 use crate::reasons::schedule::paused;
 use crate::reasons::votes::votes_of;
 
@@ -36,6 +43,7 @@ struct FutureVoter {
     votes: u32,
     cost: u64,
     is_voter_now: bool,
+    is_usual: bool,
     /// It can never go off.
     stays_on: bool,
     paused_until: Option<Timestamp>,
@@ -51,6 +59,16 @@ struct Stage<'a> {
     voters: Vec<&'a HostName>,
     /// The hosts that are on without a window or a lease.
     on_for_vote: Vec<&'a HostName>,
+}
+
+/// The order in which hosts will get the vote.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum Rank {
+    Free(Precedence),
+    Costs(u64),
+    /// It is on, and is taken only if no other host can vote.
+    Unsuitable,
+    SentOff,
 }
 
 impl VoteOutlook {
@@ -71,12 +89,24 @@ impl VoteOutlook {
         })
     }
 
+    /// The outlook if these hosts never go off.
+    pub fn with_hosts_kept_on(mut self, hosts: &[&HostName]) -> VoteOutlook {
+        for candidate in &mut self.candidates {
+            candidate.stays_on |= hosts.contains(&&candidate.host);
+        }
+        self
+    }
+
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
-        // Earlier turns matter only among hosts that cost about the same.
+        // Turns of more than a few hours ago matter only among hosts that cost about the same.
         let has_equals =
             self.candidates.windows(2).any(|two| !saves_enough(two[0].cost, two[1].cost));
-        let from = if has_equals && self.turns_allowed { self.now.min(at) } else { at };
+        let from = match (self.turns_allowed, has_equals) {
+            (true, true) => self.now.min(at),
+            (true, false) => self.now.min(at).max(at - 2 * TURN_LASTS),
+            (false, _) => at,
+        };
         let so_far = self.stages(policy, from).take_while(|stage| stage.from <= at);
         so_far.last().map(|stage| stage.on_for_vote).unwrap_or_default()
     }
@@ -112,29 +142,62 @@ impl VoteOutlook {
         .take(EDGES_AT_MOST)
     }
 
+    /// The facts by which [`vote_cost`] will decide about a host `at` that time.
+    fn describe(
+        policy: &Policy,
+        at: Timestamp,
+        candidate: &FutureVoter,
+        is_voter: bool,
+    ) -> ReadyHost {
+        let stay = match candidate.on_until(policy, at) {
+            _ if candidate.stays_on => ExpectedStay::Indefinitely,
+            Some(end) if at + TURN_LASTS <= end => ExpectedStay::TwoHoursOrMore,
+            Some(_) => ExpectedStay::BeyondHandover,
+            None => ExpectedStay::NoReason,
+        };
+        let is_paused = candidate.is_paused_at(at);
+        let window = policy.next_opening(&candidate.host, at, &[]).map(|(_, window)| window.opens);
+        let mut openings = candidate.leases.iter().map(|(from, _)| *from).chain(window);
+        ReadyHost {
+            role: if is_voter { Role::Voter } else { Role::Bystander },
+            is_usual_voter: candidate.is_usual,
+            stay,
+            instruction: (is_paused && !stay.has_own_reason()).then_some(Instruction::GoOff),
+            window_opens_soon: !is_paused
+                && openings.any(|opens| at < opens && opens < at + TURN_LASTS),
+        }
+    }
+
     /// The stage that begins `at` that time, if these hosts have had the vote `before`.
     fn stage(&self, policy: &Policy, at: Timestamp, before: &[&HostName]) -> Stage<'_> {
-        let (on_anyway, mut others): (Vec<&FutureVoter>, Vec<&FutureVoter>) =
-            self.candidates.iter().partition(|candidate| {
-                candidate.stays_on || (self.turns_allowed && candidate.has_turn_at(policy, at))
-            });
-        others.retain(|it| it.can_vote_at(policy, at, before.contains(&&it.host)));
-        // The cheapest hosts come first, but a voter yields only to one that saves a tenth.
-        let rival = others.iter().find(|it| !before.contains(&&it.host)).map(|it| it.cost);
-        others.sort_by_key(|it| {
-            !before.contains(&&it.host) || rival.is_some_and(|rival| saves_enough(rival, it.cost))
-        });
-        let mut votes: u32 = on_anyway.iter().map(|candidate| candidate.votes).sum();
-        let mut voters = Vec::from_iter(on_anyway.iter().map(|it| &it.host));
-        let mut on_for_vote = Vec::from_iter(&self.named);
-        on_for_vote.extend(on_anyway.iter().filter(|it| it.stays_on).map(|it| &it.host));
-        for candidate in others {
+        let mut ranked = Vec::new();
+        for candidate in &self.candidates {
+            let is_voter = before.contains(&&candidate.host);
+            let host = Self::describe(policy, at, candidate, is_voter);
+            let is_on = is_voter || host.stay.has_own_reason();
+            let rank = match vote_cost(&host, self.turns_allowed) {
+                VoteCost::Free => {
+                    Rank::Free(Precedence::of(is_voter, candidate.is_usual, host.stay.is_long()))
+                }
+                _ if host.instruction.is_some() && is_on => Rank::SentOff,
+                _ if !is_on && !candidate.may_be_woken_at(policy, at) => continue,
+                VoteCost::KeepsItOn => Rank::Costs(weighted(candidate.cost, is_voter)),
+                VoteCost::Unsuitable => Rank::Unsuitable,
+            };
+            ranked.push((rank, candidate, host.stay));
+        }
+        ranked.sort_by(|left, right| left.0.cmp(&right.0));
+        let (mut votes, mut voters, mut on_for_vote) = (0, Vec::new(), Vec::from_iter(&self.named));
+        for (rank, candidate, stay) in ranked {
             if votes < self.open_votes {
                 votes += candidate.votes;
                 voters.push(&candidate.host);
-                on_for_vote.push(&candidate.host);
+                let has_turn = matches!(rank, Rank::Free(_)) && stay.has_own_reason();
+                on_for_vote.extend((!has_turn).then_some(&candidate.host));
             }
+            on_for_vote.extend(candidate.stays_on.then_some(&candidate.host));
         }
+        on_for_vote.dedup();
         let edges = self.candidates.iter().flat_map(|candidate| candidate.edges(policy, at));
         Stage { from: at, until: edges.filter(|edge| *edge > at).min(), voters, on_for_vote }
     }
@@ -152,24 +215,23 @@ impl FutureVoter {
             votes: votes_of(ctx, host),
             cost,
             is_voter_now,
+            is_usual: ctx.quorum_hosts.is_usual(host),
             stays_on: replaces_another && stays_indefinitely(ctx, host),
             paused_until: paused(ctx, host).map(|pause| pause.until.unwrap_or(Timestamp::MAX)),
             leases: booked.chain(leases.map(|lease| (lease.since, lease.until))).collect(),
         }
     }
 
-    /// Whether a window or a lease keeps it on `at` that time, and lasts long enough for a turn.
-    fn has_turn_at(&self, policy: &Policy, at: Timestamp) -> bool {
+    /// The end of the windows and leases that keep it on `at` that time.
+    fn on_until(&self, policy: &Policy, at: Timestamp) -> Option<Timestamp> {
         let window = policy.opening(&self.host, at, &[]).filter(|_| !self.is_paused_at(at));
         let window = window.map(|(_, window)| (window.opens, window.closes));
-        self.leases.iter().copied().chain(window).any(|(from, until)| {
-            from <= at && until.is_none_or(|until| at < until && from + TURN_LASTS <= until)
-        })
+        let begun = self.leases.iter().copied().chain(window).filter(|(from, _)| *from <= at);
+        begun.map(|(_, until)| until.unwrap_or(Timestamp::MAX)).max().filter(|end| at < *end)
     }
 
-    /// Whether it is a voter already or may be woken then, and nobody has sent it off.
-    fn can_vote_at(&self, policy: &Policy, at: Timestamp, is_voter: bool) -> bool {
-        (is_voter || policy.quiet_now(&self.host, at).is_none()) && !self.is_paused_at(at)
+    fn may_be_woken_at(&self, policy: &Policy, at: Timestamp) -> bool {
+        policy.quiet_now(&self.host, at).is_none() && !self.is_paused_at(at)
     }
 
     fn is_paused_at(&self, at: Timestamp) -> bool {
@@ -183,7 +245,12 @@ impl FutureVoter {
         let opens = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
         let quiet_ends = policy.quiet_now(host, at).and_then(|quiet| quiet.closes);
         let leases = self.leases.iter().flat_map(|(from, until)| [Some(*from), *until]);
-        leases.chain([closes, opens, quiet_ends, self.paused_until]).flatten().collect()
+        let end = self.on_until(policy, at).filter(|end| *end < Timestamp::MAX);
+        let too_short_for_a_turn = end.map(|end| end - TURN_LASTS + Duration::from_secs(1));
+        leases
+            .chain([closes, too_short_for_a_turn, opens, quiet_ends, self.paused_until])
+            .flatten()
+            .collect()
     }
 }
 
@@ -213,6 +280,7 @@ policies:
             votes: 1,
             cost,
             is_voter_now: false,
+            is_usual: host == "host2",
             stays_on: false,
             paused_until: paused_until.map(at),
             leases: Vec::new(),
@@ -244,6 +312,22 @@ policies:
         assert_eq!(periods(&outlook), [("host2".into(), 0, 12), ("host3".into(), 22, 30)]);
         let voters = outlook.voters_at(&spot_policy::text::must_read(POLICY), at(25));
         assert_eq!(voters, [&HostName::from("host3")]);
+    }
+
+    #[test]
+    fn a_voter_stays_on_if_its_own_window_opens_within_two_hours() {
+        let mut outlook = outlook(true, None, 90);
+        outlook.candidates[0].leases.push((at(13), Some(at(14))));
+        let expected = [("host2".into(), 0, 13), ("host2".into(), 22, 30)];
+        assert_eq!(periods(&outlook), expected);
+    }
+
+    #[test]
+    fn the_last_hour_of_a_long_window_is_too_short_for_a_turn() {
+        let mut outlook = outlook(true, None, 90);
+        outlook.candidates[0].leases.push((at(10), Some(at(21))));
+        let expected = [("host2".into(), 0, 10), ("host2".into(), 21, 30)];
+        assert_eq!(periods(&outlook), expected);
     }
 
     #[test]

@@ -1,0 +1,178 @@
+//! All surfaces tell the same about the day of the demo.
+
+use std::cell::RefCell;
+use std::rc::Rc;
+
+use spot_messages::ReasonCode;
+use spot_planner::ledger::{Entry, OnCause, OnKind};
+use spot_planner::status::week::{HostHours, OnTimes, Week};
+use spot_planner::status::{Agenda, ClusterHistory, Published, StateCode};
+use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
+use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+use super::*;
+use crate::cli::{agenda, show};
+
+/// The causes to which the week attributes the present hour of each host.
+type Causes = BTreeMap<HostName, OnCause>;
+
+#[derive(Default)]
+struct Day {
+    causes: RefCell<Causes>,
+    times: RefCell<OnTimes>,
+    turns: RefCell<Vec<(Published, Causes)>>,
+}
+
+impl Hooks for Day {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(spot_story::STRIDE)
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        for stored in &turn.report.entries {
+            self.times.borrow_mut().take(stored.at, &stored.entry);
+            if let Entry::OnFor { host, cause, .. } = &stored.entry {
+                self.causes.borrow_mut().insert(host.clone(), cause.clone());
+            }
+        }
+        let published = Published::clone(&turn.report.published);
+        self.turns.borrow_mut().push((published, self.causes.borrow().clone()));
+        lasts
+    }
+}
+
+fn play_the_day() -> Rc<Day> {
+    let (policy, mut world) = (policy(None).unwrap(), world(None).unwrap());
+    let roles = DemoRoles::of(&policy, &world);
+    world.add_script(roles.scenes(&world).unwrap());
+    let commands = roles.acts(world.start(), 1).into_iter().map(|(at, ask)| {
+        (at, ScenarioEvent::Command { ask, by: ASKED_BY.into(), confirmed: true })
+    });
+    let scenario = Scenario {
+        name: "demo".into(),
+        events: commands.collect(),
+        world,
+        initial_entries: Vec::new(),
+        policy: PolicyUpdate::Valid { policy: Box::new(policy), commit: "demo".to_owned().into() },
+        mode: Mode::Act,
+        here: roles.here,
+        doors: BTreeMap::new(),
+        signals: BTreeMap::new(),
+        lasts: Duration::from_hours(24),
+        truth: None,
+    };
+    let day = Rc::new(Day::default());
+    drop(spot_story::block_on_local(play::play(scenario, &day)));
+    day
+}
+
+/// The overview of the web UI.
+async fn overview(published: &Published) -> String {
+    let feed = ServiceFeed {
+        mailbox: mpsc::channel(1).0,
+        published: tokio::sync::watch::channel(Arc::new(published.clone())).1,
+        search: Arc::new(|_| Ok(Default::default())),
+        past: Arc::new(|from| Ok(ClusterHistory { from, ..ClusterHistory::default() })),
+        counting: Arc::new(ProcessCounters::default),
+    };
+    let (names, proxies) = (Vec::new(), Vec::new());
+    let settings =
+        WebSettings { password: None, names, private: false, proxies, zone: TimeZone::UTC };
+    let (mut browser, server) = tokio::io::duplex(1 << 20);
+    browser.write_all(b"GET / HTTP/1.0\r\nHost: spot\r\n\r\n").await.unwrap();
+    Web::new(feed, settings).serve_connection(server, LOOPBACK.ip()).await;
+    let mut page = String::new();
+    browser.read_to_string(&mut page).await.unwrap();
+    page
+}
+
+/// The text of the card of a host.
+fn card(page: &str, host: &HostName) -> String {
+    let mut cards =
+        page.split("<article").skip(1).filter_map(|rest| rest.split("</article").next());
+    let card = cards.find(|card| card.contains(&format!("data-host=\"{host}\""))).expect("a card");
+    card.split('<').filter_map(|tag| Some(tag.split_once('>')?.1)).collect()
+}
+
+/// Whether `text` has the words of `sentence` in their order. Times and the names of guests are
+/// written differently on each surface.
+fn tells(text: &str, sentence: &str) -> bool {
+    let mut shown = text.split(|sign: char| !sign.is_alphanumeric());
+    let words = sentence.split(|sign: char| !sign.is_alphanumeric());
+    let mut words = words.filter(|word| word.starts_with(char::is_alphabetic) && *word != "guest");
+    words.all(|word| shown.any(|other| other == word))
+}
+
+#[test]
+fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
+    /// The week keeps a block for this long while its answers are read again.
+    const RENEWED_WITHIN: Duration = Duration::from_mins(1);
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
+    let (mut kinds, mut differs_since) = (BTreeSet::new(), BTreeMap::new());
+    for (published, causes) in play_the_day().turns.take() {
+        let (status, now) = (&published.status, published.status.at);
+        let page = tokio::task::LocalSet::new().block_on(&runtime, overview(&published));
+        let mut console = Console::stdout(now);
+        console.width = 1_000;
+        let table = show::status(&console, status);
+        for host in status.hosts.iter().filter(|host| host.state == StateCode::On) {
+            let (name, sentence) = (&host.name, &host.why().expect("a reason").sentence);
+            let row = table.lines().find(|line| line.trim().starts_with(&format!("{name}  ")));
+            let why = show::why(&console, &published.why(name).unwrap());
+            for text in [row.expect("a row"), why.lines().nth(1).unwrap(), &card(&page, name)] {
+                assert!(tells(text, sentence), "{now}: `{text}` lacks `{sentence}`");
+            }
+            let code = match host.main_reason.as_ref().map(|main| &main.code) {
+                Some(ReasonCode::NextVoter) => "votes",
+                code => code.map_or("switching", ReasonCode::as_str),
+            };
+            let booked = &causes[name];
+            if booked.code == code {
+                kinds.insert(booked.kind);
+                differs_since.remove(name);
+            } else {
+                let since = *differs_since.entry(name.clone()).or_insert(now);
+                let is_renewed = booked.kind == OnKind::Blocked && now < since + RENEWED_WITHIN;
+                assert!(is_renewed, "{now}: the week has {booked:?} for `{sentence}`");
+            }
+            if host.reasons.iter().any(|reason| reason.code == ReasonCode::Window) {
+                assert_eq!(booked.kind, OnKind::Schedule, "{now}: a window comes before the vote");
+            }
+        }
+    }
+    for kind in [OnKind::Schedule, OnKind::Person, OnKind::Vote, OnKind::Blocked] {
+        assert!(kinds.contains(&kind), "the day has no hour of the kind {kind:?}");
+    }
+}
+
+#[test]
+fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
+    let (day, host2) = (play_the_day(), HostName::from("host2"));
+    let turns = day.turns.take();
+    let [afternoon, night, morning]: [Timestamp; 3] = ["23T16:00", "24T00:30", "24T08:00"]
+        .map(|time| format!("2026-11-{time}+01").parse().unwrap());
+    let (published, _) = turns.iter().find(|(turn, _)| turn.status.at >= afternoon).unwrap();
+    let (policy, now) = (published.policy.as_deref().unwrap(), published.status.at);
+    let zone = policy.zone().unwrap();
+
+    let agenda = Agenda::of(policy, &published.backups, None, now, 7).with_hours(published);
+    for hours in &agenda.hours {
+        let week = Week::of(published, &OnTimes::default(), Some(&hours.host));
+        assert_eq!(hours.periods, week.hosts[0].planned);
+    }
+    let drawn = agenda::draw(&Console::stdout(now).in_zone(zone.clone()), &agenda);
+    assert!(drawn.contains("Tue 11-24  ▒·······██████████▒▒▒▒▒▒"), "{drawn}");
+
+    // The setup shows the hours of its advice, and at its end the next sleep.
+    assert_eq!(
+        spot_advise::hours_in_words(policy, &published.vote_outlook, &host2, now, zone),
+        "off only Mon-Fri 00:30 to 08:00, because the quorum needs its vote"
+    );
+    assert_eq!(agenda.hours_of(&host2).unwrap().next_sleep(now), (night, Some(morning)));
+
+    let mut week = Week::of(&turns.last().unwrap().0, &day.times.take(), Some(&host2));
+    let past = HostHours { host: host2, periods: week.hosts.remove(0).past };
+    let (went_off, _) = past.next_sleep(now);
+    assert!(went_off.duration_since(night).abs() < SignedDuration::from_mins(10), "{went_off}");
+}
