@@ -212,7 +212,7 @@ impl BlockCode {
 
     /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
     pub fn is_limit(&self) -> bool {
-        matches!(self, BlockCode::NeverTogether | BlockCode::HaNoSpareVote)
+        *self == BlockCode::NeverTogether
     }
 
     /// Whether a guest goes on running because others need it, which is what the policy asks for.

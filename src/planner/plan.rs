@@ -161,7 +161,6 @@ pub fn plan(
     let needed = needs::start_needed(&mut ctx);
     let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled).and(needed);
     all.add(hooks::report(&ctx));
-    all.blocked.extend(reports::watchdog::report(&ctx));
     let wakes = wake::wake(&mut ctx);
     all.add(wakes.output);
     let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
@@ -179,6 +178,7 @@ pub fn plan(
     for until in all.blocked.iter().filter_map(|block| block.until) {
         ctx.waits_until(until);
     }
+    plan.findings.extend(reports::watchdog::report(&ctx));
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.vote_outlook = VoteOutlook::new(&ctx);

@@ -411,9 +411,11 @@ fn a_host_is_not_called_idle_while_a_backup_or_a_restart_hides_a_use() {
 #[test]
 fn the_spare_vote_that_the_warning_about_ha_proposes_ends_it() {
     let day = Said::of_story("ha-without-a-spare-vote-is-warned-of");
-    let warning = day.blocks("ha_no_spare_vote").pop().expect("a warning");
+    let statuses = day.statuses.borrow();
+    let mut problems = statuses.iter().flat_map(|status| &status.problems);
+    let warning = problems.find(|problem| problem.code.as_str() == "ha_no_spare_vote").unwrap();
     assert!(warning.remedy.contains("`quorum: { spare: 1 }`"), "{}", warning.remedy);
-    assert!(day.last().holds.iter().all(|block| block.code != warning.code));
+    assert!(day.last().problems.iter().all(|problem| problem.code != warning.code));
 }
 
 #[test]

@@ -347,7 +347,7 @@ impl TurnSnapshot<'_> {
 
     fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {
         // If the command was for one guest, blocks of other guests do not matter. No command waits
-        // for a door, for a backup that will be missed, or for what has only been reported.
+        // for a door, for a backup that will be missed, or for a guest that was shut down.
         let concerns = |blocked: &&Blocked| {
             blocked.host.as_ref() == Some(&one.host)
                 && !matches!(
@@ -357,7 +357,6 @@ impl TurnSnapshot<'_> {
                         | BlockCode::BackupHeldOff
                         | BlockCode::BackupFailed
                         | BlockCode::GuestOff
-                        | BlockCode::WatchdogReset
                 )
                 && (one.guest.is_none() || blocked.guest.is_none() || blocked.guest == one.guest)
         };

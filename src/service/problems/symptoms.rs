@@ -82,10 +82,9 @@ impl Outcomes<'_> {
         if !is_wasted {
             return Vec::new();
         }
-        // The refusals of the safety check come last.
-        let block = (view.holds.iter().find(|hold| hold.code.keeps_on()))
-            .or_else(|| self.status.holds.iter().find(|hold| hold.code.blocks_all()))
-            .or_else(|| view.holds.iter().rfind(|hold| hold.part.is_none()));
+        let block = self.plan.block_against_sleep(host).map(BlockView::from);
+        // While the plan waits for answers it has no objection, but the last block is still shown.
+        let block = block.as_ref().or(view.holds.iter().find(|hold| hold.code.keeps_on()));
         let cause = quoted(block);
         let daily = is_daily.then(|| blocked!("stays_on_daily", host, cause));
         let symptoms = [blocked!("stays_on", host, cause)].into_iter().chain(daily);

@@ -8,8 +8,8 @@ use crate::plan::context::PlanContext;
 use crate::reasons::votes::{has_ha_guests, on_when_the_rest_sleeps, votes_of};
 use crate::reasons::{Blocked, blocked};
 
-/// A reset is shown for this long.
-const RESET_SHOWN_FOR: Duration = Duration::from_hours(24);
+/// A reset is reported for this long, and then stays on the list of problems for a week.
+const RESET_SHOWN_FOR: Duration = Duration::from_hours(1);
 
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let resets = ctx.ledger.hosts.iter().filter_map(|(host, record)| {
