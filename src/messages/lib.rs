@@ -59,7 +59,7 @@ pub use sentence::fill;
 pub use service::ROWS as SERVICE;
 pub use setup::ROWS as SETUP;
 pub use states::{StageCode, StateCode};
-pub use text::{SuggestedCommand, Text, Verb};
+pub use text::{Span, SuggestedCommand, Text, UnitCommand, Verb};
 pub use week::ROWS as WEEK;
 
 /// A code (with a suffix after `/` if it has several sentences), a sentence, and its remedy.

@@ -30,7 +30,7 @@ macro_rules! filled {
 macro_rules! offered {
     ($fill:ident, $part:ident, $rows:ident, $name:literal
         $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
-        use $crate::text::Plain as _;
+        use $crate::text::values::*;
         const ROW: $crate::Row = $crate::sentence::$part(
             $crate::$rows,
             $name,
@@ -342,6 +342,20 @@ mod tests {
         let pieces = [(&*first, None), ("until spot undrain nas", Some(&undrain)), ("", None)];
         assert_eq!(said.pieces(), pieces);
         assert_eq!(serde_json::json!(said), first + "until spot undrain nas");
+    }
+
+    #[test]
+    fn a_time_and_an_offer_stay_known_when_their_words_change() {
+        let until: jiff::Timestamp = "2026-11-23T18:00:00.5Z".parse().unwrap();
+        let off = text!(REPLIES, "up/longer", host = "nas", until);
+        let sentence = text!(REPLIES, "down/then", off);
+        assert!(sentence.contains("until 2026-11-23T18:00:00Z;"), "{sentence}");
+        // The words lack the fraction, so this span does not come from reading them.
+        let shown = sentence.reworded(|words, span| {
+            if span == crate::Span::Time(until) { "six".into() } else { words.into() }
+        });
+        assert!(shown.contains("until six;") && shown.names_time(until), "{shown}");
+        assert_eq!(shown.pieces()[1], sentence.pieces()[1]);
     }
 
     #[test]

@@ -1,12 +1,18 @@
-//! A sentence that knows the commands in it, so that the page can show them as buttons.
+//! A sentence that knows the guests, times and commands in it, so that the place that prints it can
+//! show names, local times and buttons.
 //!
 //! A row marks a command with brackets: `wait, or [spot up {host}]`. What follows the host inside
 //! them is for the command line alone, such as `--yes`, which on the page is the confirmation.
-//! JSON and the journal have only the text.
+//! A value that is a guest's number or a time becomes a [`Span`] by its type.
+//!
+//! JSON, the journal and a `String` have only the text. `reader` finds the spans in those.
+
+mod reader;
 
 use std::fmt::{self, Display};
 use std::ops::Range;
 
+use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// What can be asked for one host, on the command line and on the page.
@@ -52,6 +58,30 @@ pub struct SuggestedCommand {
     pub until: bool,
 }
 
+/// What a part of a sentence stands for.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Span {
+    /// Words that are shown as they are.
+    Words,
+    /// The number of a guest, at a place where its name may stand instead.
+    Guest(u32),
+    Time(Timestamp),
+    /// The word `spot` in a command that reads `spot.yaml`.
+    Program,
+    /// A command for systemd's unit, with the backticks around it.
+    Unit(UnitCommand),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum UnitCommand {
+    Reload,
+    Start,
+    Restart,
+    Stop,
+    Status,
+    Log,
+}
+
 /// In a box, because a block that contains it is the error of many functions.
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(from = "String", into = "String")]
@@ -61,25 +91,78 @@ pub struct Text(Box<TextParts>);
 pub(crate) struct TextParts {
     pub text: String,
     pub offers: Vec<(Range<usize>, SuggestedCommand)>,
+    /// The parts whose meaning is known from the type of their value, in order.
+    spans: Vec<(Range<usize>, Span)>,
 }
 
 impl TextParts {
     pub fn push(&mut self, value: &Value<'_>) {
         match value {
             Value::Plain(plain) => self.text += &plain.to_string(),
+            Value::Time(time) => self.push_span(&format!("{time:.0}"), Span::Time(*time)),
+            Value::Guest(number) if reader::ends_with_guest_noun(&self.text) => {
+                self.push_span(&number.to_string(), Span::Guest(*number));
+            }
+            Value::Guest(number) => self.text += &number.to_string(),
             Value::Text(Text(inner)) => {
-                let at = self.text.len();
-                let moved = |(place, offer): (Range<usize>, SuggestedCommand)| {
-                    (at + place.start..at + place.end, offer)
-                };
-                self.offers.extend(inner.offers.iter().cloned().map(moved));
+                self.offers.extend(shifted(&inner.offers, self.text.len()));
+                self.spans.extend(shifted(&inner.spans, self.text.len()));
                 self.text += &inner.text;
             }
         }
     }
+
+    fn push_span(&mut self, words: &str, span: Span) {
+        let start = self.text.len();
+        self.text += words;
+        self.spans.push((start..self.text.len(), span));
+    }
+}
+
+fn shifted<T: Clone>(
+    marks: &[(Range<usize>, T)],
+    by: usize,
+) -> impl Iterator<Item = (Range<usize>, T)> {
+    marks.iter().map(move |(place, mark)| (place.start + by..place.end + by, mark.clone()))
 }
 
 impl Text {
+    /// The same sentence, with each part as `word` gives it. Its spans and offers stay.
+    pub fn reworded(&self, mut word: impl FnMut(&str, Span) -> String) -> Text {
+        let (mut written, mut start) = (TextParts::default(), 0);
+        for (piece, offer) in self.pieces() {
+            let begins = written.text.len();
+            for (words, span) in self.spans_within(start..start + piece.len()) {
+                written.push_span(&word(words, span), span);
+            }
+            written.offers.extend(offer.map(|offer| (begins..written.text.len(), offer.clone())));
+            start += piece.len();
+        }
+        written.into()
+    }
+
+    /// Whether it names this time, to the second.
+    pub fn names_time(&self, time: Timestamp) -> bool {
+        let mut spans = self.spans_within(0..self.len()).into_iter();
+        spans.any(|(_, span)| matches!(span, Span::Time(at) if at.as_second() == time.as_second()))
+    }
+
+    /// Whether it names this host or guest. `pve10` does not name `pve1`.
+    pub fn names(&self, subject: &str) -> bool {
+        reader::has_word(self, subject)
+    }
+
+    fn spans_within(&self, range: Range<usize>) -> Vec<(&str, Span)> {
+        let (mut spans, mut after) = (Vec::new(), range.start);
+        for (place, span) in self.0.spans.iter().filter(|(place, _)| range.contains(&place.start)) {
+            spans.extend(reader::read(&self[after..place.start]));
+            spans.push((&self[place.clone()], *span));
+            after = place.end;
+        }
+        spans.extend(reader::read(&self[after..range.end]));
+        spans
+    }
+
     /// Its pieces in order, as the command line shows them, each with the command that it is.
     pub fn pieces(&self) -> Vec<(&str, Option<&SuggestedCommand>)> {
         let (mut pieces, mut after) = (Vec::new(), 0);
@@ -92,7 +175,7 @@ impl Text {
         pieces
     }
 
-    /// Takes precedence over [`Plain::as_value`], so a text keeps its commands inside another.
+    /// Takes precedence over [`values::Plain`], so a text keeps its spans inside another.
     pub fn as_value(&self) -> Value<'_> {
         Value::Text(self)
     }
@@ -102,15 +185,32 @@ impl Text {
 pub enum Value<'a> {
     Plain(&'a dyn Display),
     Text(&'a Text),
+    Guest(u32),
+    Time(Timestamp),
 }
 
-pub trait Plain: Display + Sized {
-    fn as_value(&self) -> Value<'_> {
-        Value::Plain(self)
+/// How the macros turn a value into a [`Value`]. Method lookup takes the most specific way.
+pub mod values {
+    use super::{Display, Timestamp, Value};
+
+    pub trait Plain: Display + Sized {
+        fn as_value(&self) -> Value<'_> {
+            Value::Plain(self)
+        }
+    }
+
+    impl<T: Display> Plain for T {}
+
+    pub trait Time: Copy {
+        fn as_value(self) -> Value<'static>;
+    }
+
+    impl Time for Timestamp {
+        fn as_value(self) -> Value<'static> {
+            Value::Time(self)
+        }
     }
 }
-
-impl<T: Display> Plain for T {}
 
 impl From<TextParts> for Text {
     fn from(written: TextParts) -> Text {
@@ -120,7 +220,7 @@ impl From<TextParts> for Text {
 
 impl From<String> for Text {
     fn from(text: String) -> Text {
-        TextParts { text, offers: Vec::new() }.into()
+        TextParts { text, ..TextParts::default() }.into()
     }
 }
 

@@ -14,6 +14,13 @@ use super::{CowArc, Cpu, HostName, Mac};
 #[serde(transparent)]
 pub struct Vmid(pub u32);
 
+impl Vmid {
+    /// As a value in a sentence, where it can be shown by its name.
+    pub fn as_value(&self) -> spot_messages::text::Value<'static> {
+        spot_messages::text::Value::Guest(self.0)
+    }
+}
+
 impl fmt::Display for Vmid {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         fmt::Display::fmt(&self.0, f)

@@ -42,7 +42,7 @@ pub use guests::{
 use hosts::StatusInputs;
 pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
 use jiff::Timestamp;
-pub use local::{GuestNames, LocalClock, guest_names, with_names};
+pub use local::{GuestNames, LocalClock, guest_names};
 pub use night::CarrierView;
 pub use plain::{needs_escape, plain};
 pub use problems::{AlertKind, Problem, Severity};
@@ -531,7 +531,7 @@ impl EntryView {
     /// One line: the sentence, preceded by its subject if the sentence does not name it.
     pub fn describe(&self) -> String {
         let EntryView { who, sentence, .. } = self;
-        let named = *who == Who::Spot || sentence.contains(who.as_str());
+        let named = *who == Who::Spot || Text::from(sentence.as_str()).names(who.as_str());
         if named { sentence.clone() } else { format!("{who}: {sentence}") }
     }
 }

@@ -5,33 +5,9 @@
 use std::path::Path;
 use std::sync::OnceLock;
 
-use crate::config::DEFAULT_FILE;
+use spot_messages::{Span, Text, UnitCommand};
 
-/// The commands that read `spot.yaml`.
-const READING: [&str; 22] = [
-    "advise",
-    "agenda",
-    "check",
-    "doctor",
-    "down",
-    "drain",
-    "freeze",
-    "history",
-    "init",
-    "notify",
-    "plan",
-    "quorum",
-    "release",
-    "run",
-    "setup",
-    "status",
-    "test-wake",
-    "undo",
-    "undrain",
-    "unfreeze",
-    "up",
-    "why",
-];
+use crate::config::DEFAULT_FILE;
 
 /// The options to insert after `spot`, if the service is not systemd's unit; set once, before the
 /// first output.
@@ -40,16 +16,6 @@ static NAMED: OnceLock<Option<String>> = OnceLock::new();
 static INSTANCE: OnceLock<String> = OnceLock::new();
 /// Exists while systemd manages services.
 const SYSTEMD: &str = "/run/systemd/system";
-
-/// Commands for systemd's unit, with their replacements without it.
-const BY_HAND: [(&str, &str); 6] = [
-    ("systemctl reload spot", "send SIGHUP to `spot run`"),
-    ("systemctl start spot", "spot run"),
-    ("systemctl restart spot", "end `spot run` and start it again"),
-    ("systemctl stop spot", "end `spot run`"),
-    ("systemctl status spot", "spot status"),
-    ("journalctl -u spot", "see what `spot run` has written"),
-];
 
 /// Whether systemd manages the services here.
 pub fn uses_systemd() -> bool {
@@ -86,36 +52,38 @@ pub fn init(config: &Path, named: bool) {
 }
 
 /// `text` with every command in the form that works here.
-pub fn adapt_commands(text: &str) -> String {
+pub fn adapted(text: &Text) -> Text {
     match NAMED.get() {
-        Some(Some(named)) => with(text, named),
-        Some(None) | None => text.to_owned(),
+        Some(Some(options)) => with(text, options),
+        Some(None) | None => text.clone(),
     }
 }
 
-fn with(text: &str, named: &str) -> String {
-    let text = BY_HAND.iter().fold(text.to_owned(), |text, (unit, manually)| {
-        match INSTANCE.get() {
-            // The service may have adapted the sentence already.
-            Some(_) if text.contains(&format!("{unit}@")) => text,
-            Some(instance) => text.replace(unit, &unit.replace("spot", instance)),
-            None => text.replace(&format!("`{unit}`"), manually).replace(unit, manually),
-        }
-    });
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text.as_str();
-    while let Some(at) = rest.find("spot ") {
-        let (before, after) = (&rest[..at], &rest[at + "spot ".len()..]);
-        let whole = !before.ends_with(|c: char| c.is_alphanumeric() || "-_./@".contains(c));
-        let word = after.split(|c: char| !c.is_ascii_lowercase() && c != '-').next();
-        out += before;
-        out += "spot ";
-        if whole && word.is_some_and(|word| READING.contains(&word)) {
-            out += named;
-        }
-        rest = after;
+/// The same for a sentence without spans.
+pub fn adapt_commands(text: &str) -> String {
+    adapted(&text.into()).into()
+}
+
+fn with(text: &Text, options: &str) -> Text {
+    let program = format!("spot {options}");
+    let program = program.trim_end();
+    text.reworded(|words, span| match (span, INSTANCE.get()) {
+        (Span::Program, _) => program.to_owned(),
+        (Span::Unit(_), Some(instance)) => words.replace("spot", instance),
+        (Span::Unit(command), None) => without_systemd(command, program),
+        (Span::Words | Span::Guest(_) | Span::Time(_), _) => words.to_owned(),
+    })
+}
+
+fn without_systemd(command: UnitCommand, program: &str) -> String {
+    match command {
+        UnitCommand::Reload => format!("send SIGHUP to `{program} run`"),
+        UnitCommand::Start => format!("{program} run"),
+        UnitCommand::Restart => format!("end `{program} run` and start it again"),
+        UnitCommand::Stop => format!("end `{program} run`"),
+        UnitCommand::Status => format!("{program} status"),
+        UnitCommand::Log => format!("see what `{program} run` has written"),
     }
-    out + rest
 }
 
 /// Quotes a path for a shell.
@@ -164,10 +132,10 @@ mod tests {
                 "spot demo; spot wakes it, as spot uploads; /run/spot up",
             ),
         ] {
-            assert_eq!(with(text, "--config a "), typed);
+            assert_eq!(with(&text.into(), "--config a "), typed);
         }
         // In a container, with the default file.
-        assert_eq!(with("start it: systemctl start spot", ""), "start it: spot run");
+        assert_eq!(with(&"start it: systemctl start spot".into(), ""), "start it: spot run");
         assert_eq!(quoted("my home/it's.yaml"), r"'my home/it'\''s.yaml'");
     }
 }

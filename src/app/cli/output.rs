@@ -10,6 +10,7 @@ use std::sync::OnceLock;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
 use serde::Serialize;
+use spot_messages::Text;
 use spot_model::Vmid;
 use unicode_width::UnicodeWidthChar;
 
@@ -101,7 +102,7 @@ fn escape_controls(json: &str) -> String {
 }
 
 pub use spot_planner::status::plain;
-use spot_planner::status::{GuestNames, LocalClock, needs_escape, with_names};
+use spot_planner::status::{GuestNames, LocalClock, needs_escape};
 
 /// Whether standard output is a terminal.
 pub fn terminal() -> bool {
@@ -212,7 +213,13 @@ impl Console {
     /// `text` with every time in it (RFC 3339, UTC) converted to local time, and with the names of
     /// guests.
     pub fn localised(&self, text: &str) -> String {
-        with_names(&self.times().localised(text), &self.names)
+        self.times().with_names(&text.into(), &self.names).into()
+    }
+
+    /// A sentence that is ready to be printed: it has local times, the names of guests, and
+    /// commands that work when they are copied.
+    pub fn text(&self, text: &Text) -> String {
+        plain(&super::hints::adapted(&self.times().with_names(text, &self.names)))
     }
 
     fn times(&self) -> LocalClock {

@@ -1,7 +1,7 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-use spot_messages::{ReasonCode, advice, phrase};
+use spot_messages::{ReasonCode, Text, advice, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
@@ -301,7 +301,7 @@ fn commands(console: &Console, commands: &[CommandView]) -> String {
         let asked = format!("{} ({by}{})", plain(&one.sentence), console.when(one.since));
         out += &format!("{}\n", console.wrapped("  ", "    ", &console.localised(&asked)));
         if !one.remedy.is_empty() {
-            let remedy = console.localised(&adapt_commands(&plain(&one.remedy)));
+            let remedy = console.text(&one.remedy);
             out += &format!("{}\n", console.wrapped("    → ", "      ", &remedy));
         }
     }
@@ -417,20 +417,17 @@ fn spared_briefly(spared: &PeriodSavings, currency: &str) -> String {
 fn hold_lines(console: &Console, holds: &[BlockView]) -> String {
     let mut out = String::new();
     for hold in holds {
-        // Some sentences name the time themselves.
-        let untold = |at: &Timestamp| !hold.sentence.contains(&format!("{at:.0}"));
-        let until = hold.until.filter(untold);
+        let sentence = Text::from(hold.sentence.as_str());
+        let until = hold.until.filter(|at| !sentence.names_time(*at));
         let until = until.map_or(String::new(), |at| format!(" (until {})", console.when(at)));
         // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
-        let about = hold.host.as_ref().filter(|host| !hold.sentence.contains(host.as_str()));
+        let about = hold.host.as_ref().filter(|host| !sentence.names(host.as_str()));
         let about = about.map_or(String::new(), |host| format!("{host}: "));
-        let text = format!("{about}{}{until}", console.localised(&plain(&hold.sentence)));
+        let text = format!("{about}{}{until}", console.text(&sentence));
         out += &format!("{}\n", console.wrapped("  ", "  ", &text));
         if !hold.remedy.is_empty() {
-            out += &format!(
-                "{}\n",
-                console.wrapped("    → ", "      ", &adapt_commands(&plain(&hold.remedy)))
-            );
+            out +=
+                &format!("{}\n", console.wrapped("    → ", "      ", &console.text(&hold.remedy)));
         }
     }
     out
@@ -532,8 +529,7 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     let holds: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
     out += &held(console, &holds);
     out += &night(console, why.night.as_slice());
-    let changes: Vec<String> =
-        host.ends().map(|end| console.localised(&adapt_commands(&plain(&end)))).collect();
+    let changes: Vec<String> = host.ends().map(|end| console.text(&end)).collect();
     if !changes.is_empty() {
         out += &heading(console, "WHAT CHANGES THAT");
         for change in changes {

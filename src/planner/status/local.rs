@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
+use spot_messages::{Span, Text};
 use spot_model::Vmid;
 
 use super::{Status, plain};
@@ -30,28 +31,6 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
         _ => None,
     };
     by_name.into_iter().filter_map(alone).collect()
-}
-
-/// Turns `guest 201 moved` into `guest desktop moved`; command options keep the number.
-pub fn with_names(text: &str, names: &GuestNames) -> String {
-    let mut out = String::with_capacity(text.len());
-    let mut rest = text;
-    while let Some(at) = rest.find(|c: char| c.is_ascii_digit()) {
-        let (before, from) = rest.split_at(at);
-        let end = from.find(|c: char| !c.is_ascii_digit()).unwrap_or(from.len());
-        let (number, after) = from.split_at(end);
-        out += before;
-        let noun = [" guest ", " vm ", " ct "]
-            .iter()
-            .any(|noun| out.ends_with(noun) || out == noun.trim_start());
-        let name = number.parse().ok().and_then(|number| names.get(&Vmid(number)));
-        let name = name.filter(|_| noun);
-        out += name.map_or(number, String::as_str);
-        // `guest 201 (desktop)` already has the name, which is shown once.
-        let again = name.and_then(|name| after.strip_prefix(&format!(" ({name})")));
-        rest = again.unwrap_or(after);
-    }
-    out + rest
 }
 
 /// The current time and the time zone; times close to now are shown shorter.
@@ -87,24 +66,26 @@ impl LocalClock {
         self.at(at).strftime("%Y-%m-%d %H:%M:%S").to_string()
     }
 
-    /// Replaces every instant in `text` (RFC 3339, UTC) with the local time.
-    pub fn localised(&self, text: &str) -> String {
-        let part = |c: char| c.is_ascii_digit() || matches!(c, '-' | ':' | '.' | 'T' | 'Z');
-        let mut out = String::with_capacity(text.len());
-        let mut rest = text;
-        while let Some(start) = rest.find(part) {
-            let (before, from) = rest.split_at(start);
-            let end = from.find(|c| !part(c)).unwrap_or(from.len());
-            let (word, after) = from.split_at(end);
-            let bare = word.trim_end_matches(['.', ':', '-']);
-            out += before;
-            match bare.parse() {
-                Ok(at) => out += &format!("{}{}", self.when(at), &word[bare.len()..]),
-                Err(_) => out += word,
+    /// `text` with local times, and with the names of its guests.
+    pub fn with_names(&self, text: &Text, names: &GuestNames) -> Text {
+        let mut named: Option<&String> = None;
+        text.reworded(|words, span| match (span, named.take()) {
+            (Span::Time(at), _) => self.when(at),
+            (Span::Guest(number), _) => {
+                named = names.get(&Vmid(number));
+                named.map_or(words, String::as_str).to_owned()
             }
-            rest = after;
-        }
-        out + rest
+            // `guest 201 (desktop)` already has the name, which is shown once.
+            (Span::Words, Some(name)) => {
+                words.strip_prefix(&format!(" ({name})")).unwrap_or(words).to_owned()
+            }
+            (Span::Words | Span::Program | Span::Unit(_), _) => words.to_owned(),
+        })
+    }
+
+    /// `text` with local times.
+    pub fn localised(&self, text: &str) -> String {
+        self.with_names(&text.into(), &GuestNames::new()).into()
     }
 }
 
@@ -116,6 +97,7 @@ mod tests {
     fn a_guest_without_a_unique_name_is_shown_by_number() {
         let guests = [(101, "nas"), (201, "desk\u{1b}"), (202, "twin"), (203, "twin"), (204, "")];
         let names = guest_names(guests.iter().map(|(vmid, name)| (Vmid(*vmid), Some(*name))));
+        let clock = LocalClock { now: Timestamp::UNIX_EPOCH, zone: TimeZone::UTC };
         for (text, shown) in [
             ("guest 101 moved host1 → host2", "guest nas moved host1 → host2"),
             ("blocked: guest 201 waits", "blocked: guest desk\\u{1b} waits"),
@@ -125,7 +107,7 @@ mod tests {
             ("started guest 101 (nas) there", "started guest nas there"),
             ("started guest 101 (web) there", "started guest nas (web) there"),
         ] {
-            assert_eq!(with_names(text, &names), shown);
+            assert_eq!(clock.with_names(&text.into(), &names), shown);
         }
     }
 }

@@ -10,7 +10,7 @@ use spot_io::address::Address;
 use spot_messages::{BlockCode, Text, phrase};
 use spot_model::HostName;
 use spot_planner::status::{
-    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, plain, with_names,
+    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, plain,
 };
 
 use super::auth::Session;
@@ -87,7 +87,7 @@ impl<'a> PageContext<'a> {
 
     /// Replaces guest numbers by names, and times by local times.
     pub(super) fn localise(&self, sentence: &str) -> String {
-        plain(&with_names(&self.local.localised(sentence), &self.names))
+        plain(&self.local.with_names(&sentence.into(), &self.names))
     }
 
     /// The description of an undertaking.
@@ -98,29 +98,21 @@ impl<'a> PageContext<'a> {
     /// A sentence with buttons in place of the commands that it offers.
     pub(super) fn text(&self, text: &Text) -> Markup {
         let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
+        let text = self.local.with_names(text, &self.names);
         html! {
             @for (piece, offer) in text.pieces() {
                 @if let Some(offer) = offer
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
                     @if offer.until { (phrase!(PAGE, "until_pressed")) " " }
                     a href=(address) { "“" (plain(&label)) "”" }
-                } @else { (self.words(piece)) }
+                } @else { (with_code(&plain(piece))) }
             }
         }
     }
 
     /// A sentence in which text between backticks is shown as code.
     pub(super) fn words(&self, sentence: &str) -> Markup {
-        let said = self.localise(sentence);
-        let mut parts: Vec<&str> = said.split('`').collect();
-        // An unpaired backtick at the end is shown as it is.
-        let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
-        html! {
-            @for (place, part) in parts.iter().enumerate() {
-                @if place % 2 == 1 { code { (part) } } @else { (part) }
-            }
-            @if let Some(odd) = odd { "`" (odd) }
-        }
+        with_code(&self.localise(sentence))
     }
 
     /// A time: exact in the attributes, short in the text.
@@ -186,6 +178,19 @@ impl<'a> PageContext<'a> {
         };
         let title = format!("{title} · {}", plain(cluster));
         whole(&title, &head)
+    }
+}
+
+/// Shows text between backticks as code.
+fn with_code(sentence: &str) -> Markup {
+    let mut parts: Vec<&str> = sentence.split('`').collect();
+    // An unpaired backtick at the end is shown as it is.
+    let odd = if parts.len().is_multiple_of(2) { parts.pop() } else { None };
+    html! {
+        @for (place, part) in parts.iter().enumerate() {
+            @if place % 2 == 1 { code { (part) } } @else { (part) }
+        }
+        @if let Some(odd) = odd { "`" (odd) }
     }
 }
 

@@ -439,7 +439,7 @@ impl TurnSnapshot<'_> {
             false => CommandState::UnderWay,
         };
         // Some sentences name the time themselves.
-        let untold = until.filter(|until| !why.contains(&format!("{until:.0}")));
+        let untold = until.filter(|until| !Text::from(why.to_string()).names_time(*until));
         let sentence = match (one.want, untold) {
             (CommandWant::Down, Some(until)) => {
                 let until = format!("{until:.0}");
