@@ -16,6 +16,7 @@ pub const ROWS: &[Row] = &[
     ("step/hook", "hook {hook} of {host} runs", ""),
     ("step/checks", "{host} is checked before any guest leaves", ""),
     ("step/confirms", "{host} has no guests, and is checked before its power-off", ""),
+    ("step/drained", "spot checks that no guest is left on {host}", ""),
     ("step/leaves", "guests leave {host}", ""),
     ("step/unseen", "{host} cannot be seen now", ""),
     ("waits", "it waits until {until}: {why}", ""),

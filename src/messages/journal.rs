@@ -143,6 +143,11 @@ pub const ROWS: &[Row] = &[
         "{host} stays on for some minutes, to see whether its guests are in use",
         "",
     ),
+    (
+        "postponement_ended/stays",
+        "{host} now has another reason to be on, so its power-off is no longer due",
+        "",
+    ),
     ("postponement_ended", "the power-off of {host} no longer waits for a guest in use", ""),
     (
         "guest_in_use",

@@ -68,6 +68,7 @@ pub const ROWS: &[Row] = &[
         "the service still runs on the old {place}, because the new one has a fault: {why}",
         "correct it before the next restart; `spot check {place}` shows every fault",
     ),
+    ("config/unbound", "spot cannot listen at {address} (`{key}`): {fault}", ""),
     (
         "config/refused",
         "the service still runs on the old {place}, because it refused the new one: {why}",

@@ -213,6 +213,13 @@ quorum"
     }
 
     #[test]
+    fn a_day_keeps_a_window_that_was_shortened_and_has_closed() {
+        let changes = changed("for: 10h", "for: 1h").join("; ");
+        assert!(changes.contains("no open window now"), "{changes}");
+        assert!(!changes.contains("has no window on"), "{changes}");
+    }
+
+    #[test]
     fn holidays_do_not_change_the_days_of_the_week() {
         let with = |except: &str| format!("hosts: [host2]\n    except: [{except}]");
         assert_eq!(

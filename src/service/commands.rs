@@ -176,6 +176,7 @@ impl CommandContext<'_> {
             Command::ReleaseOwn { host, repeatable } => {
                 self.release(host, asker, ReleaseScope::Own { repeatable: *repeatable })?
             }
+            Command::ReleaseGuest { guest } => self.release_guest(*guest, by)?,
             Command::Freeze { host } => self.freeze(host, by)?,
             Command::Unfreeze { host } => self.unfreeze(host, by)?,
             Command::TestWake { host } => self.test_wake(host, asker)?,
@@ -555,9 +556,8 @@ fn described(host: &HostName, lease: &Lease) -> Text {
         LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock => {
             reply!("others/lease", by, host, until, because)
         }
-        LeaseOrigin::Button | LeaseOrigin::Found | LeaseOrigin::CameBack => {
-            reply!("others/button", until)
-        }
+        LeaseOrigin::Button => reply!("others/button", until),
+        LeaseOrigin::Found | LeaseOrigin::CameBack => reply!("others/found", until),
     }
 }
 

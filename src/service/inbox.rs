@@ -77,6 +77,11 @@ pub enum Command {
         /// nothing to end.
         repeatable: bool,
     },
+    /// Ends the user's own leases for one guest. Only the web UI gives it.
+    #[serde(skip)]
+    ReleaseGuest {
+        guest: spot_model::Vmid,
+    },
     Freeze {
         host: HostName,
     },
@@ -165,6 +170,7 @@ impl Command {
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
             | Command::AnotherHour { .. }
+            | Command::ReleaseGuest { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
             | Command::Job { .. }
@@ -189,6 +195,7 @@ impl Command {
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
             | Command::AnotherHour { .. }
+            | Command::ReleaseGuest { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
             | Command::Job { .. }

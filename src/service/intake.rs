@@ -43,6 +43,12 @@ impl<S: Backend> Service<S> {
         self.visited(&inbox.visits, self.backend.now());
         // Commands are answered even if the journal cannot be written: they are refused then.
         for submission in inbox.commands {
+            // A valid policy is not in force until it is journaled.
+            if let (Err(fault), None) = (&started, &self.policy) {
+                let reply = submission.reply_to.map(|answer| (answer, unwritten(fault)));
+                self.pending_replies.extend(reply);
+                continue;
+            }
             let before = self.store.new_entries().len();
             self.handle_command(submission);
             let made = &self.store.new_entries()[before..];
@@ -141,11 +147,7 @@ impl<S: Backend> Service<S> {
                         self.commands.downs.extend(downs);
                         CommandReply::Accepted { sentences, follow }
                     }
-                    Err(fault) => {
-                        let (why, remedy) = (fault.sentence(), fault.remedy());
-                        let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
-                        CommandReply::Refused { sentence, remedy: remedy.into() }
-                    }
+                    Err(fault) => unwritten(&fault),
                 }
             }
             Err(said) => said,
@@ -208,6 +210,11 @@ impl<S: Backend> Service<S> {
         submission: &Submission,
         seen: &Observation,
     ) -> Result<CommandReply, CommandReply> {
+        let awaits_journal = self.policy.is_none() && !self.policy_updates.is_empty();
+        if awaits_journal && let Some(trouble) = self.trouble.clone() {
+            let (sentence, remedy) = (trouble.sentence, trouble.remedy.into());
+            return Err(CommandReply::Refused { sentence, remedy });
+        }
         let now = self.backend.now();
         let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
         let (Some(policy), Some(after)) = (self.policy(), self.foresee(&entries, seen, now)?)
@@ -252,6 +259,12 @@ impl<S: Backend> Service<S> {
         let plan = plan::plan(policy, seen, &ledger, now, &before);
         Ok(Some(Foreseen { ledger, before, plan }))
     }
+}
+
+fn unwritten(fault: &JournalError) -> CommandReply {
+    let (why, remedy) = (fault.sentence(), fault.remedy());
+    let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
+    CommandReply::Refused { sentence, remedy: remedy.into() }
 }
 
 /// The state after a command that is not journaled yet.

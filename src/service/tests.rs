@@ -4,6 +4,7 @@
 
 mod another_hour;
 mod jobs;
+mod replies;
 mod sockets;
 
 use std::cell::{Cell, RefCell};

@@ -122,6 +122,7 @@ impl Watch {
             | Command::Undrain { .. }
             | Command::ReleaseOwn { .. }
             | Command::AnotherHour { .. }
+            | Command::ReleaseGuest { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
             | Command::Job { .. }

@@ -53,7 +53,7 @@ impl<'a> Discretion<'a> {
         while !rest.is_empty() {
             let part;
             (part, rest) = rest.split_at(part_length(rest));
-            if !self.is_from_file(part) {
+            if is_figure(part) || !self.is_from_file(part) {
                 said += part;
             } else if part.starts_with(['`', '"']) {
                 said += "`…`";
@@ -77,6 +77,14 @@ impl<'a> Discretion<'a> {
                 || words(&self.settings).any(|written| written == word)
         })
     }
+}
+
+/// Whether this is a small number outside quotes, such as a limit (`16`, `30s`) or the highest
+/// port. Every file has such numbers by chance, in its addresses.
+fn is_figure(part: &str) -> bool {
+    let figure = part.trim_end_matches([',', ';', ':']);
+    let number = figure.strip_suffix(['s', 'm', 'h']).unwrap_or(figure);
+    number.parse::<u16>().is_ok_and(|value| number.len() <= 3 || value == u16::MAX)
 }
 
 fn words(text: &str) -> impl Iterator<Item = &str> {
@@ -151,6 +159,16 @@ page:
             }
         }
         assert!(with_faults > 300, "{with_faults}");
+    }
+
+    #[test]
+    fn a_limit_is_shown_although_the_file_has_the_same_number() {
+        let path = std::path::Path::new("spot.yaml");
+        let discretion = super::Discretion::of(path, "a: 10.0.1.16\nb: 4711");
+        assert_eq!(
+            discretion.sentence("between 1 and 16 entries, not `16` or 4711"),
+            "between 1 and 16 entries, not `…` or …"
+        );
     }
 
     #[test]

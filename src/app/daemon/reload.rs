@@ -4,6 +4,8 @@
 //! withdrawn secrets stop working. The keys that need a restart keep their values, and the others
 //! are taken.
 
+use std::io::ErrorKind;
+use std::net::{SocketAddr, TcpListener};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard};
 
@@ -180,6 +182,7 @@ impl<C: Clock> Reloader<C> {
             return Ok(());
         }
         (self.allowed)(&next)?;
+        try_new_addresses(&old, &next)?;
         let link = RealLink::new(&next.beside).map_err(anyhow::Error::msg)?;
         let (cluster, calls) = self.reconnect(&old, &next).await?.unzip();
 
@@ -250,6 +253,31 @@ impl<C: Clock> Reloader<C> {
         }
         Ok(Some((backend, calls)))
     }
+}
+
+/// Fails if the web UI or a door could not listen at its new address, so that the old one is kept.
+fn try_new_addresses(old: &Config, next: &Config) -> anyhow::Result<()> {
+    let own = Vec::from_iter(listeners(old).map(|(_, address)| address));
+    for (key, address) in listeners(next).filter(|(_, address)| !own.contains(address)) {
+        let Err(fault) = TcpListener::bind(address) else { continue };
+        // The service itself may have the port, and gives it up for the new listener.
+        let is_own = fault.kind() == ErrorKind::AddrInUse
+            && own.iter().any(|present| overlaps(*present, address));
+        anyhow::ensure!(is_own, phrase!(SERVICE, "config/unbound", key, address, fault));
+    }
+    Ok(())
+}
+
+/// The addresses at which the service listens, each with its key in `spot.yaml`.
+fn listeners(config: &Config) -> impl Iterator<Item = (String, SocketAddr)> {
+    let page = config.page.iter().map(|page| ("page.listen".to_owned(), page.listen));
+    page.chain(config.doors.iter().filter_map(|(name, door)| {
+        Some((format!("doors.{name}.listen"), door.forward.as_ref()?.listen))
+    }))
+}
+
+fn overlaps(first: SocketAddr, second: SocketAddr) -> bool {
+    first.port() == second.port() && (first.ip().is_unspecified() || second.ip().is_unspecified())
 }
 
 /// The name that the cluster reports. New connections may take longer than one observation waits.

@@ -508,6 +508,9 @@ pub enum Entry {
     /// The host has stayed on, and its sleep is no longer due or no longer waits.
     PostponementEnded {
         host: HostName,
+        /// The host has another reason to be on, so the use may well go on.
+        #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+        stays_on: bool,
     },
     /// PVE could not start it at boot, because a storage was missing. It will be started.
     GuestStartFailed {

@@ -253,7 +253,12 @@ impl fmt::Display for Entry {
             Entry::SleepPostponed { host, is_in_use: false, .. } => {
                 entry!("sleep_postponed/may", host)
             }
-            Entry::PostponementEnded { host } => entry!("postponement_ended", host),
+            Entry::PostponementEnded { host, stays_on: true } => {
+                entry!("postponement_ended/stays", host)
+            }
+            Entry::PostponementEnded { host, stays_on: false } => {
+                entry!("postponement_ended", host)
+            }
             Entry::GuestStartFailed { guest, host, why } => {
                 entry!("guest_start_failed", guest, host, why)
             }

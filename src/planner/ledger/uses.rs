@@ -49,7 +49,7 @@ impl Uses {
                 self.spikes.extend((!is_in_use).then_some((*guest, at)));
                 self.postponed.insert(host.clone(), *postponement);
             }
-            Entry::PostponementEnded { host } => drop(self.postponed.remove(host)),
+            Entry::PostponementEnded { host, .. } => drop(self.postponed.remove(host)),
             Entry::ScheduleResumed { host, .. } => drop(self.resumed.insert(host.clone(), at)),
             Entry::HostLeft { host, .. } => {
                 self.hosts.remove(host);

@@ -83,9 +83,13 @@ fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
 }
 
 fn own_window_closed_since(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {
-    let Some(rule) = guest.rule.filter(|_| guest.has_schedule()) else { return false };
-    let (open, next) = rule.window_at(since);
-    open.or(next).and_then(|window| window.closes).is_some_and(|closes| closes <= facts.now)
+    own_window_closes(guest, since).is_some_and(|closes| closes <= facts.now)
+}
+
+/// The first end of a window of the guest's own after `since`.
+fn own_window_closes(guest: Guest<'_>, since: Timestamp) -> Option<Timestamp> {
+    let (open, next) = guest.rule.filter(|_| guest.has_schedule())?.window_at(since);
+    open.or(next)?.closes
 }
 
 /// Whether a guest keeps running outside its own windows, because it is in use.
@@ -171,7 +175,8 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     active
         .filter_map(|guest| {
             let brought = brought_up(facts, guest).filter(|brought| !brought.used)?;
-            Some(Entry::GuestInUse { guest: guest.vmid, until: brought.at + LONGEST })
+            let closes = own_window_closes(guest, brought.at).unwrap_or(Timestamp::MAX);
+            Some(Entry::GuestInUse { guest: guest.vmid, until: closes.min(brought.at + LONGEST) })
         })
         .collect()
 }

@@ -38,7 +38,10 @@ pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: 
             let lasting = &later(before) ^ &later(after);
             // The last day counts as a whole: its window may only open later than now.
             let whole = end.to_zoned(zone.clone()).end_of_day().map_or(end, |day| day.timestamp());
-            let days = |policy| dates(&stretches(policy, name, now, whole), &zone);
+            // So does today: a window that was shortened may have closed already.
+            let today =
+                now.to_zoned(zone.clone()).start_of_day().map_or(now, |day| day.timestamp());
+            let days = |policy| dates(&stretches(policy, name, today, whole), &zone);
             week(name, (&was, &is), (&days(before), &days(after)), &lasting, changes);
             next(name, &was, &is, (now, end), changes);
         }

@@ -338,6 +338,10 @@ impl ControlServer {
                     .with_booked(&status.booked)
                     .with_hours(&published)
                 }),
+                // The cause may also be a journal that cannot be written.
+                None if let Some(trouble) = &status.trouble => {
+                    return ServerMessage::Error(trouble.clone());
+                }
                 None => return error(advice!(SERVICE, "no_agenda")),
             },
             Query::History { host, since, limit } => {

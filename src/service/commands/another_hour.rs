@@ -6,6 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_messages::reply;
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, HourLink, LeaseOrigin, PausedBy};
 use spot_planner::reasons::paused;
@@ -66,7 +67,24 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
-        self.up(host, settings, &lease_request)
+        let mut granted = self.up(host, settings, &lease_request)?;
+        if let Some(until) = self.later_end(host, begins + EXTENSION) {
+            granted.sentences = vec![reply!("hour/longer", host, until)];
+        }
+        Ok(granted)
+    }
+
+    /// The end of the leases and the window that keep a host on beyond `end`. They may be newer
+    /// than a link.
+    fn later_end(&self, host: &HostName, end: Timestamp) -> Option<Timestamp> {
+        let facts = self.facts()?;
+        let leases = self.active_leases(host).into_iter().filter_map(|lease| lease.until);
+        let leased = leases.fold(end, Timestamp::max);
+        let backups = self.ledger.backups.runs(self.now.civil);
+        let window = facts.policy.opening(host, leased, &backups);
+        let window = window.filter(|_| paused(&facts, host).is_none());
+        let last = window.and_then(|(_, opening)| opening.closes).unwrap_or(leased);
+        (last > end).then_some(last)
     }
 
     fn not_dry_run(&self) -> Result<(), CommandReply> {

@@ -47,6 +47,24 @@ impl CommandContext<'_> {
         Ok(granted)
     }
 
+    /// Ends the leases that `by` has for this guest, and no others.
+    pub(super) fn release_guest(&self, guest: Vmid, by: &str) -> Result<Accepted, CommandReply> {
+        let mut granted = Accepted::default();
+        for (host, record) in self.ledger.hosts.iter() {
+            let leases = record.leases.iter();
+            for lease in leases.filter(|lease| lease.by == by && lease.guest == Some(guest)) {
+                let sentence = reply!("release/guest", guest, host);
+                granted.add(Accepted::one(self.end_lease(host, lease, by), sentence));
+            }
+        }
+        if granted.entries.is_empty() {
+            return Err(refused!("release/guest/none", guest));
+        }
+        granted.sentences.dedup();
+        granted.sentences.push(reply!("release/guest/then"));
+        Ok(granted)
+    }
+
     /// The number of the guest that was named.
     pub(super) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
         let name = match guest {

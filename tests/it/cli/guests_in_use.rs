@@ -52,3 +52,44 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
     let shown = request(page, "GET", "/");
     assert!(shown.contains(", in use, needs 200") && shown.contains(", needed by 201"), "{shown}");
 }
+
+/// What the journal says about a game that is played from 18:05 on.
+fn journal_of_a_game(rule: &str, event: &str) -> String {
+    let story = format!(
+        "home: reference
+guests: [{{ vmid: 120, kind: ct, name: game, host: host2, state: stopped }}]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: {{ tier: low }}
+    host2: {{ tier: medium, mac: 'a8:a1:59:00:00:02', enforce: true, wake: {{ proven: true }} }}
+  guests: [{{ match: {{ name: game }}, otherwise: shutdown, {rule} }}]
+  policies: [{{ name: day, hosts: [host2], run: [{{ from: '08:00', to: '18:30' }}] }}]
+begins: Mon 17:55
+events:
+  - {{ at: 'Mon 18:01', {event} }}
+  - {{ at: 'Mon 18:05', load: {{ guest: 120, cpu: 60% }} }}
+  - {{ at: 'Mon 18:45', up: host2, for: 1h }}
+ends: Mon 18:50
+expect: [{{ at: 'Mon 18:49', running: [120] }}]"
+    );
+    let file = tempfile::Builder::new().suffix(".yaml").tempfile().expect("a file");
+    std::fs::write(&file, story).expect("written");
+    let played = super::spot().args(["demo", "-v", "--story"]).arg(file.path()).output();
+    let played = played.expect("it runs");
+    assert!(played.status.success(), "{played:?}");
+    Vec::from_iter(String::from_utf8_lossy(&played.stdout).split_whitespace()).join(" ")
+}
+
+#[test]
+fn a_use_that_goes_on_is_not_said_to_be_no_longer_waited_for() {
+    let journal = journal_of_a_game("in_use: wait", "up: 120, for: 10m");
+    assert!(journal.contains("host2 now has another reason to be on"), "{journal}");
+    assert!(!journal.contains("no longer waits"), "{journal}");
+}
+
+#[test]
+fn a_guest_in_use_is_promised_no_time_beyond_its_own_window() {
+    let journal = journal_of_a_game("run: [{ from: '20:00', to: '22:00' }]", "start_guest: 120");
+    assert!(journal.contains("while that lasts, until 22:00 at the latest"), "{journal}");
+}

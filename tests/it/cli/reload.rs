@@ -81,6 +81,24 @@ fn a_reload_keeps_leases_and_connections_at_doors() {
 }
 
 #[test]
+fn a_reload_to_an_address_that_is_taken_is_refused_and_the_old_one_stays() {
+    let (home, page, (_other_program, taken)) = (Home::new(), free_address(), listener());
+    let working = format!("page: {{ listen: '{page}' }}\n");
+    home.configure(|config| format!("{config}{working}"));
+    let _service = home.service();
+    let door = format!("doors: {{ tv: {{ host: host1, listen: '{taken}', to: '{page}' }} }}\n");
+    for (key, settings) in [
+        ("page.listen", format!("page: {{ listen: '{taken}' }}\n")),
+        ("doors.tv.listen", format!("{working}{door}")),
+    ] {
+        home.configure(|config| format!("{config}{settings}"));
+        let (code, out, err) = home.spot(&["reload"]);
+        assert!(code != 0 && out.contains(&format!("listen at {taken} (`{key}`)")), "{out}{err}");
+        assert!(metrics(&connect(page), "none").contains("200"));
+    }
+}
+
+#[test]
 fn a_faulty_file_changes_nothing_and_commands_still_work() {
     let home = Home::new();
     let mut service = home.service();

@@ -377,7 +377,10 @@ fn ending(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
         && ctx.seen.is_complete()
         && (sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty());
     let is_over = has_own_reason(ctx, host) || is_forgotten;
-    is_over.then(|| Entry::PostponementEnded { host: host.clone() })
+    is_over.then(|| Entry::PostponementEnded {
+        host: host.clone(),
+        stays_on: has_own_reason(ctx, host) || !loaded_guests(ctx, host).is_empty(),
+    })
 }
 
 /// The signals that keep `host` on only because they cannot be read.

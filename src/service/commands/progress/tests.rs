@@ -103,6 +103,13 @@ impl Home {
 }
 
 #[test]
+fn the_last_step_of_a_drain_announces_no_power_off() {
+    let mut home = Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into() }]);
+    let step = home.one(0, HostState::On).sentence;
+    assert!(step.starts_with("spot checks that no guest is left on host3"), "{step}");
+}
+
+#[test]
 fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     let mut home = Home::new(&[]);
     home.desired().reasons = vec![lease("anna", 0)];

@@ -1,0 +1,70 @@
+//! Replies name the true cause, lease and end.
+
+use spot_model::Vmid;
+use spot_planner::ledger::LeaseOrigin;
+
+use super::*;
+
+#[tokio::test]
+async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
+    let store = Journal::in_memory("home", "host1").unwrap();
+    let mut home = Try { service: Service::new(Tiny::new(), store, settings(Mode::Act)) };
+    home.service.store.writable(false);
+    home.policy(POLICY, "abc").await;
+    for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }] {
+        let reply = said(home.ask(command).await.0);
+        assert!(reply.contains("make the state folder writable"), "{reply}");
+    }
+}
+
+#[tokio::test]
+async fn an_old_link_names_the_end_of_a_longer_lease_or_window() {
+    for (host, end) in [("host3", "10:00"), ("host2", "18:00")] {
+        let mut home = Try::begun(Mode::Act).await;
+        let goes_off = Some(start().civil + Duration::from_mins(90));
+        home.ask(Command::MakeLink { host: host.into(), goes_off, digest: "abc".into() }).await;
+        home.ask(up("host3")).await;
+        let reply = home.ask_by("link", Command::UseLink { digest: "abc".into() }, true).await;
+        let expected = format!("taken: {host} stays on until 2026-11-23T{end}:00Z");
+        let reply = said(reply.0);
+        assert!(reply.starts_with(&expected), "{reply}");
+    }
+}
+
+#[tokio::test]
+async fn a_host_that_was_found_on_has_no_lease_of_a_power_button() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.service.backend.members.borrow_mut().insert("host3", true);
+    home.later(5).await;
+    home.ask(down("host3")).await;
+    home.ask(Command::Release { host: "host3".into() }).await;
+    let (since, origin) = (home.service.backend.now().civil, LeaseOrigin::Found);
+    let until = Some(since + Duration::from_hours(1));
+    home.happened(&[Lease { origin, since, until, ..Lease::default() }.granted(&"host3".into())]);
+    home.ask(up("host3")).await;
+    let reply = said(home.ask(down("host3")).await.0);
+    assert!(reply.starts_with("taken"), "{reply}");
+    let reply = said(home.ask(Command::Undo { host: "host3".into() }).await.0);
+    assert!(reply.contains("when spot found it on") && !reply.contains("button"), "{reply}");
+}
+
+#[tokio::test]
+async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
+    let mut home = Try::begun(Mode::Act).await;
+    let (since, until) = (start().civil, Some(start().civil + Duration::from_hours(1)));
+    for (by, guest) in
+        [("anna", Some(201)), ("anna", Some(202)), ("anna", None), ("ben", Some(201))]
+    {
+        let lease =
+            Lease { by: by.into(), guest: guest.map(Vmid), since, until, ..Lease::default() };
+        home.happened(&[lease.granted(&"host3".into())]);
+    }
+    let command = Command::ReleaseGuest { guest: Vmid(201) };
+    let seen = Observation::blank(start());
+    let requester = crate::commands::Requester { by: "anna", confirmed: true };
+    let accepted = home.service.context(&seen, start()).evaluate(&command, requester).unwrap();
+    home.happened(&accepted.entries);
+    let left = Vec::from_iter(home.host3().leases.iter().map(|lease| (&*lease.by, lease.guest)));
+    assert_eq!(left, [("anna", Some(Vmid(202))), ("anna", None), ("ben", Some(Vmid(201)))]);
+    assert!(said(home.ask(command).await.0).starts_with("refused: you have no request"));
+}
