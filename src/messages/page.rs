@@ -6,7 +6,11 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     // Buttons.
-    ("up", "Turn on", "It starts and stays on for a while; its guests move there."),
+    (
+        "up",
+        "Turn on",
+        "The host starts and stays on for the time you choose. Guests that prefer it move there.",
+    ),
     ("up/on", "Keep on", "It stays on for as long as you choose."),
     (
         "down",
@@ -19,15 +23,36 @@ pub const ROWS: &[Row] = &[
         "Its guests are moved away or stopped, and no others move to it. It stays on until you undrain it.",
     ),
     ("release", "End lease", "It turns off when no other reason keeps it on."),
+    ("release/guest", "End request", "The guest no longer keeps its host on for you."),
+    ("release/guest/title", "End your request for {guest}", ""),
+    (
+        "down/until",
+        "Or until a date, for example the end of a holiday",
+        "The host follows its schedule again from the start of that day.",
+    ),
+    (
+        "down/stays",
+        "You can still confirm. spot then powers the host off as soon as it is no longer needed.",
+        "",
+    ),
+    (
+        "confirm/time",
+        "Nothing has been done yet. Check the result for the time you entered, and confirm.",
+        "",
+    ),
     ("release/drain", "Undrain", "Guests may run there again."),
     ("release/test", "Cancel test wake", "The test is cancelled."),
-    ("release/pause", "Resume schedule", "Its windows turn it on again."),
+    ("release/pause", "Resume schedule", "The host follows its schedule again."),
     ("prove", "Test wake", "It is powered off and woken once, to see whether Wake-on-LAN works."),
     ("freeze", "Freeze", "It and its guests stay exactly as they are until you unfreeze it."),
     ("thaw", "Unfreeze", "spot manages it again."),
     ("undo", "Undo", "Its leases and its schedule are restored."),
     ("undo/title", "Undo turning off {host}", ""),
-    ("start", "Start", "It runs on the first host that its rule prefers, which is woken for it."),
+    (
+        "start",
+        "Start",
+        "spot wakes the guest's preferred host if necessary, and starts the guest there.",
+    ),
     ("start/title", "Start {guest}", ""),
     ("start/other", "Start a guest by its name or number", ""),
     ("stopped", "Other stopped guests", ""),
@@ -47,7 +72,7 @@ pub const ROWS: &[Row] = &[
     ("start_anyway", "Start anyway", ""),
     ("until_pressed", "until you press", ""),
     ("untested", "not tested yet: [spot test-wake {host}]", ""),
-    ("waits", "the command waits", ""),
+    ("waits", "the command is waiting", ""),
     ("turning_off", "turning off", ""),
     // Answers.
     (
@@ -58,7 +83,7 @@ pub const ROWS: &[Row] = &[
     (
         "mistimed",
         "That time is not in the future.",
-        "Go back and choose a later time, or leave it empty to begin now.",
+        "Go back and choose a later time, or leave the field empty.",
     ),
     ("confirm", "{question}", "Use the command line for this."),
     ("undone", "Nothing was done.", ""),
@@ -66,7 +91,7 @@ pub const ROWS: &[Row] = &[
     ("too_many", "spot has too many requests to answer", "Wait a few seconds and try again."),
     ("busy", "spot is busy and may still do this", "The history shows whether it did."),
     ("unforeseen", "spot did not say what would happen.", ""),
-    ("dry/ask", "In a dry run, too, your commands are carried out.", ""),
+    ("dry/ask", "This action is really carried out, although spot is in dry-run mode.", ""),
     // Monitors.
     ("ok/guest", "guest {guest} runs on {host}", ""),
     ("ok/guest/off", "guest {guest} is off on purpose", ""),
@@ -143,17 +168,24 @@ pub const ROWS: &[Row] = &[
     ),
     ("refused", "The newest policy is invalid; the one before stays in force.", ""),
     ("unreached", "The policy repository does not answer; the last policy stays in force.", ""),
-    ("gaps", "{many} things could not be read; until they can, hosts stay on", ""),
-    ("saved/nothing", "all hosts together were off for less than an hour", ""),
+    (
+        "gaps",
+        "spot could not read {many} items from the cluster, and keeps hosts on until it can",
+        "",
+    ),
+    ("saved/nothing", "savings are shown once hosts have been off for an hour", ""),
+    ("problems/more", "More problems", ""),
+    ("problems/minor", "Remarks and accepted problems", ""),
+    ("energy/estimates", "Figures marked ≈ are estimated, not measured.", ""),
     ("standalone", "Standalone", ""),
-    ("standalone/label", "the host is in no cluster and needs no quorum", ""),
+    ("standalone/label", "the host is not part of a cluster, so it needs no quorum", ""),
     ("votes/unknown", "the votes are not known", ""),
     ("votes/edge", "if one more host fails, the cluster loses quorum", ""),
-    ("votes/kept", "spot keeps the hosts on that are needed", ""),
+    ("votes/kept", "spot keeps enough hosts on for quorum", ""),
     // What the status says of hosts and votes.
     (
         "evidence/configured",
-        "with `quorum: {evidence: configured}`, votes changed at run time and a silent QDevice go unseen",
+        "with `quorum: {evidence: configured}`, spot cannot see changed votes or a dead QDevice",
         "",
     ),
     ("ahead", "wakes at {wakes} to be ready by {ready} ({takes})", ""),

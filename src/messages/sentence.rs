@@ -348,7 +348,7 @@ mod tests {
     fn a_time_and_an_offer_stay_known_when_their_words_change() {
         let until: jiff::Timestamp = "2026-11-23T18:00:00.5Z".parse().unwrap();
         let off = text!(REPLIES, "up/longer", host = "nas", until);
-        let sentence = text!(REPLIES, "down/then", off);
+        let sentence = text!(REPLIES, "others/stand", host = "nas", leases = off);
         assert!(sentence.contains("until 2026-11-23T18:00:00Z;"), "{sentence}");
         // The words lack the fraction, so this span does not come from reading them.
         let shown = sentence.reworded(|words, span| {

@@ -14,7 +14,7 @@ pub const ROWS: &[Row] = &[
     ("kind/left_alone", "left alone", ""),
     ("kind/switching", "switching", ""),
     // Causes whose reasons have a sentence that changes from minute to minute, or none.
-    ("signal", "a signal of its policy holds", ""),
+    ("signal", "a signal in its policy keeps it on", ""),
     ("door", "a door is used", ""),
     ("in_use", "it or one of its guests is in use", ""),
     ("vote", "the cluster needs its vote", ""),
@@ -46,8 +46,12 @@ pub const ROWS: &[Row] = &[
     ),
     ("entry", "{host} is on: {why}", ""),
     ("saves_most", "{host} was on for {hours}{energy}: {why}", ""),
-    ("saves_most/title", "The change that would save most", ""),
-    ("nothing_to_save", "No host that may sleep was on for more than an hour.", ""),
+    ("saves_most/title", "Where you could save most", ""),
+    (
+        "nothing_to_save",
+        "Apart from the always-on hosts, no host was on for more than an hour.",
+        "",
+    ),
     ("unknown", "No hours are known yet. They are counted while the service runs.", ""),
     ("estimate", "Energy is estimated from what each host usually draws while it is on.", ""),
 ];

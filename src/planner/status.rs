@@ -288,6 +288,19 @@ impl Status {
         self.holds.iter().filter(|hold| !hold.code.is_limit() && !hold.code.is_need()).count()
     }
 
+    /// Whether a problem with this code is listed, so that it need not be shown elsewhere.
+    pub fn has_problem(&self, code: &str) -> bool {
+        self.problems.iter().any(|problem| problem.code.as_str() == code)
+    }
+
+    /// The blocks that are news: neither a limit that never changes, nor listed as a problem.
+    pub fn current_blocks(&self) -> impl Iterator<Item = &BlockView> {
+        self.holds.iter().filter(|hold| {
+            let is_listed = self.problems.iter().any(|problem| problem.sentence == hold.sentence);
+            !is_listed && !hold.code.is_limit()
+        })
+    }
+
     /// The status after a turn. `plan` already contains the requests that the safety check refused.
     pub fn of(
         policy: Option<&Policy>,

@@ -478,7 +478,7 @@ fn a_lease_is_begun_for_later_and_ended() {
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
-fn a_guest_is_started_by_its_name() {
+fn a_guest_is_started_by_its_name_and_the_request_is_ended() {
     play(async |home, browser| {
         browser.log_in(home).await;
         browser.until("document.getElementById('guests').innerText.includes('nas')").await;
@@ -488,6 +488,29 @@ fn a_guest_is_started_by_its_name() {
         browser.loads("starts on host2").await;
         browser.click("button.primary").await;
         browser.until("/games.*running/.test(document.getElementById('guests').innerText)").await;
+        browser.click("a[href='/ask/release-guest/203']").await;
+        browser.until("document.body.innerText.includes('no longer keeps host2 on')").await;
+        browser.click("button.primary").await;
+        browser.until("!document.getElementById('guests').innerText.includes('request')").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
+    browsed(async |browser| {
+        let home = Home::of(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
+        browser.log_in(&home).await;
+        browser.until("document.body.innerText.includes('2 of 3 votes')").await;
+        browser.goto(&home.url("/ask/down/host2?hours=4")).await;
+        browser.loads("You can still confirm").await;
+        browser.until("document.getElementById('stays-on').innerText.includes('vote')").await;
+        browser.script("document.getElementById('until').value = '2026-12-07'").await;
+        // The first press only shows what happens until then.
+        browser.click("button.primary").await;
+        browser.until("document.body.innerText.includes('until Mon 7 Dec 00:00')").await;
+        browser.click("button.primary").await;
+        browser.until("document.getElementById('facts').innerText.includes('7 Dec 00:00')").await;
     });
 }
 
@@ -548,8 +571,12 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
             }
         }
         browser.goto(&home.url("/")).await;
-        browser.click("#stopped-guests summary").await;
-        browser.click("#stopped-guests a.button").await;
+        browser.dressed(PHONE, "light").await;
+        browser.click("a.shortcut").await;
+        let start = "document.querySelector('#guests a.button').getBoundingClientRect()";
+        browser.until(&format!("{start}.height >= 44 && {start}.bottom <= innerHeight")).await;
+        browser.until(&format!("{start}.right <= {PHONE}")).await;
+        browser.click("#guests a.button").await;
         browser.until("location.pathname === '/ask/guest/203'").await;
         let manifest = browser.chromium("Page.getAppManifest", json!({})).await;
         assert!(manifest["data"].as_str().is_some_and(|text| text.contains("standalone")));
@@ -621,7 +648,9 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
         assert_eq!(browser.script(place).await, json!([true, true]));
         for (width, dress) in [(PHONE, "light"), (PHONE, "dark"), (1400, "light"), (1400, "dark")] {
             browser.dressed(width, dress).await;
-            for path in ["/", "/host/host2", "/history", "/ask/up/host3", "/ask/down/host2"] {
+            for path in
+                ["/", "/host/host2", "/week", "/history", "/ask/up/host3", "/ask/down/host2"]
+            {
                 let place = format!("{path} at {width} px, {dress}");
                 browser.goto(&home.url(path)).await;
                 let wide = browser
@@ -640,7 +669,8 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 
         // With the keyboard alone: first the link to the content, then everything in reading order.
         browser.goto(&home.url("/")).await;
-        let all = "[...document.querySelectorAll('a[href], button, summary, [tabindex=\"0\"]')]";
+        let all = "[...document.querySelectorAll('a[href], button, summary, input')]
+            .filter((element) => element.checkVisibility())";
         let mut order = Vec::new();
         for _ in 0..14 {
             // A live update may replace the element before the key arrives.
@@ -681,7 +711,7 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
             .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'waking'"))
             .await;
         browser.until("document.querySelector('progress.guest')").await;
-        browser.until("/guest \\d+: .* of .* GB, \\d+ MB.s/.test(document.body.innerText)").await;
+        browser.until("/\\w+: .* of .* GB, \\d+ MB.s/.test(document.body.innerText)").await;
         browser
             .until(&format!("document.querySelector(\"{host2}\").dataset.state === 'awake'"))
             .await;

@@ -19,6 +19,7 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
         Some(_) => one.guest.is_some_and(is_here),
         None => one.guest.is_none_or(is_here),
     });
+    status.problems.retain(|problem| problem.host.as_ref().is_none_or(|about| about == host));
     status.doors.retain(|one| one.host.as_ref() == Some(host));
     status.booked.retain(|one| one.host == *host);
     status.undertakings.retain(|one| one.host == *host);

@@ -5,8 +5,8 @@ use spot_messages::{ReasonCode, Text, advice, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
-    HostView, ModeCode, MoveView, PeriodSavings, PlanView, Purpose, ReasonView, RunCode, Savings,
-    StateCode, Status, UndertakingView, VoterView, VotesView, WhyView, WindowView,
+    HostView, ModeCode, MoveView, PeriodSavings, PlanView, Problem, Purpose, ReasonView, RunCode,
+    Savings, StateCode, Status, UndertakingView, VoterView, VotesView, WhyView, WindowView,
 };
 
 use super::hints::adapt_commands;
@@ -20,6 +20,7 @@ pub fn status(console: &Console, status: &Status) -> String {
 /// The same, with this time as that of its observation.
 pub fn status_seen(console: &Console, status: &Status, seen: Timestamp) -> String {
     let mut out = head(console, status, seen);
+    out += &problems(console, &status.problems);
     out.push('\n');
     out += &hosts(console, status);
     out += &guests(console, status);
@@ -27,8 +28,7 @@ pub fn status_seen(console: &Console, status: &Status, seen: Timestamp) -> Strin
     out += &booked(console, &status.booked);
     out += &voters(console, &VoterView::all(&status.hosts));
     out += &commands(console, status.commands.as_deref().unwrap_or_default());
-    out += &held(console, &status.holds);
-    out += &ahead(console, &status.forecasts);
+    out += &held(console, &Vec::from_iter(status.current_blocks().cloned()));
     out += &spared(console, status);
     out += &used(console, status);
     if !status.gaps.is_empty() {
@@ -82,19 +82,21 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         );
         out += &format!("{}\n", styled(console, Style::Dim, &console.wrapped("", "  ", &text)));
     }
-    if let Some(weaker) = &status.evidence_weaker {
-        let weaker = console.wrapped("! ", "  ", &plain(weaker));
-        out += &format!("{}\n", styled(console, Style::Yellow, &weaker));
-    }
-    if let Some(refused) = &status.policy.refused {
+    // A status that was made without the service, or by an older one, lists no problems.
+    if let Some(refused) = &status.policy.refused
+        && !status.has_problem("policy_refused")
+    {
         let text = phrase!(NOTICES, "refused", why = plain(refused));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
-    if let Some(unreached) = &status.policy.unreached {
+    if let Some(unreached) = &status.policy.unreached
+        && !status.has_problem("policy_unreached")
+    {
         let text = phrase!(NOTICES, "unreached", why = plain(unreached));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
-    for trouble in status.trouble.iter().chain(&status.config_change) {
+    let unlisted = status.trouble.iter().filter(|_| !status.has_problem("trouble"));
+    for trouble in unlisted.chain(&status.config_change) {
         let remedy = adapt_commands(&plain(&trouble.remedy));
         out += &format!("{}\n", console.wrapped("! ", "  ", &plain(&trouble.sentence)));
         out += &format!("{}\n", console.wrapped("  → ", "    ", &remedy));
@@ -104,6 +106,28 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         out += &format!("{}\n", console.wrapped("! ", "  ", &format!("{why}; {remedy}")));
     }
     out
+}
+
+/// Each problem with its severity, and below it the remedy.
+fn problems(console: &Console, problems: &[Problem]) -> String {
+    let mut out = String::new();
+    for problem in problems {
+        let word = if problem.accepted { "accepted" } else { problem.severity.word() };
+        let style = match (problem.fault, problem.needs_attention()) {
+            (true, _) => Style::Red,
+            (false, true) => Style::Yellow,
+            (false, false) => Style::Dim,
+        };
+        let (mark, since) = (console.style(style, word), console.when(problem.since));
+        let sentence = console.text(&problem.sentence.as_str().into());
+        out += &console.wrapped("  ", "    ", &format!("{mark}: {sentence} (since {since})"));
+        out.push('\n');
+        if !problem.remedy.is_empty() {
+            out += &console.wrapped("    → ", "      ", &console.text(&problem.remedy));
+            out.push('\n');
+        }
+    }
+    if out.is_empty() { out } else { heading(console, "PROBLEMS") + &out }
 }
 
 /// Styles each line separately, because within a single line a line break would be escaped.
@@ -590,6 +614,21 @@ mod tests {
             hold_lines(&console, &both),
             "  host3: corosync.conf changed\n  host3 is frozen\n"
         );
+    }
+
+    #[test]
+    fn a_problem_stands_above_the_hosts_and_is_not_repeated_as_a_block() {
+        let now = "2026-11-23T18:00:00Z".parse().unwrap();
+        let failure = serde_json::json!([{ "code": "wake_failing", "host": "nas", "kind": "hosts",
+            "severity": "warning", "since": now, "sentence": "nas did not wake",
+            "remedy": "check its cable", "fault": true, "accepted": false }]);
+        let mut all = Status::blank(now);
+        all.problems = serde_json::from_value(failure.clone()).unwrap();
+        all.holds = serde_json::from_value(failure).unwrap();
+        let shown = status(&Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC), &all);
+        let (above, below) = shown.split_once("HOST").unwrap();
+        assert!(above.contains("nas did not wake (since 18:00)\n    → check its cable"), "{shown}");
+        assert!(!below.contains("did not wake"), "{shown}");
     }
 
     #[test]

@@ -28,7 +28,7 @@ use tokio::sync::oneshot;
 use super::auth::{Session, is_same_origin};
 use super::buttons::{HostAction, address, encoded, start_guest};
 use super::page::{PageContext, host_path, refusal, refusal_with};
-use super::{Web, login};
+use super::{Web, guests, login};
 
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
@@ -56,7 +56,10 @@ impl HostAction {
             },
             HostAction::Up => given.lease(ctx, vec![host], None),
             HostAction::Down => {
-                Command::Down { hosts: vec![host], until: None, for_seconds, leave_others: false }
+                // A date replaces the duration that was chosen before.
+                let until = local_time(ctx, &given.until);
+                let for_seconds = for_seconds.filter(|_| until.is_none());
+                Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
             }
             HostAction::Drain => Command::Drain { host, leave_others: false },
             HostAction::Undrain => Command::Undrain { host },
@@ -73,6 +76,7 @@ impl HostAction {
 enum Action {
     Host(HostAction, Box<HostView>),
     Start(GuestRef),
+    ReleaseGuest(Vmid),
 }
 
 impl Action {
@@ -80,13 +84,14 @@ impl Action {
         match self {
             Action::Host(want, host) => want.ask(ctx, &host.name, given),
             Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
+            Action::ReleaseGuest(guest) => Command::ReleaseGuest { guest: *guest },
         }
     }
 
     fn host(&self) -> Option<&HostView> {
         match self {
             Action::Host(_, host) => Some(host),
-            Action::Start(_) => None,
+            Action::Start(_) | Action::ReleaseGuest(_) => None,
         }
     }
 }
@@ -104,6 +109,12 @@ struct ActionForm {
     /// The beginning for which the effects were shown.
     #[serde(default)]
     shown_from: String,
+    /// The day on which a host that is turned off follows its schedule again.
+    #[serde(default)]
+    until: String,
+    /// The day for which the effects were shown.
+    #[serde(default)]
+    shown_until: String,
     #[serde(default)]
     because: String,
     /// The shown reasons of other people who need the host.
@@ -129,24 +140,31 @@ impl ActionForm {
         hosts: Vec<HostName>,
         guest: Option<GuestRef>,
     ) -> Command {
-        let (from, for_seconds, because) = (self.begins(ctx), self.seconds(), self.because());
+        let (from, for_seconds, because) =
+            (local_time(ctx, &self.from), self.seconds(), self.because());
         Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
     }
 
-    fn begins(&self, ctx: &PageContext<'_>) -> Option<Timestamp> {
-        ctx.local.zone.to_timestamp(self.from.parse().ok()?).ok()
+    /// Refuses what is not a valid future time, so that it is not taken for an empty field.
+    fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
+        let mut filled = [&self.from, &self.until].into_iter().filter(|field| !field.is_empty());
+        let is_wrong = filled.any(|field| local_time(ctx, field) <= Some(ctx.status().at));
+        let (why, so) = advice!(PAGE, "mistimed");
+        is_wrong.then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
     }
 
-    /// Refuses a start time that is not a valid future time, so that it is not taken for "now".
-    fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
-        let later = self.begins(ctx).is_some_and(|at| at > ctx.status().at);
-        let (why, so) = advice!(PAGE, "mistimed");
-        (!self.from.is_empty() && !later).then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
+    fn times_were_shown(&self) -> bool {
+        self.from == self.shown_from && self.until == self.shown_until
     }
 
     fn door<'s>(&self, ctx: &'s PageContext<'_>) -> Option<&'s DoorView> {
         ctx.status().doors.iter().find(|door| door.name == self.door)
     }
+}
+
+/// The time in a field, in the zone of the page. A date stands for its midnight.
+fn local_time(ctx: &PageContext<'_>, field: &str) -> Option<Timestamp> {
+    ctx.local.zone.to_timestamp(field.parse().ok()?).ok()
 }
 
 pub(super) fn routes() -> Router<Web> {
@@ -225,8 +243,8 @@ pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let fitting: Vec<HostAction> = fitting.filter(|_| ctx.offers_actions()).collect();
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
-            h2 id="actions-title" { "What else you can do" }
-            @if fitting.is_empty() { p.empty { "Nothing here." } }
+            h2 id="actions-title" { "More actions" }
+            @if fitting.is_empty() { p.empty { "No other action is available." } }
             ul.actions {
                 @for want in fitting {
                     @let (title, meaning) = want.label_and_description(host);
@@ -244,6 +262,9 @@ pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 
 /// The action in a URL, if it and its host exist. The service judges the name of a guest.
 fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
+    if want == "release-guest" {
+        return Some(Action::ReleaseGuest(Vmid(host.parse().ok()?)));
+    }
     if want == "guest" {
         let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
         return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
@@ -293,14 +314,16 @@ async fn ask(
     // The button confirms the effect only on the people and for the time listed beside it.
     let shown = preview(&web, ask.clone(), &session.by).await;
     let others = others(&shown);
-    if !others.is_empty() && others != given.others || given.from != given.shown_from {
+    if !others.is_empty() && others != given.others || !given.times_were_shown() {
         return confirmation(&ctx, session, &action, &given, &shown);
     }
     let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
     match put(&web, alone.unwrap_or(ask), &session.by).await {
         // The host's page now shows the result: lease, reasons, what is blocked.
         Ok(CommandReply::Accepted { .. }) => {
-            let path = action.host().map_or_else(|| "/".to_owned(), |host| host_path(&host.name));
+            let path = action
+                .host()
+                .map_or_else(|| guests::ADDRESS.to_owned(), |host| host_path(&host.name));
             Redirect::to(&path).into_response()
         }
         Ok(CommandReply::Refused { sentence, remedy }) => {
@@ -381,6 +404,7 @@ fn confirmation(
     let want = match asked {
         Action::Host(want, _) => *want,
         Action::Start(_) => HostAction::Up,
+        Action::ReleaseGuest(_) => HostAction::Release,
     };
     let host = asked.host();
     let door = given.door(ctx).filter(|_| want == HostAction::Up && host.is_some());
@@ -388,7 +412,10 @@ fn confirmation(
         (_, Some(door)) => phrase!(PAGE, "start/title", guest = door.name),
         (Action::Start(GuestRef::Name(guest)), _) => phrase!(PAGE, "start/title", guest),
         (Action::Start(GuestRef::Number(vmid)), _) => {
-            phrase!(PAGE, "start/title", guest = ctx.localise(&format!("guest {vmid}")))
+            phrase!(PAGE, "start/title", guest = ctx.guest(*vmid))
+        }
+        (Action::ReleaseGuest(vmid), _) => {
+            phrase!(PAGE, "release/guest/title", guest = ctx.guest(*vmid))
         }
         (Action::Host(HostAction::Undo, host), _) => phrase!(PAGE, "undo/title", host = host.name),
         (Action::Host(want, host), _) => {
@@ -396,8 +423,10 @@ fn confirmation(
         }
     });
     let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
+    // Another time may make it possible.
+    let has_time = !given.from.is_empty() || !given.until.is_empty();
     let body = html! {
-        nav.crumbs aria-label="Where this is" {
+        nav.crumbs aria-label="Breadcrumb" {
             a href="/" { "Overview" }
             @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (plain(host.name.as_str())) } }
         }
@@ -405,6 +434,9 @@ fn confirmation(
         section.card.ask {
             @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
                 p.note.warn { (ctx.words(why)) }
+            }
+            @if !given.form.is_empty() && !given.times_were_shown() {
+                p.note role="status" { (phrase!(PAGE, "confirm/time")) }
             }
             (what_happens(ctx, host, shown))
             @if possible && ctx.status().mode == ModeCode::DryRun {
@@ -416,6 +448,8 @@ fn confirmation(
                     (lengths(want, given))
                 }
                 @if door.is_none() && want == HostAction::Up { (later(given)) }
+                @if want == HostAction::Down && (possible || has_time) { (return_date(ctx, given)) }
+                input type="hidden" name="shown_until" value=(given.until);
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="hours" value=(given.hours);
@@ -426,7 +460,7 @@ fn confirmation(
                     input id="because" name="because" type="text" maxlength="200" value=(given.because);
                 }
                 p.choice {
-                    button.primary type="submit" disabled[!possible && given.from.is_empty()] { (action) }
+                    button.primary type="submit" disabled[!possible && !has_time] { (action) }
                     a.button href="/" { "Cancel" }
                 }
             }
@@ -438,16 +472,27 @@ fn confirmation(
 fn later(given: &ActionForm) -> Markup {
     html! {
         details.more open[!given.from.is_empty()] {
-            summary { "Begin later" }
+            summary { "Start later" }
             label for="from" { "From " }
             input id="from" name="from" type="datetime-local" value=(given.from);
         }
     }
 }
 
+fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
+    let tomorrow = ctx.local.at(ctx.status().at).date().tomorrow().ok();
+    let (label, meaning) = advice!(PAGE, "down/until");
+    html! {
+        label for="until" { (label) }
+        input id="until" name="until" type="date" min=[tomorrow] value=(given.until)
+            aria-describedby="until-help";
+        p.small id="until-help" { (meaning) }
+    }
+}
+
 /// Links, so that the effects are shown for the chosen duration before it is confirmed.
 fn lengths(want: HostAction, given: &ActionForm) -> Markup {
-    let usual = if want == HostAction::Up { "as usual" } else { "until its next window" };
+    let usual = if want == HostAction::Up { "default" } else { "until its next window" };
     let all = std::iter::once(("", usual)).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),
@@ -457,7 +502,7 @@ fn lengths(want: HostAction, given: &ActionForm) -> Markup {
         p.label id="length" { "For how long" }
         ul.lengths aria-labelledby="length" {
             @for (hours, name) in all {
-                @let current = (hours == given.hours).then_some("true");
+                @let current = (hours == given.hours && given.until.is_empty()).then_some("true");
                 li { a href={ "?hours=" (hours) (from) } aria-current=[current] { (name) } }
             }
         }
@@ -485,24 +530,30 @@ fn what_happens(
         }
     };
     let its = |hold: &&BlockView| match (&hold.host, host) {
-        (None, _) => true,
+        (None, _) => !hold.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // The service chooses the host of a guest, so what the start adds is shown.
         (Some(_), None) => !ctx.status().holds.contains(hold),
     };
     let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
     // Blocked actions are listed below with their remedies.
-    let effects =
-        effects.iter().flat_map(|it| it.of_guests().into_iter().chain(it.reasons.clone()));
+    let stays_on = Vec::from_iter(effects.iter().flat_map(|effect| &effect.reasons));
+    let effects = effects.iter().filter_map(CommandPreview::of_guests);
     let own = sentences.iter().filter(|one| !others.contains(one));
     html! {
+        @if !stays_on.is_empty() {
+            div.note.warn id="stays-on" {
+                @for reason in stays_on { p { strong { (ctx.words(reason)) "." } } }
+                p { (phrase!(PAGE, "down/stays")) }
+            }
+        }
         @for one in others { p.note.warn { (ctx.text(one)) } }
         ul.plain {
             @for sentence in own { li.move { (ctx.text(sentence)) } }
             @for sentence in effects { li.move { (ctx.words(&sentence)) } }
         }
         @if !holds.is_empty() {
-            h3 { "Blocked for now" }
+            h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
         @if !plan.moves.is_empty() {

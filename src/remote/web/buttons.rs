@@ -126,6 +126,11 @@ pub(super) fn start_guest(guest: &str) -> String {
     format!("/ask/guest/{}", encoded(guest))
 }
 
+/// The address that ends the user's request for a guest.
+pub(super) fn release_guest(guest: spot_model::Vmid) -> String {
+    format!("/ask/release-guest/{guest}")
+}
+
 /// The address that starts what a refused door is for.
 pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
     let host = door.host.as_ref().filter(|_| door.state == DoorState::Refused)?;

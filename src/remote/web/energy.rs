@@ -1,32 +1,56 @@
 //! Energy and money by month, as a table.
 
 use maud::{Markup, html};
-use spot_planner::status::{Status, plain};
+use spot_messages::phrase;
+use spot_planner::status::{MonthView, Thousandths, plain};
 
-/// The page shows this many months before the present one.
-const MONTHS_BEFORE: usize = 2;
+use super::page::PageContext;
+
+/// The page shows the present month and two before it.
+const MONTHS: usize = 3;
 
 /// Nothing, if no host has `watts`.
-pub(super) fn energy(status: &Status) -> Markup {
-    let mut rows = status.energy_rows(MONTHS_BEFORE);
-    // Hosts have the order of the status here too; the sum stays last.
-    let place = |name: &str| status.hosts.iter().position(|host| host.name.as_str() == name);
-    for month in rows.chunk_by_mut(|one, other| one[0] == other[0]) {
-        month.sort_by_key(|row| place(&row[1]).unwrap_or(usize::MAX));
-    }
+pub(super) fn energy(ctx: &PageContext<'_>) -> Markup {
+    let rows = &ctx.status().energy.months;
     html! {
         @if !rows.is_empty() {
             section.card id="energy" data-live aria-labelledby="energy-title" {
                 h2 id="energy-title" { "Energy" }
                 div.scroll tabindex="0" role="region" aria-label="Energy by month" { table {
-                    thead { tr {
-                        @for title in ["Month", "Host", "Now", "Used", "Saved (estimated)"] {
-                            th scope="col" { (title) }
-                        }
-                    } }
-                    tbody { @for row in &rows { tr { @for cell in row { td { (plain(cell)) } } } } }
+                    @for rows in rows.chunk_by(|row, next| row.month == next.month).take(MONTHS) {
+                        (month(ctx, rows))
+                    }
                 } }
+                p.small { (phrase!(PAGE, "energy/estimates")) }
             }
+        }
+    }
+}
+
+/// The hosts in the order of the status, and their sum if there are several.
+fn month(ctx: &PageContext<'_>, rows: &[MonthView]) -> Markup {
+    let mut shown = Vec::from_iter(rows.iter().filter(|row| row.host.is_some() || rows.len() > 2));
+    shown.sort_by_key(|row| row.host.as_ref().map_or(usize::MAX, |host| ctx.place_of(host)));
+    html! { tbody {
+        tr { @for title in [rows[0].month.as_str(), "Used", "Saved"] { th scope="col" { (title) } } }
+        @for row in shown { tr {
+            td { @if let Some(host) = &row.host { (plain(host.as_str())) } @else { "Total" } }
+            td { (amount(ctx, row.kwh, row.money, row.estimated)) }
+            td { (amount(ctx, row.saved_kwh, row.saved_money, true)) }
+        } }
+    } }
+}
+
+fn amount(
+    ctx: &PageContext<'_>,
+    kwh: Thousandths,
+    money: Option<Thousandths>,
+    is_estimate: bool,
+) -> Markup {
+    html! {
+        span.amount { @if is_estimate { "≈ " } (format!("{:.1} kWh", kwh.number())) }
+        @if let Some((money, currency)) = money.zip(ctx.status().energy.currency.as_ref()) {
+            " " span.amount.dim { (format!("{:.2} {}", money.number(), plain(currency))) }
         }
     }
 }

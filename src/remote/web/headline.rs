@@ -1,4 +1,5 @@
-//! What is wrong, or else the state of the whole home in one sentence; and the next change.
+//! What is wrong, or else the state of the whole home in one sentence; the next change; and
+//! below these the other open problems.
 
 use std::collections::BTreeMap;
 
@@ -10,6 +11,7 @@ use spot_planner::status::{HostView, ModeCode, StateCode, Status, WindowView, pl
 
 use super::buttons::turning_off;
 use super::page::PageContext;
+use super::{guests, problems};
 
 /// More hosts than this are counted in place of being named.
 const NAMED: usize = 3;
@@ -22,19 +24,17 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
     let mut faults = ctx.faults();
     if status.trouble.is_some() {
         // Its cause and its remedy stand right below.
-        faults[0] = whole(status);
+        faults.insert(0, whole(status));
     }
+    let worst = faults.first();
+    let (in_title, below): (Vec<_>, Vec<_>) =
+        status.problems.iter().partition(|problem| Some(&problem.sentence) == worst);
     html! {
-        header.headline.bad[!faults.is_empty()] id="headline" data-live {
-            @match faults.split_first() {
-                None => { h1 { (whole(status)) } },
-                Some((first, more)) => {
-                    h1 { (ctx.words(first)) }
-                    @for fault in more.iter().take(NAMED) { p.fault { (ctx.words(fault)) } }
-                    @if more.len() > NAMED { p.fault { "and " (more.len() - NAMED) " more" } }
-                }
-            }
-            p {
+        header.headline.bad[worst.is_some()] id="headline" data-live {
+            h1 { @if let Some(fault) = worst { (ctx.words(fault)) } @else { (whole(status)) } }
+            @for problem in in_title { (ctx.remedy(&problem.remedy)) }
+            (guests::shortcut(ctx))
+            p.next {
                 @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
                 @match status.blocked_actions() {
                     0 => {},
@@ -46,6 +46,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
                 }
             }
         }
+        (problems::list(ctx, below.into_iter()))
     }
 }
 

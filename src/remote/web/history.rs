@@ -128,12 +128,12 @@ pub(super) async fn undertaking(
     }
     let open = ctx.status().undertakings.iter().find(|one| one.id == id);
     let body = html! {
-        nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / action #" (id) }
+        nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / action #" (id) }
         h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
         section.card id="standing" data-live {
             @match open {
                 Some(one) => ul.plain { (under_way::row(&ctx, one, &past)) },
-                None => p { "It is over." }
+                None => p { "This action has ended." }
             }
         }
         section.card id="entries" data-live[before.is_none()]

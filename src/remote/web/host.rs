@@ -13,7 +13,7 @@ use spot_service::HistorySearch;
 use super::buttons::HostAction;
 use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
-use super::{Web, actions, another_hour, history, login, overview, timeline, under_way};
+use super::{Web, actions, another_hour, history, login, overview, problems, timeline, under_way};
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
@@ -45,26 +45,31 @@ pub(super) async fn page(
     let found = web.search(search).await;
     let shown = &why.host;
     let name = plain(name.as_str());
+    let blocks = Vec::from_iter(why.holds.iter().filter(|hold| !hold.code.is_limit()));
+    // The card shows the blocks of its host.
+    let own_problems = ctx.status().problems.iter().filter(|problem| {
+        problem.host.as_ref() == Some(&shown.name)
+            && shown.holds.iter().all(|hold| hold.code != problem.code)
+    });
     let body = html! {
-        nav.crumbs aria-label="Where this is" { a href="/" { "Overview" } " / " (name) }
+        nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
         (another_hour::confirmation(&ctx, shown, query.as_deref()))
+        (problems::list(&ctx, own_problems))
+        h2.unseen { "State" }
         div.pair {
             section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
             (actions::actions(&ctx, shown))
         }
         div.pair id="why" data-live {
-            @if !why.holds.is_empty() {
+            @if !blocks.is_empty() {
                 section.card aria-labelledby="why-title" {
-                    h2 id="why-title" {
-                        @if why.holds.iter().all(|hold| hold.code.is_limit()) { "Limits of this cluster" }
-                        @else { "Blocked for the whole cluster" }
-                    }
-                    ul.plain { @for hold in &why.holds { (ctx.blocked(hold)) } }
+                    h2 id="why-title" { "Blocked for the whole cluster" }
+                    ul.plain { @for hold in blocks { (ctx.blocked(hold)) } }
                 }
             }
             section.card id="facts" aria-labelledby="facts-title" {
-                h2 id="facts-title" { "Facts" }
+                h2 id="facts-title" { "Details" }
                 (facts(&ctx, shown, why.next_window.as_ref()))
             }
         }
@@ -73,7 +78,7 @@ pub(super) async fn page(
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
             (history::list(&ctx, &found, true))
-            p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "All entries of " (name) } }
+            p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "Full history of " (name) } }
         }
     };
     ctx.draw(&name, "/host", &body)
@@ -135,7 +140,7 @@ fn usage(usage: &Usage) -> Markup {
                 }
                 @if let Some(watts) = usage.watts {
                     @if usage.measured { li title="measured" { (watts) " W" } } @else {
-                        li title="worked out from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
+                        li title="estimated from `watts` in the policy and the CPU load" { "≈ " (watts) " W" }
                     }
                 }
             }

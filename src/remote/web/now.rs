@@ -23,8 +23,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
         carded
             && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
     };
-    let holds: Vec<&BlockView> =
-        status.holds.iter().filter(|hold| !told(hold) && !hold.code.is_limit()).collect();
+    let holds: Vec<&BlockView> = status.current_blocks().filter(|hold| !told(hold)).collect();
     let open: Vec<&UndertakingView> = status.undertakings.iter().collect();
     let begun =
         |planned: &&MoveView| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
@@ -63,28 +62,6 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                         }
                     }
                     (more(planned.len()))
-                }
-            }
-        }
-    }
-}
-
-/// The guests that cannot migrate, and the limits of the cluster: hints, so they come last.
-pub(super) fn forecasts(ctx: &PageContext<'_>) -> Markup {
-    let all = &ctx.status().forecasts;
-    let limits = Vec::from_iter(ctx.status().holds.iter().filter(|hold| hold.code.is_limit()));
-    html! {
-        div.notes id="forecasts" data-live {
-            @if !all.is_empty() {
-                section.card aria-labelledby="forecasts-title" {
-                    h2 id="forecasts-title" { "Guests that cannot migrate" }
-                    ul.plain { @for one in all { li.forecast { (ctx.words(&one.sentence)) } } }
-                }
-            }
-            @if !limits.is_empty() {
-                section.card aria-labelledby="limits-title" {
-                    h2 id="limits-title" { "Limits of this cluster" }
-                    (blocked(ctx, &limits))
                 }
             }
         }

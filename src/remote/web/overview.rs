@@ -1,5 +1,5 @@
-//! `GET /`: the whole home at a glance. The most important parts come first: hosts and their
-//! buttons, then what is blocked, then figures and the guests.
+//! `GET /`: the whole home at a glance. The most important parts come first: open problems, hosts
+//! and their buttons, what is in progress, then figures and the guests.
 
 use std::time::Duration;
 
@@ -7,7 +7,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::phrase;
+use spot_messages::{list, phrase};
 use spot_planner::status::{
     Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
     WindowView, about, plain,
@@ -15,7 +15,7 @@ use spot_planner::status::{
 
 use super::headline::headline;
 use super::page::{CARDS, DAYS, PageContext, percent};
-use super::{Web, card, login, now, tables, timeline};
+use super::{Web, card, guests, login, now, timeline};
 
 /// Shorter times are not shown as savings.
 const SHORTEST_SAVING: Duration = Duration::from_secs(3600);
@@ -39,6 +39,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     let body = html! {
         (headline(&ctx, &windows))
         (alarms(&ctx, trouble.as_ref()))
+        (warnings(&ctx))
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
             @if hosts.is_empty() { p.card.empty { (phrase!(PAGE, "no_hosts")) } } @else {
@@ -48,11 +49,10 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
             }
         }
         (now::now(&ctx, &past))
-        (warnings(&ctx))
+        (gaps(&ctx))
         (ctx.visitor())
         (figures(&ctx))
-        (tables::guests(&ctx))
-        (now::forecasts(&ctx))
+        (guests::section(&ctx))
         (foot(&ctx))
     };
     ctx.draw("Overview", "/", &body)
@@ -76,7 +76,7 @@ fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
             @if status.quorate == Some(false) {
                 p.note.bad role="alert" { (phrase!(PAGE, "no_quorum")) }
             }
-            @for trouble in status.trouble.iter().chain(unread) {
+            @for trouble in status.trouble.iter().filter(|_| !status.has_problem("trouble")).chain(unread) {
                 p.note.bad role="alert" {
                     strong { (ctx.words(&trouble.sentence)) ". " } (ctx.words(&trouble.remedy))
                 }
@@ -85,32 +85,40 @@ fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
     }
 }
 
-/// Faults that can wait.
+/// What is wrong and is not on the list of problems, or not yet.
 fn warnings(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     html! {
         div.notes id="notes" data-live {
-            @if let Some(refused) = &status.policy.refused {
+            @if let Some(refused) = &status.policy.refused && !status.has_problem("policy_refused") {
                 p.note.bad {
                     strong { (phrase!(PAGE, "refused")) " " }
                     (ctx.words(refused))
                 }
             }
-            @if let Some(unreached) = &status.policy.unreached {
+            @if let Some(unreached) = &status.policy.unreached && !status.has_problem("policy_unreached") {
                 p.note.warn {
                     strong { (phrase!(PAGE, "unreached")) " " }
                     (ctx.words(unreached))
                 }
             }
-            @if let Some(weaker) = &status.evidence_weaker { p.note.warn { (ctx.words(weaker)) } }
             @if status.here.is_none() {
                 p.note.warn {
-                    "spot does not know which host it runs on, so it powers off none: set "
+                    "spot does not know which host it runs on, so it does not power off any host. Set "
                     code { "here:" } " in spot.yaml."
                 }
             }
+        }
+    }
+}
+
+/// What the last poll could not read. That is usual while a host starts or shuts down.
+fn gaps(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
+    html! {
+        div.notes id="unread" data-live {
             @if !status.gaps.is_empty() {
-                details.note.warn id="gaps" {
+                details.note id="gaps" {
                     summary {
                         @match status.gaps.as_slice() {
                             [one] => (ctx.localise(one)),
@@ -128,16 +136,20 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
 fn figures(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let watts: Vec<u64> = status.hosts.iter().filter_map(|host| host.usage.watts).collect();
+    let unknown = status.hosts.iter().filter(|host| host.usage.watts.is_none());
+    let unknown = Vec::from_iter(unknown.map(|host| plain(host.name.as_str())));
     html! {
         section.summary id="summary" data-live aria-label="Figures" {
-            (quorum(status))
+            (quorum(ctx))
             @if !watts.is_empty() {
                 div.tile {
                     span.figure.word { "≈ " (watts.iter().sum::<u64>()) " W" }
                     span.label {
-                        "power now"
-                        @if watts.len() < status.hosts.len() {
-                            " of " (watts.len()) " of " (status.hosts.len()) " hosts"
+                        "current power"
+                        @match unknown.len() {
+                            0 => {},
+                            1 => { " (" (list(&unknown)) " is not included)" },
+                            many => { " (" (many) " hosts are not included)" }
                         }
                     }
                 }
@@ -173,13 +185,14 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
                 span.figure.word { "Nothing saved yet" }
                 span.label { (phrase!(PAGE, "saved/nothing")) }
             }
-            a.label href="/week" { "Where the hours went" }
+            a.label href="/week" { "See why hosts were on" }
         }
     }
 }
 
 /// The votes as cells, with a line at the majority.
-fn quorum(status: &Status) -> Markup {
+fn quorum(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
     if status.standalone {
         return html! {
             div.tile {
@@ -201,6 +214,7 @@ fn quorum(status: &Status) -> Markup {
             div.tile {
                 span.figure.word.bad-text[bad] { (word) }
                 span.label { (phrase!(PAGE, "votes/unknown")) }
+                (quorum_details(ctx))
             }
         };
     };
@@ -221,6 +235,24 @@ fn quorum(status: &Status) -> Markup {
                     x2=(percent(f64::from(needed.min(cells)) * width)) y1="0" y2="20" {}
             }
             span.label { (said) @if let Some(spare) = spare(status) { " · " (spare) } }
+            (quorum_details(ctx))
+        }
+    }
+}
+
+/// The limits that follow from the votes and the policy. They never change, so they are folded.
+fn quorum_details(ctx: &PageContext<'_>) -> Markup {
+    let status = ctx.status();
+    let limits = Vec::from_iter(status.holds.iter().filter(|hold| hold.code.is_limit()));
+    html! {
+        @if !limits.is_empty() || status.evidence_weaker.is_some() {
+            details.more id="quorum-details" {
+                summary { "Quorum details" }
+                ul.plain {
+                    @for limit in limits { (ctx.blocked(limit)) }
+                    @if let Some(weaker) = &status.evidence_weaker { li.hold { (ctx.words(weaker)) } }
+                }
+            }
         }
     }
 }

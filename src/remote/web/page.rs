@@ -8,9 +8,9 @@ use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 use spot_io::address::Address;
 use spot_messages::{BlockCode, Text, phrase};
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 use spot_planner::status::{
-    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, plain,
+    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, guest_names, plain,
 };
 
 use super::auth::Session;
@@ -37,7 +37,8 @@ impl<'a> PageContext<'a> {
         let zone = published.policy.as_ref().and_then(|policy| policy.zone());
         let zone = zone.unwrap_or(&web.0.settings.zone).clone();
         let local = LocalClock { now: published.status.at, zone };
-        let names = published.status.guest_names();
+        let guests = published.status.guests.iter().chain(&published.stopped);
+        let names = guest_names(guests.map(|guest| (guest.vmid, guest.name.as_deref())));
         PageContext { web, session: web.session(headers), published, local, names }
     }
 
@@ -128,11 +129,22 @@ impl<'a> PageContext<'a> {
                     (self.words(&hold.sentence))
                     @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
                 }
-                @if !hold.remedy.is_empty() {
-                    p.remedy { span.arrow aria-hidden="true" { "→" } " " (self.text(&hold.remedy)) }
-                }
+                (self.remedy(&hold.remedy))
             }
         }
+    }
+
+    pub(super) fn remedy(&self, remedy: &Text) -> Markup {
+        html! {
+            @if !remedy.is_empty() {
+                p.remedy { span.arrow aria-hidden="true" { "→" } " " (self.text(remedy)) }
+            }
+        }
+    }
+
+    /// A guest by its name, or by its number if it has none of its own.
+    pub(super) fn guest(&self, guest: Vmid) -> String {
+        self.names.get(&guest).cloned().unwrap_or_else(|| format!("guest {guest}"))
     }
 
     /// The time of the last observation, with the time zone that the page uses.

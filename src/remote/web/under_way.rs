@@ -27,7 +27,7 @@ pub(super) fn row(ctx: &PageContext<'_>, one: &UndertakingView, past: &ClusterHi
                 @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
             }
             @for request in &one.requests { p.small { (ctx.localise(request)) } }
-            @for far in &one.carried { (moving(far)) }
+            @for far in &one.carried { (moving(&ctx.guest(far.guest), far)) }
         }
     }
 }
@@ -76,7 +76,7 @@ fn draining(one: &UndertakingView, host: &HostView, past: &ClusterHistory) -> Ma
             div.progress {
                 progress value=(gone.len()) max=(all) aria-label={ "Draining " (plain(one.host.as_str())) } {}
                 p.small {
-                    (gone.len()) " of " (counted(all, "guest")) " gone"
+                    (gone.len()) " of " (counted(all, "guest")) " moved or stopped"
                     @if let Some(pace) = pace { ", the last at " (pace / 1_000_000) " MB/s" }
                 }
             }
@@ -85,12 +85,12 @@ fn draining(one: &UndertakingView, host: &HostView, past: &ClusterHistory) -> Ma
 }
 
 /// The progress of a migration, by PVE's own log.
-fn moving(far: &MigrationProgressView) -> Markup {
+fn moving(guest: &str, far: &MigrationProgressView) -> Markup {
     html! {
         div.progress {
             progress.guest value=(far.bytes.min(far.of_bytes)) max=(far.of_bytes.max(1))
-                aria-label={ "Migrating guest " (far.guest.to_string()) } {}
-            p.small { "guest " (far.guest.to_string()) ": " (far.describe()) }
+                aria-label={ "Migrating " (guest) } {}
+            p.small { (guest) ": " (far.describe()) }
         }
     }
 }

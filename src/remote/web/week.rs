@@ -25,14 +25,14 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let days = days(&week, &ctx.local.zone);
     let body = html! {
         section.headline id="change" data-live {
-            h1 { "Where the hours went" }
+            h1 { "When and why hosts were on" }
             @if let Some(trouble) = &unread {
                 p.fault role="alert" { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
             } @else { (best_change(&ctx, &week)) }
         }
         ul.legend id="legend" data-live {
             @for kind in week.kinds() { li { (key(kind)) (kind_name(kind)) } }
-            li { "Pale colours are planned. Blank is off, or not observed." }
+            li { "Pale bars are planned. Without a bar, the host is off or spot was not running." }
         }
         div.pair.weeks {
             @for host in &week.hosts {
@@ -46,7 +46,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
         p.small { (phrase!(WEEK, "estimate")) }
         div.pair {
             (tables::coming(&ctx, &overview::windows(&ctx)))
-            (energy::energy(ctx.status()))
+            (energy::energy(&ctx))
         }
     };
     ctx.draw("Week", "/week", &body)
@@ -58,7 +58,7 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
         @if let Some(change) = &week.saves_most {
             div.hold {
                 p { strong { (phrase!(WEEK, "saves_most/title")) ": " } (ctx.words(&change.sentence)) }
-                p.remedy { span.arrow aria-hidden="true" { "→" } " " (ctx.text(&change.remedy)) }
+                (ctx.remedy(&change.remedy))
             }
         } @else if is_unknown {
             p { (phrase!(WEEK, "unknown")) }
@@ -119,7 +119,7 @@ fn bar(ctx: &PageContext<'_>, period: &WeekPeriod, begin: Timestamp, end: Timest
 
 fn causes(ctx: &PageContext<'_>, host: &HostWeek) -> Markup {
     html! {
-        @if host.causes.is_empty() { p.small { "It was not seen on in the past 7 days." } } @else {
+        @if host.causes.is_empty() { p.small { "spot has not seen this host on in the past 7 days." } } @else {
             table.causes {
                 thead { tr {
                     th scope="col" { "On in the past 7 days" }

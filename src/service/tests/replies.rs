@@ -9,7 +9,7 @@ use super::*;
 async fn a_service_that_starts_on_a_full_disk_does_not_blame_the_policy() {
     let store = Journal::in_memory("home", "host1").unwrap();
     let mut home = Try { service: Service::new(Tiny::new(), store, settings(Mode::Act)) };
-    home.service.store.writable(false);
+    home.service.store.journal().writable(false);
     home.policy(POLICY, "abc").await;
     for command in [up("host3"), Command::Preview { of: Box::new(up("host3")) }] {
         let reply = said(home.ask(command).await.0);

@@ -50,7 +50,9 @@ fn status_why_and_the_page_say_who_is_in_use_and_who_is_needed() {
         assert!(out.contains(words), "{words}: {out}{err}");
     }
     let shown = request(page, "GET", "/");
-    assert!(shown.contains(", in use, needs 200") && shown.contains(", needed by 201"), "{shown}");
+    for words in ["host2, in use", "Needs</dt><dd>nas", "Needed by</dt><dd>jellyfin"] {
+        assert!(shown.contains(words), "{words}: {shown}");
+    }
 }
 
 /// What the journal says about a game that is played from 18:05 on.

@@ -21,6 +21,8 @@ fn equal_votes_are_a_limit_and_no_fault() {
     let mut service = home.service();
     service.says("can never be off together");
     let (_, out, _) = home.spot(&["status"]);
+    assert!(out.contains("host2") && !out.contains("can never be off"), "{out}");
+    let (_, out, _) = home.spot(&["plan"]);
     let (before, limits) = out.split_once("LIMITS").unwrap_or_else(|| panic!("{out}"));
     assert!(limits.contains("can never be off") && !before.contains("can never be off"), "{out}");
     let (_, out, _) = home.spot(&["doctor"]);

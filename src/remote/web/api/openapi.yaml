@@ -411,15 +411,15 @@ paths:
         in: path
         required: true
         description: The action.
-        schema: { enum: [up, down, undo, release, empty, undrain, freeze, thaw, prove, guest] }
-      - { name: host, in: path, required: true, description: "A host; after `guest`, a guest.", schema: { type: string } }
+        schema: { enum: [up, down, undo, release, empty, undrain, freeze, thaw, prove, guest, release-guest] }
+      - { name: host, in: path, required: true, description: "A host, or the guest of an action for guests.", schema: { type: string } }
     get:
       tags: [page]
       summary: What an action would do, with the button that confirms it.
       security: &user [{ session: [] }]
       responses:
         "200": *page
-        "400": &mistimed { description: The beginning is not in the future., content: *html }
+        "400": &mistimed { description: The time is not in the future., content: *html }
         "401": *login
         "403": &forbidden { description: "The page has no password, or the form or the password is wrong.", content: *html }
         "404": *nothing

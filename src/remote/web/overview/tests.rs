@@ -175,10 +175,11 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "policy office-hours until 18:00",
             "starting for 60 s; usually ready after 90 s",
             "✓ 2 wake-up packets sent · API answers · ready",
-            "3 of 7 guests gone",
+            "3 of 7 guests moved or stopped",
             "guest 201: 2.1 of 8.5 GB, 118 MB/s",
             "host3 may sleep, but it came up only just now · until 11:10",
-            "host2 and host3 can never rest together",
+            "Quorum details host2 and host3 can never rest together",
+            "current power (2 hosts are not included)",
             "5.0 kWh · 1.60 EUR saved 4 days off since 16 Nov",
         ],
     );
@@ -242,6 +243,28 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
 }
 
 #[test]
+fn problems_stand_above_the_hosts_and_only_open_warnings_are_amber() {
+    for (severity, accepted, is_amber) in
+        [("warning", false, true), ("warning", true, false), ("remark", false, false)]
+    {
+        let mut published = blank();
+        let status = &mut published.status;
+        status.hosts = vec![host("host1", "awake", &json!({}))];
+        status.evidence_weaker = Some("votes are not counted".into());
+        status.holds =
+            serde_json::from_value(json!([hold("never_together", None, "a limit")])).unwrap();
+        status.problems = serde_json::from_value(json!([{ "code": "backup_lost", "kind": "guests",
+            "severity": severity, "since": NOW, "sentence": "a backup failed",
+            "remedy": "start it earlier", "fault": false, "accepted": accepted }]))
+        .unwrap();
+        let page = drawn(published, ClusterHistory::default());
+        let (above, _) = page.split_once("<article").expect("a host");
+        says(&read(above), &["a backup failed · since 11:00", "start it earlier"]);
+        assert_eq!(page.contains(" warn\""), is_amber, "{page}");
+    }
+}
+
+#[test]
 fn a_host_on_its_way_says_so_and_since_when() {
     let command = |want: &str, state: &str, since: &str, sentence: &str| {
         json!({ "id": want, "want": want, "by": "anna", "host": "host2", "guest": null,
@@ -276,7 +299,7 @@ fn a_missing_spare_vote_is_an_alert_only_after_a_loss() {
             (Some(4), Some(3), Some(3), Some(0));
         read(&drawn(published, ClusterHistory::default()))
     };
-    says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps the hosts on that are needed"]);
+    says(&told("resting"), &["3 of 4 votes, 3 needed · spot keeps enough hosts on for quorum"]);
     says(&told("missing"), &["3 needed · if one more host fails, the cluster loses quorum"]);
 }
 
@@ -299,7 +322,7 @@ fn many_hosts_and_guests_are_summarised() {
     let page = drawn(published, ClusterHistory::default());
     assert_eq!(page.matches("<article").count(), 32);
     assert!(page.contains("class=\"hosts many\""), "their cards are small");
-    assert_eq!(page.matches("<details id=\"guests-of-").count(), 32);
+    assert_eq!(page.matches("id=\"guests-of-").count(), 32);
     says(&read(&page), &["Blocked 20", "19 more like this"]);
 }
 

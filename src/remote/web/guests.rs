@@ -1,0 +1,195 @@
+//! The guests of the overview: each with its state, one button, and details that unfold.
+
+use maud::{Markup, html};
+use spot_messages::{advice, list, phrase};
+use spot_planner::ledger::StopCause;
+use spot_planner::status::{GuestView, LeaseView, OtherwiseCode, RunCode, plain};
+
+use super::buttons::{release_guest, start_guest};
+use super::page::{PageContext, encoded, host_path};
+
+/// With more running guests than this, each host has a folded list of its own.
+const RUNNING_SHOWN: usize = 24;
+/// So many guests with a button are shown; the others are folded.
+const STOPPED_SHOWN: usize = 12;
+/// The address of the list.
+pub(super) const ADDRESS: &str = "/#guests-title";
+
+/// On a phone the guests are below the first screen, so the headline has a link to them.
+pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
+    html! {
+        @if all(ctx).next().is_some() { a.button.shortcut href="#guests-title" { "Guests ↓" } }
+    }
+}
+
+/// Guests with a button come first: the user's own, those that ran before, and then the others.
+pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
+    let (mut first, mut running): (Vec<_>, Vec<_>) =
+        all(ctx).partition(|guest| can_start(guest) || own_request(ctx, guest).is_some());
+    first.sort_by_key(|guest| (own_request(ctx, guest).is_none(), !has_run(guest)));
+    running.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
+    let folded = first.split_off(STOPPED_SHOWN.min(first.len()));
+    if running.len() <= RUNNING_SHOWN {
+        first.append(&mut running);
+    }
+    html! {
+        section.card aria-labelledby="guests-title" {
+            h2 id="guests-title" { "Guests" }
+            div id="guests" data-live {
+                @if all(ctx).next().is_none() { p.empty { "spot has not seen any guests." } }
+                (rows(ctx, &first))
+                @for guests in running.chunk_by(|guest, next| guest.host == next.host) {
+                    @let host = guests[0].host.as_str();
+                    details.more id={ "guests-of-" (encoded(host)) } {
+                        summary { "Running on " (plain(host)) " (" (guests.len()) ")" }
+                        (rows(ctx, guests))
+                    }
+                }
+                @if !folded.is_empty() {
+                    details.more id="stopped-guests" {
+                        summary { (phrase!(PAGE, "stopped")) " (" (folded.len()) ")" }
+                        (rows(ctx, &folded))
+                    }
+                }
+            }
+            // Outside the live part, which would lose what is being typed.
+            @if ctx.offers_actions() {
+                form.search.other method="get" action="/ask/guest" {
+                    label.small for="guest" { (phrase!(PAGE, "start/other")) }
+                    input id="guest" name="name" type="text" maxlength="63" required
+                        autocapitalize="none" autocomplete="off";
+                    button type="submit" { (phrase!(PAGE, "start")) }
+                }
+            }
+        }
+    }
+}
+
+fn all<'c>(ctx: &'c PageContext<'_>) -> impl Iterator<Item = &'c GuestView> {
+    ctx.status().guests.iter().chain(&ctx.published.stopped)
+}
+
+/// Whether `spot` has seen it stop.
+fn has_run(guest: &GuestView) -> bool {
+    guest.put_away.is_some() || guest.left_off.is_some()
+}
+
+fn can_start(guest: &GuestView) -> bool {
+    (has_run(guest) || guest.is_stopped())
+        && guest.status != RunCode::Running
+        && guest.asked.is_none()
+}
+
+/// The longest lease that the user who is logged in has for this guest.
+fn own_request<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c LeaseView> {
+    let user = &ctx.session.as_ref()?.by;
+    let leases = ctx.status().hosts.iter().flat_map(|host| &host.leases);
+    let own = leases.filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user);
+    own.max_by_key(|lease| lease.until)
+}
+
+fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
+    html! {
+        ul.guests { @for guest in guests { li {
+            details id={ "guest-" (guest.vmid) } {
+                summary {
+                    span.name {
+                        strong { (plain(guest.name.as_deref().unwrap_or_default())) } " "
+                        span.kind { (guest.kind) " " (guest.vmid) }
+                    }
+                    " " span.dim { (state(ctx, guest)) }
+                }
+                (details(ctx, guest))
+            }
+            @if ctx.offers_actions() { (buttons(ctx, guest)) }
+        } } }
+    }
+}
+
+fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    let start =
+        can_start(guest).then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
+    let release = own_request(ctx, guest)
+        .map(|_| (release_guest(guest.vmid), advice!(PAGE, "release/guest")));
+    html! {
+        @for (address, (label, meaning)) in start.into_iter().chain(release) {
+            a.button href=(address) title=(meaning) {
+                (label) span.unseen { " " (ctx.guest(guest.vmid)) }
+            }
+        }
+    }
+}
+
+fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    let word = match guest.put_away.as_ref().map(|stop| stop.how) {
+        Some(StopCause::Hibernated) => "hibernated",
+        _ if has_run(guest) && guest.status != RunCode::Running => "stopped",
+        _ => guest.status.as_str(),
+    };
+    html! {
+        (plain(word)) " on " (plain(guest.host.as_str()))
+        @if guest.in_use.is_some() { ", in use" }
+        @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
+        @if let Some(until) = own_request(ctx, guest).and_then(|lease| lease.until) {
+            ", requested by you until " (ctx.when(until))
+        }
+    }
+}
+
+fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    let status = ctx.status();
+    let host = status.hosts.iter().find(|host| host.name == guest.host);
+    html! { dl {
+        dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
+        @if let Some(stop) = &guest.put_away {
+            dt { "Stopped" }
+            dd {
+                (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"
+                @if host.is_some_and(|host| host.frozen) { " after you unfreeze its host" }
+            }
+        } @else if let Some(since) = guest.left_off {
+            dt { "Stopped" } dd { "manually at " (ctx.when(since)) }
+        }
+        @if let Some(rule) = &guest.rule && (rule.pinned || !rule.prefer.is_empty()) {
+            dt { "Preferred hosts" }
+            dd { @if rule.pinned { "none: it is pinned to its host" } @else { (plain(&list(&rule.prefer))) } }
+        }
+        @if host.is_some_and(|host| host.may_sleep()) {
+            dt { "When its host sleeps" } dd { (when_host_sleeps(ctx, guest)) }
+        } @else if let Some(forecast) = status.forecasts.iter().find(|known| known.guest == guest.vmid) {
+            dt { "Migration" } dd { (ctx.words(&forecast.sentence)) }
+        }
+        @for (title, others) in [("Needs", &guest.needs), ("Needed by", &guest.needed_by)] {
+            @if !others.is_empty() {
+                dt { (title) } dd { (list(others.iter().map(|other| ctx.guest(*other)))) }
+            }
+        }
+    } }
+}
+
+fn stopped_by(cause: StopCause) -> &'static str {
+    match cause {
+        StopCause::Hibernated | StopCause::ShutDown => "by spot",
+        StopCause::ByPolicy => "by its policy",
+        StopCause::Died => "during a migration",
+        StopCause::WithHost => "with its host",
+    }
+}
+
+fn when_host_sleeps(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    if let Some(forecast) = ctx.status().forecasts.iter().find(|known| known.guest == guest.vmid) {
+        return ctx.words(&forecast.sentence);
+    }
+    let rule = guest.rule.as_ref();
+    let may_move =
+        rule.is_some_and(|rule| !rule.pinned && rule.prefer.iter().any(|host| *host != guest.host));
+    html! {
+        @if may_move { "it moves to a preferred host that is on; if there is none, " }
+        @match rule.map_or(&OtherwiseCode::Migrate, |rule| &rule.otherwise) {
+            OtherwiseCode::Migrate => "it moves to any other host",
+            OtherwiseCode::Hibernate => "it hibernates",
+            OtherwiseCode::ShutDown => "it shuts down",
+            _ => "it keeps its host on",
+        }
+    }
+}

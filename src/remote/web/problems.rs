@@ -1,0 +1,58 @@
+//! Open problems with their remedies, at the top of a page.
+
+use maud::{Markup, html};
+use spot_messages::phrase;
+use spot_planner::status::{Problem, Severity};
+
+use super::page::PageContext;
+
+/// More problems than this would push the hosts off a phone's screen, so the rest is folded.
+const SHOWN: usize = 3;
+
+/// Remarks and accepted problems are folded and have no colour: they ask for nothing today.
+pub(super) fn list<'p>(
+    ctx: &PageContext<'_>,
+    problems: impl Iterator<Item = &'p Problem>,
+) -> Markup {
+    let (open, minor): (Vec<_>, Vec<_>) = problems.partition(|problem| is_pressing(problem));
+    let (first, more) = open.split_at(SHOWN.min(open.len()));
+    html! {
+        div.notes id="problems" data-live {
+            @if !first.is_empty() {
+                h2.unseen { "Open problems" }
+                (rows(ctx, first))
+            }
+            (folded(ctx, "more-problems", &phrase!(PAGE, "problems/more"), more))
+            (folded(ctx, "remarks", &phrase!(PAGE, "problems/minor"), &minor))
+        }
+    }
+}
+
+fn is_pressing(problem: &Problem) -> bool {
+    problem.fault || problem.needs_attention()
+}
+
+fn folded(ctx: &PageContext<'_>, id: &str, title: &str, problems: &[&Problem]) -> Markup {
+    html! {
+        @if !problems.is_empty() {
+            details.more id=(id) { summary { (title) " (" (problems.len()) ")" } (rows(ctx, problems)) }
+        }
+    }
+}
+
+fn rows(ctx: &PageContext<'_>, problems: &[&Problem]) -> Markup {
+    html! {
+        ul.plain { @for problem in problems {
+            @let is_red = problem.fault || problem.severity == Severity::Urgent && !problem.accepted;
+            li.hold.bad[is_red].warn[is_pressing(problem) && !is_red] {
+                p {
+                    (ctx.words(&problem.sentence))
+                    span.dim {
+                        " · since " (ctx.when(problem.since)) @if problem.accepted { " · accepted" }
+                    }
+                }
+                (ctx.remedy(&problem.remedy))
+            }
+        } }
+    }
+}
