@@ -22,17 +22,23 @@ const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCod
 pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
     let status = ctx.status();
     let mut faults = ctx.faults();
-    if status.trouble.is_some() {
+    if status.trouble.is_some() || status.quorate == Some(false) {
         // Its cause and its remedy stand right below.
         faults.insert(0, whole(status));
     }
     let worst = faults.first();
     let (in_title, below): (Vec<_>, Vec<_>) =
         status.problems.iter().partition(|problem| Some(&problem.sentence) == worst);
+    // That the status is stale, for example, is on no list of the service.
+    let unlisted = faults
+        .iter()
+        .skip(1)
+        .filter(|fault| status.problems.iter().all(|problem| problem.sentence != **fault));
     html! {
         header.headline.bad[worst.is_some()] id="headline" data-live {
             h1 { @if let Some(fault) = worst { (ctx.words(fault)) } @else { (whole(status)) } }
             @for problem in in_title { (ctx.remedy(&problem.remedy)) }
+            @for fault in unlisted.take(NAMED) { p.fault { (ctx.words(fault)) } }
             (guests::shortcut(ctx))
             p.next {
                 @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }

@@ -13,6 +13,7 @@ use spot_planner::status::cluster_history::{
 use spot_planner::status::{ClusterHistory, HostView, Published, Status};
 use spot_policy::text::must_read;
 use spot_service::SearchResults;
+use spot_service::problems::ProblemList;
 use tokio::sync::{mpsc, watch};
 
 use super::*;
@@ -234,6 +235,8 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
         host("host2", "resting", &json!({ "desired": "rest" })),
         host("host3", "resting", &json!({ "holds": holds, "reasons": reasons })),
     ];
+    published.status.holds = published.status.hosts[2].holds.clone();
+    ProblemList::default().update(&mut published.status, Vec::new(), &[], None);
     let page = drawn(published, ClusterHistory::default());
     assert!(page.contains("class=\"headline bad\"") && page.contains(&format!("<h1>{failed}")));
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
