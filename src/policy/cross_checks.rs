@@ -9,7 +9,7 @@ use spot_model::{HostName, Mac, Tier};
 use spot_yaml::diagnostic::Severity;
 use spot_yaml::reader::{Position, nearest};
 
-use super::circles::first_circle;
+use super::circles::{self, first_circle};
 use super::guests::GuestDraft;
 use super::hosts::HostDraft;
 use super::rules::RuleDraft;
@@ -244,7 +244,7 @@ fn needs_form_no_circle(pages: &mut [ParsedFile<'_>]) {
         .collect();
     let rules: Vec<&GuestRule> = drafts.iter().map(|(_, draft)| &draft.rule).collect();
     let Some((rule_number, circle)) = first_circle(&rules) else { return };
-    let circle = Vec::from_iter(circle.iter().map(ToString::to_string)).join(" needs ");
+    let circle = circles::describe(&circle);
     let (page_number, draft) = drafts[rule_number];
     let place = draft.needs.as_ref().unwrap_or(&draft.place).clone();
     let help = "none of them could start first; remove one of these from its `needs`";
