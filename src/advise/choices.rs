@@ -92,7 +92,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
     let (rule, present) = (home.rule(vmid), present_choice(home, vmid));
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
-        Some(_) => forecast.why.clone(),
+        Some(_) => forecast.why.to_string(),
         None => phrase!(ADVISE, "guest/unread"),
     });
     let is_open = match present {

@@ -218,7 +218,7 @@ impl PlayedWeek {
             if let Some((guest, why)) = guest.and_then(|it| Some((it.vmid, it.why.as_ref()?))) {
                 // The rules of a policy that is judged may have removed the first obstacle.
                 let remaining = home.immobile.get(&guest).filter(|_| advice.proposal.is_none());
-                let why = remaining.map_or(why, |forecast| &forecast.why);
+                let why = remaining.map_or(why.clone(), |forecast| forecast.why.to_string());
                 host.blocked_by = Some(format!("{} {why}", home.label(guest)));
             }
         }

@@ -84,7 +84,7 @@ pub fn complete_standalone(config: &Config, seen: &mut Observation) {
     let Ok(ledger) = ledger else { return };
     let record = ledger.host(&only.host);
     if record.presence() == Presence::Off && ledger.inventory.is_some() {
-        detect::complete_standalone(seen, &ledger);
+        detect::complete_standalone(seen, &ledger, None);
     }
 }
 

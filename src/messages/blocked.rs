@@ -462,6 +462,31 @@ pub const ROWS: &[Row] = &[
         "guest {guest} needs guest {needed}, which spot does not know, so it is not started",
         "correct `needs` in its rule; PVE shows the name of a guest only while its host is on",
     ),
+    (
+        "needs_unknown/ambiguous",
+        "guest {guest} is not started: it needs {needed}, but guests {guests} have that name",
+        "write the VMID of the right guest in the policy instead of its name, or rename the others",
+    ),
+    (
+        "guest_copy",
+        "guest {guest} stays off, because it has the name of guest {other} and may be a copy",
+        "if you want it to run, start it yourself once",
+    ),
+    (
+        "guest_copy/mac",
+        "guest {guest} stays off, because it has the same MAC address as guest {other}",
+        "give one of them another MAC address in PVE, or start guest {guest} yourself",
+    ),
+    (
+        "guest_waits/mac",
+        "guest {guest} is not started, because guest {other} runs with the same MAC address",
+        "stop guest {other}, or give one of them another MAC address in PVE",
+    ),
+    (
+        "host_fenced",
+        "the HA manager fenced {fenced} while it slept, and moved guest {guest} to {to}",
+        "check the guest's disks, because local ones stay behind; wake a host before you add its guests to HA",
+    ),
     ("guest_cannot_come", "guest {guest} cannot move to {host}: it {why}", ""),
     (
         "guest_in_use",
@@ -522,6 +547,11 @@ pub const ROWS: &[Row] = &[
         "backup_held_off/drained",
         "backup job {job} ({time}) needs {host}, which is drained and off",
         "[spot undrain {host}]",
+    ),
+    (
+        "backup_held_off/stopped",
+        "backup job {job} ({time}) needs guest {guest}, which was stopped manually or has crashed",
+        "start it before then, in PVE or with `spot up --guest {guest}`",
     ),
     (
         "backup_held_off/server",

@@ -641,7 +641,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("replication", "GET /cluster/replication, against the policies", ""),
     ("replication/unknown", "replication jobs are not known: {why}", "try again"),
-    ("replication/none", "no replication goes to a host that may be off", ""),
+    ("replication/none", "no replication runs while its target may be off", ""),
     (
         "replication/fails",
         "guest {guest} is replicated to {host} (`{schedule}`); while {host} is off, PVE mails each failure",
@@ -665,6 +665,11 @@ pub const ROWS: &[Row] = &[
     ("problems/none", "the service knows of no open problem", ""),
     ("problems/open", "open since {since}: {sentence}", "{remedy}"),
     ("problems/accepted", "the policy accepts this problem: {sentence}", ""),
+    (
+        "needs/ambiguous",
+        "guest {guest} needs {name}, but guests {guests} have that name",
+        "write the VMID of the right guest in the policy instead of its name, or rename the others",
+    ),
     ("needs/fit", "PVE's settings fit the guests that need each other", ""),
     ("serves/named", "every storage on a host that may be off is named in its policy", ""),
     (

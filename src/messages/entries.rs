@@ -23,6 +23,7 @@ codes! {
         GuestLeftAlone "guest_left_alone"
         GuestMoved "guest_moved"
         GuestMovedAway "guest_moved_away"
+        GuestNotMoved "guest_not_moved"
         GuestParked "guest_parked"
         Held "held"
         HoldLifted "hold_lifted"
@@ -30,6 +31,7 @@ codes! {
         HostAnswered "host_answered"
         HostCame "host_came"
         HostEquipped "host_equipped"
+        HostFenced "host_fenced"
         HostLeft "host_left"
         HostProcessor "host_processor"
         HostReady "host_ready"
@@ -70,6 +72,7 @@ impl EntryKind {
         HostReady,
         HostLeft,
         WakeFailed,
+        HostFenced,
         GuestMoved,
         GuestMovedAway,
         GuestParked,
@@ -93,6 +96,7 @@ impl EntryKind {
         WakeServed,
         GuestKnown,
         GuestCards,
+        GuestNotMoved,
         InventorySeen,
         StoragesMissing,
         HooksDue,

@@ -168,6 +168,32 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("guest_parked/with_host", "guest {guest} stopped with {host}; it will be started again", ""),
+    (
+        "guest_parked/hibernated/why",
+        "guest {guest} hibernated on {host}, because it {why}; it will be started again",
+        "",
+    ),
+    (
+        "guest_parked/shut_down/why",
+        "guest {guest} shut down on {host}, because it {why}; it will be started again",
+        "",
+    ),
+    ("guest_not_moved", "guest {guest} is not migrated, because it {why}", ""),
+    (
+        "host_fenced",
+        "the HA manager fenced {host} while it was off, to move guest {guest} away",
+        "",
+    ),
+    (
+        "guest_name_decided",
+        "guest {guest} is now the one that rules and doors mean by its name",
+        "",
+    ),
+    (
+        "guest_name_decided/other",
+        "guests {guest} and {other} have the same name; spot takes it to mean guest {other}",
+        "",
+    ),
     ("guest_back", "guest {guest} runs{on}", ""),
     ("guest_back/why", "guest {guest} runs{on}: {why}", ""),
     ("guest_left_alone", "guest {guest} stays off: {why}", ""),

@@ -83,6 +83,17 @@ impl CalendarEvent {
         later.find(|at| *at > after)
     }
 
+    /// The first of `zones` in which it has a run at `run`. PVE does not report the time zone of a
+    /// schedule, but only its next run.
+    pub fn zone_of_run(
+        &self,
+        run: Timestamp,
+        mut zones: impl Iterator<Item = TimeZone>,
+    ) -> Option<TimeZone> {
+        let before = run.checked_sub(1.second()).ok()?;
+        zones.find(|zone| self.next_after(before, zone) == Some(run))
+    }
+
     fn times(&self) -> impl Iterator<Item = (i16, i16)> {
         self.hours.iter().flat_map(|hour| self.minutes.iter().map(|minute| (*hour, *minute)))
     }

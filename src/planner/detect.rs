@@ -14,6 +14,7 @@ mod guests;
 mod harm;
 mod hosts;
 mod links;
+mod namesakes;
 mod outcome;
 mod proofs;
 mod standalone;
@@ -250,6 +251,7 @@ impl ChangeDetector<'_> {
         for (id, purpose, request_id, sent) in in_flight {
             let Some(outcome) = outcome(self.pending_request(&sent)) else { continue };
             let effective = outcome == Outcome::Effective;
+            let is_overdue = outcome == Outcome::Overdue;
             let failure = if let Outcome::Failed { sentence } = &outcome {
                 Some(sentence.clone())
             } else {
@@ -268,6 +270,7 @@ impl ChangeDetector<'_> {
                 self.note_effect(&purpose, &sent);
             } else {
                 self.note_left_stopped(&sent);
+                self.note_stopped_on_source(&sent, is_overdue);
             }
             if let Some(why) = failure {
                 self.note_harm(&sent, &why);

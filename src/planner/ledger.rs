@@ -31,6 +31,7 @@ pub mod learned;
 mod lease;
 pub mod legacy;
 mod links;
+mod not_moved;
 mod off_times;
 mod on_cause;
 mod on_periods;
@@ -61,7 +62,9 @@ pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
-pub use guest::{BroughtUp, GuestRecord, GuestState, Home, LastGuestEvent};
+pub use guest::{
+    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RESTART_WITHIN,
+};
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
@@ -73,6 +76,7 @@ use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin};
 pub use links::{HourLink, HourLinks};
+pub use not_moved::NotMoved;
 pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
 use serde::{Deserialize, Serialize};

@@ -21,7 +21,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 pub use constraints::needs::fault_of_needs;
-use constraints::{harm, rights, target};
+use constraints::{copies, harm, rights, target};
 pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::refusal_facts::fingerprint;
@@ -30,21 +30,22 @@ use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
 use placement::capacity::Reservations;
+pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
-pub use reports::missed_backups::{missed, missed_with_voters};
+pub use reports::missed_backups::{is_on_at, missed, missed_with_voters, sleeps_through};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
 use spot_messages::cause;
-use spot_model::request::Move;
+use spot_model::request::{Move, Request};
 use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
 use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
-use crate::ledger::{Entry, Ledger, SHORTEST_SLEEP};
+use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
@@ -91,6 +92,8 @@ pub struct Plan {
     pub objections: BTreeMap<HostName, Blocked>,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<Forecast>,
+    /// Why the guests that the drains of this plan stop are not migrated.
+    pub not_moved: BTreeMap<Vmid, NotMoved>,
     /// The guests that are in use, as far as that matters.
     pub in_use: BTreeMap<Vmid, GuestUse>,
     pub vote_outlook: VoteOutlook,
@@ -141,6 +144,12 @@ impl Plan {
         self.objections.get(host).or(of_cluster)
     }
 
+    /// The entry that says why `request` stops a guest instead of migrating it.
+    pub fn cause_of_stop(&self, request: &Request) -> Option<Entry> {
+        let guest = request.guest().filter(|_| request.stops_guest())?;
+        Some(Entry::GuestNotMoved { guest, why: self.not_moved.get(&guest)?.clone() })
+    }
+
     /// Whether a move waits for answers.
     pub fn awaits(&self, purpose: &Move) -> bool {
         self.moves.iter().any(|planned| planned.requests.is_empty() && planned.purpose == *purpose)
@@ -186,6 +195,7 @@ pub fn plan(
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
     (plan.desired, plan.ends) = (ctx.desired, ctx.ends);
     (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
+    plan.not_moved = all.not_moved;
     plan.refresh_states(seen, ledger, now.civil);
     plan
 }
@@ -205,6 +215,7 @@ fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutp
     ctx.follow(&plan.transitions);
     all.add(place::place(ctx, &mut promised));
     plan.migrated_at = pacing::begin(ctx, &mut all.moves);
+    copies::start_one_for_each_mac(ctx, &mut all.moves);
     preempt::make_room(ctx, &mut all.moves);
     needs::stop_users_first(ctx, &mut all.moves);
     target::name_optional_mounts(ctx, &mut all.moves);

@@ -6,6 +6,7 @@
 //! for another half hour, which is reported.
 
 pub mod activity;
+pub mod backup_needs;
 mod blocked;
 pub(crate) mod booking;
 pub mod cheapest;
@@ -15,6 +16,7 @@ pub(crate) mod desired;
 pub mod door;
 pub mod door_address;
 pub(crate) mod facts;
+pub mod identity;
 pub mod idle;
 pub mod in_use;
 pub mod knock;

@@ -72,21 +72,16 @@ pub struct HaOptions {
     pub rebalances: bool,
 }
 
-/// A job that PVE runs on a schedule.
+/// A replication job.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SurveyedJob {
     pub id: String,
     /// A systemd calendar event, as written.
     pub schedule: String,
     pub enabled: bool,
-    /// The node it is bound to, if any (for replication: the target).
+    /// Its target.
     pub node: Option<String>,
-    pub storage: Option<String>,
     pub guest: Option<String>,
-    /// When it runs next, in seconds since 1970.
-    pub next_run: Option<i64>,
-    /// Whether PVE catches up on missed runs after a boot.
-    pub repeats_missed: bool,
 }
 
 type SurveyResult<R> = Result<R, String>;
@@ -258,10 +253,6 @@ impl Survey {
         Ok(entries.iter().filter_map(|entry| text(entry, "sid")).collect())
     }
 
-    pub async fn backup_jobs(&self, to: &HostName) -> SurveyResult<Vec<SurveyedJob>> {
-        Ok(self.list(to, "/cluster/backup").await?.iter().map(job).collect())
-    }
-
     pub async fn replications(&self, to: &HostName) -> SurveyResult<Vec<SurveyedJob>> {
         Ok(self.list(to, "/cluster/replication").await?.iter().map(job).collect())
     }
@@ -357,11 +348,8 @@ fn job(entry: &Value) -> SurveyedJob {
         // PVE's default schedule for replication.
         schedule: text(entry, "schedule").unwrap_or_else(|| "*/15".into()),
         enabled: enabled && !disabled,
-        node: text(entry, "node").or_else(|| text(entry, "target")),
-        storage: text(entry, "storage"),
+        node: text(entry, "target"),
         guest: text(entry, "guest"),
-        next_run: number(entry, "next-run").and_then(|seconds| i64::try_from(seconds).ok()),
-        repeats_missed: flag(entry, "repeat-missed"),
     }
 }
 

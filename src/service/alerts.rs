@@ -549,6 +549,8 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Hosts, Severity::Warning, AT_ONCE)
         }
         BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, CONFIRMED_AFTER),
+        BlockCode::GuestCopy => return None,
+        BlockCode::HostFenced => (AlertKind::Guests, Severity::Warning, AT_ONCE),
         BlockCode::NeededNotReady => (AlertKind::Guests, Severity::Warning, AT_ONCE),
         BlockCode::NeedsCircle | BlockCode::NeedsUnknown | BlockCode::RunsWithout => {
             (AlertKind::Guests, Severity::Warning, MAY_PASS_WITHIN)

@@ -281,8 +281,9 @@ impl<S: Backend> Service<S> {
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
-        spot_planner::detect::complete_standalone(&mut seen, self.store.ledger());
         seen.is_dry_run = self.settings.mode == Mode::DryRun;
+        let zone = self.policy().and_then(|policy| policy.zone());
+        spot_planner::detect::complete_standalone(&mut seen, self.store.ledger(), zone);
         seen.doors = self.observed_doors(&seen);
         self.pause_signals_of_stopped_guests(&seen);
         self.resume_signals(seen.at.civil);

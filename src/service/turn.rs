@@ -183,6 +183,8 @@ impl<S: Backend> Service<S> {
         plan.add_refusals(block_log::refusals(plan, &ruling.refusals, ledger, now.civil));
         let mut entries = std::mem::take(&mut plan.entries);
         entries.extend(declined);
+        let cleared = ruling.cleared.iter().map(Cleared::request);
+        entries.extend(cleared.filter_map(|request| plan.cause_of_stop(request)));
         let of_hooks = hooks::of_sleeps(policy, (plan, ruling), (seen, ledger));
         // Hooks and a new choice of voters take effect with the next plan.
         let voters = entries.iter().any(|entry| matches!(entry, Entry::VotersChosen { .. }));

@@ -12,6 +12,8 @@ use super::world::{QueuedEvent, World};
 
 /// The agent of a host goes idle this long after its last service has left.
 const ARMED_FOR: Duration = Duration::from_mins(10);
+/// A host that is off is fenced this long after one of its guests was given to the manager.
+const FENCE_OF_ABSENT_HOST_TAKES: Duration = Duration::from_secs(30);
 
 impl Ha {
     /// The manager's record of a guest with this requested state; it keeps none of an ignored one.
@@ -58,6 +60,9 @@ impl World {
         }
         self.guests.get_mut(&vmid).expect("just seen").ha = Ha::requested(state);
         self.tell("owner", format!("set the HA state of guest {vmid} to {state}"));
+        if !self.hosts[&host].phase.in_cluster() {
+            self.ha_will_fence(&host, FENCE_OF_ABSENT_HOST_TAKES);
+        }
         let starts = state == "started";
         self.ha_set_requested(vmid, if starts { HaRequested::Start } else { HaRequested::Stop });
     }

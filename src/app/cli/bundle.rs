@@ -441,6 +441,7 @@ impl Bundle {
             host: one.host.clone(),
             how: one.how,
             beside: std::collections::BTreeSet::new(),
+            not_moved: None,
         }));
         entries.extend(frozen.iter().map(|host| Entry::Frozen {
             host: host.clone(),

@@ -292,9 +292,10 @@ impl DrainPreview {
     }
 
     /// The users and guests that are affected, for comparing two previews. The other sentences are
-    /// left out, because the times in them keep changing.
-    fn affected(&self) -> (&[Text], Vec<&GuestPreview>) {
-        (&self.others, self.effects.iter().flat_map(|effect| &effect.guests).collect())
+    /// left out, because the times and figures in them keep changing.
+    fn affected(&self) -> (&[Text], Vec<GuestPreview>) {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        (&self.others, guests.map(|guest| GuestPreview { why: None, ..guest.clone() }).collect())
     }
 }
 

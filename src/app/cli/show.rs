@@ -588,7 +588,7 @@ mod tests {
             host: "host3".into(),
             status: status.into(),
             left_off: None,
-            put_away: put_away.map(|how| StoppedBySpotView { how, since }),
+            put_away: put_away.map(|how| StoppedBySpotView { how, since, why: None }),
             asked: None,
             rule: None,
             in_use: None,

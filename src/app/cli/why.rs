@@ -94,6 +94,7 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     if let Some(away) = &one.put_away {
         let (how, since) = (show::how_stopped(away.how), console.when(away.since));
         lines.push(phrase!(COMMANDS, "guest/put_away", how, since));
+        lines.extend(away.why.as_deref().map(plain));
     } else if let Some(since) = one.left_off {
         lines.push(phrase!(COMMANDS, "guest/left_off", since = console.when(since)));
     } else if one.is_stopped() && one.asked.is_none() {

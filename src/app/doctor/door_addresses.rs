@@ -8,6 +8,7 @@ use spot_model::door::Sleeper;
 use spot_model::{Door, DoorTarget, Observation, Question, Vmid};
 use spot_planner::ledger::Ledger;
 use spot_planner::reasons::door_address::{self, Sleep};
+use spot_planner::reasons::identity::guest_named;
 use spot_planner::reasons::{Blocked, blocked};
 use spot_planner::status::Status;
 use spot_remote::control::Query;
@@ -44,8 +45,8 @@ pub(super) async fn door_addresses(
 
 fn numbered(door: &Door, seen: &Observation) -> Door {
     let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
-    let called = seen.guests.iter().find(|(_, guest)| guest.name.as_ref() == Some(name));
-    let behind = called.map_or(door.behind.clone(), |(guest, _)| DoorTarget::Guest(*guest));
+    let called = guest_named(seen, &Default::default(), name);
+    let behind = called.map_or(door.behind.clone(), DoorTarget::Guest);
     Door { behind, ..door.clone() }
 }
 

@@ -25,7 +25,8 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
                     [look] if look.template => by.fault(told!("door/template", guest, door = name)),
                     [_] => by.good(told!("door/guest", guest, door = name)),
                     [] => by.unknown(told!("door/nameless", guest, door = name)),
-                    _ => by.fault(told!("door/ambiguous", guest, door = name)),
+                    // The service may know from the history which of them is meant.
+                    _ => by.warning(told!("door/ambiguous", guest, door = name)),
                 }
             }
             DoorTarget::Host(host) => match visit.policy.map(|policy| policy.host(host)) {

@@ -1,13 +1,18 @@
 //! PVE's own functions that a sleeping host would miss or disturb: high availability, replication,
 //! backups, and storages served by a host that may sleep.
 
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
 use spot_messages::list;
-use spot_model::{Answer, HostName, Question};
+use spot_model::calendar_event::CalendarEvent;
+use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::plan::{
-    VoteOutlook, missed_with_voters, plan_without_journal, voters_without_journal,
+    VoteOutlook, is_on_at, missed_with_voters, plan_without_journal, sleeps_through,
+    voters_without_journal,
 };
 use spot_policy::{Policy, Serves};
-use spot_pve::SurveyedJob;
 
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
 
@@ -15,8 +20,11 @@ pub(super) async fn jobs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
     let Some(to) = visit.any_host() else { return };
     high_availability(visit, to, checks).await;
     let Some(policy) = visit.policy else { return };
-    replication(visit, policy, to, checks).await;
-    backups(visit, policy, to, checks).await;
+    let mut reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
+    let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
+    let voters = voters_without_journal(policy, &visit.seen, evidence);
+    replication(visit, policy, &voters, to, checks).await;
+    backups(visit, policy, &voters, checks);
     serving(visit, policy, checks);
     qdevice_server(visit, policy, checks);
 }
@@ -69,6 +77,7 @@ fn may_be_off<'a>(visit: &'a DoctorContext<'_>, node: &str) -> Option<&'a HostNa
 async fn replication(
     visit: &DoctorContext<'_>,
     policy: &Policy,
+    voters: &VoteOutlook,
     to: &HostName,
     checks: &mut DoctorFindings,
 ) {
@@ -82,6 +91,9 @@ async fn replication(
         let Some(target) = job.node.as_deref().and_then(|node| may_be_off(visit, node)) else {
             continue;
         };
+        if is_on_for_every_run(policy, voters, target, &job.schedule, visit.seen.at.civil) {
+            continue;
+        }
         collides = true;
         let guest = job.guest.as_deref().unwrap_or("a guest");
         by.warning(told!(
@@ -98,6 +110,22 @@ async fn replication(
     }
 }
 
+/// Whether `host` is on at the next run of a schedule, and at all runs in the week after that.
+fn is_on_for_every_run(
+    policy: &Policy,
+    voters: &VoteOutlook,
+    host: &HostName,
+    schedule: &str,
+    now: Timestamp,
+) -> bool {
+    const WEEK: Duration = Duration::from_hours(7 * 24);
+    let Some(event) = CalendarEvent::parse(schedule) else { return false };
+    let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
+    let end = event.next_after(now, &zone).unwrap_or(now) + WEEK;
+    let mut runs = event.runs_after(now, &zone).take_while(|at| *at <= end);
+    runs.all(|at| is_on_at(policy, voters, host, at))
+}
+
 fn windows(policy: &Policy, host: &HostName) -> String {
     let names: Vec<&str> = policy
         .rules()
@@ -108,56 +136,40 @@ fn windows(policy: &Policy, host: &HostName) -> String {
     if names.is_empty() { String::new() } else { format!(" ({})", names.join(", ")) }
 }
 
-async fn backups(
+fn backups(
     visit: &DoctorContext<'_>,
     policy: &Policy,
-    to: &HostName,
+    voters: &VoteOutlook,
     checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(told!("backups"));
-    let mut reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
-    let evidence = reports.find_map(|report| report.evidence.as_ref().ok());
-    let voters = voters_without_journal(policy, &visit.seen, evidence);
-    let (mut collides, mut reported) = (false, Vec::new());
-    if let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
-        (answer(&visit.seen, &Question::BackupJobs), answer(&visit.seen, &Question::Storages))
-    {
-        let missed = plan_without_journal(policy, &visit.seen, |ctx| {
-            let of_jobs = jobs.iter().flat_map(|job| {
-                let missed = missed_with_voters(ctx, &voters, std::slice::from_ref(job), storages);
-                missed.into_iter().map(|block| (job.id.clone(), block))
-            });
-            Vec::from_iter(of_jobs)
-        });
-        for (job, one) in missed {
-            collides = true;
-            reported.extend(one.host.map(|host| (job, host)));
-            by.add(FindingState::Warning, (one.sentence, one.remedy.into()));
-        }
-    }
-    let jobs = match visit.survey.backup_jobs(to).await {
-        Ok(jobs) => jobs,
-        Err(why) => return by.unknown(told!("backups/unknown", why)),
+    let jobs = match answer(&visit.seen, &Question::BackupJobs) {
+        Some(Ok(Answer::BackupJobs(jobs))) => jobs,
+        Some(Err(why)) => return by.unknown(told!("backups/unknown", why)),
+        Some(Ok(_)) | None => return by.unknown(told!("backup_jobs/late")),
     };
-    for job in jobs.iter().filter(|job| job.enabled) {
-        for host in affected_hosts(visit, policy, job) {
-            let is_reported = reported.iter().any(|(id, of)| *id == job.id && of == host);
-            if is_reported || covered(policy, &voters, host, job) {
-                continue;
+    let storages = match answer(&visit.seen, &Question::Storages) {
+        Some(Ok(Answer::Storages(storages))) => storages.clone(),
+        Some(_) | None => Default::default(),
+    };
+    let mut collides = false;
+    plan_without_journal(policy, &visit.seen, |ctx| {
+        for job in jobs.iter().filter(|job| job.enabled) {
+            let mut asleep = affected_hosts(visit, policy, job);
+            asleep.retain(|host| sleeps_through(ctx, voters, host, job));
+            for missed in missed_with_voters(ctx, voters, std::slice::from_ref(job), &storages) {
+                collides = true;
+                asleep.retain(|host| missed.host.as_ref() != Some(*host));
+                by.add(FindingState::Warning, (missed.sentence, missed.remedy.into()));
             }
-            collides = true;
-            let after =
-                if job.repeats_missed { "; PVE repeats it after the next boot" } else { "" };
-            by.warning(told!(
-                "backups/off",
-                job = job.id,
-                schedule = job.schedule,
-                host,
-                after,
-                storage = job.storage.as_deref().unwrap_or("STORAGE")
-            ));
+            let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
+            let (schedule, storage) = (&job.schedule, job.storage.as_deref().unwrap_or("STORAGE"));
+            for host in asleep {
+                collides = true;
+                by.warning(told!("backups/off", job = job.id, schedule, host, after, storage));
+            }
         }
-    }
+    });
     if !collides {
         by.good(told!("backups/fit"));
     }
@@ -168,7 +180,7 @@ async fn backups(
 fn affected_hosts<'a>(
     visit: &'a DoctorContext<'_>,
     policy: &'a Policy,
-    job: &SurveyedJob,
+    job: &BackupJob,
 ) -> Vec<&'a HostName> {
     let serves = |host: &&HostName| {
         let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
@@ -177,22 +189,13 @@ fn affected_hosts<'a>(
             Serves::Qnetd => false,
         })
     };
-    let bound = job.node.as_deref().and_then(|node| may_be_off(visit, node));
+    let bound = visit.may_power_off().into_iter().find(|host| job.node.as_ref() == Some(*host));
     let bound = bound.filter(|host| visit.seen.guests_on(host).next().is_none());
     let mut hosts: Vec<&HostName> = visit.may_power_off().into_iter().filter(serves).collect();
     hosts.extend(bound);
     hosts.sort();
     hosts.dedup();
     hosts
-}
-
-/// Whether a window, its vote or a policy for backups keeps `host` on at the next run of the job.
-fn covered(policy: &Policy, voters: &VoteOutlook, host: &HostName, job: &SurveyedJob) -> bool {
-    let for_backups =
-        job.storage.as_ref().is_some_and(|storage| policy.is_on_for_backups(host, storage));
-    let next = job.next_run.and_then(spot_model::outside_time::from_seconds);
-    let votes = next.is_some_and(|at| voters.voters_at(policy, at).contains(&host));
-    for_backups || votes || next.is_some_and(|at| policy.opening(host, at, &[]).is_some())
 }
 
 /// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
@@ -242,4 +245,27 @@ fn is_served_by(visit: &DoctorContext<'_>, host: &HostName, server: &str) -> boo
     });
     let mut known = known;
     known.any(|address| address == server)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_replication_is_fine_if_all_its_runs_are_inside_the_windows_of_its_target() {
+        let policy = spot_policy::text::must_read(
+            "
+timezone: Europe/Berlin
+hosts: { host1: { tier: low }, host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
+policies: [{ name: office, hosts: [host2], run: [{ from: '0 8 * * Mon-Fri', for: 10h }] }]
+",
+        );
+        let (voters, host) = (VoteOutlook::default(), "host2".into());
+        let now = "2026-11-23T10:00:00Z".parse().unwrap();
+        for (schedule, fits) in [("mon..fri 9..17:00/15", true), ("12:00", false), ("*/15", false)]
+        {
+            let found = is_on_for_every_run(&policy, &voters, &host, schedule, now);
+            assert_eq!(found, fits, "{schedule}");
+        }
+    }
 }

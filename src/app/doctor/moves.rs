@@ -4,10 +4,10 @@
 use spot_backend::RealClock;
 use spot_messages::list;
 use spot_model::{GuestFacts, GuestKind, Observation, ObservedGuest, Question, RunState};
-use spot_planner::plan::constraints::migratable::{migratable, unfit_preferred_hosts};
-use spot_planner::plan::{PlanContext, plan_without_journal};
+use spot_planner::plan::constraints::migratable::unfit_preferred_hosts;
+use spot_planner::plan::{PlanContext, may_be_moved, plan_without_journal};
 use spot_planner::reasons::{Blocker, Guest};
-use spot_policy::{Otherwise, Policy};
+use spot_policy::Policy;
 
 use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings};
 use crate::connect;
@@ -74,14 +74,6 @@ fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<CodedMessage> {
         warnings.push(told!("moves/ha_bandwidth", guests = list(by_ha)));
     }
     warnings
-}
-
-/// Whether a guest can migrate, and its rule knows another host for it.
-fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let has_other_host = guest.rule.is_none_or(|rule| {
-        rule.otherwise == Otherwise::Migrate || rule.prefer.iter().any(|host| *host != guest.host)
-    });
-    has_other_host && !guest.pinned() && migratable(ctx, guest).is_ok()
 }
 
 fn unfit_host(guest: Guest<'_>, why: &Blocker) -> CodedMessage {

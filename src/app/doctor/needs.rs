@@ -1,6 +1,7 @@
 //! Guests that need each other: faults of `needs` and `serves`, and the settings of PVE that do not
 //! fit them.
 
+use spot_messages::list;
 use spot_model::Observation;
 use spot_model::Question;
 use spot_planner::plan::reports::checks::mismatched_needs;
@@ -43,6 +44,13 @@ fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
     for guest in ctx.guests() {
         let Some(fault) = fault_of_needs(ctx, guest) else { continue };
         let is_certain = all_are_named || ctx.dependencies.is_in_circle(guest.vmid);
+        // The service may know from the history which guest a shared name means.
+        let unknown = ctx.dependencies.unknown_needs().get(&guest.vmid);
+        if let Some(need) = unknown.filter(|need| !need.candidates.is_empty()) {
+            let (name, guests) = (&need.needed, list(&need.candidates));
+            by.warning(told!("needs/ambiguous", guest = guest.vmid, name, guests));
+            continue;
+        }
         let state = if is_certain { FindingState::Fault } else { FindingState::Unknown };
         let finding = (fault.sentence, fault.remedy.into());
         if !reported.contains(&finding) {

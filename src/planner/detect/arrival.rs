@@ -16,7 +16,8 @@ use spot_policy::Host;
 use super::effects::in_same_outage;
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
-    BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger, OffRecord,
+    BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger,
+    NOTICE_BEFORE_SLEEP, OffRecord,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
@@ -260,9 +261,15 @@ fn end_earlier_leases(
     over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
 }
 
+/// Whether a guest was off so briefly that whatever kept its host on for it still does.
+fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let earlier = guest.record.continued_run();
+    earlier.is_some_and(|run| facts.now < run.ended + lease::stays_after(facts, guest.vmid))
+}
+
 /// The lease of a guest that was started manually. Inside an open window or a lease that somebody
 /// asked for, it is as short as the `lease` of its host: what is started every morning, or after an
-/// update, must not keep the host on for a whole day.
+/// update, must not keep the host on for a whole day. A restart gets only the half hour of notice.
 fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let Entry::GuestRunning { guest, by_others: true, host: Some(host), .. } = entry else {
         return None;
@@ -283,7 +290,13 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
     let (by, origin) = (BY_HAND.to_owned(), LeaseOrigin::Start);
     let is_leased =
         lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none());
-    let lasts = if in_window || is_leased { settings.lease } else { in_use::LONGEST };
+    let lasts = if observed.is_some_and(|guest| was_restarted(facts, guest)) {
+        NOTICE_BEFORE_SLEEP
+    } else if in_window || is_leased {
+        settings.lease
+    } else {
+        in_use::LONGEST
+    };
     let (until, guest) = (Some(started + lasts), Some(*guest));
     (settings.tier != Tier::Low && !was_asked_for && !is_batch_work)
         .then(|| Lease { by, origin, until, guest, ..Lease::default() }.granted(host))

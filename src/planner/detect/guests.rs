@@ -19,7 +19,7 @@ use spot_model::{
 use super::outcome::{failed_at, gone};
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::{
-    AttemptKind, Entry, GuestRecord, GuestState, LastGuestEvent, Ledger, StopCause,
+    AttemptKind, Entry, GuestRecord, GuestState, LastGuestEvent, LeaveCause, Ledger, StopCause,
 };
 use crate::reasons::{Facts, Guest, timed};
 
@@ -49,25 +49,39 @@ impl ChangeDetector<'_> {
         };
         let deleted: Vec<_> = self.seen.tasks.iter().filter_map(deleted).collect();
         for (guest, at) in deleted {
-            if self.ledger.guest(guest).last.as_ref().is_some_and(|last| last.at < at) {
+            let is_unlisted =
+                self.ledger.guests.contains_key(&guest) && !self.seen.guests.contains_key(&guest);
+            if self.ledger.guest(guest).last_event_at().map_or(is_unlisted, |last| last < at) {
                 self.note(Entry::GuestGone { guest });
             }
         }
-        for (guest, observed) in &self.seen.guests {
-            if !observed.template {
-                self.note_guest(*guest, observed);
+        let guests = self.seen.guests.iter().filter(|(_, observed)| !observed.template);
+        for (guest, observed) in guests.clone() {
+            if is_another_guest(self.ledger.guest(*guest), observed) {
+                self.note(Entry::GuestGone { guest: *guest });
             }
+        }
+        self.note_namesakes();
+        let noted_before = self.entries.len();
+        for (guest, observed) in guests {
+            self.note_guest(*guest, observed);
+        }
+        // A start or a stop may pass a name on.
+        if self.entries.len() > noted_before {
+            self.note_namesakes();
         }
     }
 
     fn note_guest(&mut self, guest: Vmid, observed: &ObservedGuest) {
-        if is_another_guest(self.ledger.guest(guest), observed) {
-            self.note(Entry::GuestGone { guest });
+        if let Some(moved) = self.moved_away(guest, observed) {
+            let fence = self.fence_behind(&moved, observed);
+            [moved].into_iter().chain(fence).for_each(|entry| self.note(entry));
         }
-        self.moved_away(guest, observed).into_iter().for_each(|entry| self.note(entry));
         self.start_or_stop(guest, observed).into_iter().for_each(|entry| self.note(entry));
-        let known = self.ledger.guests.get(&guest);
-        if let Some(record) = known
+        let record = self.ledger.guest(guest);
+        // While PVE creates or restores a guest, it shows a placeholder for its name.
+        let is_being_created = record.last.is_none() && observed.busy_lock().is_some();
+        if !is_being_created
             && has_new_name_or_size(record, observed)
             && let name @ Some(_) = observed.name.clone().or(record.name.clone())
         {
@@ -105,11 +119,31 @@ impl ChangeDetector<'_> {
             {
                 self.stop_entry(guest, observed, last?)
             }
+            RunState::Stopped | RunState::Unknown if self.was_set_to_stopped(guest, observed) => {
+                Some(Entry::GuestLeftAlone { guest, why: cause!("shut/ha") })
+            }
             RunState::Stopped => self
                 .stopped_manually_meanwhile(guest, &observed.host)
                 .or_else(|| self.missed_storage(guest, &observed.host)),
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
+    }
+
+    /// Whether a guest was to be started again, but a person has told the HA manager to keep it
+    /// stopped. `spot` itself shuts down no guest of the HA manager.
+    fn was_set_to_stopped(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
+        matches!(observed.ha.as_deref(), Some("stopped" | "request_stop" | "disabled"))
+            && self.ledger.guest(guest).should_run()
+            && !self.ledger.has_request_for(guest)
+    }
+
+    /// The HA manager takes a guest from a sleeping host only after it has fenced that host.
+    fn fence_behind(&self, moved: &Entry, observed: &ObservedGuest) -> Option<Entry> {
+        let Entry::GuestMovedAway { guest, from, .. } = moved else { return None };
+        let record = self.ledger.host(from);
+        let sleeps = !record.member && record.off.is_some_and(|off| off.by == LeaveCause::BySpot);
+        (sleeps && observed.ha.is_some())
+            .then(|| Entry::HostFenced { host: from.clone(), guest: *guest })
     }
 
     /// Whether a guest shows as stopped on a host that is up, and neither a migration nor a request
@@ -190,10 +224,7 @@ impl ChangeDetector<'_> {
     ) -> Option<Entry> {
         let (kind, host) = (observed.kind, observed.host.clone());
         let stays_off = |why: String| Entry::GuestLeftAlone { guest, why };
-        let starts_again = |how: StopCause| {
-            let beside = self.ran_beside(guest, &host);
-            Entry::GuestStopped { guest, kind, host: host.clone(), how, beside }
-        };
+        let starts_again = |how: StopCause| self.stopped(guest, kind, host.clone(), how);
         let stops = |what: TaskKind| matches!(what, TaskKind::Stop | TaskKind::Hibernate);
         // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
         let task = self
@@ -414,8 +445,13 @@ impl ChangeDetector<'_> {
     }
 
     fn note_stopped(&mut self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) {
+        self.note(self.stopped(guest, kind, host, how));
+    }
+
+    fn stopped(&self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) -> Entry {
         let beside = self.ran_beside(guest, &host);
-        self.note(Entry::GuestStopped { guest, kind, host, how, beside });
+        let not_moved = self.ledger.guest(guest).not_moved.clone().filter(|_| how.is_for_drain());
+        Entry::GuestStopped { guest, kind, host, how, beside, not_moved }
     }
 
     /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
@@ -460,6 +496,26 @@ impl ChangeDetector<'_> {
                 Migration::Restart | Migration::Offline => StopCause::ShutDown,
             };
             self.note_stopped(*guest, *kind, to.clone(), how);
+        }
+    }
+
+    /// A container that was shut down for a migration of `spot`, and never left its host. The tasks
+    /// would blame somebody else if that of the migration has vanished, or if the HA manager has
+    /// shut it down with a task of its own.
+    pub(super) fn note_stopped_on_source(&mut self, asked: &InFlight, has_vanished: bool) {
+        let Request::Migrate { guest, kind, from, how: Migration::Restart, .. } = &asked.request
+        else {
+            return;
+        };
+        let Some(observed) = self.seen.guests.get(guest) else { return };
+        let is_by_ha_manager = observed.ha.is_some() && asked.upid().is_some();
+        if (has_vanished || is_by_ha_manager)
+            && observed.host == *from
+            && observed.status == RunState::Stopped
+            && self.ledger.guest(*guest).runs().is_some()
+            && !self.was_stopped(*guest, asked.requested_at)
+        {
+            self.note_stopped(*guest, *kind, from.clone(), StopCause::ShutDown);
         }
     }
 

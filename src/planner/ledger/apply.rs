@@ -153,12 +153,20 @@ impl Ledger {
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&AttemptKind::Arrival);
             }
-            Entry::GuestStopped { guest, kind, host, how, beside } => {
+            Entry::GuestStopped { guest, kind, host, how, beside, not_moved } => {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);
                 let what = GuestState::Stopped { how: *how, beside: beside.clone() };
                 record.happened(at, host, what);
+                record.not_moved.clone_from(not_moved);
             }
+            Entry::GuestNotMoved { guest, why } => {
+                self.guest_mut(*guest).not_moved = Some(why.clone());
+            }
+            Entry::HostFenced { host, guest } => {
+                self.guest_mut(*guest).fenced_host = Some((host.clone(), at));
+            }
+            Entry::GuestNameDecided { guest, means } => self.guest_mut(*guest).name_means = *means,
             Entry::GuestRunning { guest, host, by_others, .. } => {
                 let record = self.guest_mut(*guest);
                 record.started_manually = *by_others;
@@ -344,6 +352,7 @@ impl Ledger {
 
     fn moved(&mut self, guest: Vmid, to: &HostName) -> &mut GuestRecord {
         let record = self.guest_mut(guest);
+        (record.not_moved, record.fenced_host) = (None, None);
         if let Some(last) = &mut record.last {
             last.host = to.clone();
         }

@@ -21,6 +21,7 @@ use super::harm::Harm;
 use super::inventory::Inventory;
 use super::lease::{Lease, LeaseOrigin};
 use super::links::HourLink;
+use super::not_moved::NotMoved;
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -91,6 +92,13 @@ pub enum StopCause {
     /// By the clock, or while a `rest_when` holds for it.
     ByPolicy,
     WithHost,
+}
+
+impl StopCause {
+    /// Whether `spot` stopped the guest to empty its host.
+    pub fn is_for_drain(self) -> bool {
+        matches!(self, StopCause::ShutDown | StopCause::Hibernated)
+    }
 }
 
 /// A sleep that waits for the end of a use.
@@ -470,6 +478,24 @@ pub enum Entry {
         /// The guests that ran on its host together with it.
         #[serde(default)]
         beside: BTreeSet<Vmid>,
+        /// Why it was stopped instead of being migrated.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        not_moved: Option<NotMoved>,
+    },
+    /// A drain is about to shut it down or hibernate it.
+    GuestNotMoved {
+        guest: Vmid,
+        why: NotMoved,
+    },
+    /// The HA manager has fenced a sleeping host, and has taken this guest from it.
+    HostFenced {
+        host: HostName,
+        guest: Vmid,
+    },
+    /// Its name `means` another guest with the same name, or else this guest again.
+    GuestNameDecided {
+        guest: Vmid,
+        means: Option<Vmid>,
     },
     /// It runs.
     #[serde(rename = "guest_back")]
@@ -537,8 +563,7 @@ pub enum Entry {
         name: Option<String>,
         memory_bytes: Option<u64>,
     },
-    /// The network cards of a guest that magic packets or a door may start. PVE does not report
-    /// them while its host is off.
+    /// The network cards of a guest. PVE does not report them while its host is off.
     GuestCards {
         guest: Vmid,
         macs: BTreeSet<Mac>,

@@ -5,6 +5,7 @@
 //! every guest is kept, whether `spot` caused it or not.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -14,6 +15,10 @@ use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
 use super::harm::Harm;
 use super::learned::LastMigration;
+use super::not_moved::NotMoved;
+
+/// A guest that a person stops and starts again within this time has only been restarted.
+pub const RESTART_WITHIN: Duration = Duration::from_mins(15);
 
 /// The last thing that happened to a guest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -54,15 +59,26 @@ pub struct BroughtUp {
     pub used: bool,
 }
 
+/// The last run of a guest that a person has ended. A restart continues it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct EarlierRun {
+    pub began: Timestamp,
+    pub started_manually: bool,
+    pub ended: Timestamp,
+}
+
 /// What is remembered of a guest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct GuestRecord {
     /// Kept because PVE forgets it 5 minutes after the guest's host went off.
     pub name: Option<String>,
+    /// Set if another guest has the same name, and is the one that is meant by it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub name_means: Option<Vmid>,
     pub kind: Option<GuestKind>,
     pub memory_bytes: Option<u64>,
-    /// Its network cards, if magic packets or a door at its address may start the guest.
+    /// Its network cards, if its configuration has ever been read.
     pub macs: BTreeSet<Mac>,
     /// The fixed addresses of those cards in PVE's configuration.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
@@ -71,6 +87,14 @@ pub struct GuestRecord {
     pub last: Option<LastGuestEvent>,
     /// Its last start was by a person or another program.
     pub started_manually: bool,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub earlier_run: Option<EarlierRun>,
+    /// Why `spot` has asked it to stop instead of migrating it, until it starts or moves again.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub not_moved: Option<NotMoved>,
+    /// The sleeping host that the HA manager has fenced to take it from there, and when.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub fenced_host: Option<(HostName, Timestamp)>,
     /// Set if a person brought it up for its last run, without naming an end.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub brought_up: Option<BroughtUp>,
@@ -122,6 +146,18 @@ impl GuestRecord {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
     }
 
+    /// The run that its present one continues, if a person has only restarted it.
+    pub fn continued_run(&self) -> Option<EarlierRun> {
+        let started = self.runs().filter(|_| self.started_manually)?.at;
+        self.earlier_run.filter(|run| started <= run.ended + RESTART_WITHIN)
+    }
+
+    /// When its present run began, and whether a person started that. Restarts do not count.
+    pub fn run_began(&self) -> Option<(Timestamp, bool)> {
+        let continued = self.continued_run().map(|run| (run.began, run.started_manually));
+        continued.or(self.runs().map(|last| (last.at, self.started_manually)))
+    }
+
     /// Its harmful moves since it last ran, with their targets.
     pub fn harms_since_it_ran(&self) -> impl Iterator<Item = (&HostName, &Harm)> {
         let stopped_at = self.last_event_at();
@@ -149,6 +185,16 @@ impl GuestRecord {
 
     /// It started or stopped, so earlier failures no longer count.
     pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
+        self.earlier_run = match what {
+            GuestState::Runs => self.earlier_run,
+            GuestState::Stopped { .. } => None,
+            GuestState::Off => self.run_began().map(|(began, started_manually)| EarlierRun {
+                began,
+                started_manually,
+                ended: at,
+            }),
+        };
+        self.not_moved = None;
         self.last = Some(LastGuestEvent { at, host: host.clone(), what });
         self.failures.remove(&AttemptKind::Guest);
         self.failures.remove(&AttemptKind::Arrival);

@@ -41,6 +41,8 @@ impl Entry {
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
+            | Entry::GuestNotMoved { guest, .. }
+            | Entry::GuestNameDecided { guest, .. }
             | Entry::GuestRunning { guest, .. }
             | Entry::GuestLeftAlone { guest, .. }
             | Entry::GuestGone { guest }
@@ -269,6 +271,19 @@ impl fmt::Display for Entry {
             Entry::GuestLeftPaused { guest, host } => entry!("guest_left_paused", guest, host),
             Entry::GuestMovedAway { guest, from, to } => {
                 entry!("guest_moved_away", guest, from, to)
+            }
+            Entry::GuestNotMoved { guest, why } => entry!("guest_not_moved", guest, why),
+            Entry::HostFenced { host, guest } => entry!("host_fenced", host, guest),
+            Entry::GuestNameDecided { guest, means: Some(other) } => {
+                entry!("guest_name_decided/other", guest, other)
+            }
+            Entry::GuestNameDecided { guest, means: None } => entry!("guest_name_decided", guest),
+            Entry::GuestStopped { guest, host, how, not_moved: Some(why), .. } => {
+                if *how == StopCause::Hibernated {
+                    entry!("guest_parked/hibernated/why", guest, host, why)
+                } else {
+                    entry!("guest_parked/shut_down/why", guest, host, why)
+                }
             }
             Entry::GuestStopped { guest, host, how, .. } => match how {
                 StopCause::Hibernated => entry!("guest_parked/hibernated", guest, host),

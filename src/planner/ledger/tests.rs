@@ -143,7 +143,7 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
 fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
     let parked = |how| {
         let (kind, host, beside) = (GuestKind::Vm, host3(), BTreeSet::new());
-        Entry::GuestStopped { guest: GUEST, kind, host, how, beside }
+        Entry::GuestStopped { guest: GUEST, kind, host, how, beside, not_moved: None }
     };
     let off = Entry::GuestLeftAlone { guest: GUEST, why: String::new() };
     let table = [

@@ -1,6 +1,7 @@
 //! What may and may not be done with one host or guest.
 
 pub(super) mod affinity;
+pub(super) mod copies;
 pub(super) mod harm;
 pub mod inhibit;
 pub(super) mod load;

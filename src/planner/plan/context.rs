@@ -14,7 +14,7 @@ use spot_model::undertaking::{UndertakingEvent, UndertakingId, UndertakingStage}
 use spot_model::{HostName, Question, Vmid};
 
 use super::state::{HostState, Transitions, is_outside};
-use crate::ledger::Entry;
+use crate::ledger::{Entry, NotMoved};
 use crate::reasons::in_use::SleepWatch;
 use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
@@ -47,6 +47,7 @@ pub struct StageOutput {
     pub moves: Vec<PlannedMove>,
     pub entries: Vec<Entry>,
     pub blocked: Vec<Blocked>,
+    pub not_moved: BTreeMap<Vmid, NotMoved>,
 }
 
 impl StageOutput {
@@ -86,6 +87,7 @@ impl StageOutput {
     pub fn add(&mut self, more: StageOutput) {
         self.moves.extend(more.moves);
         self.entries.extend(more.entries);
+        self.not_moved.extend(more.not_moved);
         for blocked in more.blocked {
             if !self.blocked.contains(&blocked) {
                 self.blocked.push(blocked);

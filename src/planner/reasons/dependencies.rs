@@ -2,12 +2,16 @@
 //!
 //! A guest needs the guests of its `needs:`, and those that serve a storage on which it has a disk
 //! or a mount point. No guest needs itself, so one rule may cover a server together with its users.
+//!
+//! If several guests have the name, `identity` says which one is needed. The others are never
+//! started for a user. But while they run it may be using them, so they are not stopped under it.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_model::{Observation, Vmid};
+use spot_model::{Mac, Observation, Vmid};
 use spot_policy::{GuestRule, GuestTraits, NeededGuest, Policy};
 
+use super::identity::{Bearer, Service, is_by_vmid, macs_of, meant_among};
 use crate::ledger::Ledger;
 
 /// What decides about the dependencies of one guest.
@@ -15,6 +19,8 @@ use crate::ledger::Ledger;
 pub struct GuestSetup<'a> {
     pub vmid: Vmid,
     pub name: Option<&'a str>,
+    pub bearer: Bearer,
+    pub macs: &'a BTreeSet<Mac>,
     pub rule: Option<&'a GuestRule>,
     /// The storages that it needs to start; `None` until its configuration has been read.
     pub storages: Option<&'a BTreeSet<String>>,
@@ -24,7 +30,65 @@ pub struct GuestSetup<'a> {
 pub struct Dependencies {
     needed: BTreeMap<Vmid, BTreeSet<Vmid>>,
     users: BTreeMap<Vmid, BTreeSet<Vmid>>,
-    unknown: BTreeMap<Vmid, NeededGuest>,
+    servers: BTreeMap<String, Vec<Vmid>>,
+    unknown: BTreeMap<Vmid, UnknownNeed>,
+}
+
+/// A name or VMID in a rule for which no guest can be chosen.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UnknownNeed {
+    pub needed: NeededGuest,
+    /// The guests that it may mean: none, or several.
+    pub candidates: Vec<Vmid>,
+}
+
+/// The guests behind one entry of `needs:`, or behind one storage.
+#[derive(Default)]
+struct Providers {
+    meant: Vec<Vmid>,
+    /// Those that run, whether they are meant or not.
+    running: Vec<Vmid>,
+    unknown: Option<UnknownNeed>,
+}
+
+impl Providers {
+    fn named(needed: &NeededGuest, guests: &[GuestSetup<'_>]) -> Providers {
+        let found = guests.iter().filter(|guest| needed.is(guest.vmid, guest.name));
+        let bearers = Vec::from_iter(found.map(|guest| guest.bearer));
+        let meant = meant_among(&bearers);
+        let candidates = bearers.iter().map(|bearer| bearer.vmid).collect();
+        let running = bearers.iter().filter(|bearer| bearer.service == Service::Running);
+        Providers {
+            meant: Vec::from_iter(meant),
+            running: running.map(|bearer| bearer.vmid).collect(),
+            unknown: meant.is_none().then(|| UnknownNeed { needed: needed.clone(), candidates }),
+        }
+    }
+
+    /// Several guests may serve one storage together, but not a guest and its copy.
+    fn of_storage(servers: &[GuestSetup<'_>]) -> Providers {
+        let names = servers.iter().filter_map(|server| match server.name {
+            Some(name) if !server.rule.is_some_and(is_by_vmid) => {
+                (!is_idle_twin(server, servers)).then(|| NeededGuest::Name(name.to_owned()))
+            }
+            Some(_) | None => Some(NeededGuest::Number(server.vmid)),
+        });
+        let mut all = Providers::default();
+        for name in BTreeSet::from_iter(names) {
+            let Providers { meant, running, unknown } = Providers::named(&name, servers);
+            all.meant.extend(meant);
+            all.running.extend(running);
+            all.unknown = all.unknown.or(unknown);
+        }
+        all
+    }
+}
+
+/// Whether a server is out of service, while another one with its MAC address is in service.
+fn is_idle_twin(server: &GuestSetup<'_>, servers: &[GuestSetup<'_>]) -> bool {
+    let mut in_service = servers.iter().filter(|other| other.bearer.service != Service::Off);
+    server.bearer.service == Service::Off
+        && in_service.any(|other| !other.macs.is_disjoint(server.macs))
 }
 
 /// Whether any rule says that guests depend on each other.
@@ -43,43 +107,58 @@ impl Dependencies {
         let setups = guests.map(|(vmid, guest)| {
             let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
             let storages = seen.guest_facts(*vmid).map(|config| &config.needed);
-            GuestSetup { vmid: *vmid, name: traits.name, rule: matcher.rule(&traits), storages }
+            GuestSetup {
+                vmid: *vmid,
+                name: traits.name,
+                bearer: Bearer::of(*vmid, guest, ledger.guest(*vmid)),
+                macs: macs_of(seen, ledger, *vmid),
+                rule: matcher.rule(&traits),
+                storages,
+            }
         });
         Dependencies::between(&Vec::from_iter(setups))
     }
 
     pub fn between(guests: &[GuestSetup<'_>]) -> Dependencies {
-        let mut servers: BTreeMap<&String, Vec<Vmid>> = BTreeMap::new();
+        let mut servers: BTreeMap<&String, Vec<GuestSetup<'_>>> = BTreeMap::new();
         for guest in guests {
             for storage in guest.rule.iter().flat_map(|rule| &rule.serves) {
-                servers.entry(storage).or_default().push(guest.vmid);
+                servers.entry(storage).or_default().push(*guest);
             }
         }
+        let servers: BTreeMap<&String, Providers> =
+            servers.iter().map(|(storage, all)| (*storage, Providers::of_storage(all))).collect();
         let mut dependencies = Dependencies::default();
         // A rule may cover thousands of guests, so each name is looked up once.
-        let mut named: BTreeMap<&NeededGuest, Vec<Vmid>> = BTreeMap::new();
+        let mut named: BTreeMap<&NeededGuest, Providers> = BTreeMap::new();
         for user in guests {
-            for needed in user.rule.iter().flat_map(|rule| &rule.needs) {
-                let found = named.entry(needed).or_insert_with(|| {
-                    let found = guests.iter().filter(|guest| needed.is(guest.vmid, guest.name));
-                    found.map(|guest| guest.vmid).collect()
-                });
-                if found.is_empty() {
-                    dependencies.unknown.entry(user.vmid).or_insert_with(|| needed.clone());
-                }
+            let needs = user.rule.iter().flat_map(|rule| &rule.needs);
+            for needed in needs.filter(|needed| !needed.is(user.vmid, user.name)) {
+                let found = named.entry(needed).or_insert_with(|| Providers::named(needed, guests));
                 dependencies.add(user.vmid, found);
             }
             for found in user.storages.into_iter().flatten().filter_map(|name| servers.get(name)) {
                 dependencies.add(user.vmid, found);
             }
         }
+        dependencies.servers =
+            servers.into_iter().map(|(storage, found)| (storage.clone(), found.meant)).collect();
         dependencies
     }
 
-    fn add(&mut self, user: Vmid, needed: &[Vmid]) {
-        for needed in needed.iter().filter(|needed| **needed != user) {
+    fn add(&mut self, user: Vmid, providers: &Providers) {
+        for needed in providers.meant.iter().filter(|needed| **needed != user) {
             self.needed.entry(user).or_default().insert(*needed);
             self.users.entry(*needed).or_default().insert(user);
+        }
+        // A server does not use its own copy.
+        if !providers.running.contains(&user) {
+            for running in &providers.running {
+                self.users.entry(*running).or_default().insert(user);
+            }
+        }
+        if let Some(unknown) = &providers.unknown {
+            self.unknown.entry(user).or_insert_with(|| unknown.clone());
         }
     }
 
@@ -124,8 +203,14 @@ impl Dependencies {
         circle
     }
 
-    /// Guests whose `needs:` names a guest that the cluster does not show, with that name.
-    pub fn unknown_needs(&self) -> &BTreeMap<Vmid, NeededGuest> {
+    /// The storages that guests serve, each with such a guest. Copies are left out.
+    pub fn servers(&self) -> impl Iterator<Item = (&String, Vmid)> {
+        let storages = self.servers.iter();
+        storages.flat_map(|(storage, servers)| servers.iter().map(move |vmid| (storage, *vmid)))
+    }
+
+    /// Guests that need one which the cluster does not show, or which cannot be told from another.
+    pub fn unknown_needs(&self) -> &BTreeMap<Vmid, UnknownNeed> {
         &self.unknown
     }
 }
@@ -135,6 +220,7 @@ mod tests {
     use spot_policy::text::must_read;
 
     use super::*;
+    use crate::reasons::identity::Claim;
 
     /// Guests 100 and up, each with its name, the keys of its rule and its storage.
     fn dependencies(guests: &[(&str, &str, &str)]) -> Dependencies {
@@ -142,9 +228,12 @@ mod tests {
         let rules = Vec::from_iter(rules).join(", ");
         let policy = must_read(&format!("hosts: {{ a: {{ tier: low }} }}\nguests: [{rules}]"));
         let storages = Vec::from_iter(guests.iter().map(|guest| BTreeSet::from([guest.2.into()])));
+        let macs = BTreeSet::new();
         let setups = guests.iter().zip(100..).enumerate().map(|(at, (guest, vmid))| GuestSetup {
             vmid: Vmid(vmid),
             name: Some(guest.0),
+            bearer: Bearer { vmid: Vmid(vmid), claim: Claim::New, service: Service::Running },
+            macs: &macs,
             rule: policy.guest_rules().get(at),
             storages: storages.get(at),
         });
@@ -166,8 +255,24 @@ mod tests {
         assert_eq!(numbers(found.needs_of(Vmid(100))), [0; 0]);
         assert_eq!(numbers(found.users_of(Vmid(100))), [101, 102]);
         assert_eq!(numbers(found.transitive_needs_of(Vmid(103))), [100, 101, 102]);
-        assert_eq!(found.unknown_needs(), &[(Vmid(102), NeededGuest::Name("cache".into()))].into());
+        let cache = UnknownNeed { needed: NeededGuest::Name("cache".into()), candidates: vec![] };
+        assert_eq!(found.unknown_needs(), &[(Vmid(102), cache)].into());
         assert!((100..104).all(|vmid| !found.is_in_circle(Vmid(vmid))));
+    }
+
+    #[test]
+    fn of_two_running_guests_with_one_name_none_is_chosen_and_both_are_protected() {
+        let found = dependencies(&[
+            ("nas", "serves: tank", "local"),
+            ("nas", "serves: tank", "local"),
+            ("db", "restart: true", "tank"),
+            ("web", "needs: nas", "local"),
+        ]);
+        for (server, user) in [(Vmid(100), Vmid(102)), (Vmid(101), Vmid(103))] {
+            assert_eq!(found.needs_of(user).count(), 0);
+            assert_eq!(found.unknown_needs()[&user].candidates, [Vmid(100), Vmid(101)]);
+            assert_eq!(numbers(found.users_of(server)), [102, 103]);
+        }
     }
 
     #[test]

@@ -4,12 +4,14 @@
 //! `spot` listens for it and treats each packet as a lease. This applies only to guests and hosts
 //! whose policy has `knock: true`.
 
+use std::cmp::Reverse;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use spot_model::{Door, HostName, Mac, Question, Tier, Vmid};
 
 use super::facts::{Facts, Guest};
+use super::identity::{Bearer, macs_of, original_of};
 use crate::ledger::Entry;
 
 /// The network cards of a guest may change, so they are read again after this time.
@@ -28,9 +30,12 @@ pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
     let hosts = sleeps.filter(|(_, host)| host.knock).flat_map(|(name, host)| {
         host.macs.iter().map(move |mac| (*mac, KnockTarget::Host(name.clone())))
     });
-    let guests = guests(facts).flat_map(|guest| {
-        let read = facts.seen.guest_facts(guest.vmid).map(|read| &read.macs);
-        let macs = read.unwrap_or(&guest.record.macs);
+    let mut guests =
+        Vec::from_iter(guests(facts).filter(|guest| original_of(facts, *guest).is_none()));
+    // Of several guests with one address the last one gets it, so those in service come last.
+    guests.sort_by_key(|guest| Reverse(Bearer::of(guest.vmid, guest.seen, guest.record).service));
+    let guests = guests.into_iter().flat_map(|guest| {
+        let macs = macs_of(facts.seen, facts.ledger, guest.vmid);
         macs.iter().map(move |mac| (*mac, KnockTarget::Guest(guest.vmid)))
     });
     guests.chain(hosts).collect()
@@ -59,10 +64,13 @@ pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
         let (guest, read) = (guest.vmid, facts.seen.guest_facts(guest.vmid)?);
         let known = facts.ledger.guest(guest);
         let differs = known.macs != read.macs || known.addresses != read.addresses;
-        let (macs, addresses) = (read.macs.clone(), read.addresses.clone());
-        (differs && !macs.is_empty()).then_some(Entry::GuestCards { guest, macs, addresses })
+        (differs && !read.macs.is_empty()).then(|| Entry::GuestCards {
+            guest,
+            macs: read.macs.clone(),
+            addresses: read.addresses.clone(),
+        })
     };
-    with_needed_cards(facts).filter_map(read).collect()
+    facts.guests().filter_map(read).collect()
 }
 
 /// Guests that a packet may start, and those that have a door at their own address.

@@ -8,7 +8,7 @@ use spot_model::{HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{Host, Rule, ScheduledWindow};
 
-use super::facts::{Facts, Guest};
+use super::facts::Facts;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 
@@ -93,17 +93,11 @@ fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     signalled(facts, host).filter_map(since).max()
 }
 
-/// The guests that provide the storage of a policy's backups.
+/// The guests that are started for a policy's backups.
 fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<GuestScope> {
-    let mut jobs = facts.policy.backups(host).filter(|(name, _)| *name == policy);
-    let storage = jobs.next().map(|(_, jobs)| &jobs.storage);
-    let serves = |guest: &Guest<'_>| {
-        let serves = guest.rule.zip(storage).is_some_and(|(rule, name)| rule.serves.contains(name));
-        serves && super::timed::should_run(facts, *guest)
-    };
-    let here = facts.guests().filter(|guest| guest.preferred_hosts().contains(host));
-    let guests: Vec<GuestScope> =
-        here.filter(serves).map(|one| GuestScope::Only(one.vmid)).collect();
+    let mut servers = super::backup_needs::servers_on(facts, host, policy);
+    servers.retain(|server| super::timed::should_run(facts, *server));
+    let guests = Vec::from_iter(servers.iter().map(|server| GuestScope::Only(server.vmid)));
     if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 

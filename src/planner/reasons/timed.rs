@@ -10,9 +10,10 @@ use spot_messages::reason;
 use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
+use super::identity::original_of;
 use super::in_use::keeps_running;
 use super::lease::for_guest;
-use crate::ledger::LeaseOrigin;
+use crate::ledger::{LeaseOrigin, NOTICE_BEFORE_SLEEP};
 
 /// A guest that is first seen this soon after a policy came into force ran before it.
 const RAN_BEFORE: Duration = Duration::from_mins(2);
@@ -27,7 +28,7 @@ pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let is_due = guest.record.should_run()
         || (has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none());
-    is_due && down(facts, guest).is_none()
+    is_due && down(facts, guest).is_none() && original_of(facts, guest).is_none()
 }
 
 /// Whether a window of its own is open, and the guest has neither started nor stopped in it.
@@ -70,16 +71,19 @@ fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let rule =
         guest.rule.filter(|rule| guest.has_schedule() && rule.window_at(facts.now).0.is_none())?;
     let taken = facts.ledger.policy_in_force_since().map(|taken| taken + RAN_BEFORE);
-    let theirs = |at: &Timestamp| guest.record.started_manually || Some(*at) < taken;
-    let started = guest.record.runs().map(|last| last.at).filter(theirs);
-    let goes_on = started.is_some_and(|started| {
+    let started = guest.record.run_began().filter(|(at, manually)| *manually || Some(*at) < taken);
+    let goes_on = started.is_some_and(|(started, _)| {
         let (open, next) = rule.window_at(started);
         open.or(next).and_then(|window| window.closes).is_none_or(|closes| facts.now < closes)
     });
+    // A restart outside its windows gives it only the half hour of notice.
+    let restart = guest.record.continued_run().and(guest.record.last_event_at());
+    let has_notice = restart
+        .is_some_and(|at| facts.now < at + NOTICE_BEFORE_SLEEP && rule.window_at(at).0.is_none());
     // It has just started, and it is not known yet by whom.
     let runs = guest.status.may_run() && facts.seen.is_member(&guest.host);
     let unknown = runs && guest.record.runs().is_none();
-    (!goes_on && !unknown && !asked(facts, guest) && !keeps_running(facts, guest))
+    (!goes_on && !has_notice && !unknown && !asked(facts, guest) && !keeps_running(facts, guest))
         .then(|| reason!("timed/closed"))
 }
 

@@ -3,8 +3,6 @@
 //! PVE reports only the next run. Later ones are calculated from the job's schedule, and only if
 //! that calculation also yields the run that PVE reported.
 
-use std::time::Duration;
-
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::calendar_event::CalendarEvent;
@@ -12,7 +10,6 @@ use spot_model::{BackupRun, BackupStage};
 
 /// Enough for a nightly job in the longest agenda.
 const RUNS_AT_MOST: usize = 400;
-const A_SECOND: Duration = Duration::from_secs(1);
 
 /// The runs after this one that begin between `from` and `end`. PVE does not report the time
 /// zone of a schedule, so that of the policy and UTC are tried.
@@ -24,9 +21,8 @@ pub(super) fn later_runs(
 ) -> Vec<BackupRun> {
     let event = run.schedule.as_deref().and_then(CalendarEvent::parse);
     let (BackupStage::Due(next), Some(event)) = (run.stage, event) else { return Vec::new() };
-    let mut zones = zone.cloned().into_iter().chain([TimeZone::UTC]);
-    let before = next.checked_sub(A_SECOND).unwrap_or(next);
-    let Some(zone) = zones.find(|zone| event.next_after(before, zone) == Some(next)) else {
+    let zones = zone.cloned().into_iter().chain([TimeZone::UTC]);
+    let Some(zone) = event.zone_of_run(next, zones) else {
         return Vec::new();
     };
     let runs = event.runs_after(next.max(from), &zone);
@@ -40,6 +36,8 @@ pub(super) fn later_runs(
 
 #[cfg(test)]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[test]

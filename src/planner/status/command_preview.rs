@@ -35,6 +35,9 @@ pub struct GuestPreview {
     pub outcome: OutcomeCode,
     /// Where it runs afterwards.
     pub to: Option<HostName>,
+    /// Why it is stopped although its rule would let it migrate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
     #[serde(default)]
     pub in_use: bool,
     /// Devices and folders of its host that it loses if the host it moves to lacks them.
@@ -56,15 +59,17 @@ codes! {
 
 impl GuestPreview {
     fn of(guest: Vmid, name: Option<String>, outcome: GuestOutcome, in_use: bool) -> GuestPreview {
-        let (outcome, to) = match outcome {
-            GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to)),
-            GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to)),
-            GuestOutcome::Hibernates => (OutcomeCode::Hibernates, None),
-            GuestOutcome::ShutsDown => (OutcomeCode::ShutsDown, None),
-            GuestOutcome::Stays => (OutcomeCode::Stays, None),
-            GuestOutcome::Unknown => (OutcomeCode::Unknown, None),
+        let (outcome, to, not_moved) = match outcome {
+            GuestOutcome::Moves(to) => (OutcomeCode::Moves, Some(to), None),
+            GuestOutcome::Restarts(to) => (OutcomeCode::Restarts, Some(to), None),
+            GuestOutcome::Hibernates(why) => (OutcomeCode::Hibernates, None, Some(why)),
+            GuestOutcome::ShutsDown(why) => (OutcomeCode::ShutsDown, None, Some(why)),
+            GuestOutcome::Stays => (OutcomeCode::Stays, None, None),
+            GuestOutcome::Unknown => (OutcomeCode::Unknown, None, None),
         };
-        GuestPreview { guest, name, outcome, to, in_use, optional_mounts: Vec::new() }
+        let unexpected = not_moved.filter(|why| !why.follows_from_policy());
+        let why = unexpected.map(|why| cause!("not_moved", guest, why));
+        GuestPreview { guest, name, outcome, to, why, in_use, optional_mounts: Vec::new() }
     }
 
     fn with_optional_mounts(self, seen: &Observation) -> GuestPreview {
@@ -168,8 +173,9 @@ impl CommandPreview {
             }
         };
         let what: Vec<String> = alike.iter().map(told).collect();
-        let losses = self.guests.iter().filter_map(GuestPreview::possible_loss);
-        let what = Vec::from_iter([what.join(", ")].into_iter().chain(losses)).join("; ");
+        let notes =
+            self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss()));
+        let what = Vec::from_iter([what.join(", ")].into_iter().chain(notes)).join("; ");
         (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what))
     }
 }
@@ -177,6 +183,7 @@ impl CommandPreview {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::ledger::NotMoved;
 
     #[test]
     fn the_optional_mounts_of_a_container_that_moves_are_named() {
@@ -201,8 +208,8 @@ mod tests {
         };
         let guests = vec![
             guest("office", GuestOutcome::Moves("host1".into()), true),
-            guest("jellyfin", GuestOutcome::ShutsDown, true),
-            guest("wiki", GuestOutcome::ShutsDown, false),
+            guest("jellyfin", GuestOutcome::ShutsDown(NotMoved::Pinned), true),
+            guest("wiki", GuestOutcome::ShutsDown(NotMoved::Obstacle("has a disk".into())), false),
         ];
         let preview = CommandPreview {
             host: "host2".into(),
@@ -213,7 +220,8 @@ mod tests {
         };
         assert_eq!(
             preview.of_guests().unwrap(),
-            "guests on host2: spot moves office to host1, shuts down jellyfin (in use) and wiki"
+            "guests on host2: spot moves office to host1, shuts down jellyfin (in use) and wiki; \
+             guest 100 is not migrated, because it has a disk"
         );
     }
 }

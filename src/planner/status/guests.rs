@@ -5,7 +5,8 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{codes, list, phrase};
+use spot_messages::{cause, codes, list, phrase};
+use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
 
@@ -105,12 +106,36 @@ impl From<&GuestRule> for GuestRuleView {
 pub struct StoppedBySpotView {
     pub how: StopCause,
     pub since: Timestamp,
+    /// A sentence that says why it was not migrated, or that its migration is under way.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub why: Option<String>,
 }
 
 impl StoppedBySpotView {
     pub fn of(record: &GuestRecord) -> Option<StoppedBySpotView> {
         let (last, how) = record.stopped()?;
-        Some(StoppedBySpotView { how, since: last.at })
+        let why = record.not_moved.as_ref().map(|why| cause!("stopped/not_moved", why));
+        Some(StoppedBySpotView { how, since: last.at, why })
+    }
+
+    /// A guest that a request in flight has stopped. The ledger notes that only when the request
+    /// has ended, and a migration may hang for hours.
+    fn by_request(ledger: &Ledger, vmid: Vmid) -> Option<StoppedBySpotView> {
+        let (_, _, sent) =
+            ledger.in_flight().find(|(.., sent)| sent.request.guest() == Some(vmid))?;
+        let (how, why) = match &sent.request {
+            Request::Migrate { to, how: Migration::Restart, .. } => {
+                (StopCause::ShutDown, Some(cause!("stopped/migrating", to)))
+            }
+            Request::ShutDownGuest { .. } => (StopCause::ShutDown, None),
+            Request::Hibernate { .. } => (StopCause::Hibernated, None),
+            Request::Migrate { .. }
+            | Request::StartGuest { .. }
+            | Request::ResumeGuest { .. }
+            | Request::Wake { .. }
+            | Request::PowerOff { .. } => return None,
+        };
+        Some(StoppedBySpotView { how, since: sent.requested_at, why })
     }
 }
 
@@ -145,7 +170,7 @@ impl From<&Forecast> for ForecastView {
         ForecastView {
             guest: forecast.guest,
             host: forecast.host.clone(),
-            why: forecast.why.clone(),
+            why: forecast.why.to_string(),
             then: forecast.then.clone(),
             sentence: forecast.sentence(),
         }
@@ -168,6 +193,11 @@ pub(super) fn guests(
         let record = ledger.guests.get(vmid);
         let put_away = record.and_then(StoppedBySpotView::of);
         let uses = !guest.template && guest.status.may_run();
+        let put_away = if uses {
+            put_away
+        } else {
+            put_away.or_else(|| StoppedBySpotView::by_request(ledger, *vmid))
+        };
         let last = record.and_then(|record| record.last.as_ref());
         let left_off =
             last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
@@ -260,5 +290,80 @@ impl GuestView {
             needed_by: Vec::new(),
             name: traits.name.map(str::to_owned),
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use spot_model::request::{Move, RequestResult};
+    use spot_model::undertaking::UndertakingEvent;
+    use spot_model::{Answer, Moment, ObservedHost, Question, StampedAnswer};
+
+    use super::*;
+    use crate::detect::notice;
+    use crate::ledger::Entry;
+
+    const GUEST: Vmid = Vmid(201);
+
+    fn seen_at(minute: u64, status: RunState) -> Observation {
+        let start: Timestamp = "2026-11-23T20:00:00Z".parse().unwrap();
+        let monotonic = Duration::from_mins(minute);
+        let mut seen = Observation::blank(Moment { civil: start + monotonic, monotonic });
+        seen.quorate = Some(true);
+        for host in ["host1", "host2"] {
+            let uptime_seconds = Some(86_400 + monotonic.as_secs());
+            let observed = ObservedHost { uptime_seconds, ..ObservedHost::plain(host, Some(true)) };
+            seen.hosts.insert(host.into(), observed);
+        }
+        seen.guests.insert(GUEST, ObservedGuest::plain(GuestKind::Ct, "host2".into(), status));
+        seen
+    }
+
+    /// Takes `seen` into the ledger, and returns how the guest is shown then.
+    fn poll(ledger: &mut Ledger, seen: &Observation) -> GuestView {
+        *ledger = notice(None, ledger, seen).1.into_owned();
+        guests(None, seen, (ledger, &Plan::default())).remove(0)
+    }
+
+    #[test]
+    fn a_container_whose_migration_hangs_and_vanishes_was_stopped_by_spot() {
+        let mut ledger = Ledger::default();
+        let seen = seen_at(0, RunState::Running);
+        poll(&mut ledger, &seen);
+        let (id, request_id, at, upid) = (1, 1, seen.at.civil, "UPID:host2".to_owned());
+        let request = Request::Migrate {
+            guest: GUEST,
+            kind: GuestKind::Ct,
+            from: "host2".into(),
+            to: "host1".into(),
+            how: Migration::Restart,
+            local_disks: false,
+            bandwidth: None,
+            timeout_seconds: None,
+        };
+        let intended =
+            UndertakingEvent::Intended { request_id, request, at, by_configured_votes: false };
+        let answer = RequestResult::Accepted { task: Some(upid.clone()) };
+        let host = Some("host2".into());
+        for entry in [
+            Entry::GuestRunning { guest: GUEST, why: String::new(), by_others: false, host },
+            Entry::Begun { id, purpose: Move::Drain("host2".into()), because: String::new() },
+            Entry::Progress { id, event: intended },
+            Entry::Progress { id, event: UndertakingEvent::Answered { request_id, answer } },
+        ] {
+            ledger.write(at, &entry, &[]).unwrap();
+        }
+        let hanging = poll(&mut ledger, &seen_at(5, RunState::Stopped)).put_away.unwrap();
+        assert!(hanging.why.unwrap().contains("for its migration to host1"));
+
+        let mut seen = seen_at(20, RunState::Stopped);
+        let no_such_task = StampedAnswer { asked: seen.at, answer: Ok(Answer::Task(None)) };
+        seen.answers.insert(Question::Task(upid), no_such_task);
+        poll(&mut ledger, &seen);
+        let afterwards = poll(&mut ledger, &seen_at(25, RunState::Stopped));
+        assert!(!ledger.has_request_for(GUEST));
+        assert_eq!(afterwards.put_away.map(|stopped| stopped.how), Some(StopCause::ShutDown));
     }
 }

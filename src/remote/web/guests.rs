@@ -146,6 +146,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"
                 @if host.is_some_and(|host| host.frozen) { " after you unfreeze its host" }
+                @if let Some(why) = &stop.why { ". " (plain(why)) }
             }
         } @else if let Some(since) = guest.left_off {
             dt { "Stopped" } dd { "manually at " (ctx.when(since)) }

@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use spot_messages::{about, reason};
 use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
+use spot_planner::reasons::identity::guest_named;
 use spot_planner::reasons::wake_blocks::pause_against_use;
 use spot_planner::reasons::{Blocked, blocked};
 
@@ -20,7 +21,7 @@ impl CommandContext<'_> {
     pub(crate) fn numbered(&self, holder: &str, door: &Door) -> Door {
         let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
         let held = || self.ledger.door_lease(holder)?.1.guest;
-        let guest = self.number(&GuestRef::Name(name.clone())).ok().or_else(held);
+        let guest = guest_named(self.seen, self.ledger, name).or_else(held);
         let behind = guest.map_or_else(|| door.behind.clone(), DoorTarget::Guest);
         Door { behind, ..door.clone() }
     }

@@ -58,9 +58,8 @@ impl Proof {
                 Proof::HostReady
             }
             StopFailing | SlowStop | StaysOn => Proof::HostOff,
-            BackupFailed | BackupLost | DoorUnused | SleepUndone | StaysOnDaily | WatchdogReset => {
-                Proof::QuietWeek
-            }
+            BackupFailed | BackupLost | DoorUnused | HostFenced | SleepUndone | StaysOnDaily
+            | WatchdogReset => Proof::QuietWeek,
             Unproven if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
             GuestWaits | NeededNotReady | GuestOff | GuestLeftPaused if !runs() => Proof::GuestRuns,
             DoorAddressTaken | DoorNotPermitted | DoorUnusable if is_closed() => Proof::DoorListens,

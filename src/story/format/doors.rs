@@ -21,7 +21,11 @@ impl StoryDraft {
         let behind = match fields.get(reader, "guest") {
             Some(at) => {
                 let word = reader.word(&at, help)?;
-                DoorTarget::Guest(self.guest(reader, &at, word)?)
+                if word.starts_with(char::is_alphabetic) {
+                    DoorTarget::GuestNamed(word.to_owned())
+                } else {
+                    DoorTarget::Guest(self.guest(reader, &at, word)?)
+                }
             }
             None => {
                 let at = fields.need(reader, "host", help)?;

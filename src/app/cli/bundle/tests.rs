@@ -144,6 +144,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             host: "secret-host".into(),
             how: StopCause::Hibernated,
             beside: std::collections::BTreeSet::new(),
+            not_moved: None,
         },
         Entry::BackupJobs {
             jobs: vec![BackupJob {

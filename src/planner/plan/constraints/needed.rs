@@ -79,7 +79,7 @@ pub fn active_users<'a>(ctx: &PlanContext<'a>, needed: Vmid) -> impl Iterator<It
 }
 
 /// PVE's report lags behind a start, and a container is stopped while it moves.
-fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let last_event = guest.record.last.as_ref().map(|last| last.at);
     let may_run = guest.status.may_run()
         || guest.record.runs().is_some()

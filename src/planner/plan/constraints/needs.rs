@@ -11,6 +11,8 @@ use super::rules::waits;
 use crate::ledger::{GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
+use crate::reasons::dependencies::UnknownNeed;
+use crate::reasons::identity::original_of;
 use crate::reasons::storage::served_by_guest;
 use crate::reasons::wake_blocks::pause_against_use;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked, for_guest, outage, timed};
@@ -47,7 +49,8 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
     if ctx.seen.answers.get(&configuration).is_none_or(|read| read.answer.is_ok()) {
         return Ok(());
     }
-    let mut servers = ctx.guests().filter(|it| it.vmid != user.vmid && serves_disks(ctx, *it));
+    let servers = ctx.dependencies.servers().filter_map(|(_, vmid)| ctx.guest(vmid));
+    let mut servers = servers.filter(|it| it.vmid != user.vmid && serves_disks(ctx, *it));
     let Some(server) = servers.find(|server| is_ready(ctx, *server, user).is_err()) else {
         return Ok(());
     };
@@ -55,15 +58,20 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
     waits(user.vmid, &user.host, cause!("needs/unread", needed = server.vmid)).temporary()
 }
 
-/// A circle, or a needed guest that does not exist.
+/// A circle, or a needed guest that does not exist or cannot be told from another.
 pub fn fault_of_needs(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<Blocked> {
     let (guest, host) = (user.vmid, &user.host);
     if ctx.dependencies.is_in_circle(guest) {
         let guests = list(ctx.dependencies.circle_of(guest));
         return Some(blocked!("needs_circle", guests).guest(guest).host(host));
     }
-    let needed = ctx.dependencies.unknown_needs().get(&guest)?;
-    Some(blocked!("needs_unknown", guest, needed).host(host))
+    let UnknownNeed { needed, candidates } = ctx.dependencies.unknown_needs().get(&guest)?;
+    let fault = if candidates.is_empty() {
+        blocked!("needs_unknown", guest, needed)
+    } else {
+        blocked!("needs_unknown/ambiguous", guest, needed, guests = list(candidates))
+    };
+    Some(fault.host(host))
 }
 
 /// Whether a guest is known to run, and not only for its backup.
@@ -108,6 +116,9 @@ pub fn left_stopped(
     }
     if was_stopped_manually(ctx, needed, user) {
         return Some(LeftStopped { why: cause!("needs/stopped", needed = vmid), remedy: start_it });
+    }
+    if original_of(ctx, needed).is_some() {
+        return Some(LeftStopped { why: cause!("needs/copy", needed = vmid), remedy: start_it });
     }
     let state = unavailable_host(ctx, needed, user)?;
     let why = cause!("needs/host", needed = vmid, host, state);

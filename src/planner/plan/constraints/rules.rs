@@ -18,16 +18,7 @@ pub fn fallback_hosts<'a>(
 ) -> impl Iterator<Item = (&'a HostName, u32)> + use<'a> {
     let policy = ctx.policy;
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
-    let any = guest.rule.is_none_or(|rule| match rule.otherwise {
-        Otherwise::Migrate => true,
-        Otherwise::Hibernate { or: OrElse::Migrate } => {
-            !pve_hibernates(guest, guest.facts(ctx.seen))
-                || could_not_stop(ctx, guest, AttemptKind::Hibernate).is_some()
-        }
-        Otherwise::Hibernate { or: OrElse::ShutDown | OrElse::KeepAwake }
-        | Otherwise::ShutDown
-        | Otherwise::KeepAwake => false,
-    });
+    let any = may_go_anywhere(ctx, guest);
     let tiers = [Tier::Low, Tier::Medium, Tier::High].into_iter().filter(move |_| any);
     let others = tiers.flat_map(move |tier| {
         let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
@@ -36,6 +27,20 @@ pub fn fallback_hosts<'a>(
     let last = u32::try_from(preferred.len()).unwrap_or(u32::MAX);
     let all = preferred.iter().zip(0..).chain(others.map(move |name| (name, last)));
     all.filter(move |(host, _)| **host != guest.host)
+}
+
+/// Whether a guest may also go to hosts that its rule does not prefer.
+pub fn may_go_anywhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.rule.is_none_or(|rule| match rule.otherwise {
+        Otherwise::Migrate => true,
+        Otherwise::Hibernate { or: OrElse::Migrate } => {
+            !pve_hibernates(guest, guest.facts(ctx.seen))
+                || could_not_stop(ctx, guest, AttemptKind::Hibernate).is_some()
+        }
+        Otherwise::Hibernate { or: OrElse::ShutDown | OrElse::KeepAwake }
+        | Otherwise::ShutDown
+        | Otherwise::KeepAwake => false,
+    })
 }
 
 /// PVE hibernates no container, no guest of the HA manager, and no device's state. Without `facts`,

@@ -39,9 +39,12 @@ pub fn has_bridges(
     let bridges = &ctx.ledger.host(target).equipment.bridges;
     if bridges.is_empty() {
         // A live migration that lacks a bridge fails without harm, so it waits for a report only
-        // after a failure.
+        // after a failure, or if the preview of a command would promise the move.
         let has_failed = guest.record.failures.contains_key(&AttemptKind::Guest);
-        let matters = (how != Migration::Live || has_failed) && !facts.bridges.is_empty();
+        let source = ctx.ledger.host(&guest.host);
+        let is_commanded = source.drained().is_some() || source.down_since().is_some();
+        let matters =
+            (how != Migration::Live || has_failed || is_commanded) && !facts.bridges.is_empty();
         return if matters { await_first_report(ctx, target) } else { Ok(()) };
     }
     let Some(bridge) = facts.bridges.difference(bridges).next() else { return Ok(()) };

@@ -4,12 +4,15 @@
 //! is not begun, unless a person asked for it, and the guests that cannot leave are reported.
 //! Nothing is forced: a guest that does not stop keeps its host on.
 
+use std::collections::BTreeMap;
+
 use spot_messages::cause;
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::pacing::migration;
 use super::stopping::{StopTurn, hibernation, shutdown};
+use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::waits_for_dependents;
@@ -29,13 +32,16 @@ pub struct DrainStep {
     pub requests: Option<Vec<Request>>,
     /// Why guests do not leave.
     pub objections: Vec<Blocker>,
+    /// Why guests are stopped instead of being migrated.
+    pub not_moved: BTreeMap<Vmid, NotMoved>,
 }
 
 impl DrainStep {
     /// Turns this step into the planned move of one drain undertaking.
     pub fn planned(self, host: &HostName, because: &str) -> StageOutput {
         let moving = |requests| StageOutput::moving(Move::Drain(host.clone()), because, requests);
-        StageOutput::objections(&self.objections).and(self.requests.map(moving).unwrap_or_default())
+        StageOutput { not_moved: self.not_moved, ..StageOutput::objections(&self.objections) }
+            .and(self.requests.map(moving).unwrap_or_default())
     }
 }
 
@@ -65,6 +71,7 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
         return DrainStep {
             requests: Some(Vec::new()),
             objections: vec![Blocker::Temporary(starts)],
+            ..DrainStep::default()
         };
     }
     spare_guests_in_use(ctx, &mut departures);
@@ -95,7 +102,12 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     if requests.is_some() {
         *promised = booked;
     }
-    DrainStep { requests, objections }
+    // On a standalone host nobody expects a migration.
+    let explained = departures.iter().filter(|_| ctx.seen.standalone.is_none());
+    let not_moved = explained.filter_map(|(guest, departure)| {
+        Some((guest.vmid, departure.as_ref().ok()?.not_moved()?.clone()))
+    });
+    DrainStep { requests, objections, not_moved: not_moved.collect() }
 }
 
 /// Whether PVE starts the `onboot` guests of `host`, or may not have reported the last of them yet.
@@ -212,8 +224,8 @@ fn stop_requests(
         ctx.ledger.requested().filter(|request| request.stops_guest() && request.hosts() == [host]);
     let in_turn = departures.iter().filter(|(guest, _)| turn.includes(ctx, guest.vmid));
     let requests = in_turn.filter_map(|(guest, departure)| match departure {
-        Ok(Departure::Hibernate) => Some(hibernation(*guest)),
-        Ok(Departure::ShutDown) => Some(shutdown(ctx, *guest)),
+        Ok(Departure::Hibernate(_)) => Some(hibernation(*guest)),
+        Ok(Departure::ShutDown(_)) => Some(shutdown(ctx, *guest)),
         Ok(_) | Err(_) => None,
     });
     requests.take(STOPS_AT_ONCE.saturating_sub(stops_in_flight.count())).collect()

@@ -19,7 +19,7 @@ use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, Sto
 use crate::plan::constraints::affinity::along;
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
-use crate::plan::constraints::{needs, pci_cards};
+use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
@@ -245,7 +245,9 @@ pub fn start(
         let place = Move::Place(vmid, host.clone());
         // The guest's configuration must be read first: it has the start order and the devices that
         // the guest needs.
+        let are_macs_read = copies::are_macs_read(ctx, pending.guest);
         if !is_configuration_read(ctx, vmid, host)
+            || !are_macs_read
             || !pci_cards::known(ctx, vmid, host)
             || has_just_started(ctx, pending.guest)
         {
@@ -380,6 +382,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     if startall_runs(ctx, host) {
         return waits(vmid, host, cause!("startall", host)).temporary();
     }
+    copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
     let asleep = crate::plan::constraints::machines::storage_asleep(ctx, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {

@@ -88,6 +88,7 @@ fn highest_order(ctx: &PlanContext<'_>, guests: impl Iterator<Item = Vmid>) -> u
 
 fn needs_others(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     ctx.dependencies.needs_of(vmid).next().is_some()
+        || ctx.dependencies.unknown_needs().contains_key(&vmid)
 }
 
 fn has_failed_to_stop(guest: Guest<'_>) -> bool {

@@ -95,8 +95,8 @@ fn dispensable_guests<'a>(
     let mut fates = departures(ctx, &mut Reservations::in_flight(ctx), host);
     fates.retain(|(guest, _)| may_stop(*guest));
     let stops = fates.into_iter().filter_map(|(guest, fate)| match fate {
-        Ok(Departure::Hibernate) => Some((guest, true)),
-        Ok(Departure::ShutDown) => Some((guest, false)),
+        Ok(Departure::Hibernate(_)) => Some((guest, true)),
+        Ok(Departure::ShutDown(_)) => Some((guest, false)),
         Ok(_) | Err(_) => is_being_stopped(ctx, guest.vmid).then_some((guest, false)),
     });
     stops.collect()

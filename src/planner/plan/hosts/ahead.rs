@@ -23,7 +23,7 @@ use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
-use crate::reasons::{Facts, Guest, ReasonSource};
+use crate::reasons::{Facts, Guest, ReasonSource, backup_needs};
 
 /// For this long after a server has come up, the boot time that was just measured is not used.
 const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
@@ -232,9 +232,23 @@ fn beginning(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<
     Some(Entry::WakeEstimated { host, policy, opens, boot_seconds, guests, move_seconds })
 }
 
+/// What each sleeping host must do between its boot and its next window, and how long that takes.
+pub fn fillings(facts: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
+    let mut fillings = incoming_guests(facts);
+    for host in facts.policy.hosts().keys().filter(|host| facts.seen.is_absent(host)) {
+        let seconds = backup_needs::time_for_starts(facts, host).as_secs();
+        if seconds > 0 {
+            let filling = fillings.entry(host.clone()).or_default();
+            filling.guests = filling.guests.max(1);
+            filling.seconds = filling.seconds.max(seconds);
+        }
+    }
+    fillings
+}
+
 /// How many guests will move to each sleeping host whose window opens soon, and how long that
 /// takes.
-pub fn fillings(ctx: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
+fn incoming_guests(ctx: &Facts<'_>) -> BTreeMap<HostName, IncomingGuests> {
     let soon: BTreeSet<&HostName> = ctx
         .policy
         .hosts()

@@ -6,11 +6,11 @@ use std::time::Duration;
 
 use spot_messages::{about, cause, list};
 use spot_model::{HostName, RunState, Signal};
-use spot_policy::Otherwise;
 
 use super::wake::left_to_owner;
 use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
-use crate::plan::constraints::rules::locked;
+use crate::plan::constraints::copies;
+use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::{Blocked, Guest, GuestScope, Reason, blocked, cheapest, signal, timed};
@@ -19,6 +19,8 @@ use crate::reasons::{Blocked, Guest, GuestScope, Reason, blocked, cheapest, sign
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
 /// A host drained for longer may have been forgotten.
 const DRAIN_FORGOTTEN_AFTER: Duration = Duration::from_secs(24 * 3600);
+/// The fence of a sleeping host is reported for this long.
+const FENCE_REPORTED_FOR: Duration = Duration::from_hours(24);
 /// The guests of a host stop at most this long before it is off.
 const DRAINS_WITHIN: Duration = Duration::from_mins(20);
 
@@ -44,6 +46,8 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
         blocked!("no_url", host, address)
     }));
     blocked.extend(guests(ctx));
+    blocked.extend(ctx.guests().filter_map(|guest| fence(ctx, guest)));
+    blocked.extend(copies::report(ctx));
     blocked.extend(short_stays(ctx));
     blocked.extend(votes(ctx));
     StageOutput { blocked, ..StageOutput::default() }
@@ -160,7 +164,7 @@ fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let mut hosts = guest.preferred_hosts().iter().chain([&guest.host]);
     let brings =
         |host: &HostName| ctx.desired_state(host).is_some_and(|desired| desired.brings_guests());
-    !rule.knock && ((rule.otherwise == Otherwise::Migrate && !rule.pinned) || hosts.any(brings))
+    !rule.knock && ((may_go_anywhere(ctx, guest) && !rule.pinned) || hosts.any(brings))
 }
 
 fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
@@ -208,6 +212,13 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         }
     }
     blocked
+}
+
+/// A sleeping host that the HA manager has fenced for this guest.
+fn fence(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let (fenced, at) = guest.record.fenced_host.as_ref()?;
+    (ctx.now < *at + FENCE_REPORTED_FOR)
+        .then(|| blocked!("host_fenced", fenced, guest = guest.vmid, to = guest.host))
 }
 
 /// Guests that do not move to the host they prefer, because its window is too short for that.

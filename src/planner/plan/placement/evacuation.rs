@@ -29,9 +29,10 @@ use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
 use super::capacity::{
-    Candidate, Placement, Reservations, arriving, is_reported, place_all, room_in_doubt,
+    Candidate, Placement, Reservations, arriving, first_cause, fit, is_reported, place_all,
+    room_in_doubt,
 };
-use crate::ledger::{AttemptKind, Failure, StopCause};
+use crate::ledger::{AttemptKind, Failure, NotMoved, StopCause};
 use crate::plan::constraints::affinity::{beside, follows, kept_together};
 use crate::plan::constraints::harm::may_repeat;
 use crate::plan::constraints::load::Margin;
@@ -71,8 +72,8 @@ pub enum Departure {
     },
     /// It moves along with a partner, without a request of its own.
     WithPartner,
-    Hibernate,
-    ShutDown,
+    Hibernate(NotMoved),
+    ShutDown(NotMoved),
 }
 
 impl Departure {
@@ -83,18 +84,23 @@ impl Departure {
                 *how == Migration::Restart
             }
             Departure::WithPartner => guest.kind == GuestKind::Ct,
-            Departure::Hibernate | Departure::ShutDown => true,
+            Departure::Hibernate(_) | Departure::ShutDown(_) => true,
+        }
+    }
+
+    /// Why the guest is stopped instead of being migrated, if it is.
+    pub fn not_moved(&self) -> Option<&NotMoved> {
+        match self {
+            Departure::Migrate { .. } | Departure::Unassigned { .. } | Departure::WithPartner => {
+                None
+            }
+            Departure::Hibernate(why) | Departure::ShutDown(why) => Some(why),
         }
     }
 
     /// Whether the guest moves to another host, as opposed to being stopped.
     pub fn migrates(&self) -> bool {
-        match self {
-            Departure::Migrate { .. } | Departure::Unassigned { .. } | Departure::WithPartner => {
-                true
-            }
-            Departure::Hibernate | Departure::ShutDown => false,
-        }
+        self.not_moved().is_none()
     }
 }
 
@@ -113,36 +119,31 @@ pub fn reachable<'a>(
     Candidate::new(guest, open.map(|(host, rank)| (host.clone(), rank)).collect())
 }
 
-/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known. The
-/// words follow the name of the guest in a sentence: `has a PCI device`.
+/// Why a guest can migrate to none of `hosts`, whichever of them are on, as far as known.
 pub fn intrinsic_obstacle<'h>(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
     hosts: impl Iterator<Item = &'h HostName>,
-) -> Option<String> {
+) -> Option<NotMoved> {
     if guest.pinned() {
-        return Some(cause!("obstacle/pinned"));
+        return Some(NotMoved::Pinned);
     } else if guest.preemptible() {
-        return Some(cause!("obstacle/preemptible"));
+        return Some(NotMoved::BatchWork);
     } else if is_halted(guest) {
-        return Some(cause!("obstacle/in_state", state = guest.status));
+        return Some(NotMoved::Obstacle(cause!("obstacle/in_state", state = guest.status)));
     } else if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
-        return Some(obstacle.sentence);
+        return Some(NotMoved::Obstacle(obstacle.sentence));
     }
     let barred: Vec<Blocker> =
         hosts.map(|host| never_goes(ctx, guest, host)).collect::<Option<_>>()?;
     if let Some(Blocker::Intrinsic(obstacle)) =
         barred.iter().find(|blocker| matches!(blocker, Blocker::Intrinsic(_)))
     {
-        return Some(obstacle.sentence.clone());
+        return Some(NotMoved::Obstacle(obstacle.sentence.clone()));
     }
     let why =
         Vec::from_iter(barred.iter().take(MOST_REASONS_NAMED).map(Blocker::to_string)).join("; ");
-    Some(if why.is_empty() {
-        cause!("obstacle/no_other_host")
-    } else {
-        cause!("obstacle/nowhere", why)
-    })
+    Some(if why.is_empty() { NotMoved::NoOtherHost } else { NotMoved::NoHostTakesIt(why) })
 }
 
 /// Whether a guest is in a state in which PVE neither migrates it nor shuts it down.
@@ -153,7 +154,12 @@ fn is_halted(guest: Guest<'_>) -> bool {
 
 /// What becomes of a guest that no other host takes.
 pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
-    apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::NoHostTakesIt)
+    apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::OtherHostsOff)
+}
+
+/// Whether a guest can migrate, and its rule allows it another host.
+pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    !guest.pinned() && fallback_hosts(ctx, guest).next().is_some() && migratable(ctx, guest).is_ok()
 }
 
 /// Whether its rule lets it stop, as far as known.
@@ -374,13 +380,14 @@ fn assign_targets(
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
         let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
-        *departure = undecided.and_then(|it| apply_place(ctx, *guest, it, place, goal));
+        *departure = undecided.and_then(|it| apply_place(ctx, promised, *guest, it, place, goal));
     }
 }
 
 /// What the search for room makes of the `departure` of a guest that is unassigned.
 fn apply_place(
     ctx: &PlanContext<'_>,
+    promised: &Reservations,
     guest: Guest<'_>,
     departure: Departure,
     place: FoundPlace,
@@ -406,7 +413,11 @@ fn apply_place(
     match place {
         FoundPlace::Placed(Placement::At(to)) => Ok(Departure::Migrate { to, how, local_disks }),
         FoundPlace::Placed(Placement::Stays | Placement::Stopped) => {
-            without_target(ctx, guest, if_unplaced, None)
+            // The search names no cause for a guest that may stop, so it is asked for this alone.
+            let alone = Candidate { local_disks, ..Candidate::new(guest, hosts) };
+            let lack = fit(ctx, promised, &[alone]).err().map(first_cause);
+            let lack = lack.map_or_else(|| cause!("memory_needed"), |lack| lack.to_string());
+            without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
         }
         // It may fit once all others have arrived.
         FoundPlace::NoRoom(_) if goal == PlacementGoal::AllOrNone && arriving(ctx) => {
@@ -456,21 +467,24 @@ fn without_target(
 ) -> May<Departure> {
     match (if_unplaced, unplaced) {
         (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
-        (obstacle @ Blocker::Intrinsic(_), _) => apply_otherwise(
-            ctx,
-            guest,
-            held_by_obstacle(guest, &obstacle),
-            NotMoved::BoundToItsHost,
-        ),
+        (Blocker::Intrinsic(obstacle), _) => {
+            let not_moved = NotMoved::Obstacle(obstacle.sentence.clone());
+            let if_it_stays = held_by_obstacle(guest, &Blocker::Intrinsic(obstacle));
+            apply_otherwise(ctx, guest, if_it_stays, not_moved)
+        }
         (Blocker::Temporary(why), _) | (Blocker::Lasting(_), Some(Blocker::Temporary(why))) => {
             waits(guest.vmid, &guest.host, why.sentence).temporary()
         }
         (Blocker::Lasting(barred), unplaced) => {
             let all = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
             let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
-            let why = if all.is_empty() { cause!("no_other_host") } else { all.join("; ") };
+            let (why, not_moved) = if all.is_empty() {
+                (cause!("no_other_host"), NotMoved::OtherHostsOff)
+            } else {
+                (all.join("; "), NotMoved::NoHostTakesIt(all.join("; ")))
+            };
             let remedy = cause!("remedy/another_host", vmid = guest.vmid);
-            apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), NotMoved::NoHostTakesIt)
+            apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
         }
     }
 }
@@ -522,7 +536,8 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     may_leave_now(ctx, guest)?;
     if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
         let pinned = keeps_host_on(guest, cause!("pinned"), cause!("remedy/stop", vmid));
-        return apply_otherwise(ctx, guest, pinned, NotMoved::BoundToItsHost);
+        let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
+        return apply_otherwise(ctx, guest, pinned, not_moved);
     }
     // Its configuration need not be read: it would not leave in any case.
     let keeps_awake_by_rule = guest.rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake);
@@ -616,15 +631,6 @@ fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
     keeps_host_on(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
 }
 
-/// Why a guest does not migrate.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum NotMoved {
-    /// It is pinned, or has a device or a disk that cannot move.
-    BoundToItsHost,
-    /// It could migrate, but no host that stays on takes it.
-    NoHostTakesIt,
-}
-
 /// Applies `otherwise` to a guest that does not migrate. `if_it_stays` is reported if its rule does
 /// not let it stop.
 fn apply_otherwise(
@@ -644,26 +650,35 @@ fn apply_otherwise(
     }
     let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
-        return Ok(Departure::Hibernate);
+        return Ok(Departure::Hibernate(decisive_cause(ctx, guest, not_moved)));
     }
     // The HA manager would start its guest again.
     if rule.otherwise.shuts_down() && guest.ha.is_none() {
         return match could_not_stop(ctx, guest, AttemptKind::Stop) {
-            None => Ok(Departure::ShutDown),
+            None => Ok(Departure::ShutDown(decisive_cause(ctx, guest, not_moved))),
             Some(failure) => held_by_failed_stop(guest, AttemptKind::Stop, failure).lasting(),
         };
     }
-    let blocked = match (not_moved, failed_hibernation) {
-        (NotMoved::NoHostTakesIt, _) if rule.otherwise.shuts_down() => {
+    let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
+    let blocked = match (could_migrate, failed_hibernation) {
+        (true, _) if rule.otherwise.shuts_down() => {
             keeps_host_on(guest, cause!("ha"), cause!("remedy/ha", vmid))
         }
-        (NotMoved::NoHostTakesIt, _) if rule.otherwise == Otherwise::KeepAwake => {
-            held_by_its_rule(guest)
-        }
+        (true, _) if rule.otherwise == Otherwise::KeepAwake => held_by_its_rule(guest),
         (_, Some(failure)) => held_by_failed_stop(guest, AttemptKind::Hibernate, failure),
         (_, None) => if_it_stays,
     };
     blocked.lasting()
+}
+
+/// If its rule allows a guest no other host, it would be stopped without any obstacle too.
+fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> NotMoved {
+    let is_bound_by_rule = matches!(found, NotMoved::Pinned | NotMoved::BatchWork);
+    if is_bound_by_rule || fallback_hosts(ctx, guest).next().is_some() {
+        found
+    } else {
+        NotMoved::NoOtherHost
+    }
 }
 
 /// The same as [`pve_hibernates`], by a configuration that is up to date.

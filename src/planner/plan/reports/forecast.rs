@@ -11,6 +11,7 @@ use spot_messages::cause;
 use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, Vmid};
 use spot_policy::Policy;
 
+use crate::ledger::NotMoved;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, otherwise};
@@ -28,8 +29,7 @@ pub struct Forecast {
     pub guest: Vmid,
     pub kind: GuestKind,
     pub host: HostName,
-    /// A predicate: `has a PCI device (hostpci0)`.
-    pub why: String,
+    pub why: NotMoved,
     /// What happens to it, with the host's name.
     pub then: String,
     /// Whether it will not run while its host sleeps, even if other guests delay that.
@@ -59,7 +59,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
     let (then, stops) = match fate {
         _ if !sleeps => (cause!("then/stays", host), false),
-        Ok(Departure::Hibernate) => (cause!("then/hibernated"), true),
+        Ok(Departure::Hibernate(_)) => (cause!("then/hibernated"), true),
         Ok(_) => (cause!("then/shut_down"), true),
         Err(Blocker::AwaitingData | Blocker::Temporary(_)) => (cause!("then/unknown"), true),
         Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),

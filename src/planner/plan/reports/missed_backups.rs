@@ -11,12 +11,14 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::text;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
-use spot_policy::{BusyWhen, Serves};
+use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
+use crate::ledger::RESTART_WITHIN;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
+use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, Guest, blocked, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
@@ -62,9 +64,8 @@ pub fn missed_with_voters(
             );
         }
         missed.extend(server_outside_its_hours(ctx, job, at));
-        let voters = voters.voters_at(policy, at);
-        let others = policy.hosts().keys().filter(|host| !voters.contains(host));
-        for host in others.filter(|host| sleeps_through(ctx, host, job, at)) {
+        missed.extend(needed_guest_stopped(ctx, job, at));
+        for host in policy.hosts().keys().filter(|host| sleeps_through(ctx, voters, host, job)) {
             missed.extend(
                 server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
             );
@@ -93,10 +94,14 @@ pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-    let serves = |guest: Guest<'_>| guest.served_storages().contains(storage) && stays(ctx, guest);
     (is_on_for(ctx, host, job) && ctx.seen.is_machine(host))
         || settings.serves.contains(&served)
-        || ctx.guests_on(host).any(serves)
+        || servers_of(ctx, storage).any(|server| server.host == *host && stays(ctx, server))
+}
+
+fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = Guest<'a>> {
+    let servers = ctx.dependencies.servers().filter(move |(served, _)| *served == storage);
+    servers.filter_map(|(_, vmid)| ctx.guest(vmid))
 }
 
 /// A run that will miss `host`, because a person or a signal keeps it off.
@@ -157,9 +162,32 @@ fn server_drained(
 ) -> Option<Blocked> {
     let (record, storage) = (ctx.ledger.host(host), job.storage.as_ref()?);
     record.drained().filter(|_| record.member && ctx.now < at + BEGINS_WITHIN)?;
-    let mut stopped = ctx.guests_on(host).filter(|guest| guest.status == RunState::Stopped);
-    let guest = stopped.find(|it| it.served_storages().contains(storage))?.vmid;
+    let mut stopped = servers_of(ctx, storage).filter(|guest| guest.status == RunState::Stopped);
+    let guest = stopped.find(|server| server.host == *host)?.vmid;
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
+}
+
+/// A job that will fail, because a person has stopped a guest that it needs. Its hook script may
+/// start and stop that guest, so nothing is said of a job that has one.
+fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -> Option<Blocked> {
+    if job.has_script || at + BEGINS_WITHIN <= ctx.now {
+        return None;
+    }
+    let stopped = servers_for(ctx, job).into_iter().filter(|server| server.record.runs().is_none());
+    let needed = stopped.flat_map(|server| {
+        [server.vmid].into_iter().chain(ctx.dependencies.transitive_needs_of(server.vmid))
+    });
+    let mut needed = needed.filter_map(|vmid| ctx.guest(vmid));
+    let guest = needed.find(|guest| is_left_off_until(ctx, *guest, at))?.vmid;
+    Some(blocked!("backup_held_off/stopped", guest, job = job.id, time = format!("{at:.0}")))
+}
+
+/// Whether a person has stopped a guest, and nothing will have started it by `at`.
+fn is_left_off_until(ctx: &PlanContext<'_>, guest: Guest<'_>, at: Timestamp) -> bool {
+    let Some(stopped) = guest.record.shut_since(Timestamp::MIN) else { return false };
+    let may_be_a_restart = ctx.now < stopped + RESTART_WITHIN && ctx.now + RESTART_WITHIN < at;
+    let window = guest.rule.filter(|_| guest.has_schedule()).and_then(|rule| rule.window_at(at).0);
+    !may_be_a_restart && window.is_none_or(|window| window.opens < stopped)
 }
 
 /// A job that fails because the guest with its storage runs only in windows of its own.
@@ -169,11 +197,10 @@ fn server_outside_its_hours(
     at: Timestamp,
 ) -> Option<Blocked> {
     let storage = job.storage.as_ref()?;
-    let server =
-        ctx.guests().find(|it| it.has_schedule() && it.served_storages().contains(storage))?;
+    let server = servers_of(ctx, storage).find(|server| server.has_schedule())?;
     let (guest, host, time) = (server.vmid, &server.host, format!("{at:.0}"));
     let is_needed = active_users(ctx, guest).next().is_some() || serves_other_hosts(ctx, server);
-    let runs = is_needed || server.rule?.window_at(at).0.is_some() || is_on_for(ctx, host, job);
+    let runs = is_needed || server.rule?.window_at(at).0.is_some();
     (!runs).then(|| blocked!("backup_missed/hours", host, guest, job = job.id, time, storage))
 }
 
@@ -182,15 +209,32 @@ fn is_on_for(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
     job.storage.as_ref().is_some_and(|storage| ctx.policy.is_on_for_backups(host, storage))
 }
 
-/// Whether neither the policy nor a person has `host` on for the run of a job at this time.
-fn sleeps_through(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
-    let (policy, record) = (ctx.policy, ctx.ledger.host(host));
-    let may_sleep = policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
+/// Whether `host` will be on at this time by its tier, a window or its vote.
+pub fn is_on_at(policy: &Policy, voters: &VoteOutlook, host: &HostName, at: Timestamp) -> bool {
+    policy.host(host).is_none_or(|settings| settings.tier == Tier::Low)
+        || policy.opening(host, at, &[]).is_some()
+        || voters.voters_at(policy, at).contains(&host)
+}
+
+/// Whether neither the policy, nor its vote, nor a person has `host` on for the next run of a job.
+pub fn sleeps_through(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+) -> bool {
+    let record = ctx.ledger.host(host);
     let is_kept_on = record.member && (record.drained().is_some() || record.frozen().is_some());
-    may_sleep
-        && !is_kept_on
+    !is_kept_on
         && !is_on_for(ctx, host, job)
-        && policy.opening(host, at, &[]).is_none()
+        && job.next_run.is_none_or(|at| !is_on_at(ctx.policy, voters, host, at))
+}
+
+/// Whether PVE catches up on a run that `host` has missed. It does so after the next boot, which
+/// may never come on a host without a window.
+fn is_repeated_on(policy: &Policy, host: &HostName, job: &BackupJob) -> bool {
+    let mut rules = policy.rules().iter().filter(|rule| rule.hosts.contains(host));
+    job.repeats && rules.any(|rule| !rule.run.is_empty() || rule.for_backups.is_some())
 }
 
 /// A job that fails because `host`, or a guest that sleeps with it, serves its storage.
@@ -212,7 +256,7 @@ fn guests_asleep(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    if job.repeats || job.node.as_ref().is_some_and(|node| node != host) {
+    if is_repeated_on(ctx.policy, host, job) || job.node.as_ref().is_some_and(|node| node != host) {
         return None;
     }
     let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
@@ -276,6 +320,17 @@ policies:
             missed(it, std::slice::from_ref(job), &storages)
         });
         found.into_iter().map(|one| format!("{}: {}", one.code, one.sentence)).collect()
+    }
+
+    #[test]
+    fn a_missed_run_is_repeated_only_on_a_host_that_has_a_window() {
+        let job = r#"{ "id": "nightly", "schedule": "02:00", "enabled": true, "repeats": true }"#;
+        let job: BackupJob = serde_json::from_str(job).unwrap();
+        let (without_windows, _) = POLICY.split_once("policies:").unwrap();
+        for (text, is_repeated) in [(POLICY, true), (without_windows, false)] {
+            let policy = spot_policy::text::must_read(text);
+            assert_eq!(is_repeated_on(&policy, &"big".into(), &job), is_repeated);
+        }
     }
 
     #[test]

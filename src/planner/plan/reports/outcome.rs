@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use spot_model::request::{Migration, Request};
 use spot_model::{HostName, Vmid};
 
+use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::Reservations;
@@ -20,8 +21,8 @@ pub enum GuestOutcome {
     Moves(HostName),
     /// It stops, migrates and starts again.
     Restarts(HostName),
-    Hibernates,
-    ShutsDown,
+    Hibernates(NotMoved),
+    ShutsDown(NotMoved),
     /// It does not leave; the blocks of the plan have the cause.
     Stays,
     /// Its configuration is not known yet, or a request for it is in flight.
@@ -50,8 +51,8 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
             Ok(Departure::WithPartner) => {
                 kept_together(ctx, *guest).into_iter().find_map(|partner| moves(partner.vmid))
             }
-            Ok(Departure::Hibernate) => Some(GuestOutcome::Hibernates),
-            Ok(Departure::ShutDown) => Some(GuestOutcome::ShutsDown),
+            Ok(Departure::Hibernate(why)) => Some(GuestOutcome::Hibernates(why.clone())),
+            Ok(Departure::ShutDown(why)) => Some(GuestOutcome::ShutsDown(why.clone())),
             Ok(Departure::Unassigned { .. }) | Err(Blocker::AwaitingData) => None,
             Err(_) => Some(GuestOutcome::Stays),
         };

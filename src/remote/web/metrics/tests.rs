@@ -103,6 +103,7 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
             host: name(),
             how: StopCause::Hibernated,
             beside: std::collections::BTreeSet::new(),
+            not_moved: None,
         },
         Entry::Refused {
             request: spot_model::request::Request::PowerOff { host: name() },

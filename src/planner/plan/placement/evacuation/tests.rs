@@ -114,8 +114,8 @@ guests:
     let ctx = build_context(&policy, &seen, &ledger, now().civil, &PreviousTurn::default());
     match decide(&ctx) {
         Ok(Departure::Migrate { .. }) => Moves,
-        Ok(Departure::ShutDown) => ShutsDown,
-        Ok(Departure::Hibernate) => Hibernates,
+        Ok(Departure::ShutDown(_)) => ShutsDown,
+        Ok(Departure::Hibernate(_)) => Hibernates,
         Err(Blocker::Lasting(_)) => KeepsHostOn,
         Err(Blocker::AwaitingData) => Undecided,
         Ok(Departure::Unassigned { .. } | Departure::WithPartner) => {
@@ -234,4 +234,31 @@ fn a_container_moves_only_if_it_may_restart() {
 fn a_pinned_guest_is_not_moved() {
     assert_eq!(in_drain(&vm(), "pinned: true"), KeepsHostOn);
     assert_eq!(in_drain(&vm(), "pinned: true, otherwise: shutdown"), ShutsDown);
+}
+
+/// Why the drain shuts down a guest with these further keys in its rule.
+fn cause_of_shutdown(guest: &TestGuest, keys: &str) -> String {
+    let cause = std::cell::OnceCell::new();
+    outcome(guest, &format!("{keys}, otherwise: shutdown"), |ctx| {
+        let departure =
+            departures(ctx, &mut Reservations::default(), &"host2".into()).remove(0).1?;
+        cause.set(departure.not_moved().unwrap().to_string()).unwrap();
+        Ok(departure)
+    });
+    cause.into_inner().unwrap()
+}
+
+#[test]
+fn a_shutdown_carries_its_cause() {
+    let mut large = vm();
+    (large.observed.memory_bytes, large.observed.used_bytes) = (Some(24 << 30), None);
+    for (guest, keys, cause) in [
+        (large, "prefer: [host2, host1]", "host1 has too little free memory"),
+        (vm_with_device("hostpci0"), "prefer: [host2, host1]", "has a PCI device"),
+        (vm(), "prefer: [host2]", "has no other host by its rule"),
+        (vm(), "pinned: true", "is pinned"),
+    ] {
+        let found = cause_of_shutdown(&guest, keys);
+        assert!(found.contains(cause), "{keys}: {found}");
+    }
 }

@@ -1,0 +1,41 @@
+//! Guests that share a name: journals which of them the name means, so that it stays with that one.
+
+use std::collections::BTreeMap;
+
+use spot_model::Vmid;
+
+use super::ChangeDetector;
+use crate::ledger::Entry;
+use crate::reasons::identity::{Bearer, Claim, meant_among, name_of};
+
+impl ChangeDetector<'_> {
+    /// This must come before new names are noted, while a new guest can be told from an older one.
+    pub(super) fn note_namesakes(&mut self) {
+        let mut by_name: BTreeMap<&str, Vec<Bearer>> = BTreeMap::new();
+        for (vmid, observed) in self.seen.guests.iter().filter(|(_, guest)| !guest.template) {
+            let record = self.ledger.guest(*vmid);
+            if let Some(name) = name_of(observed, record) {
+                by_name.entry(name).or_default().push(Bearer::of(*vmid, observed, record));
+            }
+        }
+        let shared =
+            by_name.values().filter(|all| all.len() > 1 || all[0].claim == Claim::Secondary);
+        for (guest, means) in Vec::from_iter(shared.flat_map(|bearers| meanings(bearers))) {
+            if self.ledger.guest(guest).name_means != means {
+                self.note(Entry::GuestNameDecided { guest, means });
+            }
+        }
+    }
+}
+
+/// Each of the guests with one name, and the other guest that its name means.
+fn meanings(bearers: &[Bearer]) -> Vec<(Vmid, Option<Vmid>)> {
+    if let Some(meant) = meant_among(bearers) {
+        let guests = bearers.iter().map(|bearer| bearer.vmid);
+        return guests.map(|guest| (guest, (guest != meant).then_some(meant))).collect();
+    }
+    // Whichever of the older guests is meant, a new one is not.
+    let (new, older): (Vec<&Bearer>, Vec<&Bearer>) =
+        bearers.iter().partition(|bearer| bearer.claim == Claim::New);
+    new.iter().map(|bearer| (bearer.vmid, older.first().map(|older| older.vmid))).collect()
+}

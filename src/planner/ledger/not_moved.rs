@@ -1,0 +1,45 @@
+//! Why a guest does not migrate when its host sleeps.
+//!
+//! `plan/placement/evacuation.rs` decides it. Forecasts, previews, the history and the status only
+//! put it into words.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+use spot_messages::cause;
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(tag = "cause", content = "detail", rename_all = "snake_case")]
+pub enum NotMoved {
+    Pinned,
+    BatchWork,
+    /// Its rule lets it run on no other host.
+    NoOtherHost,
+    /// None of the other hosts that its rule allows stays on.
+    OtherHostsOff,
+    /// Something about the guest itself, in words that follow its name: `has a PCI device`.
+    Obstacle(String),
+    /// What the other hosts lack, such as memory.
+    NoHostTakesIt(String),
+}
+
+impl NotMoved {
+    /// Whether the owner can tell this from the policy alone.
+    pub fn follows_from_policy(&self) -> bool {
+        !matches!(self, NotMoved::Obstacle(_) | NotMoved::NoHostTakesIt(_))
+    }
+}
+
+/// The words that follow the name of the guest in a sentence: `is pinned`.
+impl fmt::Display for NotMoved {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&match self {
+            NotMoved::Pinned => cause!("obstacle/pinned"),
+            NotMoved::BatchWork => cause!("obstacle/preemptible"),
+            NotMoved::NoOtherHost => cause!("obstacle/no_other_host"),
+            NotMoved::OtherHostsOff => cause!("obstacle/others_off"),
+            NotMoved::Obstacle(obstacle) => obstacle.clone(),
+            NotMoved::NoHostTakesIt(why) => cause!("obstacle/nowhere", why),
+        })
+    }
+}

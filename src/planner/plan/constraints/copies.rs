@@ -1,0 +1,143 @@
+//! Keeps `spot` from starting a copy of a guest, or two guests with one MAC address.
+//!
+//! `reasons/identity.rs` says what a copy is. This file has the configurations read that show the
+//! MAC addresses. A guest that a person asks for with a command is started in any case.
+
+use std::time::Duration;
+
+use spot_model::request::Request;
+use spot_model::{Question, REPORTED_WITHIN, Vmid};
+
+use super::needed::may_be_running;
+use crate::ledger::LeaseOrigin;
+use crate::plan::context::{PlanContext, PlannedMove};
+use crate::reasons::identity::{Original, has_door, original_of, share_a_mac, with_same_mac};
+use crate::reasons::{Blocked, Guest, May, blocked, for_guest};
+
+/// Before one start, the configurations of at most this many other guests are read.
+const MOST_GUESTS_COMPARED: usize = 200;
+/// Guests with the same MAC address are read again this often, to see whether one was changed.
+const SHARED_MAC_READ_EVERY: Duration = Duration::from_mins(10);
+/// The configuration of a new guest is asked for again if it could not be read this long ago.
+const FAILED_READ_COUNTS_FOR: Duration = Duration::from_mins(1);
+
+/// Whether a guest is no copy, and no running guest has its MAC address.
+pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+    if is_commanded(ctx, guest.vmid) {
+        return Ok(());
+    }
+    if let Some(original) = original_of(ctx, guest) {
+        return stays_off(ctx, guest.vmid, original).lasting();
+    }
+    let mut twins = with_same_mac(ctx, guest.vmid).into_iter();
+    match twins.find(|twin| may_be_running(ctx, *twin)).map(|twin| twin.vmid) {
+        None => Ok(()),
+        // Nobody waits for batch work, so that is no cause for a warning.
+        Some(other) if guest.preemptible() => {
+            stays_off(ctx, guest.vmid, Original::SameMac(other)).lasting()
+        }
+        Some(other) => {
+            watch_macs(ctx, [guest.vmid, other]);
+            blocked!("guest_waits/mac", guest = guest.vmid, other).host(&guest.host).lasting()
+        }
+    }
+}
+
+fn is_commanded(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+    for_guest(ctx, vmid).any(|lease| {
+        matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
+    })
+}
+
+fn stays_off(ctx: &PlanContext<'_>, guest: Vmid, original: Original) -> Blocked {
+    match original {
+        Original::SameName(other) => blocked!("guest_copy", guest, other),
+        Original::SameMac(other) => {
+            watch_macs(ctx, [guest, other]);
+            blocked!("guest_copy/mac", guest, other)
+        }
+    }
+}
+
+fn watch_macs(ctx: &PlanContext<'_>, guests: [Vmid; 2]) {
+    for guest in guests.into_iter().filter_map(|vmid| ctx.guest(vmid)) {
+        if is_readable(ctx, guest) {
+            ctx.ask_every(Question::Guest(guest.vmid), SHARED_MAC_READ_EVERY);
+        }
+    }
+}
+
+fn is_readable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    ctx.seen.is_member(&guest.host) && guest.busy_lock().is_none()
+}
+
+/// Whether everything that [`may_start`] goes by has been read. What is missing is asked for.
+pub fn are_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    if is_commanded(ctx, guest.vmid) || !is_readable(ctx, guest) {
+        return true;
+    }
+    // A new guest may be a copy of any other. An older one need only be compared with those that
+    // have started since it stopped.
+    let stopped_at = guest.record.last_event_at();
+    let others = ctx.guests().filter(|other| {
+        other.kind == guest.kind && other.record.runs().map(|last| last.at) >= stopped_at
+    });
+    let mut are_read = stopped_at.is_some() || is_new_guest_read(ctx, guest.vmid);
+    for other in others.take(MOST_GUESTS_COMPARED).filter(|other| other.record.macs.is_empty()) {
+        if is_readable(ctx, other) && ctx.seen.age(&Question::Guest(other.vmid)).is_none() {
+            ctx.ask_facts(other.vmid);
+            are_read = false;
+        }
+    }
+    are_read
+}
+
+/// A restore writes the configuration last, and PVE's report shows the name later still.
+fn is_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+    let tasks = ctx.seen.tasks.iter().filter(|task| task.guest == Some(vmid));
+    let changed_at = tasks.filter_map(|task| task.ended_at).filter(|at| *at <= ctx.now).max();
+    if changed_at.is_some_and(|at| ctx.waits_until(at + REPORTED_WITHIN)) {
+        return false;
+    }
+    let is_read = ctx.seen.answers.get(&Question::Guest(vmid)).is_some_and(|read| {
+        let is_recent = ctx.seen.turn_began.since(read.asked) < FAILED_READ_COUNTS_FOR;
+        Some(read.asked.civil) >= changed_at && (read.answer.is_ok() || is_recent)
+    });
+    if !is_read {
+        ctx.ask_facts(vmid);
+    }
+    is_read
+}
+
+/// Of the guests with one MAC address that this plan would start together, only the first starts.
+pub fn start_one_for_each_mac(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
+    let mut starting: Vec<Vmid> = Vec::new();
+    for planned in moves {
+        planned.requests.retain(|request| {
+            let Request::StartGuest { guest, .. } = request else { return true };
+            let is_first = !starting.iter().any(|other| share_a_mac(ctx, *guest, *other));
+            starting.push(*guest);
+            is_first
+        });
+    }
+}
+
+/// The copies that stay off although `spot` starts guests like them.
+pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let stopped = ctx.guests().filter(|guest| guest.record.runs().is_none());
+    let copies = stopped.filter(|guest| looks_startable(ctx, *guest)).filter_map(|guest| {
+        let original = original_of(ctx, guest).filter(|_| !is_commanded(ctx, guest.vmid))?;
+        Some(stays_off(ctx, guest.vmid, original))
+    });
+    copies.collect()
+}
+
+/// Whether its rule or its name might lead the owner to expect that `spot` starts it.
+fn looks_startable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let meant = guest.record.name_means.unwrap_or(guest.vmid);
+    guest.rule.is_some_and(|rule| rule.knock || rule.preemptible || !rule.serves.is_empty())
+        || guest.has_schedule()
+        || guest.record.should_run()
+        || ctx.dependencies.users_of(meant).next().is_some()
+        || has_door(ctx, meant)
+}

@@ -1,0 +1,77 @@
+//! The guests that must run for a backup job: those that serve the storage it writes to, or a
+//! storage with a disk that it reads.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use spot_model::{BackupJob, HostName, Vmid};
+
+use super::facts::{Facts, Guest};
+
+/// The time that a guest is given from its start until it serves, unless its startup delay in PVE
+/// is longer.
+const GUEST_STARTS_IN: Duration = Duration::from_mins(5);
+
+/// The guests that serve a storage which `job` uses.
+pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
+    let servers = facts.dependencies.servers().filter_map(|(storage, vmid)| {
+        let server = facts.guest(vmid)?;
+        let is_used = job.storage.as_ref() == Some(storage) || reads(facts, job, server, storage);
+        is_used.then_some(server)
+    });
+    servers.collect()
+}
+
+/// Whether `job` backs up a guest with a disk on this storage of `server`. The configurations on a
+/// sleeping host cannot be read, so any guest that went to sleep beside the server may have one.
+fn reads(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
+    let mut covered = facts.guests().filter(|guest| {
+        guest.vmid != server.vmid
+            && job.node.as_ref().is_none_or(|node| *node == guest.host)
+            && job.whose.includes(guest.vmid, guest.pool.as_deref())
+    });
+    covered.any(|guest| match facts.seen.guest_facts(guest.vmid) {
+        Some(config) => config.needed.contains(storage),
+        None => guest.host == server.host && guest.record.should_run(),
+    })
+}
+
+/// The guests of `host` that the backups of its `policy` need.
+pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<Guest<'a>> {
+    let Some((_, backups)) = facts.policy.backups(host).find(|(name, _)| *name == policy) else {
+        return Vec::new();
+    };
+    let jobs = facts.ledger.backups.jobs.iter();
+    let jobs = jobs.filter(|job| job.enabled && job.storage.as_ref() == Some(&backups.storage));
+    let mut servers = Vec::from_iter(jobs.flat_map(|job| servers_for(facts, job)));
+    servers.retain(|server| server.preferred_hosts().contains(host));
+    servers.sort_by_key(|server| server.vmid);
+    servers.dedup_by_key(|server| server.vmid);
+    servers
+}
+
+/// How long before its next window `host` must be ready, so that the guests which its backups need
+/// serve when the jobs begin.
+pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
+    let Some(first) = facts.next_opening(host) else { return Duration::ZERO };
+    let times = facts.policy.backups(host).filter_map(|(policy, backups)| {
+        let mut windows = facts.next(host).iter();
+        let window = windows.find(|window| window.for_backups && window.policy == policy)?;
+        let later = window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
+        let starts = starts_take(facts, &servers_on(facts, host, policy));
+        Some(starts.saturating_sub(later + backups.before))
+    });
+    times.max().unwrap_or_default()
+}
+
+/// How long it takes to start these servers and the guests that they need, one after the other.
+fn starts_take(facts: &Facts<'_>, servers: &[Guest<'_>]) -> Duration {
+    let mut guests: BTreeSet<Vmid> = BTreeSet::new();
+    for server in servers.iter().filter(|server| server.record.should_run()) {
+        guests.insert(server.vmid);
+        guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
+    }
+    guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
+    let delays = guests.iter().map(|vmid| facts.seen.guest_facts(*vmid)?.startup_seconds);
+    delays.map(|delay| Duration::from_secs(delay.unwrap_or(0).into()).max(GUEST_STARTS_IN)).sum()
+}

@@ -1,0 +1,191 @@
+//! Which guest a name means, and which guests are copies of others.
+//!
+//! A restored backup has the name and the tags of its original, and usually its MAC addresses too.
+//! A name stays with its guest until that is deleted, or until a person has stopped it and another
+//! guest of that name runs. `detect/namesakes.rs` journals each such decision.
+
+use std::collections::BTreeSet;
+
+use spot_model::{Mac, Observation, ObservedGuest, RunState, Vmid};
+use spot_policy::{GuestRule, NeededGuest};
+
+use super::facts::{Facts, Guest};
+use crate::ledger::{GuestRecord, GuestState, Ledger};
+
+/// How a guest came by its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Claim {
+    /// It is known by this name, and no other guest was found to be meant by it.
+    Established,
+    /// The name was found to mean another guest.
+    Secondary,
+    /// It has not been seen with this name before.
+    New,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Service {
+    Running,
+    /// It was stopped by `spot` or with its host, and will be started again.
+    Interrupted,
+    /// A person has stopped it, or it was never seen to run.
+    Off,
+}
+
+/// One of the guests that a name may mean.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Bearer {
+    pub vmid: Vmid,
+    pub claim: Claim,
+    pub service: Service,
+}
+
+impl Bearer {
+    pub fn of(vmid: Vmid, observed: &ObservedGuest, record: &GuestRecord) -> Bearer {
+        let claim = if record.name_means.is_some() {
+            Claim::Secondary
+        } else if name_of(observed, record) == record.name.as_deref() {
+            Claim::Established
+        } else {
+            Claim::New
+        };
+        // PVE starts a stopped VM for its backup.
+        let is_seen_running = observed.status == RunState::Running && !observed.locked_by_backup();
+        let service = match record.last.as_ref().map(|last| &last.what) {
+            Some(GuestState::Runs) => Service::Running,
+            Some(GuestState::Stopped { .. }) => Service::Interrupted,
+            None if is_seen_running => Service::Running,
+            Some(GuestState::Off) | None => Service::Off,
+        };
+        Bearer { vmid, claim, service }
+    }
+}
+
+/// Which of the guests with one name is meant by it; `None` if that cannot be decided.
+pub fn meant_among(bearers: &[Bearer]) -> Option<Vmid> {
+    let established = bearers.iter().filter(|bearer| bearer.claim == Claim::Established);
+    let in_service = bearers.iter().filter(|bearer| bearer.service != Service::Off);
+    if in_service.clone().next().is_none() {
+        return the_only(established).or_else(|| the_only(bearers.iter()));
+    }
+    the_only(established.filter(|bearer| bearer.service != Service::Off))
+        .or_else(|| the_only(in_service))
+}
+
+fn the_only<'a>(mut bearers: impl Iterator<Item = &'a Bearer>) -> Option<Vmid> {
+    let first = bearers.next()?;
+    bearers.next().is_none().then_some(first.vmid)
+}
+
+/// The guest that `name` means; `None` if there is none, or if that cannot be decided.
+pub fn guest_named(seen: &Observation, ledger: &Ledger, name: &str) -> Option<Vmid> {
+    let bearers = seen.guests.iter().filter_map(|(vmid, observed)| {
+        let record = ledger.guest(*vmid);
+        let bears_it = !observed.template && name_of(observed, record) == Some(name);
+        bears_it.then(|| Bearer::of(*vmid, observed, record))
+    });
+    meant_among(&Vec::from_iter(bearers))
+}
+
+/// The name of a guest. PVE forgets it while the guest's host is off.
+pub fn name_of<'a>(observed: &'a ObservedGuest, record: &'a GuestRecord) -> Option<&'a str> {
+    observed.name.as_deref().or(record.name.as_deref())
+}
+
+/// The MAC addresses of a guest, as far as they are known.
+pub fn macs_of<'a>(seen: &'a Observation, ledger: &'a Ledger, vmid: Vmid) -> &'a BTreeSet<Mac> {
+    seen.guest_facts(vmid).map_or_else(|| &ledger.guest(vmid).macs, |config| &config.macs)
+}
+
+/// Whether two different guests are known to have a MAC address in common.
+pub fn share_a_mac(facts: &Facts<'_>, guest: Vmid, other: Vmid) -> bool {
+    let macs = macs_of(facts.seen, facts.ledger, guest);
+    guest != other && !macs.is_disjoint(macs_of(facts.seen, facts.ledger, other))
+}
+
+/// The other guests that are known to have a MAC address of this one.
+pub fn with_same_mac<'a>(facts: &Facts<'a>, vmid: Vmid) -> Vec<Guest<'a>> {
+    let macs = macs_of(facts.seen, facts.ledger, vmid);
+    if macs.is_empty() {
+        return Vec::new();
+    }
+    // Every address that was read is in the ledger by the time of the plan.
+    let others = facts.guests().filter(|other| other.vmid != vmid);
+    others.filter(|other| !macs.is_disjoint(&other.record.macs)).collect()
+}
+
+/// The guest of which another one is a copy, and what they have in common.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Original {
+    SameName(Vmid),
+    SameMac(Vmid),
+}
+
+/// The original of a guest that `spot` does not start by itself, because it is a copy.
+///
+/// Once a person has started a copy, it is a guest like any other. Only one that has both the name
+/// and a MAC address of its original stays a copy, so that it never keeps that from starting.
+pub fn original_of(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Original> {
+    let is_new = guest.record.last.is_none();
+    let original = match guest.record.name_means {
+        Some(other) if is_new => Original::SameName(other),
+        Some(other) if share_a_mac(facts, guest.vmid, other) => Original::SameMac(other),
+        None if is_new => {
+            let mut others = with_same_mac(facts, guest.vmid).into_iter();
+            let other = others.find(|other| other.record.name_means != Some(guest.vmid))?;
+            Original::SameMac(other.vmid)
+        }
+        Some(_) | None => return None,
+    };
+    (!is_singled_out(facts, guest)).then_some(original)
+}
+
+/// Whether a rule names its guests by their VMIDs.
+pub fn is_by_vmid(rule: &GuestRule) -> bool {
+    rule.matches.vmids.is_some()
+}
+
+/// Whether the owner means this very guest: a rule has its VMID, or a door leads to it.
+fn is_singled_out(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let by_vmid = NeededGuest::Number(guest.vmid);
+    guest.rule.is_some_and(is_by_vmid)
+        || facts.policy.guest_rules().iter().any(|rule| rule.needs.contains(&by_vmid))
+        || has_door(facts, guest.vmid)
+}
+
+pub fn has_door(facts: &Facts<'_>, vmid: Vmid) -> bool {
+    facts.seen.doors.values().any(|door| door.guest() == Some(vmid))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Claim::{Established, New, Secondary};
+    use super::Service::{Interrupted, Off, Running};
+    use super::*;
+
+    #[test]
+    fn a_name_stays_with_its_guest_until_a_person_replaces_that() {
+        for (guests, meant) in [
+            (vec![(Established, Running), (New, Off)], Some(0)),
+            (vec![(New, Off), (Established, Off)], Some(1)),
+            (vec![(Established, Running), (Secondary, Running)], Some(0)),
+            (vec![(Established, Interrupted), (Secondary, Running)], Some(0)),
+            (vec![(Established, Off), (Secondary, Running)], Some(1)),
+            (vec![(Established, Off), (Secondary, Running), (New, Running)], None),
+            // The original was deleted.
+            (vec![(Secondary, Off)], Some(0)),
+            (vec![(Secondary, Off), (Secondary, Off)], None),
+            // Both were there at the first look.
+            (vec![(New, Off), (New, Running)], Some(1)),
+            (vec![(New, Running), (New, Running)], None),
+            (vec![(Established, Off), (Established, Off)], None),
+        ] {
+            let bearers = guests.iter().zip(0..).map(|(&(claim, service), number)| Bearer {
+                vmid: Vmid(number),
+                claim,
+                service,
+            });
+            assert_eq!(meant_among(&Vec::from_iter(bearers)), meant.map(Vmid), "{guests:?}");
+        }
+    }
+}

@@ -1,0 +1,23 @@
+# The backup storage is served by a VM that needs two minutes to start. The backup succeeds every night.
+home: reference
+hosts: [{ name: host2, state: off }, { name: host3, state: on }]
+storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by_guest: 121 }, { name: local-lvm, kind: lvmthin }]
+guests:
+  - { vmid: 121, kind: vm, name: filer, host: host3, boot_seconds: 120, disks: [{ storage: local-lvm }] }
+  - { vmid: 122, kind: vm, name: cloud, host: host2, state: stopped, disks: [{ storage: local-lvm }] }
+backups: [{ id: night, schedule: "3:00", storage: pbs, vmid: "100,122", lasts: 30m }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [121] }, prefer: [host3], otherwise: shutdown, serves: pbs }]
+  policies: [{ name: backups, hosts: [host2, host3], for_backups: { storage: pbs } }]
+begins: Mon 20:00
+ends: Wed 06:00
+expect:
+  - { from: "Tue 02:00", until: "Tue 05:00", backed_up: [100, 122] }
+  - { from: "Wed 02:00", until: "Wed 05:00", backed_up: [100, 122] }
+  - { at: "Wed 05:30", off: [host2, host3] }
+  - { warned: [goes_off], of: [host3] }
