@@ -9,8 +9,8 @@ use super::SignalRequest;
 use crate::explanation;
 use crate::http::{Proxy, USER_AGENT, cause, client};
 
-/// The size limit of an answer.
-const LARGEST_BYTES: usize = 1 << 20;
+/// The size limit of an answer. Jellyfin's list of sessions includes their whole play queues.
+const LARGEST_BYTES: usize = 16 << 20;
 /// The operators of PromQL that are words.
 const OPERATORS: [&str; 7] = ["or", "and", "unless", "by", "without", "on", "ignoring"];
 
@@ -41,7 +41,7 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     while let Some(part) = answer.chunk().await.map_err(cause)? {
         body.extend_from_slice(&part);
         if body.len() > LARGEST_BYTES {
-            return Err("the answer is larger than 1 MiB".into());
+            return Err(format!("the answer is larger than {} MiB", LARGEST_BYTES >> 20));
         }
     }
     let status = answer.status();
