@@ -14,6 +14,7 @@ mod apis;
 mod backups;
 pub mod candidates;
 mod door_addresses;
+mod guest_use;
 mod here;
 mod hooks;
 mod http_doors;
@@ -194,6 +195,7 @@ async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostNam
     hooks::hooks(&visit, &mut checks).await;
     http_doors::http_doors(&visit, &mut checks);
     door_addresses::door_addresses(&visit, &mut checks).await?;
+    guest_use::guest_use(&visit, &mut checks).await?;
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);
     jobs::jobs(&visit, &mut checks).await;

@@ -10,6 +10,27 @@ pub const ROWS: &[Row] = &[
         "give that device another address, and reserve {address} in your DHCP server",
     ),
     (
+        "door_address_wrong",
+        "door {door} listens at {address}, but PVE gives its guest the address {configured}",
+        "correct or remove the `address` of door {door} in spot.yaml",
+    ),
+    (
+        "door_address_wrong/unanswered",
+        "door {door} listens at {address}, but its guest or machine did not answer there while on",
+        "correct the `address` of door {door} in spot.yaml, and reserve it in your DHCP server",
+    ),
+    (
+        "door_unusable/wrong_mac",
+        "door {door} wakes nothing, because its `mac` is {mac}, but PVE gives its guest {cards}",
+        "correct or remove the `mac` of door {door} in spot.yaml",
+    ),
+    ("door_unusable/cannot_start", "door {door} wakes nothing: {why}", ""),
+    (
+        "always_sends",
+        "guest {guest} sends data all the time, so spot cannot tell whether a film is playing",
+        "set `in_use.traffic` in its rule above its idle traffic, or name a signal in `in_use.when`",
+    ),
+    (
         "door_in_vain",
         "{client} keeps waking guest {number} at door {door}, and the guest is then not used",
         "if that is a monitor, add `ignore: [{client}]` to door {door} in spot.yaml",
@@ -37,7 +58,7 @@ pub const ROWS: &[Row] = &[
     (
         "door_unusable/interface",
         "door {door} wakes nothing, because spot has no interface in the subnet of {address}",
-        "give the machine of spot an address in that subnet; for VLAN 20 on `vmbr0.20`",
+        "give the machine of spot an address in that subnet; docs/doors.md shows how for a VLAN",
     ),
     (
         "door_not_permitted",

@@ -62,6 +62,7 @@ pub const ROWS: &[Row] = &[
     ("needed/mounted", "serves storage {storage}, which {by} has mounted ({kind})", ""),
     ("needs/copy", "it needs guest {needed}, which looks like a copy of another guest", ""),
     ("needs/host", "it needs guest {needed} on {host}, which {state}", ""),
+    ("start_keeps_failing", "its last {times} starts have failed", ""),
     ("needs/kept_down", "it needs guest {needed}, which is to be stopped: {because}", ""),
     ("needs/not_ready", "it needs guest {needed}, which is not ready yet: {missing}", ""),
     ("needs/not_running", "it needs guest {needed}, which does not run yet", ""),

@@ -165,6 +165,7 @@ pub const ROWS: &[Row] = &[
     ("guest/use_signs", "It counts as in use {signs}.", ""),
     ("guest/use_signs/cpu", "from {percent} % of its processors", ""),
     ("guest/use_signs/traffic", "from {rate} over its network cards and disks", ""),
+    ("guest/use_signs/sent", "while it sends {rate} or more", ""),
     ("guest/use_signs/signal", "while {condition} holds or its signal cannot be read", ""),
     ("guest/use_limit", "spot waits for the end of this use until {until} at the latest.", ""),
     ("guest/no_rule", "No rule of the policies matches it.", ""),

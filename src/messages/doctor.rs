@@ -533,6 +533,13 @@ pub const ROWS: &[Row] = &[
         "the guest or machine of door {door} is on, but nothing answers at {address}",
         "correct the `address` of door {door}, and make it fixed or reserve it in your DHCP server",
     ),
+("door_address/plain_bridge", "door {door} listens on {bridge}.{vlan}, but {bridge} is not VLAN-aware", "move that address to the bridge {bridge}v{vlan}, or make {bridge} VLAN-aware"),
+("door_mac_filter", "`here` and the doors of spot.yaml", ""),
+("door_mac_filter/unknown", "if PVE's firewall is on for guest {guest}, its MAC filter blocks doors with `ports`", "set Firewall > Options > MAC filter to No for guest {guest}, in which spot runs"),
+("guest_use", "the rules and configurations of guests with a door or with `in_use`", ""),
+("guest_use/uncounted", "guest {guest} has only passed-through cards, so PVE does not count its network traffic", "let a signal say when it is in use: `in_use.when` in its rule"),
+("guest_use/maybe_uncounted", "if the PCI device of guest {guest} is a network card, PVE does not count its traffic", "in that case, let a signal say when it is in use: `in_use.when` in its rule"),
+("guest_use/outside_hours", "a door starts guest {guest} outside its `run` hours too", ""),
     ("door", "door `{door}` of spot.yaml, and the cluster", ""),
     ("door/guest", "door {door} opens guest {guest}", ""),
     (

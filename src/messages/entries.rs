@@ -51,6 +51,7 @@ codes! {
         StoragesMissing "storages_missing"
         Stopped "stopped"
         Thawed "thawed"
+        SendingChanged "sending_changed"
         UseChanged "use_changed"
         VotesSeen "votes_seen"
         WakeEstimated "wake_estimated"
@@ -105,6 +106,7 @@ impl EntryKind {
         DeviceSeen,
         BackupJobs,
         UseChanged,
+        SendingChanged,
         PostponementEnded,
         HoldLifted,
     ];

@@ -24,10 +24,20 @@ pub const ROWS: &[Row] = &[
     ("door_called/port", "{client} called port {port} at the address of {door}", ""),
     (
         "door_reconnecting",
-        "{door} ignores {clients} for now: calls that follow a shutdown are only reconnects",
+        "{door} ignores {clients} for now, because calls right after a shutdown may be automatic",
         "",
     ),
-    ("door_reconnecting/none", "the clients that kept reconnecting to {door} are silent now", ""),
+    (
+        "door_reconnecting/none",
+        "{door} no longer ignores the clients that called right after a shutdown",
+        "",
+    ),
+    (
+        "door_unanswered",
+        "the guest or machine of {door} is on, but does not answer at {address}",
+        "",
+    ),
+    ("door_unanswered/over", "the guest or machine of {door} answers at its address again", ""),
     ("door_quiet", "{door} has not been used for {idle}; {host} no longer stays on for it", ""),
     ("door_quiet/open", "{door} has not been used for {idle}; its host may sleep", ""),
     ("door_quiet/battery", "{door} no longer keeps {host} on: the UPS is on battery", ""),
@@ -131,6 +141,13 @@ pub const ROWS: &[Row] = &[
     ("guest_moved_away", "guest {guest} was moved {from} → {to} manually or by the HA manager", ""),
     ("guest_survived", "guest {guest} runs on {host} after its migration; others may follow", ""),
     ("guest_started_late", "guest {guest} was started on {host}, which nothing needed", ""),
+    ("sending_changed", "the usual rules for the use of guest {guest} apply again", ""),
+    ("sending_changed/alone", "guest {guest} counts as in use only because it sends data", ""),
+    (
+        "sending_changed/constant",
+        "guest {guest} never stops sending data, so that no longer counts as use",
+        "",
+    ),
     ("use_changed", "{who} is in use", ""),
     ("use_changed/quiet", "{who} has been quiet since {since}", ""),
     (

@@ -85,6 +85,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     (
+        "config/ignores_subnet",
+        "door {door} ignores every client in the subnet {subnet}, not only {address}",
+        "write {address} alone for that one device, or the first address of the subnet for all",
+    ),
+    (
         "config/token_gone",
         "the service finds no file for the API token `{name}`, so that token does not work",
         "remove it from `page.tokens`, or write its file; for a new credential: systemctl restart spot",

@@ -159,6 +159,9 @@ pub struct ObservedGuest {
 pub struct Traffic {
     pub bytes: u64,
     pub bytes_per_second: Option<u64>,
+    /// The part that it has sent over the network.
+    pub sent_bytes: u64,
+    pub sent_per_second: Option<u64>,
 }
 
 /// A lock that prevents actions. A hibernated guest is locked until it is resumed, which does not

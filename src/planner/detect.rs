@@ -73,6 +73,7 @@ pub fn changes(
         ending::endings(facts),
         arrival::follows(facts, &noticed),
         activity::changed(facts),
+        crate::reasons::sending::changed(facts),
         in_use::begun(facts),
         booking::begun(facts),
         cheapest::chosen(facts),

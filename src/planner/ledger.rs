@@ -51,14 +51,14 @@ pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
 pub use conditions::{ConditionRecord, Conditions};
 pub use declined::DeclinedPowerOff;
-pub use door_clients::{DoorClients, WakesInVain};
+pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{
     NOTICE_BEFORE_SLEEP, QUICK_RESTART, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
-pub use entry::{BootCause, Entry, LeaveCause, Postponement, StopCause, Wants};
+pub use entry::{BootCause, Entry, LeaveCause, Postponement, Sending, StopCause, Wants};
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;

@@ -190,6 +190,7 @@ pub fn plan(
     plan.findings.extend(reports::watchdog::report(&ctx));
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
+    plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
     plan.vote_outlook = VoteOutlook::new(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();

@@ -378,16 +378,20 @@ fn memory(entry: &NodeResource) -> Option<Memory> {
 
 /// The rate between two broadcasts of a guest's host, which count the guest's uptime too.
 fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traffic> {
-    let bytes = guest.carried_bytes?;
-    let rate = || {
+    let (bytes, sent_bytes) = (guest.carried_bytes?, guest.sent_bytes);
+    let rates = || {
         let (last, uptime) = before.and_then(|last| Some((last.traffic?, last.uptime_seconds?)))?;
         match guest.uptime_seconds?.checked_sub(uptime)? {
             // The same broadcast again.
-            0 => last.bytes_per_second,
-            passed => Some(bytes.checked_sub(last.bytes)? / passed),
+            0 => last.bytes_per_second.zip(last.sent_per_second),
+            passed => Some((
+                bytes.checked_sub(last.bytes)? / passed,
+                sent_bytes.saturating_sub(last.sent_bytes) / passed,
+            )),
         }
     };
-    Some(Traffic { bytes, bytes_per_second: rate() })
+    let (bytes_per_second, sent_per_second) = rates().unzip();
+    Some(Traffic { bytes, bytes_per_second, sent_bytes, sent_per_second })
 }
 
 fn guest_seen(guest: GuestResource, host: HostName) -> ObservedGuest {

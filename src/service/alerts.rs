@@ -529,7 +529,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::HaNoSpareVote => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
         BlockCode::WatchdogReset => (AlertKind::Quorum, Severity::Warning, AT_ONCE),
         BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, CONFIRMED_AFTER),
-        BlockCode::DoorAddressTaken => (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER),
+        BlockCode::AlwaysSends | BlockCode::DoorAddressTaken | BlockCode::DoorAddressWrong => {
+            (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER)
+        }
         BlockCode::DoorNotPermitted | BlockCode::DoorUnusable => {
             (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
         }

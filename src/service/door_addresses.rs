@@ -1,10 +1,7 @@
 //! Doors at the address of their guest or machine: when `spot` stands in for it, and which of the
 //! requests that it then hears count.
-//!
-//! A mounted share reconnects for as long as its server is off. So a client that calls right after
-//! a shutdown wakes nothing until it has been silent for the door's `idle`.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::time::Duration;
 
@@ -14,21 +11,21 @@ use spot_model::door::{
     AddressRange, Caller, Duty, Ignored, OwnAddress, Sleeper, StandInOrder, StandInReport,
 };
 use spot_model::{Door, DoorTarget, HostName, Mode, Moment, Observation};
-use spot_planner::ledger::{Entry, Ledger};
+use spot_planner::ledger::{ClientsOfDoor, Entry, Ledger};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::door_address::{self, DoorAddressView, Sleep};
-use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::reasons::door_stop::DoorStop;
+use spot_planner::reasons::{Blocked, Facts, blocked};
 use spot_planner::status::door_is_open;
 use spot_policy::Policy;
 use tokio::sync::watch;
 
 use super::Service;
+use super::door_callers::{DoorCallers, Reception};
 use crate::journal::JournalError;
 
-/// A client that calls this soon after a shutdown is taken for one that only reconnects.
-const RECONNECTS_WITHIN: Duration = Duration::from_secs(60);
-/// Further clients that call in that time wake nothing either, but are not remembered.
-const RECONNECTING_AT_MOST: usize = 32;
+/// A guest that has run for this long while `spot` still answers for it has another address.
+const ANSWERS_WITHIN: Duration = Duration::from_mins(9);
 /// A machine answers for a while after its service has stopped; after this time it is reported.
 const ANSWERS_AT_MOST: Duration = Duration::from_mins(10);
 
@@ -50,46 +47,31 @@ pub(super) struct DoorAddresses {
 
 #[derive(Default)]
 struct AddressWatch {
-    /// The guest has run, and `spot` has not stood in for it since.
-    shutdown_unheard: bool,
+    callers: DoorCallers,
     /// Since when the guest itself answers, although it counts as off.
     answers_since: Option<Timestamp>,
-    /// When `spot` could first hear clients after the last shutdown.
-    hears_since: Option<Timestamp>,
-    /// The last call of each client that keeps reconnecting.
-    reconnecting: BTreeMap<IpAddr, Timestamp>,
+    /// The last turn in which `spot` answered for the guest while that was off.
+    stood_in: Option<Timestamp>,
 }
 
 impl AddressWatch {
-    /// After a restart the last call of each client is unknown, so it counts as made now.
-    fn resumed(holder: &str, ledger: &Ledger, now: Timestamp) -> AddressWatch {
-        let clients = ledger.door_clients.of(holder).into_iter().flat_map(|it| &it.reconnecting);
-        let reconnecting = clients.map(|client| (*client, now)).collect();
-        AddressWatch { reconnecting, ..AddressWatch::default() }
+    fn resumed(known: &ClientsOfDoor, stop: DoorStop, now: Timestamp) -> AddressWatch {
+        AddressWatch { callers: DoorCallers::resumed(known, stop, now), ..AddressWatch::default() }
     }
 
-    /// Notes a call, and returns whether its client only reconnects.
-    fn is_reconnect(&mut self, client: IpAddr, stopped: Option<Timestamp>, now: Timestamp) -> bool {
-        let is_early =
-            self.hears_since.max(stopped).is_some_and(|at| now <= at + RECONNECTS_WITHIN);
-        let is_known = self.reconnecting.contains_key(&client);
-        if is_known || (is_early && self.reconnecting.len() < RECONNECTING_AT_MOST) {
-            self.reconnecting.insert(client, now);
-        }
-        is_known || is_early
-    }
-
-    /// Follows one turn, in which the door is open or has this duty.
-    fn follow(&mut self, is_open: bool, duty: Duty, report: &StandInReport, now: Timestamp) {
-        let answers = duty == Duty::StandIn && *report == StandInReport::SleeperAnswers;
-        if duty == Duty::StandIn && (self.shutdown_unheard || self.answers_since.is_some()) {
-            (self.hears_since, self.shutdown_unheard) = (Some(now), false);
-        }
-        self.shutdown_unheard |= is_open;
-        self.answers_since = answers.then(|| self.answers_since.unwrap_or(now));
-        // A client that cannot be heard is not known to be silent.
-        if duty == Duty::Silent && !is_open {
-            self.reconnecting.values_mut().for_each(|called| *called = now);
+    /// Whether the guest has taken its address over after its start, once that is known.
+    fn takes_over(&mut self, duty: Duty, report: &StandInReport, now: Timestamp) -> Option<bool> {
+        match (duty, report) {
+            (_, StandInReport::SleeperAnswers) => Some(true),
+            (Duty::Finish, StandInReport::StandingIn) => {
+                self.stood_in.take_if(|at| *at + ANSWERS_WITHIN <= now).map(|_| false)
+            }
+            (Duty::Finish, StandInReport::Silent) => self.stood_in.take().map(|_| true),
+            _ => {
+                let stands_in = duty != Duty::Silent && *report == StandInReport::StandingIn;
+                self.stood_in = stands_in.then_some(now);
+                None
+            }
         }
     }
 
@@ -129,6 +111,16 @@ impl DoorAddresses {
         let mut ignored = door.ignored.clone();
         ignored.clients.extend(hosts.map(|address| AddressRange::from(*address)));
         ignored
+    }
+
+    /// Whether a client has been calling at a door since the last shutdown.
+    pub(super) fn is_reconnecting(&self, holder: &str, client: IpAddr) -> bool {
+        self.watches.get(holder).is_some_and(|watch| watch.callers.reconnecting().contains(&client))
+    }
+
+    /// Without a journal no request can start anything, so no client is answered.
+    pub(super) fn silence(&mut self) {
+        self.decided.clear();
     }
 
     /// Ends a turn: tells the listeners what it has decided.
@@ -171,9 +163,13 @@ impl<S: Backend> Service<S> {
         {
             return false;
         }
-        let watch = self.door_addresses.watches.entry(holder.to_owned());
-        let watch = watch.or_insert_with(|| AddressWatch::resumed(holder, ledger, now.civil));
-        !watch.is_reconnect(caller.client, door_address::stopped_at(&door, ledger), now.civil)
+        let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
+        let Some(in_force) = &self.policy else { return false };
+        let watch = self.door_addresses.watches.entry(holder.to_owned()).or_insert_with(|| {
+            let facts = Facts::new(&in_force.policy, seen, ledger, now.civil);
+            AddressWatch::resumed(&known, DoorStop::of(&facts, &door), now.civil)
+        });
+        watch.callers.counts(caller.client, &known, now.civil)
     }
 
     /// Decides for each door what its listener does, and adds to the plan what is shown of that.
@@ -210,13 +206,45 @@ impl<S: Backend> Service<S> {
         let sleeper = door_address::sleeper(name, (door, own), policy, seen, ledger);
         let sleeper = sleeper.map_err(|unusable| plan.blocked.push(unusable)).ok().flatten();
         let is_open = door_is_open(door, seen, ledger, plan);
-        let duty = self.duty(holder, door, is_open, seen, now);
+        let sleep = if is_open { Sleep::MayRun } else { door_address::sleep(door, seen, ledger) };
+        let duty = self.duty(holder, door, sleep, seen, now);
         let report = self.door_addresses.reports.borrow().get(name).cloned().unwrap_or_default();
+        let reception = match duty {
+            _ if is_open || report == StandInReport::SleeperAnswers => Reception::GuestRuns,
+            Ok(Duty::StandIn | Duty::StandInWhileStarting) => Reception::Listens,
+            Ok(Duty::Silent | Duty::Finish) => Reception::Unknown,
+            Err(_) => Reception::Closed,
+        };
+        // A closed door hears no request, so it says unasked why it is closed.
+        let duty = duty.unwrap_or_else(|closed| {
+            if plan.closed_doors.insert(holder.to_owned(), closed.clone()).is_none() {
+                plan.blocked.push(closed);
+            }
+            Duty::Silent
+        });
+        let stop = match is_open {
+            true => DoorStop::default(),
+            false => DoorStop::of(&Facts::new(policy, seen, ledger, now.civil), door),
+        };
+        let known = ledger.door_clients.of(holder).cloned().unwrap_or_default();
         let watch = self.door_addresses.watches.entry(holder.to_owned());
-        let watch = watch.or_insert_with(|| AddressWatch::resumed(holder, ledger, now.civil));
-        watch.follow(is_open, duty, &report, now.civil);
-        watch.reconnecting.retain(|_, called| now.civil < *called + door.idle);
-        let reconnecting: BTreeSet<IpAddr> = watch.reconnecting.keys().copied().collect();
+        let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, stop, now.civil));
+        watch.callers.follow(reception, stop, door.idle, now.civil);
+        let answers =
+            (sleep, duty) == (Sleep::Off, Duty::StandIn) && report == StandInReport::SleeperAnswers;
+        watch.answers_since = answers.then(|| watch.answers_since.unwrap_or(now.civil));
+        let mut news = Vec::new();
+        let mut reconnecting = watch.callers.reconnecting();
+        if known.reconnecting != reconnecting {
+            news.push(Entry::DoorReconnecting {
+                door: holder.to_owned(),
+                clients: reconnecting.clone(),
+            });
+        }
+        reconnecting.retain(|client| {
+            duty != Duty::StandInWhileStarting
+                && watch.callers.must_fall_silent(*client, &known, now.civil)
+        });
         let view = DoorAddressView {
             address: sleeper.as_ref().map(|sleeper| sleeper.address).or(own.address),
             ports: own.ports.iter().map(ToString::to_string).collect(),
@@ -224,40 +252,44 @@ impl<S: Backend> Service<S> {
             reconnecting: reconnecting.clone(),
         };
         plan.door_addresses.insert(holder.to_owned(), view);
-        let known = ledger.door_clients.of(holder).map(|clients| clients.reconnecting.clone());
-        let news = (known.unwrap_or_default() != reconnecting).then(|| Entry::DoorReconnecting {
-            door: holder.to_owned(),
-            clients: reconnecting.clone(),
-        });
         if let Some(sleeper) = sleeper {
+            if let Some(takes_over) = watch.takes_over(duty, &report, now.civil) {
+                let address = (!takes_over).then_some(sleeper.address.into());
+                let entry = Entry::DoorUnanswered { door: holder.to_owned(), address };
+                news.extend((address != known.unanswered).then_some(entry));
+            }
             plan.blocked.extend(watch.trouble(name, &sleeper, &report, now.civil));
+            plan.blocked.extend(door_address::wrong_address(name, door, &sleeper, seen, ledger));
             let (ports, gateway) = (own.ports.clone(), own.gateway);
             let ignored = self.door_addresses.ignored(door);
             let order = StandInOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
             self.door_addresses.decided.insert(name.to_owned(), order);
         }
-        self.store.record(now, news.as_slice())
+        self.store.record(now, &news)
     }
 
-    /// An answered client waits for minutes, so none is answered unless its request would count.
+    /// What the listener does, or why the door is closed. An answered client waits for minutes, so
+    /// a closed door answers none, unless it must hear whether their calls continue.
     fn duty(
         &self,
         holder: &str,
         door: &Door,
-        is_open: bool,
+        sleep: Sleep,
         seen: &Observation,
         now: Moment,
-    ) -> Duty {
-        let ledger = self.store.ledger();
-        let may_start = || self.context(seen, now).visit(holder, door).is_ok();
-        match door_address::sleep(door, seen, ledger) {
-            _ if self.settings.mode != Mode::Act => Duty::Silent,
-            _ if is_open => Duty::Finish,
-            Sleep::MayRun => Duty::Finish,
-            Sleep::Unknown => Duty::Silent,
-            Sleep::Off if !may_start() => Duty::Silent,
-            Sleep::Off if ledger.door_lease(holder).is_some() => Duty::StandInWhileStarting,
-            Sleep::Off => Duty::StandIn,
+    ) -> Result<Duty, Blocked> {
+        let context = self.context(seen, now);
+        let is_starting = self.store.ledger().door_lease(holder).is_some();
+        match sleep {
+            _ if self.settings.mode != Mode::Act => Ok(Duty::Silent),
+            Sleep::MayRun => Ok(Duty::Finish),
+            Sleep::Unknown => Ok(Duty::Silent),
+            Sleep::Off | Sleep::Lost => match context.visit(holder, door) {
+                Ok(_) if is_starting => Ok(Duty::StandInWhileStarting),
+                Ok(_) => Ok(Duty::StandIn),
+                Err(_) if context.only_awaits_silence(holder, door) => Ok(Duty::StandIn),
+                Err(closed) => Err(closed),
+            },
         }
     }
 }
@@ -268,5 +300,27 @@ fn ran_last(door: &Door, ledger: &Ledger) -> bool {
         DoorTarget::Guest(guest) => ledger.guest(*guest).runs().is_some(),
         DoorTarget::GuestNamed(_) => false,
         DoorTarget::Host(machine) => ledger.host(machine).member,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_guest_that_leaves_the_answers_to_spot_has_another_address() {
+        use StandInReport::{Silent, StandingIn};
+        let mut watch = AddressWatch::default();
+        for (minute, duty, report, expected) in [
+            (0, Duty::StandInWhileStarting, StandingIn, None),
+            (8, Duty::Finish, StandingIn, None),
+            (9, Duty::Finish, StandingIn, Some(false)),
+            (10, Duty::Finish, Silent, None),
+            (60, Duty::StandIn, StandingIn, None),
+            (61, Duty::Finish, Silent, Some(true)),
+        ] {
+            let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);
+            assert_eq!(watch.takes_over(duty, &report, now), expected, "minute {minute}");
+        }
     }
 }

@@ -10,6 +10,7 @@ use std::time::Duration;
 use spot_backend::Backend;
 use spot_model::door::Caller;
 use spot_model::{Door, Moment, Observation};
+use spot_planner::ledger::Entry;
 use spot_planner::reasons::Blocked;
 use tokio::sync::Notify;
 
@@ -164,6 +165,11 @@ impl<S: Backend> Service<S> {
                 Ok(opens) if now.civil < asked + WAITS => entries.extend(opens),
                 Ok(_) => {}
                 Err(blocked) => drop(closed.insert(holder.clone(), blocked)),
+            }
+        }
+        for entry in &mut entries {
+            if let Entry::DoorCalled { door, caller, reconnects, .. } = entry {
+                *reconnects = self.door_addresses.is_reconnecting(door, caller.client);
             }
         }
         self.store.record(now, &entries)?;

@@ -17,6 +17,7 @@ mod block_log;
 mod bounds;
 mod commands;
 mod door_addresses;
+mod door_callers;
 mod doors;
 mod energy;
 mod execute;
@@ -304,6 +305,7 @@ impl<S: Backend> Service<S> {
                 concluded
             }
             Err(fault) => {
+                self.door_addresses.silence();
                 let sentence = cause!("unwritten", sentence = fault.sentence());
                 // Logged once, not every turn.
                 if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {

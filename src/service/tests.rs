@@ -3,6 +3,7 @@
 //! simulated cluster.
 
 mod another_hour;
+mod doors;
 mod jobs;
 mod replies;
 mod sockets;
@@ -49,6 +50,7 @@ fn policy(text: &str) -> Policy {
 struct Tiny {
     now: Cell<Moment>,
     members: RefCell<BTreeMap<&'static str, bool>>,
+    guests: Vec<(spot_model::Vmid, spot_model::ObservedGuest)>,
     asked: RefCell<Vec<Request>>,
     /// A journal on disk, read while a request is in flight.
     journal: Option<std::path::PathBuf>,
@@ -72,6 +74,7 @@ impl Tiny {
         Tiny {
             now: Cell::new(start()),
             members: RefCell::new(members),
+            guests: Vec::new(),
             asked: RefCell::default(),
             journal: None,
             ahead: Cell::new(0),
@@ -104,6 +107,7 @@ impl Backend for Tiny {
         seen.clock = ClockState::Synchronised;
         let ahead = jiff::SignedDuration::from_hours(self.ahead.get());
         seen.clocks = [("host2".into(), ahead)].into();
+        seen.guests = self.guests.iter().cloned().collect();
         seen.quorate = Some(true);
         seen.seen_from = Some("host1".into());
         for (name, member) in self.members.borrow().iter() {

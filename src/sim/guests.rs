@@ -203,6 +203,11 @@ impl Guest {
         (is_shown && is_plain).then_some((self.cpu, self.network_rate + self.disk_rate))
     }
 
+    /// The bytes per second that it sends over the network while it has load.
+    pub fn sending_rate(&self) -> u64 {
+        self.network_rate
+    }
+
     fn load_pauses(&self) -> bool {
         self.run == GuestRunState::Suspended || self.rhythm.between_bursts
     }

@@ -18,6 +18,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Map, Value};
+use spot_model::door::{OwnAddress, PortRange};
 use spot_model::{Door, Here, Mode, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
 use spot_policy::text::{Diagnostic, PolicyFile, Severity};
@@ -113,6 +114,25 @@ impl Story {
             ..story
         });
         ParsedStory { story, faults: reader.faults }
+    }
+
+    /// Turns each door of a guest into one of the other kind: a door at the guest's address becomes
+    /// a door of `spot`, and the reverse. HTTP and TCP doors are the same to the service.
+    pub fn swap_kinds_of_doors(&mut self) {
+        for (door, number) in
+            self.doors.values_mut().filter(|door| door.guest().is_some()).zip(1..=u8::MAX)
+        {
+            door.own_address = door.own_address.is_none().then(|| OwnAddress {
+                address: Some([198, 51, 100, number].into()),
+                ports: Vec::from_iter(PortRange::parse("80")),
+                ..OwnAddress::default()
+            });
+        }
+        for (_, event) in &mut self.happens {
+            if let ScenarioEvent::Call(door, caller) | ScenarioEvent::Mount(door, caller) = event {
+                *caller = self.doors[door].caller(caller.client);
+            }
+        }
     }
 
     /// What happens in the home itself.

@@ -308,7 +308,7 @@ impl ScenarioRun {
         let mut service =
             Service::new(AnyBackend::new(stage.backend(hooks)), store, self.settings.clone());
         service.set_doors(&self.doors);
-        self.use_watch.service_starts();
+        self.use_watch.service_starts(&self.doors);
         let readings = service.signals();
         readings.name(self.signals.keys());
         let mut inbox = Inbox { policy: Some(self.policy.clone()), ..Inbox::default() };
@@ -389,6 +389,14 @@ impl ScenarioRun {
             };
             self.use_watch.after_turn(&report, &mut stage.world());
             self.edges.extend(trusted_from(report.status()));
+            // The simulated cluster does not see the calls of a mounted share.
+            if report
+                .entries
+                .iter()
+                .any(|stored| matches!(stored.entry, Entry::DoorCalled { reconnects: true, .. }))
+            {
+                stage.world().has_news();
+            }
             if explains_circles(&report) {
                 stage.world().explains_circles();
             }

@@ -10,8 +10,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::request::{Migration, Request};
 use spot_model::undertaking::UndertakingEvent;
-use spot_model::{HostName, SignalValues, Vmid};
-use spot_planner::ledger::{Entry, LeaseOrigin, Ledger};
+use spot_model::{Door, HostName, SignalValues, Vmid};
+use spot_planner::ledger::{Entry, LeaseOrigin, Ledger, Sending};
 use spot_policy::{GuestRule, GuestTraits, Policy, UseSettings};
 use spot_service::TurnReport;
 use spot_sim::guests::{Guest, GuestRunState};
@@ -23,6 +23,7 @@ const CLEAR_AFTER: Duration = Duration::from_mins(12);
 const AT_MOST: Duration = Duration::from_hours(6);
 const CPU_PERCENT: u32 = 10;
 const BYTES_PER_SECOND: u64 = 1_000_000;
+const SENT_BYTES_PER_SECOND: u64 = 30_000;
 
 /// The value of each signal's source, if it can be read.
 type Sources = BTreeMap<String, Option<SignalValues>>;
@@ -35,11 +36,15 @@ pub(super) struct UseWatch {
     due_not_before: BTreeMap<HostName, Timestamp>,
     /// The guests that must not be interrupted in this turn.
     protected: BTreeSet<Vmid>,
+    /// The guests with a door at their own address, which implies `in_use: wait`.
+    behind_doors: BTreeSet<Vmid>,
 }
 
 impl UseWatch {
     /// A service that has just started has seen nothing yet.
-    pub fn service_starts(&mut self) {
+    pub fn service_starts(&mut self, doors: &BTreeMap<String, Door>) {
+        let at_addresses = doors.values().filter(|door| door.own_address.is_some());
+        self.behind_doors = at_addresses.filter_map(Door::guest).collect();
         self.busy_since.clear();
     }
 
@@ -52,7 +57,9 @@ impl UseWatch {
     ) {
         self.protected.clear();
         let known = std::mem::take(&mut self.busy_since);
-        if policy.guest_rules().iter().all(|rule| rule.use_settings().is_none()) {
+        if self.behind_doors.is_empty()
+            && policy.guest_rules().iter().all(|rule| rule.use_settings().is_none())
+        {
             return;
         }
         let now = world.now();
@@ -64,8 +71,14 @@ impl UseWatch {
             let (name, pool) = (Some(guest.name.as_str()), guest.pool());
             let traits = GuestTraits { vmid, kind: guest.kind, name, tags: &tags, pool };
             let Some(rule) = policy.guest_rule(&traits) else { continue };
-            let Some(settings) = rule.use_settings() else { continue };
-            if !is_busy(policy, settings, guest, sources, now) {
+            let is_implied = self.behind_doors.contains(&vmid) && !rule.ignores_load();
+            let implied = is_implied.then(UseSettings::default);
+            let Some(settings) = rule.use_settings().or(implied.as_ref()) else { continue };
+            let streams = !settings.names_signs()
+                && guest.lasting_load(now).is_some()
+                && guest.sending_rate() > SENT_BYTES_PER_SECOND
+                && ledger.uses.sending.get(&vmid) != Some(&Sending::Constant);
+            if !streams && !is_busy(policy, settings, guest, sources, now) {
                 continue;
             }
             let since = known.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);

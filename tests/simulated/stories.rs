@@ -8,7 +8,7 @@
 mod remedies;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot_story::{block_on_local, judge, record, unexpected_warnings};
+use spot_story::{Story, block_on_local, judge, record, unexpected_warnings};
 use spot_testkit::files::File;
 use spot_testkit::{files, sample};
 
@@ -20,7 +20,8 @@ fn main() {
     let files = files::all();
     let mut unknown = files::pending();
     unknown.retain(|name| files.iter().all(|file| file.name != *name));
-    let trial = |file: File| Trial::test(file.title(), move || ends_as_it_should(&file));
+    let trial =
+        |file: File| Trial::test(file.title(), move || ends_as_it_should(&file, &file.read()?));
     // `tests/crash` plays and judges every story that is not pending before it interrupts it.
     let beside_crash = std::env::var_os("SPOT_BESIDE_CRASH").is_some();
     let own = files.into_iter().filter(|file| file.pending || !beside_crash);
@@ -28,6 +29,7 @@ fn main() {
     trials.push(Trial::test("PENDING names stories that there are", move || {
         if unknown.is_empty() { Ok(()) } else { Err(format!("there is no {unknown:?}").into()) }
     }));
+    trials.extend(files::all().into_iter().filter_map(with_other_doors));
     trials.extend(remedies::trials());
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
@@ -43,11 +45,24 @@ fn changed_stories() -> String {
     git.output().map(|done| String::from_utf8_lossy(&done.stdout).into_owned()).unwrap_or_default()
 }
 
-fn ends_as_it_should(file: &File) -> Result<(), Failed> {
-    let story = file.read()?;
-    let record = block_on_local(record(&story));
-    let mut failed = files::failed(&judge(&story, &record));
-    failed.extend(unexpected_warnings(&story, &record));
+/// Every kind of door follows the same rules, so a story with a door is played with the other kind
+/// too, unless a comment in it says why not.
+fn with_other_doors(file: File) -> Option<Trial> {
+    let text = std::fs::read_to_string(&file.path).ok()?;
+    let applies = text.contains(" doors:") && !text.contains("# Only for this kind of door:");
+    (applies && !file.pending).then(|| {
+        Trial::test(format!("other-doors/{}", file.name), move || {
+            let mut story = file.read()?;
+            story.swap_kinds_of_doors();
+            ends_as_it_should(&file, &story)
+        })
+    })
+}
+
+fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
+    let record = block_on_local(record(story));
+    let mut failed = files::failed(&judge(story, &record));
+    failed.extend(unexpected_warnings(story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),
         (true, true) => Err("it ends well: take its name off tests/stories/PENDING".into()),

@@ -9,7 +9,7 @@ use spot_story::{Story, Verdict, no_bundles};
 
 pub struct File {
     pub name: String,
-    path: PathBuf,
+    pub path: PathBuf,
     /// Listed in `PENDING`.
     pub pending: bool,
 }

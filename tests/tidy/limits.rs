@@ -25,7 +25,7 @@ const LIMITS: &[(&str, &str, &str)] = &[
     ("moves of a guest", "planner/ledger/harm", "HARMS_AT_MOST"),
     ("connections of TCP doors", "remote/web/forward", "SHARED_PLACES"),
     ("frames at a door", "service/doors", "CALLERS_A_TURN"),
-    ("clients that keep", "service/door_addresses", "RECONNECTING_AT_MOST"),
+    ("clients that keep", "service/door_callers", "RECONNECTING_AT_MOST"),
     ("ARP answers", "service/door_addresses", "ANSWERS_AT_MOST"),
     ("entries in `ports`", "model/door/reading", "PORT_RANGES_AT_MOST"),
     ("requests that wait", "remote/web/doors", "WAITS_AT_MOST"),

@@ -17,6 +17,7 @@ pub const TESTS: &[(&str, Test)] = &[
     ("door_yields_to_a_guest_that_is_started_by_hand", started_by_hand),
     ("door_wakes_a_machine", for_a_machine),
     ("door_says_what_it_lacks", what_it_lacks),
+    ("door_that_contradicts_pve_is_reported", contradicts_pve),
     ("door_in_a_dry_run_answers_nothing", in_a_dry_run),
     ("door_under_a_flood_fills_no_journal", under_a_flood),
     ("door_killed_while_it_asks", || killed(Step::Asks)),
@@ -47,10 +48,12 @@ fn behind_a_second_switch() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
     lan.bridge("attic", "switch")?;
     lan.device("laptop", "attic", "10.77.0.41")?;
-    lan.stand_in(&format!("guest: 161, address: {ADDRESS}, mac: '{CARD}', ports: 8096"))?;
+    let card = "bc:24:11:00:00:a1";
+    lan.network.ip("guest", &format!("link set eth0 address {card}"))?;
+    lan.stand_in(&format!("guest: 161, address: {ADDRESS}, mac: '{card}', ports: 8096"))?;
     let curl = lan.curl("laptop", 2 * PATIENCE);
     has(&lan.logs("sent by wake_only"), "host3")?;
-    has(&lan.network.run("laptop", "ip neigh")?, &format!("{ADDRESS} dev eth0 lladdr {CARD}"))?;
+    has(&lan.network.run("laptop", "ip neigh")?, &format!("{ADDRESS} dev eth0 lladdr {card}"))?;
     same(&lan.is_promiscuous()?, &true)?;
     lan.logs("guest 161 runs");
     lan.boot_guest()?;
@@ -181,6 +184,21 @@ fn what_it_lacks() -> Result<(), Failed> {
     lan.asked("up --guest 161 --no-wait")?;
     lan.logs("door games wakes nothing, because spot has no interface in the subnet of 10.66.0.61");
     Ok(())
+}
+
+fn contradicts_pve() -> Result<(), Failed> {
+    let mut lan = Lan::new()?;
+    let films = format!("films: {{ {FILMS}, mac: '02:00:00:00:00:99' }}");
+    let music =
+        "music: { guest: jellyfin, address: 10.77.0.61, ports: 4533, ignore: 10.77.0.5/24 }";
+    lan.configure("act", &format!("doors: {{ {films}, {music} }}"))?;
+    lan.start(&[]);
+    lan.logs("its `mac` is 02:00:00:00:00:99");
+    is_not_answered(&lan, "tv")?;
+    let findings = lan.asked("doctor")?;
+    has(&findings, "its `mac` is 02:00:00:00:00:99")?;
+    has(&findings, "door music listens at 10.77.0.61, but")?;
+    has(&findings, "door music ignores every client in the subnet")
 }
 
 fn in_a_dry_run() -> Result<(), Failed> {

@@ -5,7 +5,7 @@ use spot_io::stand_in::network::Interface;
 use spot_io::stand_in::{is_permitted, who_answers};
 use spot_messages::BlockCode;
 use spot_model::door::Sleeper;
-use spot_model::{Door, DoorTarget, Observation, Question, Vmid};
+use spot_model::{Door, DoorTarget, Here, Observation, Question, Vmid};
 use spot_planner::ledger::Ledger;
 use spot_planner::reasons::door_address::{self, Sleep};
 use spot_planner::reasons::identity::guest_named;
@@ -26,11 +26,15 @@ pub(super) async fn door_addresses(
     let doors: Vec<(&String, Door)> =
         doors.map(|(name, way)| (name, numbered(&way.door, &visit.seen))).collect();
     let Some(policy) = visit.policy.filter(|_| !doors.is_empty()) else { return Ok(()) };
-    let seen = with_cards(visit, doors.iter().filter_map(|(_, door)| door.guest())).await?;
+    let mut seen = with_cards(visit, doors.iter().filter_map(|(_, door)| door.guest())).await?;
+    seen.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     let status = query::query_service(visit.config, Query::Status).await.ok().flatten();
     capability(status.as_ref(), checks);
+    if let Here::Guest(guest) = visit.config.here {
+        checks.by(told!("door_mac_filter")).unknown(told!("door_mac_filter/unknown", guest));
+    }
     for (name, door) in &doors {
         let Some(own) = &door.own_address else { continue };
         let mut by = checks.by(told!("door_address", door = name));
@@ -43,7 +47,7 @@ pub(super) async fn door_addresses(
     Ok(())
 }
 
-fn numbered(door: &Door, seen: &Observation) -> Door {
+pub(super) fn numbered(door: &Door, seen: &Observation) -> Door {
     let DoorTarget::GuestNamed(name) = &door.behind else { return door.clone() };
     let called = guest_named(seen, &Default::default(), name);
     let behind = called.map_or(door.behind.clone(), DoorTarget::Guest);
@@ -51,7 +55,7 @@ fn numbered(door: &Door, seen: &Observation) -> Door {
 }
 
 /// The observation with the configurations of those guests whose hosts are on.
-async fn with_cards(
+pub(super) async fn with_cards(
     visit: &DoctorContext<'_>,
     guests: impl Iterator<Item = Vmid>,
 ) -> anyhow::Result<Observation> {
@@ -90,6 +94,9 @@ async fn network(
     by: &mut CheckRecorder<'_>,
 ) {
     let address = sleeper.address;
+    if let Some(wrong) = door_address::wrong_address(name, door, sleeper, seen, ledger) {
+        return fault(by, wrong);
+    }
     let interface = match Interface::in_subnet_of(address) {
         Ok(Some(interface)) => interface,
         Ok(None) => return fault(by, blocked!("door_unusable/interface", door = name, address)),
@@ -97,6 +104,9 @@ async fn network(
     };
     if interface.is_wireless() {
         return by.fault(told!("door_address/wireless", door = name, interface = interface.name));
+    }
+    if let Some((bridge, vlan)) = interface.vlan_on_plain_bridge() {
+        return by.warning(told!("door_address/plain_bridge", door = name, bridge, vlan));
     }
     if !is_permitted() {
         return by.unknown(told!("door_address/unasked", address));

@@ -52,6 +52,13 @@ impl Interface {
         Path::new("/sys/class/net").join(&self.name).join("wireless").exists()
     }
 
+    /// The bridge and the VLAN, if it is named like `vmbr0.20` and that bridge is not VLAN-aware.
+    pub fn vlan_on_plain_bridge(&self) -> Option<(&str, &str)> {
+        let (bridge, vlan) = self.name.rsplit_once('.')?;
+        let setting = Path::new("/sys/class/net").join(bridge).join("bridge/vlan_filtering");
+        (std::fs::read_to_string(setting).ok()?.trim() == "0").then_some((bridge, vlan))
+    }
+
     /// The form in which a socket is bound to it.
     pub(super) fn link(&self) -> io::Result<LinkAddr> {
         let all: Vec<InterfaceAddress> = getifaddrs()?.collect();

@@ -21,6 +21,13 @@ impl AddressRange {
         (first.is_ipv4() == last.is_ipv4() && first <= last).then_some(AddressRange { first, last })
     }
 
+    /// The address in `192.168.1.5/24`, which is how `ip a` prints that of a single device. `None`
+    /// if `text` is no subnet, or is written with the subnet's first address.
+    pub fn device_in_subnet(text: &str) -> Option<IpAddr> {
+        let address = text.split_once('/')?.0.trim().parse::<IpAddr>().ok()?.to_canonical();
+        (AddressRange::parse(text)?.first != address).then_some(address)
+    }
+
     fn subnet(address: IpAddr, length: u32) -> Option<AddressRange> {
         let (first, last) = match address {
             IpAddr::V4(address) if length <= Ipv4Addr::BITS => {

@@ -529,7 +529,9 @@ impl ChangeDetector<'_> {
     ) -> Option<u64> {
         let (seen, record) = (self.seen.guests.get(&vmid)?, self.ledger.guest(vmid));
         let memory = match how {
-            Migration::Live => Guest { vmid, seen, record, rule: None }.memory(self.at)?,
+            Migration::Live => {
+                Guest { vmid, seen, record, rule: None, door: None }.memory(self.at)?
+            }
             Migration::Restart | Migration::Offline => 0,
         };
         let disks =

@@ -105,7 +105,9 @@ impl Ledger {
                 }
             }
             // `door_clients` applies these.
-            Entry::DoorCalled { .. } | Entry::DoorReconnecting { .. } => {}
+            Entry::DoorCalled { .. }
+            | Entry::DoorUnanswered { .. }
+            | Entry::DoorReconnecting { .. } => {}
             Entry::LinkMade { link } => self.links.made(at, link),
             Entry::LinkUsed { digest, .. } => self.links.used(digest),
             Entry::DoorQuiet { door, .. } => {
@@ -180,6 +182,7 @@ impl Ledger {
             }
             // `uses` applies these.
             Entry::UseChanged { .. }
+            | Entry::SendingChanged { .. }
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
             Entry::GuestInUse { guest, .. } => {

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -12,6 +13,13 @@ use super::entry::Entry;
 
 /// Wakes in vain are counted for this many clients of a door; the oldest count is forgotten.
 const COUNTED_CLIENTS: usize = 8;
+/// A client counts as a mounted share for this long after it last reconnected.
+const SHARE_KNOWN_FOR: Duration = Duration::from_hours(30 * 24);
+/// Of more shares than this, the one that has been silent for longest is forgotten.
+const SHARES_AT_MOST: usize = 32;
+/// A guest that is busy after every start seems to be used each time. So after this many wakes by
+/// reconnecting clients in a row, use no longer shows that the client is a person.
+const RECONNECT_WAKES_IN_A_ROW: u32 = 3;
 
 /// By the holder of the door's lease.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -29,6 +37,16 @@ pub struct ClientsOfDoor {
     pub in_vain: Vec<WakesInVain>,
     /// They called right after a shutdown, and have not been silent since.
     pub reconnecting: BTreeSet<IpAddr>,
+    /// The clients that woke the guest by reconnecting and have not used it, each with the time at
+    /// which it last reconnected.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    shares: BTreeMap<IpAddr, Timestamp>,
+    /// The guest that only reconnecting clients have started lately, and how often in a row.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    reconnect_wakes: Option<(Vmid, u32)>,
+    /// The address at which the guest did not answer while it ran.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub unanswered: Option<IpAddr>,
 }
 
 /// The wakes of one client, in a row, after which the guest was stopped without having been in use.
@@ -49,15 +67,23 @@ impl DoorClients {
     }
 
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
-        if let Entry::DoorCalled { door, caller, guest, .. } = entry {
+        if let Entry::DoorCalled { door, caller, guest, reconnects, .. } = entry {
             let clients = self.0.entry(door.clone()).or_default();
             clients.opened_by = Some(*caller);
             // Other doors see the use themselves, as requests.
             let at_own_address = guest.filter(|_| caller.port.is_some());
             clients.unproven_wake = at_own_address.map(|guest| (caller.client, guest));
+            let earlier = clients.reconnect_wakes.take().map_or(0, |(_, count)| count);
+            if *reconnects {
+                clients.reconnect_wakes = guest.map(|guest| (guest, earlier.saturating_add(1)));
+                clients.add_share(caller.client, at);
+            }
+        }
+        if let Entry::DoorUnanswered { door, address } = entry {
+            self.0.entry(door.clone()).or_default().unanswered = *address;
         }
         if let Entry::DoorReconnecting { door, clients } = entry {
-            self.0.entry(door.clone()).or_default().reconnecting.clone_from(clients);
+            self.0.entry(door.clone()).or_default().set_reconnecting(clients, at);
         }
         if let Entry::DoorQuiet { door, .. } = entry
             && let Some(clients) = self.0.get_mut(door)
@@ -67,7 +93,12 @@ impl DoorClients {
         if let Entry::GuestInUse { guest, .. }
         | Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } = entry
         {
-            self.0.values_mut().for_each(|clients| _ = clients.end_wake(*guest));
+            self.0.values_mut().for_each(|clients| clients.note_use(*guest));
+        }
+        if let Entry::GuestRunning { guest, .. } = entry {
+            for clients in self.0.values_mut().filter(|clients| clients.opened_by.is_none()) {
+                clients.reconnect_wakes.take_if(|(woken, _)| woken == guest);
+            }
         }
         if let Entry::GuestStopped { guest, .. } = entry {
             self.0.values_mut().for_each(|clients| clients.count_in_vain(*guest, at));
@@ -76,6 +107,40 @@ impl DoorClients {
 }
 
 impl ClientsOfDoor {
+    /// Whether a client is known to reconnect without using the guest, as a mounted share does.
+    pub fn is_share(&self, client: IpAddr, now: Timestamp) -> bool {
+        self.shares.get(&client).is_some_and(|last| {
+            now < *last + SHARE_KNOWN_FOR || self.reconnecting.contains(&client)
+        })
+    }
+
+    fn add_share(&mut self, client: IpAddr, at: Timestamp) {
+        self.shares.insert(client, at);
+        if self.shares.len() > SHARES_AT_MOST
+            && let Some((&oldest, _)) = self.shares.iter().min_by_key(|(_, last)| **last)
+        {
+            self.shares.remove(&oldest);
+        }
+    }
+
+    fn set_reconnecting(&mut self, clients: &BTreeSet<IpAddr>, at: Timestamp) {
+        let before = std::mem::replace(&mut self.reconnecting, clients.clone());
+        self.shares.retain(|client, last| {
+            let is_known = before.contains(client) || at < *last + SHARE_KNOWN_FOR;
+            if before.contains(client) || clients.contains(client) {
+                *last = at;
+            }
+            is_known
+        });
+    }
+
+    fn note_use(&mut self, guest: Vmid) {
+        let Some((client, _)) = self.end_wake(guest) else { return };
+        if self.reconnect_wakes.is_none_or(|(_, count)| count < RECONNECT_WAKES_IN_A_ROW) {
+            self.shares.remove(&client);
+        }
+    }
+
     /// Forgets the client that woke `guest`; returns it with its wakes in vain before this one.
     fn end_wake(&mut self, guest: Vmid) -> Option<(IpAddr, u32)> {
         let (client, _) = self.unproven_wake.take_if(|(_, woken)| *woken == guest)?;
@@ -88,6 +153,55 @@ impl ClientsOfDoor {
         self.in_vain.push(WakesInVain { client, count: earlier.saturating_add(1), last });
         if self.in_vain.len() > COUNTED_CLIENTS {
             self.in_vain.remove(0);
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use spot_model::door::{Port, Protocol};
+
+    use super::*;
+
+    const CLIENT: IpAddr = IpAddr::V4(std::net::Ipv4Addr::new(192, 0, 2, 7));
+
+    fn day(number: u64) -> Timestamp {
+        Timestamp::UNIX_EPOCH + Duration::from_hours(24 * number)
+    }
+
+    /// One event a day: `W` is a wake by reconnecting, `w` another wake, and `u` a use. The client
+    /// reconnects from `(` until `)`.
+    fn is_share_after(events: &str, days_later: u64) -> bool {
+        let mut clients = DoorClients::default();
+        let port = Some(Port { protocol: Protocol::Tcp, number: 445 });
+        let (caller, guest) = (Caller { client: CLIENT, port }, Some(Vmid(200)));
+        for (event, number) in events.chars().zip(1..) {
+            let (door, host) = ("files".to_owned(), "host3".into());
+            let entry = match event {
+                '(' => Entry::DoorReconnecting { door, clients: [CLIENT].into() },
+                ')' => Entry::DoorReconnecting { door, clients: [].into() },
+                'u' => Entry::UseChanged { host, guest, quiet_since: None },
+                wake => Entry::DoorCalled { door, caller, host, guest, reconnects: wake == 'W' },
+            };
+            clients.apply(day(number), &entry);
+        }
+        clients.of("files").unwrap().is_share(CLIENT, day(events.len() as u64 + days_later))
+    }
+
+    #[test]
+    fn a_client_is_a_share_from_its_wake_in_vain_until_it_uses_the_guest_or_stays_away() {
+        for (events, days_later, expected) in [
+            ("()w", 0, false),
+            ("W", 29, true),
+            ("W", 30, false),
+            ("W()()", 29, true),
+            ("W(", 90, true),
+            ("Wu", 0, false),
+            ("Wwu", 0, false),
+            ("WuWu", 0, false),
+            ("WuWuWu", 0, true),
+        ] {
+            assert_eq!(is_share_after(events, days_later), expected, "{events} {days_later}");
         }
     }
 }

@@ -101,6 +101,25 @@ impl StopCause {
     }
 }
 
+/// What follows from the data that a guest sends over the network.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Sending {
+    /// Since this time nothing else shows that it is in use.
+    Alone(Timestamp),
+    /// It has outlasted the limit of a use, and no longer counts as one.
+    Constant,
+}
+
+impl Sending {
+    pub fn alone_since(self) -> Option<Timestamp> {
+        match self {
+            Sending::Alone(since) => Some(since),
+            Sending::Constant => None,
+        }
+    }
+}
+
 /// A sleep that waits for the end of a use.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Postponement {
@@ -186,6 +205,14 @@ pub enum Entry {
         host: HostName,
         #[serde(default, skip_serializing_if = "Option::is_none")]
         guest: Option<Vmid>,
+        /// The client has been calling since the last shutdown, so it may be a mounted share.
+        #[serde(default, skip_serializing_if = "is_default")]
+        reconnects: bool,
+    },
+    /// The guest of a door ran without answering at `address`; `None` once it has answered.
+    DoorUnanswered {
+        door: String,
+        address: Option<IpAddr>,
     },
     /// All clients that keep calling at the address of a door since a shutdown.
     DoorReconnecting {
@@ -522,6 +549,11 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "Option::is_none")]
         guest: Option<Vmid>,
         quiet_since: Option<Timestamp>,
+    },
+    /// `None`: the sending of this guest is nothing special any more.
+    SendingChanged {
+        guest: Vmid,
+        sending: Option<Sending>,
     },
     /// A host stays on for a guest that is or may be in use, `until` then at the latest.
     SleepPostponed {

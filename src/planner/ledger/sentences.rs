@@ -10,7 +10,9 @@ use spot_model::request::Request;
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{BackupJob, Hours};
 
-use super::{BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, PausedBy, StopCause, Wants};
+use super::{
+    BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, PausedBy, Sending, StopCause, Wants,
+};
 
 impl Entry {
     /// The subject: a host, a guest, or `spot` itself.
@@ -38,6 +40,7 @@ impl Entry {
             | Entry::GuestHarmDropped { guest, .. }
             | Entry::GuestInUse { guest, .. }
             | Entry::UseChanged { guest: Some(guest), .. }
+            | Entry::SendingChanged { guest, .. }
             | Entry::GuestStartFailed { guest, .. }
             | Entry::GuestMovedAway { guest, .. }
             | Entry::GuestStopped { guest, .. }
@@ -79,6 +82,10 @@ impl fmt::Display for Entry {
             Entry::DoorCalled { door, caller, .. } => match caller.port {
                 Some(port) => entry!("door_called/port", client = caller.client, port, door),
                 None => entry!("door_called", client = caller.client, door),
+            },
+            Entry::DoorUnanswered { door, address } => match address {
+                Some(address) => entry!("door_unanswered", door, address),
+                None => entry!("door_unanswered/over", door),
             },
             Entry::DoorReconnecting { door, clients } if clients.is_empty() => {
                 entry!("door_reconnecting/none", door)
@@ -242,6 +249,11 @@ impl fmt::Display for Entry {
             Entry::GuestInUse { guest, until } => {
                 entry!("guest_in_use", guest, until = end(Some(*until)))
             }
+            Entry::SendingChanged { guest, sending } => match sending {
+                Some(Sending::Alone(_)) => entry!("sending_changed/alone", guest),
+                Some(Sending::Constant) => entry!("sending_changed/constant", guest),
+                None => entry!("sending_changed", guest),
+            },
             Entry::UseChanged { host, guest, quiet_since } => {
                 let who = guest.map_or_else(|| host.to_string(), |guest| format!("guest {guest}"));
                 match quiet_since {

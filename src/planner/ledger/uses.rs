@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
-use super::entry::{Entry, Postponement};
+use super::entry::{Entry, Postponement, Sending};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -19,6 +19,8 @@ pub enum LastUse {
 #[serde(default)]
 pub struct Uses {
     pub guests: BTreeMap<Vmid, LastUse>,
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub sending: BTreeMap<Vmid, Sending>,
     /// Of hosts with `idle:`, since they came up.
     pub hosts: BTreeMap<HostName, LastUse>,
     pub postponed: BTreeMap<HostName, Postponement>,
@@ -45,6 +47,13 @@ impl Uses {
                     None => self.hosts.insert(host.clone(), last),
                 };
             }
+            Entry::SendingChanged { guest, sending } => {
+                let alone_since = self.sending.remove(guest).and_then(Sending::alone_since);
+                self.sending.extend(sending.map(|sending| (*guest, sending)));
+                if let (Some(since), Some(Sending::Constant)) = (alone_since, sending) {
+                    self.guests.insert(*guest, LastUse::Ended(since));
+                }
+            }
             Entry::SleepPostponed { host, guest, is_in_use, postponement, .. } => {
                 self.spikes.extend((!is_in_use).then_some((*guest, at)));
                 self.postponed.insert(host.clone(), *postponement);
@@ -63,6 +72,7 @@ impl Uses {
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
                 self.spikes.remove(guest);
+                self.sending.remove(guest);
                 self.lease_ends.remove(guest);
             }
             _others => {}

@@ -17,3 +17,4 @@ pub(super) mod rules;
 pub(super) mod shutdown;
 pub(super) mod stopped_ha;
 pub mod target;
+pub mod unstartable;

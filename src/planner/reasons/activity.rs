@@ -14,9 +14,9 @@ use spot_model::{
 };
 use spot_policy::{Condition, GuestRule, Idle, Policy, UseSettings};
 
-use super::facts::{Facts, Guest};
+use super::facts::{DoorKind, Facts, Guest};
 use super::load::{self, BURST_RETURNS_WITHIN, LONGEST_SPIKE, Thresholds, UseState};
-use crate::ledger::{Entry, GuestRecord, LastUse, Ledger};
+use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, Sending};
 
 /// A host or guest that has just come up is busy with its own start: that alone is neither use nor
 /// idleness.
@@ -25,12 +25,16 @@ pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
 /// After this time the service has seen a burst of every use: the longest pause between two, and
 /// the looks that a rate needs.
-const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
+pub(super) const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
 /// A rate is that between the figures of two looks, and those are some seconds old. So it may
 /// contain the traffic of a backup for this long after the first look without one.
 const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// Replications are not read in a quiet turn. A list of them that is older says nothing.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
+
+/// What `in_use: wait` means.
+static WAIT: UseSettings =
+    UseSettings { cpu_percent: None, traffic: None, when: None, quiet_for: None, at_most: None };
 
 /// What counts as use of one guest, and when it is over.
 struct Measures<'a> {
@@ -64,9 +68,28 @@ fn idle_thresholds(idle: Idle) -> Thresholds {
     Thresholds { cpu_percent: Some(idle.below_percent), ..Thresholds::USUAL }
 }
 
-/// The settings under `in_use` of a guest's rule, if that says to wait.
+/// The settings under `in_use` of a guest's rule, if that says to wait. A door at the guest's own
+/// address implies it, because such a door hears no requests while the guest runs.
 pub fn use_settings(guest: Guest<'_>) -> Option<&UseSettings> {
-    guest.rule?.use_settings()
+    let rule = guest.rule?;
+    let is_implied = guest.door == Some(DoorKind::OwnAddress) && !rule.ignores_load();
+    rule.use_settings().or(is_implied.then_some(&WAIT))
+}
+
+/// Whether a guest serves clients, and its rule has no measure for their use.
+pub(super) fn is_sending_watched(guest: Guest<'_>) -> bool {
+    use_settings(guest).map_or(guest.door.is_some(), |settings| !settings.names_signs())
+}
+
+/// What the journal knows of the sending of a guest.
+pub(super) fn sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
+    facts.ledger.uses.sending.get(&guest.vmid).copied().filter(|_| is_sending_watched(guest))
+}
+
+/// From how many sent bytes per second a guest has load, if that counts.
+pub fn sending_threshold(facts: &Facts<'_>, guest: Guest<'_>) -> Option<u64> {
+    let counts = is_sending_watched(guest) && sending(facts, guest) != Some(Sending::Constant);
+    counts.then_some(load::SENT_BYTES_PER_SECOND)
 }
 
 /// The `idle:` of a host that may sleep.
@@ -87,12 +110,35 @@ pub fn thresholds(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Thresholds> {
 
 /// The load of a guest as far as it has been watched.
 pub fn load_record<'a>(facts: &Facts<'a>, guest: Guest<'_>) -> Option<&'a LoadRecord> {
-    facts.seen.activity.guests.get(&guest.vmid)
+    match sending_threshold(facts, guest) {
+        Some(_) => facts.seen.activity.guests.get(&guest.vmid),
+        None => without_sending(&facts.seen.activity, guest.vmid),
+    }
+}
+
+/// The load of a guest without the low threshold for what it sends.
+pub(super) fn without_sending(activity: &GuestActivity, guest: Vmid) -> Option<&LoadRecord> {
+    activity.without_sending.get(&guest).or_else(|| activity.guests.get(&guest))
 }
 
 /// Whether a guest runs and is in use.
 pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
-    let (Some(record), Some(run)) = (load_record(facts, guest), guest.record.runs()) else {
+    state_by(facts, guest, load_record(facts, guest))
+}
+
+/// Whether a guest is in use, and would not be without the low threshold for what it sends.
+pub(super) fn rests_on_sending(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let other_load = without_sending(&facts.seen.activity, guest.vmid);
+    use_state(facts, guest).is_in_use() && !state_by(facts, guest, other_load).is_in_use()
+}
+
+/// Whether a guest runs, and is in use according to one of its records.
+pub(super) fn state_by(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    record: Option<&LoadRecord>,
+) -> UseState {
+    let (Some(record), Some(run)) = (record, guest.record.runs()) else {
         return UseState::Unused;
     };
     let this_run = LoadRecord { last_use: record.last_use.filter(|at| *at >= run.at), ..*record };
@@ -170,7 +216,8 @@ pub fn observe(
     let now = seen.at.civil;
     let mut activity = before.clone();
     if seen.guests.is_empty() && !seen.is_complete() {
-        for record in activity.guests.values_mut().chain(activity.hosts.values_mut()) {
+        let of_guests = activity.guests.values_mut().chain(activity.without_sending.values_mut());
+        for record in of_guests.chain(activity.hosts.values_mut()) {
             *record = load::after_look(*record, LoadSample::Unmeasured, now);
         }
         return activity;
@@ -180,6 +227,7 @@ pub fn observe(
         .map(|(vmid, _)| (*vmid, before.suspended.get(vmid).copied().unwrap_or(now)))
         .collect();
     activity.guests.clear();
+    activity.without_sending.clear();
     activity.hosts.clear();
     let has_idle = policy.hosts().values().any(|host| host.idle.is_some());
     if !has_idle && !policy.guest_rules().iter().any(may_wait) {
@@ -189,17 +237,19 @@ pub fn observe(
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
         let known = before.guests.get(&guest.vmid).copied();
         let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
-        let sample = guest_sample(facts, guest, &last);
-        let record = if sample == LoadSample::Load && is_starting(facts, guest) {
-            load::after_look_at_start(last, now)
-        } else {
-            load::after_look(last, sample, now)
-        };
-        let record = with_backup(record, guest);
+        let least_sent = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
+        let record = after_look(facts, guest, last, least_sent);
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
-        if !is_quiet || is_unwatched(facts, guest, &record) {
-            activity.guests.insert(guest.vmid, record);
+        if is_quiet && !is_unwatched(facts, guest, &record) {
+            continue;
+        }
+        activity.guests.insert(guest.vmid, record);
+        if least_sent.is_some() {
+            let only_sent = sending(facts, guest).and_then(Sending::alone_since).is_some();
+            let first = if only_sent { restored(None, now) } else { last };
+            let last = before.without_sending.get(&guest.vmid).copied().unwrap_or(first);
+            activity.without_sending.insert(guest.vmid, after_look(facts, guest, last, None));
         }
     }
     for host in policy.hosts().keys().filter(|host| ledger.host(host).member) {
@@ -210,6 +260,22 @@ pub fn observe(
         activity.hosts.insert(host.clone(), load::after_look(last, sample, now));
     }
     activity
+}
+
+/// The record of a guest after this look. From `least_sent` bytes per second, sending is load.
+fn after_look(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    last: LoadRecord,
+    least_sent: Option<u64>,
+) -> LoadRecord {
+    let sample = guest_sample(facts, guest, &last, least_sent);
+    let record = if sample == LoadSample::Load && is_starting(facts, guest) {
+        load::after_look_at_start(last, facts.now)
+    } else {
+        load::after_look(last, sample, facts.now)
+    };
+    with_backup(record, guest)
 }
 
 /// The record with the beginning or the end of a backup that hides the load of a running guest.
@@ -258,7 +324,12 @@ fn restored(last: Option<LastUse>, now: Timestamp) -> LoadRecord {
 }
 
 /// What this look shows of a guest. `previous` is its record after the last one.
-fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: &LoadRecord) -> LoadSample {
+fn guest_sample(
+    facts: &Facts<'_>,
+    guest: Guest<'_>,
+    previous: &LoadRecord,
+    least_sent: Option<u64>,
+) -> LoadSample {
     let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
     // A shutdown loads the processors, too.
     let is_stopping =
@@ -268,7 +339,7 @@ fn guest_sample(facts: &Facts<'_>, guest: Guest<'_>, previous: &LoadRecord) -> L
     }
     let measures = Measures::of(facts, guest);
     let by_signal = measures.condition.map(|condition| signal_sample(facts, condition));
-    let by_load = measures.thresholds.map(|it| load_sample(facts, guest, it, previous));
+    let by_load = measures.thresholds.map(|it| load_sample(facts, guest, it, previous, least_sent));
     // The figures of a guest that has just started come one after the other.
     let by_load = by_load.filter(|it| *it == LoadSample::Load || !is_starting(facts, guest));
     match (by_signal, by_load) {
@@ -298,6 +369,7 @@ fn load_sample(
     guest: Guest<'_>,
     thresholds: Thresholds,
     previous: &LoadRecord,
+    least_sent: Option<u64>,
 ) -> LoadSample {
     let is_measured = guest.status != RunState::Unknown && !is_being_copied(facts, guest);
     let Some(cpu) = guest.cpu.filter(|_| is_measured) else { return LoadSample::Unmeasured };
@@ -305,7 +377,9 @@ fn load_sample(
         || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
     let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
     let rate = rate.filter(|_| !covers_gap);
-    if thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
+    let sent = guest.traffic.and_then(|traffic| traffic.sent_per_second).filter(|_| !covers_gap);
+    let sends = sent.zip(least_sent).is_some_and(|(sent, least)| sent >= least);
+    if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
     }
     let needs_rate = thresholds.bytes_per_second.is_some() && guest.traffic.is_some();
@@ -350,7 +424,7 @@ fn host_sample(
 /// Whether the load of a guest does not count as that of its host: its rule has measures of its
 /// own, or its own record shows whether this load is use.
 fn is_judged_apart(activity: &GuestActivity, guest: Guest<'_>) -> bool {
-    let sample = activity.guests.get(&guest.vmid).map(|record| record.sample);
+    let sample = without_sending(activity, guest.vmid).map(|record| record.sample);
     guest.rule.is_some_and(GuestRule::ignores_load)
         || use_settings(guest).is_some_and(UseSettings::names_signs)
         || matches!(sample, Some(LoadSample::Load | LoadSample::Unmeasured))
@@ -359,9 +433,10 @@ fn is_judged_apart(activity: &GuestActivity, guest: Guest<'_>) -> bool {
 /// The uses that have begun or ended since they were last journaled.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
     let (activity, known) = (&facts.seen.activity, &facts.ledger.uses);
-    let of_guests = activity.guests.iter().filter_map(|(vmid, record)| {
-        let last = news(record, known.guests.get(vmid), facts.now)?;
-        Some(entry(&facts.guest(*vmid)?.host, Some(*vmid), last))
+    let of_guests = activity.guests.keys().filter_map(|vmid| {
+        let guest = facts.guest(*vmid)?;
+        let last = news(load_record(facts, guest)?, known.guests.get(vmid), facts.now)?;
+        Some(entry(&guest.host, Some(*vmid), last))
     });
     let on = activity.hosts.iter().filter(|(host, _)| facts.ledger.host(host).member);
     let of_hosts = on.filter_map(|(host, record)| {

@@ -7,14 +7,15 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_messages::list;
 use spot_model::door::{OwnAddress, Sleeper};
-use spot_model::{Door, DoorTarget, HostName, Mac, Observation, RunState, Tier, Vmid};
+use spot_model::{Door, DoorTarget, GuestFacts, HostName, Mac, Observation, RunState, Tier, Vmid};
 use spot_policy::Policy;
 
 use super::activity::use_matters;
 use super::{Blocked, Facts};
 use crate::blocked;
-use crate::ledger::{LeaveCause, Ledger, Presence, WakesInVain};
+use crate::ledger::{Ledger, Presence, WakesInVain};
 
 /// The owner is told of a client after this many wakes in vain …
 const WAKES_IN_VAIN: u32 = 3;
@@ -39,7 +40,9 @@ pub enum Sleep {
     Off,
     /// Its host answers, and does not list it as stopped.
     MayRun,
-    /// Its host is lost or was not seen, so it may run where `spot` cannot see it.
+    /// Its host is lost. Only the network can tell whether it still runs.
+    Lost,
+    /// Its host was not seen.
     Unknown,
 }
 
@@ -57,21 +60,8 @@ pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
     }
     match ledger.host(host).presence() {
         Presence::Off | Presence::Unseen if seen.is_absent(host) => Sleep::Off,
-        Presence::Off | Presence::Unseen | Presence::On | Presence::Lost => Sleep::Unknown,
-    }
-}
-
-/// When the guest or machine was last seen to stop; `None` while it runs, or if it never ran.
-pub fn stopped_at(door: &Door, ledger: &Ledger) -> Option<Timestamp> {
-    match &door.behind {
-        DoorTarget::Guest(guest) => {
-            let record = ledger.guest(*guest);
-            record.last_event_at().filter(|_| record.runs().is_none())
-        }
-        DoorTarget::GuestNamed(_) => None,
-        DoorTarget::Host(machine) => {
-            ledger.host(machine).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?.gone
-        }
+        Presence::Lost => Sleep::Lost,
+        Presence::Off | Presence::Unseen | Presence::On => Sleep::Unknown,
     }
 }
 
@@ -90,6 +80,18 @@ pub fn sleeper(
         DoorTarget::Host(machine) => machine_network(name, machine, policy, seen)?,
     };
     let Some(Network { mut cards, addresses }) = network else { return Ok(None) };
+    if let Some(mac) = own.mac.filter(|_| door.guest().is_some()) {
+        let of_address = own.address.and_then(|address| addresses.get(&address));
+        let possible = of_address.map_or_else(|| cards.clone(), |card| BTreeSet::from([*card]));
+        if !possible.is_empty() && !possible.contains(&mac) {
+            return Err(blocked!(
+                "door_unusable/wrong_mac",
+                door = name,
+                mac,
+                cards = list(possible)
+            ));
+        }
+    }
     let on_named_card = addresses.iter().filter(|(_, card)| own.mac.is_none_or(|it| it == **card));
     let of_machine = machine_address(door, seen);
     let address = own.address.or(of_machine).or(only(on_named_card.map(|(address, _)| *address)));
@@ -98,6 +100,37 @@ pub fn sleeper(
     let mac = mac.ok_or_else(|| blocked!("door_unusable/mac", door = name, address))?;
     cards.insert(mac);
     Ok(Some(Sleeper { address, mac, cards }))
+}
+
+/// What speaks against the address of a door. It listens all the same, because a guest can have
+/// further addresses that PVE does not know.
+pub fn wrong_address(
+    name: &str,
+    door: &Door,
+    sleeper: &Sleeper,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> Option<Blocked> {
+    let address = sleeper.address;
+    let own = door.own_address.as_ref()?;
+    let network =
+        door.guest().and_then(|guest| guest_network(name, own, guest, seen, ledger).ok()?);
+    let mut fixed = network.into_iter().flat_map(|network| network.addresses);
+    if let Some((configured, _)) =
+        fixed.find(|(other, card)| *card == sleeper.mac && *other != address)
+    {
+        return Some(blocked!("door_address_wrong", door = name, address, configured));
+    }
+    let unanswered = ledger.door_clients.of(&Door::holder(name))?.unanswered?;
+    (unanswered == address).then(|| blocked!("door_address_wrong/unanswered", door = name, address))
+}
+
+/// The network cards of a guest. PVE does not know the MAC address of a passed-through card, so a
+/// guest with such devices is believed to have the `mac` of its door.
+pub(super) fn cards_of(seen: &Observation, guest: Vmid, read: &GuestFacts) -> BTreeSet<Mac> {
+    let doors =
+        seen.doors.values().filter(|door| door.guest() == Some(guest) && !read.devices.is_empty());
+    doors.filter_map(|door| door.own_address.as_ref()?.mac).chain(read.macs.clone()).collect()
 }
 
 /// The network cards of a guest or machine, and the fixed addresses that they are known to have.
@@ -115,7 +148,10 @@ fn guest_network(
 ) -> Result<Option<Network>, Blocked> {
     let Some(host) = seen.guests.get(&guest).map(|guest| &guest.host) else { return Ok(None) };
     if let Some(read) = seen.guest_facts(guest) {
-        return Ok(Some(Network { cards: read.macs.clone(), addresses: read.addresses.clone() }));
+        return Ok(Some(Network {
+            cards: cards_of(seen, guest, read),
+            addresses: read.addresses.clone(),
+        }));
     }
     let record = ledger.guest(guest);
     if !record.macs.is_empty() || (own.mac.is_some() && own.address.is_some()) {

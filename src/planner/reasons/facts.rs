@@ -41,6 +41,22 @@ pub struct Guest<'a> {
     pub seen: &'a ObservedGuest,
     pub record: &'a GuestRecord,
     pub rule: Option<&'a GuestRule>,
+    /// Of several doors, one at its own address counts.
+    pub door: Option<DoorKind>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum DoorKind {
+    /// An HTTP route or a TCP port of `spot`, which hears every request.
+    OfSpot,
+    /// It hears nothing while its guest runs.
+    OwnAddress,
+}
+
+impl DoorKind {
+    fn of(door: &spot_model::Door) -> DoorKind {
+        if door.own_address.is_some() { DoorKind::OwnAddress } else { DoorKind::OfSpot }
+    }
 }
 
 impl<'a> Guest<'a> {
@@ -134,12 +150,14 @@ impl<'a> Facts<'a> {
             (host, Windows { open, next: policy.upcoming_windows(host, now, &backups).collect() })
         };
         let windows = policy.hosts().keys().map(windows).collect();
-        let matcher = policy.matcher();
+        let (matcher, doors) = (policy.matcher(), &seen.doors);
         let ruled = |(vmid, seen): (&Vmid, &'a ObservedGuest)| {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
             let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
-            Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits) }
+            let its_doors = doors.values().filter(|door| door.guest() == Some(*vmid));
+            let door = its_doors.map(DoorKind::of).max();
+            Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits), door }
         };
         let guests =
             seen.guests.iter().filter(|(_, observed)| !observed.template).map(ruled).collect();

@@ -9,7 +9,7 @@ use spot_model::{HostName, LoadRecord};
 use spot_policy::Idle;
 
 use super::activity::{
-    BUSY_STARTING_FOR, idle_rule, load_record, may_hide_a_use, measured_from, quiet_for,
+    BUSY_STARTING_FOR, idle_rule, may_hide_a_use, measured_from, quiet_for, without_sending,
 };
 use super::facts::Facts;
 use super::lease::{active, ended};
@@ -32,7 +32,8 @@ impl HostUse {
         let own = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
         // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
         let guests = facts.guests_on(host).filter_map(|guest| {
-            Some((load_record(facts, guest)?, quiet_for(facts, guest).max(idle.lasts)))
+            let record = without_sending(&facts.seen.activity, guest.vmid)?;
+            Some((record, quiet_for(facts, guest).max(idle.lasts)))
         });
         let mut all = HostUse { is_active: false, over_at: None };
         for (record, quiet_for) in own.into_iter().chain(guests).filter(|_| ready.is_some()) {

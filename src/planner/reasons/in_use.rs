@@ -15,7 +15,8 @@ use spot_messages::coded;
 use spot_model::{GuestKind, HostName};
 
 use super::activity::{
-    idle_rule, load_record, quiet_for, spikes_count_from, use_settings, use_state,
+    idle_rule, load_record, quiet_for, rests_on_sending, sending, spikes_count_from, use_settings,
+    use_state,
 };
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
@@ -56,9 +57,19 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     if let Some(at_most) = settings.and_then(|settings| settings.at_most) {
         return Some(sleep.due + at_most);
     }
-    let waits = settings.is_some() || sleep.is_saving || idle_rule(facts, &guest.host).is_some();
+    let only_sends_since = only_sends_since(facts, guest);
+    let host_waits = idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
+    let waits = settings.is_some() || sleep.is_saving || host_waits;
     let usual = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
-    usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))
+    let limit = usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))?;
+    let for_sending = only_sends_since.map(|since| since.max(sleep.due) + USUAL_WAIT_AT_MOST);
+    Some(for_sending.map_or(limit, |end| end.min(limit)))
+}
+
+/// Since when a guest is in use only by what it sends. That may be a sync job, so it does not get
+/// the 24 hours of a guest that a person brought up.
+fn only_sends_since(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
+    sending(facts, guest)?.alone_since()
 }
 
 /// Whether `spot` would stop or restart a guest that cannot migrate live.
@@ -128,6 +139,7 @@ fn reason(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Reason> {
     let brought = brought_up(facts, guest)?;
     let reason = match guest.record.shut_since(brought.at) {
         Some(shut) => after_shutdown(facts, guest, brought, shut)?,
+        None if only_sends_since(facts, guest).is_some() => return None,
         None => while_in_use(facts, guest, brought.at, brought.at + LONGEST)?,
     };
     Some(Reason { guests: GuestScope::Only(guest.vmid), ..reason })
@@ -171,6 +183,7 @@ fn after_shutdown(
 /// Guests that a person brought up, and whose first use has just been seen.
 pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     let watched = facts.seen.activity.guests.keys().filter_map(|vmid| facts.guest(*vmid));
+    let watched = watched.filter(|guest| !rests_on_sending(facts, *guest));
     let active = watched.filter(|guest| use_state(facts, *guest) == UseState::Active);
     active
         .filter_map(|guest| {

@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use spot_model::{Door, HostName, Mac, Question, Tier, Vmid};
 
+use super::door_address::cards_of;
 use super::facts::{Facts, Guest};
 use super::identity::{Bearer, macs_of, original_of};
 use crate::ledger::Entry;
@@ -63,10 +64,13 @@ pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
     let read = |guest: Guest<'_>| {
         let (guest, read) = (guest.vmid, facts.seen.guest_facts(guest.vmid)?);
         let known = facts.ledger.guest(guest);
-        let differs = known.macs != read.macs || known.addresses != read.addresses;
-        (differs && !read.macs.is_empty()).then(|| Entry::GuestCards {
+        let with_passed_through =
+            (!read.devices.is_empty()).then(|| cards_of(facts.seen, guest, read));
+        let macs = with_passed_through.as_ref().unwrap_or(&read.macs);
+        let differs = known.macs != *macs || known.addresses != read.addresses;
+        (differs && !macs.is_empty()).then(|| Entry::GuestCards {
             guest,
-            macs: read.macs.clone(),
+            macs: macs.clone(),
             addresses: read.addresses.clone(),
         })
     };

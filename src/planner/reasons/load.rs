@@ -15,6 +15,9 @@ use spot_model::{Cpu, LoadRecord, LoadSample, LoadStretch};
 pub const USUAL_PERCENT: u32 = 10;
 /// … or from this much traffic over its network cards and disks. An idle one only writes its logs.
 pub const USUAL_BYTES_PER_SECOND: u64 = 1_000_000;
+/// A guest that serves clients also has load while it sends this much over the network. Music takes
+/// about 40 kB/s, and a film 250 kB/s or more.
+pub const SENT_BYTES_PER_SECOND: u64 = 30_000;
 /// Load that lasts longer than this is use …
 pub const LONGEST_SPIKE: Duration = Duration::from_mins(2);
 /// … and so is load that returns within this time.

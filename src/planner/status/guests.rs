@@ -251,12 +251,14 @@ fn with_needs(
 impl GuestView {
     /// The sentence that says by which measures it is in use, if it is.
     pub fn use_signs(&self) -> Option<String> {
-        let GuestUse { cpu_percent, bytes_per_second, .. } = self.in_use?;
+        let GuestUse { cpu_percent, bytes_per_second, sent_bytes_per_second, .. } = self.in_use?;
         let when = self.rule.as_ref().and_then(|rule| rule.in_use_when.as_ref());
         let rate = bytes_per_second.map(BytesPerSecond);
+        let sent = sent_bytes_per_second.map(BytesPerSecond);
         let signs = [
             cpu_percent.map(|percent| phrase!(COMMANDS, "guest/use_signs/cpu", percent)),
             rate.map(|rate| phrase!(COMMANDS, "guest/use_signs/traffic", rate)),
+            sent.map(|rate| phrase!(COMMANDS, "guest/use_signs/sent", rate)),
             when.map(|condition| phrase!(COMMANDS, "guest/use_signs/signal", condition)),
         ];
         let signs = list(signs.into_iter().flatten());

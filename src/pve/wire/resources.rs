@@ -52,6 +52,8 @@ pub struct GuestResource {
     pub uptime_seconds: Option<u64>,
     /// What its network cards and disks have carried since it started.
     pub carried_bytes: Option<u64>,
+    /// The part of that which it has sent over the network.
+    pub sent_bytes: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -200,6 +202,7 @@ impl Resources {
                     .filter(|state| !matches!(&**state, "" | "ignored"))
                     .map(Cow::into_owned),
                 uptime_seconds: entry.uptime,
+                sent_bytes: entry.netout.unwrap_or(0),
                 carried_bytes: [entry.netin, entry.netout, entry.diskread, entry.diskwrite]
                     .into_iter()
                     .flatten()
@@ -251,6 +254,7 @@ mod tests {
         let guest = resources(body).unwrap().guests.remove(0);
         assert_eq!(guest.cpu, Some(Cpu { cores: 1, used_millicores: 950 }));
         assert_eq!((guest.used_bytes, guest.carried_bytes), (Some(1024), Some(12)));
+        assert_eq!(guest.sent_bytes, 1);
     }
 
     #[test]

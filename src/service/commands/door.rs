@@ -9,6 +9,7 @@ use jiff::Timestamp;
 use spot_messages::{about, reason};
 use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
+use spot_planner::plan::constraints::unstartable::why_unstartable;
 use spot_planner::reasons::identity::guest_named;
 use spot_planner::reasons::wake_blocks::pause_against_use;
 use spot_planner::reasons::{Blocked, blocked};
@@ -28,6 +29,12 @@ impl CommandContext<'_> {
 
     /// The entries that open a door (none if it is open already), or why it stays closed.
     pub(crate) fn visit(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, Blocked> {
+        if self.ledger.door_lease(holder).is_none()
+            && let Some(cause) = door.guest().and_then(|guest| self.wake_in_vain(guest))
+        {
+            let (door, why) = (Door::name(holder), cause.sentence);
+            return Err(blocked!("door_unusable/cannot_start", door, why).remedy(cause.remedy));
+        }
         self.opened(holder, door).map_err(|said| {
             let (why, remedy) = match said {
                 CommandReply::Refused { sentence, remedy } => (sentence, remedy),
@@ -43,6 +50,25 @@ impl CommandContext<'_> {
                 DoorTarget::Host(host) => blocked.host(host),
             }
         })
+    }
+
+    /// Why a guest whose host is off would not start there, if that is known.
+    pub(super) fn wake_in_vain(&self, vmid: Vmid) -> Option<Blocked> {
+        self.seen.guests.get(&vmid).filter(|guest| !self.seen.is_member(&guest.host))?;
+        let facts = self.facts()?;
+        why_unstartable(&facts, facts.guest(vmid)?)
+    }
+
+    /// Whether a closed door opens again as soon as its requests have paused.
+    pub(crate) fn only_awaits_silence(&self, holder: &str, door: &Door) -> bool {
+        let host = match &door.behind {
+            DoorTarget::Guest(guest) => self.seen.guests.get(guest).map(|guest| &guest.host),
+            DoorTarget::GuestNamed(_) => None,
+            DoorTarget::Host(host) => Some(host),
+        };
+        let lease = self.ledger.door_lease(holder).map(|(_, lease)| lease);
+        self.ended(holder, door, lease).is_some()
+            && host.is_some_and(|host| self.may_wake(door, host).is_ok())
     }
 
     fn opened(&self, holder: &str, door: &Door) -> Result<Vec<Entry>, CommandReply> {
@@ -74,7 +100,13 @@ impl CommandContext<'_> {
             }
             if let (None, None, Some(caller)) = (held, runs_on, door.first_caller) {
                 let (host, guest) = (host.clone(), door.guest());
-                entries.push(Entry::DoorCalled { door: holder.to_owned(), caller, host, guest });
+                entries.push(Entry::DoorCalled {
+                    door: holder.to_owned(),
+                    caller,
+                    host,
+                    guest,
+                    reconnects: false,
+                });
             }
             entries.push(entry);
         }

@@ -140,7 +140,7 @@ impl CommandContext<'_> {
         // configuration. If that is unknown, the plan reads it and reports the result.
         let unknown = GuestFacts::default();
         let record = self.ledger.guest(vmid);
-        let guest = Guest { vmid, seen: guest, record, rule: Some(rule) };
+        let guest = Guest { vmid, seen: guest, record, rule: Some(rule), door: None };
         match migration_method(self.seen, guest, runs, guest.facts(self.seen).unwrap_or(&unknown)) {
             Err(why) if runs || known => there(Some(why.to_string().into())),
             Err(Blocker::Intrinsic(why)) => Err(refused!(

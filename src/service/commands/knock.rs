@@ -36,6 +36,12 @@ impl CommandContext<'_> {
                 Ok(Accepted::default())
             }
             KnockTarget::Guest(guest) => {
+                if let Some(cause) = self.wake_in_vain(*guest) {
+                    return Err(CommandReply::Refused {
+                        sentence: cause.sentence,
+                        remedy: cause.remedy,
+                    });
+                }
                 let seen = self.seen.guests.get(guest).and_then(|seen| seen.name.clone());
                 let known = self.ledger.guest(*guest).name.clone();
                 self.up_guest(*guest, &lease_request(seen.or(known)))

@@ -1,5 +1,6 @@
 # A person chats with a local model on Monday evening: the first request wakes its host, each further one
 # keeps it on, and twenty minutes after the last one it sleeps again.
+# Only for this kind of door: requests without any load keep the guest on.
 home: reference
 guests:
   - { vmid: 200, kind: vm, name: llm, host: host3, tags: [gpu], memory_mib: 16384 }

@@ -1,5 +1,6 @@
-# A laptop has mounted a share, and reconnects for as long as the guest is off. That wakes nothing, also after a restart
-# of spot, while another client still does. Once the laptop has been away, it counts again.
+# A laptop has mounted a share, and reconnects for as long as the guest is off. That costs one wake. Afterwards it wakes nothing,
+# also after a restart of spot and after later sleeps, while another client still does. Once it has been away, it counts again.
+# Only for this kind of door: a share that is mounted through a door of spot keeps its guest on.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 200, kind: vm, name: jellyfin, host: host3, state: stopped, disks: [{ storage: nas }] }]
@@ -16,14 +17,15 @@ policy:
 begins: Mon 19:40
 events:
   - { at: "Mon 19:45", door: { name: films, from: 192.168.1.7, port: 445, mounted: true } }
-  - { at: "Mon 20:30", service_down: 2m }
-  - { at: "Mon 20:40", door: films }
-  - { at: "Mon 21:15", door: { name: films, from: 192.168.1.7, mounted: false } }
-  - { at: "Mon 21:30", door: { name: films, from: 192.168.1.7, port: 445 } }
-ends: Mon 21:36
+  - { at: "Mon 20:50", service_down: 2m }
+  - { at: "Mon 21:00", door: films }
+  - { at: "Mon 21:45", door: { name: films, from: 192.168.1.7, mounted: false } }
+  - { at: "Mon 22:00", door: { name: films, from: 192.168.1.7, port: 445 } }
+ends: Mon 22:06
 expect:
   - { at: "Mon 19:50", running: [200] }
-  - { from: "Mon 20:15", until: "Mon 20:39", off: [host3] }
-  - { at: "Mon 20:45", running: [200] }
-  - { from: "Mon 21:10", until: "Mon 21:29", off: [host3] }
-  - { at: "Mon 21:35", running: [200] }
+  - { at: "Mon 20:13", running: [200] }
+  - { from: "Mon 20:40", until: "Mon 20:59", off: [host3] }
+  - { at: "Mon 21:05", running: [200] }
+  - { from: "Mon 21:22", until: "Mon 21:59", off: [host3] }
+  - { at: "Mon 22:05", running: [200] }

@@ -1,5 +1,5 @@
 # A client wakes the backup server at its own address, because spot can see its tasks. The door of a NAS whose use spot
-# cannot see wakes nothing, and the owner is told.
+# cannot see wakes nothing, and the owner is told. The client never stops calling, which costs one more wake.
 home: reference
 hosts: [{ name: host2, state: off }]
 machines:
@@ -21,9 +21,9 @@ begins: Mon 19:40
 events:
   - { at: "Mon 19:45", door: { name: backups, from: 192.168.1.7, mounted: true } }
   - { at: "Mon 19:45", door: files }
-ends: Mon 20:30
+ends: Mon 21:00
 expect:
   - { at: "Mon 19:48", on: [backup] }
-  - { from: "Mon 20:10", off: [backup] }
+  - { from: "Mon 20:35", off: [backup] }
   - { from: "Mon 19:41", off: [filer] }
   - { from: "Mon 19:41", until: "Mon 20:30", warned: [door_unusable] }

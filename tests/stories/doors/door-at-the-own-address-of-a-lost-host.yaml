@@ -1,6 +1,8 @@
-# The host of the guest loses its power. For spot the guest may still run, so it does not answer at its address.
+# The host loses its power during a film, and may be open for repair. The television keeps calling, which wakes nothing.
+# A new client wakes it.
+# Only for this kind of door: a door of spot does not tell its clients apart.
 home: reference
-hosts: [{ name: host2, state: off }, { name: host3, state: on }]
+hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 200, kind: vm, name: jellyfin, host: host3, state: stopped, disks: [{ storage: nas }] }]
 settings:
   doors:
@@ -14,8 +16,13 @@ policy:
   guests: [{ match: { vmid: [200] }, prefer: [host3], otherwise: shutdown }]
 begins: Mon 19:40
 events:
-  - { at: "Mon 19:45", cut: host3 }
-  - { at: "Mon 20:30", door: films }
-ends: Mon 20:40
+  - { at: "Mon 19:45", door: films }
+  - { at: "Mon 19:49", load: { guest: 200, network: 600 kB/s } }
+  - { at: "Mon 20:10", cut: host3 }
+  - { at: "Mon 20:12", mains_back: host3 }
+  - { at: "Mon 20:14", door: { name: films, from: 192.168.1.7, port: 445, mounted: true } }
+  - { at: "Mon 21:00", door: films }
+ends: Mon 21:08
 expect:
-  - { from: "Mon 19:50", stopped: [200] }
+  - { from: "Mon 20:11", until: "Mon 20:59", off: [host3] }
+  - { at: "Mon 21:07", running: [200] }

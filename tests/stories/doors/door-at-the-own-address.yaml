@@ -1,5 +1,6 @@
 # A monitor, a host of the cluster and a request to another port wake nothing. The television wakes the media server,
 # and the film keeps it on, although spot sees no further request.
+# Only for this kind of door: no other has `ports`, or ignores the hosts of the cluster.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 200, kind: vm, name: jellyfin, host: host3, state: stopped, disks: [{ storage: nas }] }]

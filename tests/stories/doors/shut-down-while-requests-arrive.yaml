@@ -1,5 +1,6 @@
 # The model is shut down manually at 21:00 while an open page keeps sending requests: it stays
 # off. After a night without requests, the first one in the morning starts it again.
+# Only for this kind of door: requests without any load keep the guest on.
 home: reference
 guests:
   - { vmid: 200, kind: vm, name: llm, host: host3, tags: [gpu], memory_mib: 16384 }

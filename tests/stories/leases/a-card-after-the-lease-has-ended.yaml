@@ -1,4 +1,5 @@
 # The games and a language model share one graphics card. Anna's lease for the games ends while a door keeps the host on for the model, which waits for the card. The games would be shut down now if the door were not there, so they give way; during her lease they do not.
+# Only for this kind of door: requests without any load keep the guest on.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests:

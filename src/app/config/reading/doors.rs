@@ -5,7 +5,8 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use spot_io::address::{Address, host_of};
-use spot_model::door::{Door, DoorCheck, DoorForward, DoorTarget, reading};
+use spot_messages::advice;
+use spot_model::door::{AddressRange, Door, DoorCheck, DoorForward, DoorTarget, reading};
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
 use spot_pve::Secret;
@@ -106,8 +107,30 @@ impl ConfigReader<'_> {
             None => None,
         };
         let ignored = ignored.unwrap_or_else(|| Some(Default::default()))?;
+        if let Some(at) = entries.get("ignore") {
+            self.warn_of_whole_subnets(at, name);
+        }
         let door = Door { ignored, own_address: own_address?, ..Door::new(behind?, idle?) };
         Some(DoorConfig { door, token: token?, forward, answers })
+    }
+
+    fn warn_of_whole_subnets(&mut self, ignore: &Located<'_>, door: &str) {
+        if matches!(ignore.node.value, Value::Map(_)) {
+            return;
+        }
+        for item in self.read.list_or_one(ignore, "").unwrap_or_default() {
+            if let Value::Scalar { text: subnet, .. } = &item.node.value
+                && let Some(address) = AddressRange::device_in_subnet(subnet)
+            {
+                self.warnings.push(advice!(
+                    SERVICE,
+                    "config/ignores_subnet",
+                    door,
+                    subnet,
+                    address
+                ));
+            }
+        }
     }
 
     /// `Some(None)`: the door does not listen itself.

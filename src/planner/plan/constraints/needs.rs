@@ -15,7 +15,7 @@ use crate::reasons::dependencies::UnknownNeed;
 use crate::reasons::identity::original_of;
 use crate::reasons::storage::served_by_guest;
 use crate::reasons::wake_blocks::pause_against_use;
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked, for_guest, outage, timed};
+use crate::reasons::{Blocked, Blocker, Facts, Guest, May, blocked, for_guest, outage, timed};
 
 /// The owner is told of a needed guest that is not ready this long after its start.
 const READY_WITHIN: Duration = Duration::from_mins(10);
@@ -59,7 +59,7 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
 }
 
 /// A circle, or a needed guest that does not exist or cannot be told from another.
-pub fn fault_of_needs(ctx: &PlanContext<'_>, user: Guest<'_>) -> Option<Blocked> {
+pub fn fault_of_needs(ctx: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     let (guest, host) = (user.vmid, &user.host);
     if ctx.dependencies.is_in_circle(guest) {
         let guests = list(ctx.dependencies.circle_of(guest));
@@ -126,13 +126,13 @@ pub fn left_stopped(
 }
 
 /// A guest that a person stopped stays off, unless `spot up` has asked for it or its user since.
-fn was_stopped_manually(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
+pub(super) fn was_stopped_manually(ctx: &Facts<'_>, needed: Guest<'_>, user: Guest<'_>) -> bool {
     let stopped = needed.record.last.as_ref().filter(|last| last.what == GuestState::Off);
     let by_command = for_guest(ctx, user.vmid).filter(|lease| {
         matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength)
     });
     let last_request = by_command.chain(for_guest(ctx, needed.vmid)).map(|lease| lease.since).max();
-    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !ctx.should_run(needed)
+    stopped.is_some_and(|stop| last_request < Some(stop.at)) && !timed::should_run(ctx, needed)
 }
 
 /// The state of the host of `needed`, if no guest is started there for `user`.

@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
 use crate::plan::context::PlanContext;
-use crate::reasons::activity::{thresholds, use_state};
+use crate::reasons::activity::{sending_threshold, thresholds, use_state};
 use crate::reasons::in_use::limit_after_lease;
 use crate::reasons::load::UseState;
 
@@ -24,6 +24,9 @@ pub struct GuestUse {
     /// The traffic from which it has load, if that counts.
     #[serde(default)]
     pub bytes_per_second: Option<u64>,
+    /// The same for what it sends over the network.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sent_bytes_per_second: Option<u64>,
 }
 
 /// The plan is made again when one of these uses is over or reaches its limit.
@@ -41,7 +44,11 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
         let thresholds = thresholds(ctx, guest);
         let cpu_percent = thresholds.and_then(|it| it.cpu_percent);
         let bytes_per_second = thresholds.and_then(|it| it.bytes_per_second);
-        in_use.insert(guest.vmid, GuestUse { over_at, limit, cpu_percent, bytes_per_second });
+        let sent_bytes_per_second = sending_threshold(ctx, guest);
+        in_use.insert(
+            guest.vmid,
+            GuestUse { over_at, limit, cpu_percent, bytes_per_second, sent_bytes_per_second },
+        );
     }
     in_use
 }

@@ -1,0 +1,49 @@
+//! What is known to keep a guest from starting, even while its host is off. Neither a door nor a
+//! wake-up packet wakes a host for such a guest.
+
+use spot_messages::cause;
+
+use super::needs::{fault_of_needs, was_stopped_manually};
+use super::rules::waits;
+use crate::ledger::AttemptKind;
+use crate::reasons::identity::with_same_mac;
+use crate::reasons::{Blocked, Facts, Guest, blocked};
+
+/// Fewer failed starts in a row may be bad luck.
+const FAILED_STARTS: u32 = 3;
+
+pub fn why_unstartable(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    // The wake may reveal the guest that `needs` names, because PVE shows names only then.
+    let are_names_known = || facts.guests().all(|other| other.traits().name.is_some());
+    fault_of_needs(facts, guest)
+        .filter(|_| are_names_known())
+        .or_else(|| stopped_need(facts, guest))
+        .or_else(|| running_twin(facts, guest))
+        .or_else(|| failing_start(facts, guest))
+}
+
+fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
+    facts.dependencies.transitive_needs_of(user.vmid).into_iter().find_map(|vmid| {
+        let needed = facts.guest(vmid)?;
+        let why = was_stopped_manually(facts, needed, user)
+            .then(|| cause!("needs/stopped", needed = vmid))?;
+        Some(waits(user.vmid, &user.host, why).remedy(cause!("remedy/up_guest", vmid)))
+    })
+}
+
+fn running_twin(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let mut twins = with_same_mac(facts, guest.vmid).into_iter();
+    let twin =
+        twins.find(|twin| twin.record.runs().is_some() && facts.seen.is_member(&twin.host))?;
+    Some(blocked!("guest_waits/mac", guest = guest.vmid, other = twin.vmid))
+}
+
+/// The next try is made after the same pause as on a host that is on.
+fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let (vmid, failure) = (guest.vmid, guest.record.failures.get(&AttemptKind::Guest)?);
+    let keeps_failing = failure.to.is_none() && failure.times >= FAILED_STARTS;
+    (keeps_failing && facts.now < failure.until(AttemptKind::Guest)).then(|| {
+        let why = cause!("start_keeps_failing", times = failure.times);
+        waits(vmid, &guest.host, why).remedy(cause!("remedy/up_guest", vmid))
+    })
+}

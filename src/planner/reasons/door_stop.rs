@@ -1,0 +1,110 @@
+//! Why the guest or machine behind a door is off. That decides what becomes of the clients that
+//! call at its address right afterwards.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{Door, DoorTarget, HostName};
+
+use super::activity::use_matters;
+use super::facts::{Facts, Guest};
+use super::timed;
+use crate::ledger::{LastUse, LeaveCause};
+
+/// A client that begins to call this soon after the loss of a host was probably using it.
+const NOTICES_LOSS_WITHIN: Duration = Duration::from_mins(5);
+/// A guest has stopped within this time after the end of its own window.
+const STOPS_WITHIN: Duration = Duration::from_mins(10);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct DoorStop {
+    pub kind: DoorStopKind,
+    /// `None` if it never ran, or has only suspended itself.
+    pub at: Option<Timestamp>,
+    /// A client that begins to call before this time continues the use that the stop cut off.
+    pub cut_off_until: Option<Timestamp>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum DoorStopKind {
+    /// Nothing needed it any more, or the power failed.
+    #[default]
+    Ordinary,
+    /// By a command for its host, at the end of its `run` hours, or by `rest_when`.
+    Ordered,
+    /// A person stopped the guest itself.
+    Manual,
+    /// Its host vanished outside a known outage, and may be open for repair.
+    Lost,
+}
+
+impl DoorStop {
+    pub fn of(facts: &Facts<'_>, door: &Door) -> DoorStop {
+        let Some((host, at)) = last_stop(facts, door) else { return DoorStop::default() };
+        let record = facts.ledger.host(host);
+        let guest = door.guest().and_then(|vmid| facts.guest(vmid));
+        let is_manual =
+            door.guest().is_some_and(|vmid| facts.ledger.guest(vmid).shut_since(at).is_some());
+        let lost = record
+            .off
+            .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
+        let commanded = record.down_since().max(record.drained().map(|drain| drain.since));
+        let rested = facts.pausing_signal(host).map(|(_, _, rest)| rest.since);
+        let use_ends = last_use(facts, door, at).map(|last| last + door.idle);
+        let (kind, cut_off_until) = if let Some(lost) = lost {
+            (DoorStopKind::Lost, Some(lost.at + NOTICES_LOSS_WITHIN))
+        } else if is_manual {
+            (DoorStopKind::Manual, use_ends)
+        } else if commanded > record.came_up {
+            (DoorStopKind::Ordered, use_ends)
+        } else if rested > record.came_up
+            || guest.is_some_and(|guest| is_kept_down(facts, guest, at))
+        {
+            (DoorStopKind::Ordered, None)
+        } else {
+            (DoorStopKind::Ordinary, None)
+        };
+        DoorStop { kind, at: Some(at), cut_off_until }
+    }
+}
+
+/// Where and when it was last seen to stop.
+fn last_stop<'a>(facts: &Facts<'a>, door: &'a Door) -> Option<(&'a HostName, Timestamp)> {
+    let host = match &door.behind {
+        DoorTarget::Guest(vmid) => {
+            let record = facts.ledger.guest(*vmid);
+            match &record.last {
+                Some(last) if record.runs().is_none() => return Some((&last.host, last.at)),
+                Some(last) => &last.host,
+                None => &facts.seen.guests.get(vmid)?.host,
+            }
+        }
+        DoorTarget::GuestNamed(_) => return None,
+        DoorTarget::Host(machine) => machine,
+    };
+    let off = facts.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?;
+    Some((host, off.gone.unwrap_or(off.at)))
+}
+
+/// The last request or load before the stop. A guest whose load is not watched may have been in use
+/// to the end.
+fn last_use(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<Timestamp> {
+    let by_load = door.guest().and_then(|vmid| {
+        if facts.guest(vmid).is_some_and(|guest| !use_matters(facts, guest)) {
+            return Some(stopped);
+        }
+        Some(match facts.ledger.uses.guests.get(&vmid)? {
+            LastUse::Ongoing => stopped,
+            LastUse::Ended(at) => stopped.min(*at),
+        })
+    });
+    by_load.max(door.asked.map(|asked| asked.min(stopped)))
+}
+
+/// Whether a `rest_when` holds for a guest, or it was stopped at the end of its own window.
+fn is_kept_down(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
+    let rule = guest.rule.filter(|_| guest.has_schedule());
+    let window = rule.and_then(|rule| rule.window_at(stopped - STOPS_WITHIN).0);
+    window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
+        || timed::rested(facts, guest).is_some()
+}

@@ -1,0 +1,82 @@
+//! Guests that are in use only by what they send over the network.
+//!
+//! A film and a NAS that always syncs look alike, until the use outlasts its limit. From then on
+//! the sending of that guest does not count, until it has been seen to stop.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_model::{LoadSample, Vmid};
+
+use super::activity::{
+    BUSY_STARTING_FOR, WATCHES_FOR, is_sending_watched, rests_on_sending, sending, state_by,
+    use_matters,
+};
+use super::facts::{Facts, Guest};
+use super::in_use::{LONGEST, limit};
+use super::load::UseState;
+use super::{Blocked, blocked};
+use crate::ledger::{Entry, LastUse, Postponement, Sending};
+
+/// What the journal does not know yet.
+pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
+    let known = &facts.ledger.uses.sending;
+    let watched: BTreeSet<&Vmid> =
+        facts.seen.activity.without_sending.keys().chain(known.keys()).collect();
+    let mut entries = Vec::new();
+    for guest in watched.into_iter().filter_map(|vmid| facts.guest(*vmid)) {
+        let sending = judged(facts, guest);
+        if sending.as_ref() != known.get(&guest.vmid) {
+            entries.push(Entry::SendingChanged { guest: guest.vmid, sending });
+        }
+    }
+    entries
+}
+
+fn judged(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
+    if !is_sending_watched(guest) || !use_matters(facts, guest) {
+        return None;
+    }
+    match sending(facts, guest) {
+        Some(Sending::Constant) => (!is_seen_quiet(facts, guest)).then_some(Sending::Constant),
+        Some(Sending::Alone(_)) | None if !rests_on_sending(facts, guest) => None,
+        Some(Sending::Alone(since)) if outlasts_limit(facts, guest, since) => {
+            Some(Sending::Constant)
+        }
+        Some(alone) => Some(alone),
+        None => Some(Sending::Alone(facts.now)),
+    }
+}
+
+/// A move that waits for the end of a use has no limit of its own, so it waits for a day.
+fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {
+    let uses = &facts.ledger.uses;
+    let lease_end = uses.lease_ends.get(&guest.vmid).copied();
+    let lease_end =
+        lease_end.filter(|end| guest.has_schedule() && Some(*end) >= guest.record.last_event_at());
+    let after_lease = lease_end.map(|due| Postponement { due, is_saving: false });
+    let sleep = after_lease.or(uses.postponed.get(&guest.host).copied());
+    let end = sleep.and_then(|sleep| limit(facts, guest, sleep)).unwrap_or(since + LONGEST);
+    let goes_on = uses.guests.get(&guest.vmid) == Some(&LastUse::Ongoing);
+    goes_on && since < end && end <= facts.now
+}
+
+/// Whether it runs, and has been watched for long enough to have shown a burst.
+fn is_seen_quiet(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let Some(run) = guest.record.runs() else { return false };
+    let watched_since = facts.ledger.started.unwrap_or(run.at).max(run.at + BUSY_STARTING_FOR);
+    let record = facts.seen.activity.guests.get(&guest.vmid);
+    watched_since + WATCHES_FOR <= facts.now
+        && record.is_none_or(|record| record.sample == LoadSample::Quiet)
+        && state_by(facts, guest, record) == UseState::Unused
+}
+
+/// The guests that may now be stopped during a film, because they always send something.
+pub fn constant_senders(facts: &Facts<'_>) -> Vec<Blocked> {
+    let guests = facts.ledger.uses.sending.keys().filter_map(|vmid| facts.guest(*vmid));
+    guests
+        .filter(|guest| sending(facts, *guest) == Some(Sending::Constant))
+        .filter(|guest| guest.has_schedule() || !facts.is_always_on(&guest.host))
+        .map(|guest| blocked!("always_sends", guest = guest.vmid))
+        .collect()
+}

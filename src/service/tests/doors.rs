@@ -1,0 +1,26 @@
+//! What the listener at the address of a guest is told.
+
+use spot_model::door::{Duty, OwnAddress};
+use spot_model::{DoorTarget, GuestKind, ObservedGuest, RunState, Vmid};
+
+use super::*;
+
+#[tokio::test]
+async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
+    let mut home = Try::begun(Mode::Act).await;
+    let guest = ObservedGuest::plain(GuestKind::Vm, "host3".into(), RunState::Stopped);
+    home.service.backend.guests.push((Vmid(200), guest));
+    let (address, mac) = ("192.0.2.60".parse().ok(), "bc:24:11:00:00:c8".parse().ok());
+    let mut door = Door::new(DoorTarget::Guest(Vmid(200)), Door::USUAL_IDLE);
+    door.own_address = Some(OwnAddress { address, mac, ..OwnAddress::default() });
+    home.service.set_doors(&[("films".to_owned(), door)].into());
+    let orders = home.service.stand_in_orders();
+    home.turn().await;
+    // The wake of this host cannot be journaled, after the doors have been decided.
+    home.happened(&[lease(&"host2".into(), "anna")]);
+    for (is_writable, duty) in [(false, None), (true, Some(Duty::StandIn))] {
+        home.service.store.journal().writable(is_writable);
+        home.turn().await;
+        assert_eq!(orders.borrow().get("films").map(|order| order.duty), duty);
+    }
+}
