@@ -60,7 +60,7 @@ pub struct SetupArgs {
     /// Power each host off and wake it once, unless it has passed that test
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub test_wake: Option<bool>,
-    /// Also test hosts whose network card is not armed for Wake-on-LAN
+    /// Also test hosts whose network card has Wake-on-LAN disabled
     #[arg(long)]
     pub test_disarmed: bool,
     /// Let spot act by itself: `mode: act`

@@ -247,8 +247,23 @@ pub const ROWS: &[Row] = &[
         "[spot test-wake {host}]",
     ),
     (
+        "unproven/no_card",
+        "{host} stays on, because none of its network cards has the MAC address of its policy",
+        "if a card was replaced, correct the address in the policy; `spot doctor` lists the cards",
+    ),
+    (
+        "unproven/unplugged",
+        "{host} stays on, because its card {card} has no link, so no wake-up packet would reach it",
+        "check the cable of {card} and its port on the switch",
+    ),
+    (
+        "unproven/unsupported",
+        "{host} stays on, because the driver of its card {card} no longer offers Wake-on-LAN",
+        "boot the previous kernel, or find out whether it still wakes: [spot test-wake {host}]",
+    ),
+    (
         "unproven/disarmed",
-        "{host} stays on, because its card {card} is no longer armed for Wake-on-LAN",
+        "{host} stays on, because Wake-on-LAN is no longer enabled on its card {card}",
         "run `ethtool -s {card} wol g` on {host}; `spot doctor` shows how to keep that after a boot",
     ),
     (
@@ -733,6 +748,16 @@ pub const ROWS: &[Row] = &[
         "obstacle/processor",
         "{processor}",
         "`qm set {guest} --cpu x86-64-v2-AES` (or any type that all its hosts support), then stop and start it once",
+    ),
+    (
+        "obstacle/vlan",
+        "has a VLAN tag on {bridge}, which on {target} is not VLAN-aware and has no physical port",
+        "make {bridge} VLAN-aware on {target}",
+    ),
+    (
+        "obstacle/machine",
+        "runs with the machine version {machine}, which the QEMU of {target} does not have",
+        "install the updates of PVE on {target}",
     ),
     (
         "obstacle/bridge",

@@ -109,7 +109,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("rolling/again", "To try {host} again and go on from there: {command}", ""),
     ("unconfirmed", "you did not confirm it", "to confirm it in advance, add --yes"),
-    ("reading_card", "Reading whether the network card is armed for Wake-on-LAN.", ""),
+    ("reading_card", "Reading whether Wake-on-LAN is enabled on the network card.", ""),
     ("meanwhile", "The situation changed while spot waited for your answer:", ""),
     ("no_terminal", "{question} There is no terminal for an answer; confirm it with --yes", ""),
     (

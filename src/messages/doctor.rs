@@ -4,17 +4,17 @@
 
 use super::Row;
 
-/// What arms a network card.
-const ARM: &str = "enable Wake-on-LAN on its card, now and after every boot, then test it:
+/// What enables Wake-on-LAN on a card whose state is unknown.
+const ENABLE_AND_TEST: &str = "enable Wake-on-LAN on its card, now and after every boot, then test it:
     ssh root@{host} ethtool -s {interface} wol g
     spot test-wake {host}
-In /etc/network/interfaces it belongs under `iface {interface}` as `post-up ethtool -s {interface} wol g`; the firmware must allow waking by network, too.";
+In /etc/network/interfaces it belongs under `iface {interface}` as `post-up /usr/sbin/ethtool -s $IFACE wol g`; a card outside any bridge also needs the line `auto {interface}`; the firmware must allow waking by network, too.";
 
-/// What arms a card that is known to be disarmed.
-const ARM_FOR_GOOD: &str = "arm it now, as root on {host}:
+/// What enables it on a card where it is disabled. `$IFACE` stays right when PVE renames the card.
+const ENABLE_FOR_GOOD: &str = "enable it now, as root on {host}:
     ethtool -s {card} wol g
-To arm it after every boot, add this line below `iface {card}` in /etc/network/interfaces:
-    post-up /usr/sbin/ethtool -s {card} wol g";
+To enable it after every boot, add this line below `iface {card}` in /etc/network/interfaces:
+    post-up /usr/sbin/ethtool -s $IFACE wol g";
 
 pub const ROWS: &[Row] = &[
     // This machine.
@@ -399,16 +399,40 @@ pub const ROWS: &[Row] = &[
         "correct `mac:` of {host} in its policy; its network cards: {own}",
     ),
     ("wake_card", "the output of `ethtool` in the report of {host}", ""),
-    ("wake_card/armed", "card {card} of {host} supports magic packets, and is armed", ""),
+    (
+        "wake_card/armed",
+        "Wake-on-LAN is enabled on card {card} of {host}",
+        "",
+    ),
     (
         "wake_card/disarmed",
-        "card {card} of {host} supports magic packets, but is not armed",
-        ARM_FOR_GOOD,
+        "Wake-on-LAN is disabled on card {card} of {host}",
+        ENABLE_FOR_GOOD,
+    ),
+    (
+        "wake_card/auto",
+        "{card} is in no bridge, so it also needs the line `auto {card}` in /etc/network/interfaces.",
+        "",
     ),
     (
         "wake_card/no_longer",
-        "card {card} of {host} was armed for its last wake and is not now, so {host} stays on",
-        ARM_FOR_GOOD,
+        "{finding}. That was not so at its last wake, so {host} stays on",
+        "",
+    ),
+    (
+        "wake_card/unplugged",
+        "card {card} of {host} has no link, so no wake-up packet reaches it",
+        "check its cable, or write the address of a connected card as `mac:` of {host}.",
+    ),
+    (
+        "wake_card/bonded",
+        "card {card} of {host} is in a bond, and may listen only for its own address when off",
+        "add {mac} to the list under `mac:` of {host} in its policy",
+    ),
+    (
+        "wake_card/missing",
+        "no physical card of {host} has the MAC address of its policy",
+        "write a card's address as `mac:` of {host}, not that of a bridge; its cards: {own}",
     ),
     (
         "wake_card/unsupported",
@@ -422,7 +446,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_card/unknown",
-        "the report of {host} does not say whether its card {card} is armed for Wake-on-LAN",
+        "the report of {host} does not say whether Wake-on-LAN is enabled on its card {card}",
         "PVE reports that since 9.2.7; `ethtool {card}` on {host} should show `Wake-on: g`",
     ),
     (
@@ -442,11 +466,11 @@ pub const ROWS: &[Row] = &[
         "{host} has woken by packet, but `mac:` or `wake:` has changed since",
         "spot test-wake {host}",
     ),
-    ("wake_proven/lost", "{host} may no longer wake by packet: {why}", ARM),
+    ("wake_proven/lost", "{host} may no longer wake by packet: {why}", ENABLE_AND_TEST),
     (
         "wake_proven/never",
         "the wake of {host} is not proven, so spot does not power it off by itself",
-        ARM,
+        ENABLE_AND_TEST,
     ),
     // What else needs a host.
     ("busy_while", "asking check `{check}` of spot.yaml about {host}", ""),

@@ -54,6 +54,7 @@ codes! {
         SendingChanged "sending_changed"
         UseChanged "use_changed"
         VotesSeen "votes_seen"
+        WakeCardSeen "wake_card_seen"
         WakeEstimated "wake_estimated"
         WakeFailed "wake_failed"
         WakeServed "wake_served"
@@ -93,6 +94,7 @@ impl EntryKind {
         HostEquipped,
         HostWanted,
         OnFor,
+        WakeCardSeen,
         WakeEstimated,
         WakeServed,
         GuestKnown,

@@ -84,12 +84,18 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "prove/disarmed",
-        "card {card} of {host} is not armed for Wake-on-LAN, so the test will probably fail. To arm it, run `ethtool -s {card} wol g` on {host}",
+        "Wake-on-LAN is disabled on card {card} of {host}, so the test will probably fail. To enable it, run `ethtool -s {card} wol g` on {host}",
         "",
     ),
     (
         "prove/unsupported",
         "card {card} of {host} does not support magic packets, so the test will probably fail",
+        "",
+    ),
+    ("prove/unplugged", "card {card} of {host} has no link, so the test will probably fail", ""),
+    (
+        "prove/no_card",
+        "no card of {host} has the MAC address of its policy, so the test will probably fail",
         "",
     ),
     ("prove/already", "the test wake of {host} is already running", ""),

@@ -19,6 +19,9 @@ pub struct Equipment {
     pub version: Option<String>,
     /// The bridges and VNets that exist there now, without those that are only configured.
     pub bridges: BTreeSet<String>,
+    /// Those of them on which PVE refuses a VLAN tag: they are not VLAN-aware, and have no port.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub bridges_without_vlans: BTreeSet<String>,
 }
 
 impl Equipment {
@@ -30,10 +33,12 @@ impl Equipment {
     #[must_use]
     pub fn updated_by(&self, newer: &Equipment) -> Equipment {
         let architecture = newer.architecture.as_ref().filter(|name| *name != self.architecture());
+        let network = if newer.bridges.is_empty() { self } else { newer };
         Equipment {
             architecture: architecture.or(self.architecture.as_ref()).cloned(),
             version: newer.version.as_ref().or(self.version.as_ref()).cloned(),
-            bridges: if newer.bridges.is_empty() { &self.bridges } else { &newer.bridges }.clone(),
+            bridges: network.bridges.clone(),
+            bridges_without_vlans: network.bridges_without_vlans.clone(),
         }
     }
 }
@@ -56,6 +61,7 @@ mod tests {
             architecture: Some("aarch64".into()),
             version: Some("9.1.10".into()),
             bridges: ["vmbr0".to_owned()].into(),
+            bridges_without_vlans: ["vmbr0".to_owned()].into(),
         };
         assert_eq!(known.updated_by(&Equipment::default()), known);
         let usual = Equipment { architecture: Some("x86_64".into()), ..Equipment::default() };

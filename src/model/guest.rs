@@ -373,6 +373,12 @@ pub struct GuestFacts {
     pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
     /// The bridges and VNets of its network cards.
     pub bridges: BTreeSet<String>,
+    /// Those of them on which a card has a VLAN tag.
+    pub tagged_bridges: BTreeSet<String>,
+    /// Sockets times cores of a VM. Its host must have as many CPUs, even if `vcpus` is lower.
+    pub processors: Option<u32>,
+    /// The machine version of a running VM, as hosts list it: `pc-q35-9.2`, `pc-q35-9.2+pve1`.
+    pub machine: Option<String>,
     pub hook_script: Option<HookScript>,
     /// Devices and folders of its host that a container mounts if they are there. It starts without
     /// them on a host that lacks them.

@@ -195,6 +195,8 @@ pub enum Question {
     HaStatus,
     /// Ceph's daemons on a host, and whether Ceph can do without them.
     Ceph(HostName),
+    /// The machine versions that the host's QEMU can run.
+    QemuMachines(HostName),
     /// The configured storages.
     Storages,
     /// A check from `spot.yaml`: is this host in use?
@@ -238,6 +240,7 @@ pub enum Answer {
     Replications(Replications),
     HaStatus(Box<HaStatus>),
     Ceph(ObservedCeph),
+    QemuMachines(BTreeSet<String>),
     Storages(BTreeMap<String, StorageConfig>),
     /// Whether the host is busy.
     Check(bool),

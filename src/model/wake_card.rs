@@ -8,30 +8,50 @@ use super::{Answer, HostName, Mac, Observation, Question};
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
 pub enum WolState {
+    /// No physical card has a MAC address of the policy.
+    Missing,
+    /// It has no link, so no packet reaches it.
+    Unplugged,
+    /// `ethtool` describes the card, but has no line about Wake-on-LAN.
+    Unshown,
     /// Its driver offers no wake by a magic packet.
     Unsupported,
     /// It supports magic packets, but is not set to wake on them.
     Disarmed,
-    /// The host's report has no such lines, as before PVE 9.2.7.
+    /// The host's report has no output of `ethtool`, as before PVE 9.2.7.
     #[default]
     Unknown,
     Armed,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WakeCard {
     /// `eno1`
     pub name: String,
-    /// The addresses that stand for it: its present one, its permanent one, that of its bridge.
+    /// Its present address, and then its permanent one if that differs, as in a bond.
     pub macs: Vec<Mac>,
     pub wol: WolState,
+    /// It is part of a bridge or bond, which brings it up at each boot.
+    pub is_port: bool,
 }
 
 impl WakeCard {
-    /// The card that is most likely to wake its host by a packet for one of `macs`.
-    pub fn best_for<'a>(cards: &'a [WakeCard], macs: &[Mac]) -> Option<&'a WakeCard> {
+    /// The card that is most likely to wake its host by a packet for one of `macs`. If no card has
+    /// such an address, the result is [`WolState::Missing`] and has no name. `None` if there is
+    /// nothing to compare.
+    pub fn best_for(cards: &[WakeCard], macs: &[Mac]) -> Option<WakeCard> {
+        if cards.is_empty() || macs.is_empty() {
+            return None;
+        }
         let addressed = cards.iter().filter(|card| card.macs.iter().any(|mac| macs.contains(mac)));
-        addressed.rev().max_by_key(|card| card.wol)
+        let best = addressed.rev().max_by_key(|card| (card.wol, card.unnamed_mac(macs).is_none()));
+        Some(best.cloned().unwrap_or(WakeCard { wol: WolState::Missing, ..WakeCard::default() }))
+    }
+
+    /// Its permanent address, unless that is among `macs`. Most cards listen only for that one
+    /// while their host is off.
+    pub fn unnamed_mac(&self, macs: &[Mac]) -> Option<Mac> {
+        self.macs.last().copied().filter(|permanent| !macs.contains(permanent))
     }
 }
 
@@ -45,7 +65,7 @@ impl Observation {
     }
 
     /// The card for `macs` in the last report of `host`.
-    pub fn wake_card(&self, host: &HostName, macs: &[Mac]) -> Option<&WakeCard> {
+    pub fn wake_card(&self, host: &HostName, macs: &[Mac]) -> Option<WakeCard> {
         let cards = match self.last_answer(&self.report_question(host))? {
             Answer::Evidence(evidence) => &evidence.cards,
             Answer::ReportedGuests(_, cards) => cards,

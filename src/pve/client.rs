@@ -294,6 +294,24 @@ impl Client {
         }
     }
 
+    pub async fn running_machine(
+        &self,
+        to: &HostName,
+        guest_path: &str,
+    ) -> Result<Option<String>, ReadError> {
+        let path = format!("{guest_path}/status/current");
+        self.get(to, path, &[], BEFORE_REQUEST_LIMIT, wire::running_machine).await
+    }
+
+    pub async fn qemu_machines(
+        &self,
+        to: &HostName,
+        node: &str,
+    ) -> Result<BTreeSet<String>, ReadError> {
+        let path = format!("/nodes/{node}/capabilities/qemu/machines");
+        self.get(to, path, &[], READ_LIMIT, wire::qemu_machines).await
+    }
+
     /// The snippets on a storage of `node`. Without `Datastore.Allocate` the list is empty.
     pub async fn snippets(
         &self,

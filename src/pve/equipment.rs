@@ -14,10 +14,13 @@ pub fn read(report: &str) -> Equipment {
     let output = |title, name| command(&section(report, title).ok()?, name).ok();
     let versions = output("general system info", "pveversion --verbose").unwrap_or_default();
     let addresses = output("info about network", "ip -details -statistics address");
+    let addresses = addresses.unwrap_or_default();
+    let bridges = bridges(&addresses, &section(report, "info about network").unwrap_or_default());
     Equipment {
         architecture: None,
         version: version(&versions),
-        bridges: bridges(&addresses.unwrap_or_default()),
+        bridges_without_vlans: &bridges & &without_vlans(&addresses),
+        bridges,
     }
 }
 
@@ -27,8 +30,9 @@ fn version(versions: &str) -> Option<String> {
     line.split_whitespace().next().map(str::to_owned)
 }
 
-/// The bridges of Linux and Open vSwitch, which include the VNets of PVE's SDN.
-fn bridges(addresses: &str) -> BTreeSet<String> {
+/// The bridges of Linux and Open vSwitch, which include the VNets of PVE's SDN. `network` has the
+/// host's configuration files.
+fn bridges(addresses: &str, network: &[&str]) -> BTreeSet<String> {
     let (mut bridges, mut interface) = (BTreeSet::new(), None);
     for line in addresses.lines() {
         if !line.starts_with(char::is_whitespace) {
@@ -38,8 +42,29 @@ fn bridges(addresses: &str) -> BTreeSet<String> {
             bridges.extend(interface);
         }
     }
-    let lasting = bridges.iter().filter(|name| !is_made_for_a_guest(name, &bridges));
+    let stanzas = network.iter().filter_map(|line| line.trim_start().strip_prefix("iface "));
+    let configured = BTreeSet::from_iter(stanzas.filter_map(|rest| rest.split_whitespace().next()));
+    let lasting = bridges
+        .iter()
+        .filter(|name| configured.contains(**name) || !is_made_for_a_guest(name, &bridges));
     lasting.map(|name| (*name).to_owned()).collect()
+}
+
+/// The Linux bridges that are not VLAN-aware, and to which only guests are connected.
+fn without_vlans(addresses: &str) -> BTreeSet<String> {
+    const PORTS_OF_GUESTS: [&str; 3] = ["tap", "veth", "fwpr"];
+    let (mut plain, mut connected, mut interface) = (BTreeSet::new(), BTreeSet::new(), "");
+    for line in addresses.lines() {
+        if !line.starts_with(char::is_whitespace) {
+            interface = line.split(": ").nth(1).unwrap_or_default();
+            if !PORTS_OF_GUESTS.iter().any(|prefix| interface.starts_with(prefix)) {
+                connected.extend(line.split(' ').skip_while(|word| *word != "master").nth(1));
+            }
+        } else if line.contains(" vlan_filtering 0") {
+            plain.insert(interface);
+        }
+    }
+    plain.difference(&connected).map(|name| (*name).to_owned()).collect()
 }
 
 /// PVE adds `fwbr100i0` for the firewall of a guest and `vmbr0v10` for its VLAN when it starts.
@@ -94,6 +119,17 @@ pve-manager: 9.2.11 (running version: 9.2.11/14a22df35955d97d)
         let found = read(REPORT);
         assert_eq!(found.version.as_deref(), Some("9.2.11"));
         assert_eq!(Vec::from_iter(found.bridges), ["dev10", "vmbr0", "vmbr1"]);
+    }
+
+    #[test]
+    fn only_a_plain_bridge_without_a_port_refuses_vlan_tags() {
+        let with_filtering = |flag: u8| {
+            let report = REPORT.replace("forward_delay 0", &format!("vlan_filtering {flag}"));
+            let report = report.replace("6: fwbr", "8: tap100i0: <UP> master dev10\n6: fwbr");
+            Vec::from_iter(read(&report).bridges_without_vlans)
+        };
+        assert_eq!(with_filtering(0), ["dev10"]);
+        assert!(with_filtering(1).is_empty());
     }
 
     #[test]

@@ -66,6 +66,9 @@ pub fn facts(
         macs: macs(config),
         addresses: addresses(config),
         bridges: bridges(config),
+        tagged_bridges: tagged_bridges(config),
+        processors: processors(config).filter(|_| kind == GuestKind::Vm),
+        machine: None,
         hook_script,
         optional_mounts: optional()
             .filter(|path| !on_every_host(path, shared))
@@ -143,6 +146,18 @@ fn macs(config: &BTreeMap<String, String>) -> BTreeSet<Mac> {
 fn bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
     let named = card_options(config).filter(|(option, _)| *option == "bridge");
     named.map(|(_, bridge)| bridge.to_owned()).collect()
+}
+
+fn tagged_bridges(config: &BTreeMap<String, String>) -> BTreeSet<String> {
+    let cards = config.iter().filter(|(key, _)| is_numbered(key, "net"));
+    let options = cards.map(|(_, line)| line.split(','));
+    let tagged = options.filter(|options| options.clone().any(|option| option.starts_with("tag=")));
+    tagged.flatten().filter_map(|option| option.strip_prefix("bridge=")).map(Into::into).collect()
+}
+
+fn processors(config: &BTreeMap<String, String>) -> Option<u32> {
+    let count = |key: &str| config.get(key).map_or(Some(1), |value| value.parse::<u32>().ok());
+    count("sockets")?.checked_mul(count("cores")?)
 }
 
 /// The options of all network cards, with their values.

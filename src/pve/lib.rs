@@ -547,6 +547,7 @@ fn quick(question: &Question) -> bool {
         | Question::ConfiguredVotes
         | Question::BackupJobs
         | Question::WakeAddress(_)
+        | Question::QemuMachines(_)
         | Question::Guest(_)
         | Question::Replications
         | Question::HaStatus
@@ -634,6 +635,7 @@ impl Backend for PveBackend {
                         | Question::BackupJobs
                         | Question::Storages
                         | Question::HaStatus
+                        | Question::QemuMachines(_)
                 );
                 if aged {
                     return true;

@@ -65,6 +65,7 @@ fn counts_at_once(question: &Question) -> bool {
         | Question::Replications
         | Question::HaStatus
         | Question::Ceph(_)
+        | Question::QemuMachines(_)
         | Question::Storages
         | Question::Check { .. }
         | Question::Hook(_)
@@ -93,6 +94,7 @@ pub fn name(question: &Question) -> String {
         Question::Replications => "replication jobs".into(),
         Question::HaStatus => "the HA manager's status".into(),
         Question::Ceph(host) => format!("Ceph on {host}"),
+        Question::QemuMachines(host) => format!("machine versions of {host}"),
         Question::Storages => "storages as configured".into(),
         Question::Check { host, check } => format!("check {check} of {host}"),
         Question::Hook(run) => format!("hook {} of {}", run.hook, run.host),
@@ -217,6 +219,7 @@ impl<'a> ApiJob<'a> {
             Question::Guest(guest) => self.guest(*guest).await,
             Question::Replications => self.replications().await,
             Question::Ceph(host) => self.ceph(host).await,
+            Question::QemuMachines(host) => self.qemu_machines(host).await,
             Question::Check { check, .. } => Err(format!("`{check}` is no question to PVE")),
             Question::Hook(_) | Question::MachineTasks(_) | Question::Power(_) => {
                 Err("this is no question to PVE".to_owned())
@@ -503,8 +506,24 @@ impl<'a> ApiJob<'a> {
         if let Some(script) = &mut facts.hook_script {
             script.is_on = self.hosts_with(script, guest, &host).await;
         }
+        let runs = self
+            .context
+            .cache
+            .borrow()
+            .guests
+            .get(&guest)
+            .is_some_and(|seen| seen.status.may_run());
+        if kind == GuestKind::Vm && runs && !client.standalone.get() {
+            facts.machine = self.at(&to, client.running_machine(&to, &path)).await.ok().flatten();
+        }
         facts.on = Some(host);
         Ok(Answer::Guest(facts.into()))
+    }
+
+    async fn qemu_machines(&mut self, host: &HostName) -> Result<Answer, String> {
+        let (to, endpoints) = (self.context.entry_host(host), self.context.endpoints());
+        let call = self.context.client.qemu_machines(&to, endpoints.node(host));
+        Ok(Answer::QemuMachines(self.at(&to, call).await.map_err(describe)?))
     }
 
     /// Which hosts have the hook script of a guest on `own`. A host that cannot be asked now keeps

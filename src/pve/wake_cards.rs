@@ -2,7 +2,7 @@
 //!
 //! Since PVE 9.2.7 the section on the network ends with `# ethtool eno1` for each physical card.
 
-use spot_model::{Mac, WakeCard, WolState};
+use spot_model::{WakeCard, WolState};
 
 use super::interfaces::{Nic, nics};
 
@@ -15,18 +15,11 @@ pub(crate) fn read(report: &str) -> Vec<WakeCard> {
     let nics = nics(network);
     let card = |nic: &Nic| WakeCard {
         name: nic.name.clone(),
-        macs: addresses(nic, &nics),
+        macs: nic.mac.into_iter().chain(nic.own_mac).collect(),
+        is_port: nic.master.is_some(),
         wol: wol_state(network, &nic.name),
     };
     nics.iter().filter(|nic| !nic.made && nic.mac.is_some()).map(card).collect()
-}
-
-/// A bridge mostly borrows the address of one of its cards. One of its own stands for all of them.
-fn addresses(card: &Nic, nics: &[Nic]) -> Vec<Mac> {
-    let master = nics.iter().find(|nic| Some(&nic.name) == card.master.as_ref());
-    let is_borrowed = |mac: &Mac| nics.iter().any(|nic| !nic.made && nic.mac == Some(*mac));
-    let of_master = master.and_then(|master| master.mac).filter(|mac| !is_borrowed(mac));
-    [card.mac, card.own_mac, of_master].into_iter().flatten().collect()
 }
 
 /// In the lines `Supports Wake-on: pumbg` and `Wake-on: d`, the letter `g` is the magic packet.
@@ -36,6 +29,13 @@ fn wol_state(network: &str, card: &str) -> WolState {
     };
     let output = network.lines().skip_while(|line| !is_heading(line)).skip(1);
     let output = output.take_while(|line| !line.starts_with("# "));
+    let has_line = |text: &str| output.clone().any(|line| line.contains(text));
+    if has_line("Link detected: no") {
+        return WolState::Unplugged;
+    }
+    if (has_line("Settings for ") || has_line("No data available")) && !has_line("Wake-on:") {
+        return WolState::Unshown;
+    }
     let has_magic = |key: &str| {
         let letters = output.clone().find_map(|line| line.trim().strip_prefix(key))?.trim();
         let is_readable = !letters.is_empty() && letters.chars().all(|c| "pumbagsfd".contains(c));
@@ -67,7 +67,7 @@ mod tests {
              ==== info about firewall ====\n"
         );
         let cards = read(&report);
-        WakeCard::best_for(&cards, &[mac.parse().unwrap()]).map(|it| (it.name.clone(), it.wol))
+        WakeCard::best_for(&cards, &[mac.parse().unwrap()]).map(|it| (it.name, it.wol))
     }
 
     #[test]
@@ -80,7 +80,8 @@ mod tests {
             ("\tSupports Wake-on: d\n\tWake-on: d\n", WolState::Unsupported),
             ("\tSupports Wake-on: pumbg\n", WolState::Unknown),
             ("\tSupports Wake-on: pumbg\n\tWake-on: nothing\n", WolState::Unknown),
-            ("\tLink detected: yes\n", WolState::Unknown),
+            ("\tLink detected: yes\n", WolState::Unshown),
+            ("\tSupports Wake-on: g\n\tWake-on: g\n\tLink detected: no\n", WolState::Unplugged),
         ] {
             let ethtool = format!("# ethtool eno1\nSettings for eno1:\n{lines}");
             let found = card_for(FIRST, &ethtool, FIRST);
@@ -90,9 +91,24 @@ mod tests {
     }
 
     #[test]
-    fn an_address_of_the_bridge_alone_stands_for_its_cards() {
+    fn an_address_of_the_bridge_alone_is_that_of_no_card() {
         let own = "ea:00:00:00:00:8f";
-        assert_eq!(card_for(own, "", own), Some(("eno10".into(), WolState::Armed)));
-        assert_eq!(card_for(FIRST, "", own), None);
+        assert_eq!(card_for(own, "", own), Some((String::new(), WolState::Missing)));
+    }
+
+    #[test]
+    fn in_a_bond_the_card_with_the_cable_is_judged() {
+        let second = "a8:a1:59:00:00:12";
+        let report = format!(
+            "==== info about network ====\n\n# ip -details -statistics address\n\
+             2: eno1: <UP> master bond0\n    link/ether {FIRST} brd ff\n\
+             3: eno2: <UP> master bond0\n    link/ether {FIRST} brd ff permaddr {second}\n\
+             # ethtool eno1\n\tSupports Wake-on: g\n\tWake-on: g\n\tLink detected: no\n\
+             # ethtool eno2\n\tSupports Wake-on: g\n\tWake-on: d\n\tLink detected: yes\n"
+        );
+        let macs = [FIRST.parse().unwrap()];
+        let card = WakeCard::best_for(&read(&report), &macs).unwrap();
+        assert_eq!((card.name.as_str(), card.wol), ("eno2", WolState::Disarmed));
+        assert_eq!(card.unnamed_mac(&macs), second.parse().ok());
     }
 }

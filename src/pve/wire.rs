@@ -9,6 +9,7 @@
 mod cluster;
 mod guest;
 mod host;
+mod qemu;
 mod resources;
 mod task;
 
@@ -31,6 +32,7 @@ pub use host::{
     CephDaemon, ceph_daemons, ceph_disks, ceph_monitors, ceph_noout, ceph_safety, node_status,
     node_time, storages_missing, takes_connections, volumes, wake_address,
 };
+pub use qemu::{qemu_machines, running_machine};
 pub use resources::{GuestResource, NodeResource, Resources, StorageResource, resources};
 use serde::de::{Deserializer, IgnoredAny, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, de};

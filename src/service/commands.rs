@@ -509,7 +509,7 @@ impl CommandContext<'_> {
         let mut granted = Accepted::one(proof, reply!("prove", host = name));
         granted.sentences.extend(self.despite_outage(name, None, asker.confirmed)?);
         let card = self.seen.wake_card(name, &host.macs);
-        granted.sentences.extend(card.and_then(|card| card_warning(name, card)));
+        granted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
         Ok(granted.followed(id))
     }
 }
@@ -517,7 +517,9 @@ impl CommandContext<'_> {
 fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) -> Option<Text> {
     match wol {
         WolState::Disarmed => Some(reply!("prove/disarmed", host, card)),
-        WolState::Unsupported => Some(reply!("prove/unsupported", host, card)),
+        WolState::Missing => Some(reply!("prove/no_card", host)),
+        WolState::Unplugged => Some(reply!("prove/unplugged", host, card)),
+        WolState::Unshown | WolState::Unsupported => Some(reply!("prove/unsupported", host, card)),
         WolState::Armed | WolState::Unknown => None,
     }
 }
@@ -530,7 +532,10 @@ pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSe
     let may_have_changed = |question: &&Question| match question {
         Question::Guest(guest) => on(guest),
         Question::Permissions | Question::BackupJobs => true,
-        Question::HaStatus | Question::Replications | Question::Storages => !hosts.is_empty(),
+        Question::QemuMachines(_)
+        | Question::HaStatus
+        | Question::Replications
+        | Question::Storages => !hosts.is_empty(),
         Question::Ceph(host) | Question::Check { host, .. } | Question::MachineTasks(host) => {
             hosts.contains(host)
         }

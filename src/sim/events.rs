@@ -137,6 +137,10 @@ impl World {
                 self.host_mut(host).version.clone_from(version);
                 self.tell("owner", format!("updated {host} to PVE {version}"));
             }
+            Event::UpgradeQemu { host, version } => {
+                self.host_mut(host).qemu = *version;
+                self.tell("owner", format!("updated {host} to QEMU {version}"));
+            }
             Event::HaBlind { host, lasting } => {
                 self.ha_blind.insert(host.clone(), now + lasting.0);
                 self.tell("ha", format!("does not see {host} online"));

@@ -12,6 +12,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 use spot_yaml::reader::complaint;
 
 use super::habit::Habit;
+use super::qemu::QemuVersion;
 use super::rhythm::Spikes;
 use super::script::Scripted;
 
@@ -133,6 +134,11 @@ pub struct HostFile {
     /// The bridges and VNets that guests can use there. Every host has `vmbr0` as well.
     #[serde(default)]
     pub bridges: BTreeSet<String>,
+    /// Further bridges, which have no port and are not VLAN-aware.
+    #[serde(default)]
+    pub isolated_bridges: BTreeSet<String>,
+    #[serde(default)]
+    pub qemu: QemuVersion,
     /// The hook scripts on its own storages: `local:snippets/up.sh`.
     #[serde(default)]
     pub snippets: BTreeSet<String>,
@@ -160,6 +166,8 @@ pub enum CardSetting {
     Unsupported,
     /// It is shown as disarmed, but the firmware arms it at each power-off.
     Firmware,
+    /// Its driver shows no Wake-on-LAN at all, but the firmware wakes the host.
+    Unshown,
 }
 
 /// A machine beside the cluster.

@@ -14,6 +14,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::file::{DiskFile, GuestFile, GuestState, StartupFile};
 use super::habit::Routine;
 use super::power::HA_ROUND;
+use super::qemu::QemuVersion;
 use super::rhythm::Rhythm;
 use super::task::{Caller, Step, TaskAction};
 use super::world::{QueuedEvent, World};
@@ -77,6 +78,8 @@ pub struct Guest {
     pub hidden: bool,
     /// That of the host on which it was made.
     pub(crate) architecture: String,
+    /// That of the host on which it was started.
+    pub(crate) qemu: QemuVersion,
     pub(crate) cores: u32,
     /// The share of its processors that it uses.
     pub(crate) cpu: f64,
@@ -277,6 +280,7 @@ impl World {
             template: file.template,
             hidden: file.hidden,
             architecture: self.hosts[&file.host].architecture.clone(),
+            qemu: self.hosts[&file.host].qemu,
             cores: file.cores,
             cpu: IDLE_CPU,
             memory: 1.0,

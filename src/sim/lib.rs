@@ -99,6 +99,7 @@ pub mod memory;
 mod needs;
 mod notations;
 pub mod power;
+pub mod qemu;
 pub mod random_faults;
 pub mod rhythm;
 pub mod rights;

@@ -14,6 +14,7 @@ use spot_model::{GuestKind, HostName, Mac, Vmid};
 use super::file::{CardSetting, HostFile, ProcessorFile};
 use super::guests::GuestRunState;
 use super::hardware::QuorumChange;
+use super::qemu::QemuVersion;
 use super::tally::SafetyRule;
 use super::world::{QueuedEvent, World};
 use crate::task::Step;
@@ -161,6 +162,9 @@ pub struct Host {
     pub(crate) packets_to_lose: u32,
     pub(crate) architecture: String,
     pub(crate) bridges: BTreeSet<String>,
+    /// Those of them that have no port and are not VLAN-aware.
+    pub(crate) isolated_bridges: BTreeSet<String>,
+    pub(crate) qemu: QemuVersion,
     /// The hook scripts on its own storages.
     pub(crate) snippets: BTreeSet<String>,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
@@ -232,7 +236,14 @@ impl Host {
             figures_frozen_until: None,
             packets_to_lose: 0,
             architecture: file.architecture.clone(),
-            bridges: file.bridges.iter().cloned().chain(["vmbr0".to_owned()]).collect(),
+            bridges: file
+                .bridges
+                .union(&file.isolated_bridges)
+                .cloned()
+                .chain(["vmbr0".to_owned()])
+                .collect(),
+            isolated_bridges: file.isolated_bridges.clone(),
+            qemu: file.qemu,
             snippets: file.snippets.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,

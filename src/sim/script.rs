@@ -11,6 +11,7 @@ use spot_model::{ClockState, HostName, Mac, Vmid};
 use super::file::{CardSetting, GuestFile};
 use super::notations::span;
 pub use super::notations::{Rate, Share, Span};
+use super::qemu::QemuVersion;
 use super::rhythm::Bursts;
 
 /// When an event happens.
@@ -268,6 +269,11 @@ pub enum Event {
         host: HostName,
         version: String,
     },
+    /// VMs that start there from now on get the machine version of this QEMU.
+    UpgradeQemu {
+        host: HostName,
+        version: QemuVersion,
+    },
     /// The HA manager considers a host offline for this long, whatever corosync reports.
     HaBlind {
         host: HostName,
@@ -512,6 +518,7 @@ impl Event {
             | Event::HaBlind { host, .. }
             | Event::AddBridge { host, .. }
             | Event::Upgrade { host, .. }
+            | Event::UpgradeQemu { host, .. }
             | Event::Maintenance { host, .. }
             | Event::Backup { host, .. }
             | Event::EditVotes { host, .. }

@@ -43,6 +43,12 @@ impl World {
         if let Some(bridge) = guest.bridges().find(|name| !there.bridges.contains(*name)) {
             return Some(format!("bridge '{bridge}' does not exist"));
         }
+        let tagged = guest.config.values().filter(|line| line.contains(",tag="));
+        let options = tagged.flat_map(|line| line.split(','));
+        let mut bridges = options.filter_map(|option| option.strip_prefix("bridge="));
+        if let Some(bridge) = bridges.find(|name| there.isolated_bridges.contains(*name)) {
+            return Some(format!("no physical interface on bridge '{bridge}'"));
+        }
         let missing = guest.bound_storages().find(|name| {
             let hosts = self.storages.get(*name).and_then(|storage| storage.file.hosts.as_ref());
             hosts.is_some_and(|hosts| !hosts.contains(host))
@@ -62,6 +68,22 @@ impl World {
                 guest.vmid
             )
         }))
+    }
+
+    /// PVE's error if a running VM cannot continue on `host`.
+    pub(crate) fn lack_for_live_migration(&self, guest: &Guest, host: &HostName) -> Option<String> {
+        let there = &self.hosts[host];
+        let sockets = guest.config.get("sockets").and_then(|count| count.parse().ok());
+        if guest.cores.saturating_mul(sockets.unwrap_or(1)) > there.cores {
+            return Some(format!("MAX {} vcpus allowed per VM on this node", there.cores));
+        }
+        if guest.qemu > there.qemu {
+            let (version, machine) = (there.qemu, guest.qemu.machine());
+            return Some(format!(
+                "Installed QEMU version '{version}' is too old to run machine type '{machine}'"
+            ));
+        }
+        self.lack(guest, host)
     }
 
     /// PVE's error if a guest cannot start on the host that it is on.

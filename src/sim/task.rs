@@ -518,14 +518,8 @@ impl World {
             return self.then(id, LOCKS_AFTER, Step::Fail("migration aborted".into()));
         }
         let there = &self.guests[&guest];
-        let most = self.hosts[to].cores;
-        if running && there.kind == GuestKind::Vm && there.cores > most {
-            let error = format!("MAX {most} vcpus allowed per VM on this node");
-            self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
-            return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
-        }
-        if let Some(error) = self.lack(there, to).filter(|_| running && there.kind == GuestKind::Vm)
-        {
+        let is_live = running && there.kind == GuestKind::Vm;
+        if let Some(error) = self.lack_for_live_migration(there, to).filter(|_| is_live) {
             self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
             return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
         }
@@ -897,6 +891,7 @@ impl World {
             }
             TaskAction::Start => {
                 there.run = GuestRunState::Running;
+                there.qemu = self.hosts[&there.host].qemu;
                 there.went_with_host = false;
                 there.since = now;
                 there.pid = there.pid.wrapping_add(17);

@@ -45,8 +45,8 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     reply(&["How many watts"], "");
     reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
-    reply(&["eno1 of host3 supports magic packets, but is not armed", "check again"], "");
-    reply(&["eno1 of host3 supports magic packets, and is armed", "games", "Test now?"], "y");
+    reply(&["is disabled on card eno1 of host3", "check again"], "");
+    reply(&["is enabled on card eno1 of host3", "games", "Test now?"], "y");
     reply(&["host2 woke by packet", "host3 woke by packet", "(Enter for none)"], "no");
     reply(&["It must be an address", "(Enter for none)"], "");
     reply(&["mode: act", "Arm spot? [y/n]"], "y");
@@ -273,7 +273,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     let (code, said, ran) = host.setup(&["--yes"]);
     assert_eq!(code, 0, "{said}\n{}", host.text("log"));
     assert!(ran.starts_with("pveum acl delete /nodes/host1 --roles SpotNode"), "{ran}");
-    assert!(said.contains("post-up /usr/sbin/ethtool -s eno1 wol g"), "{said}");
+    assert!(said.contains("post-up /usr/sbin/ethtool -s $IFACE wol g"), "{said}");
     assert!(said.contains("host2 is not tested"), "--yes is not enough for that: {said}");
     assert!(said.contains("host2 stays on until it has passed a test wake"), "{said}");
     let (armed, password) =

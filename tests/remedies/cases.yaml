@@ -329,6 +329,17 @@ cases:
         hosts:
           backup: { tier: medium, mac: "a8:a1:59:00:00:07", serves: [{ storage: pbs, busy_when: backups }] }
       ends: Mon 08:28
+  blocked unproven/unsupported:
+    at: Mon 08:05
+    then: *off
+    story:
+      begins: Mon 06:55
+      hosts: [{ name: host2, version: "9.2.11" }]
+      policy:
+        hosts: { host2: { min_on: 1m } }
+        policies: [{ name: twice, hosts: [host2], run: [{ from: "06:00", for: 1h }, { from: "07:45", for: 15m }] }]
+      events: [{ at: Mon 07:50, ethtool: { host: host2, wol: unshown, for_good: true } }]
+      ends: Mon 08:25
   blocked unproven/lost:
     at: Mon 08:20
     then: { off: [host3] }

@@ -12,7 +12,7 @@ use spot_policy::Policy;
 use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings};
 use crate::connect;
 
-/// The number of guests whose configuration is read, with two requests each.
+/// The number of guests whose configuration is read, with up to three requests each.
 const GUESTS_AT_MOST: usize = 200;
 
 pub(super) async fn moves(
@@ -47,6 +47,7 @@ async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::R
     let readable = visit.seen.guests.iter().filter(|(_, guest)| is_readable(guest));
     let guests: Vec<_> = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| *vmid).collect();
     let questions = guests.iter().map(|vmid| Question::Guest(*vmid)).chain([Question::HaStatus]);
+    let questions = questions.chain(visit.seen.members().into_iter().map(Question::QemuMachines));
     let mut seen =
         backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWERS_WITHIN).await;
     for vmid in &guests {

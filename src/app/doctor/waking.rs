@@ -1,13 +1,14 @@
 //! Whether every host that may be powered off can be woken: its hardware address, the sending
-//! interface, whether its network card is armed, and earlier successful wakes.
+//! interface, whether Wake-on-LAN is enabled on its card, and earlier successful wakes.
 //!
-//! Before 9.2.7 PVE does not report whether a card is armed. Then the command that arms it is shown
-//! unless the host was seen to wake.
+//! Before 9.2.7 PVE does not report the state of a card. Then the command that enables Wake-on-LAN
+//! is shown unless the host was seen to wake.
 
 use spot_io::wol;
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
+use spot_planner::reasons::wake_card::endangers_wake;
 use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
@@ -122,21 +123,17 @@ pub(super) fn disarmed(visit: &DoctorContext<'_>) -> Vec<HostName> {
         let host = visit.policy.and_then(|policy| policy.host(name));
         let host = host.filter(|host| host.wake.by.iter().all(|way| way == PACKET));
         let card = host.and_then(|host| reported_card(visit, name, host));
-        card.is_some_and(|card| matches!(card.wol, WolState::Disarmed | WolState::Unsupported))
+        card.is_some_and(|card| card.wol < WolState::Unknown)
     };
     visit.may_power_off().into_iter().filter(is_disarmed).cloned().collect()
 }
 
-fn reported_card<'a>(
-    visit: &'a DoctorContext<'_>,
-    name: &HostName,
-    host: &Host,
-) -> Option<&'a WakeCard> {
+fn reported_card(visit: &DoctorContext<'_>, name: &HostName, host: &Host) -> Option<WakeCard> {
     WakeCard::best_for(&visit.reports.get(name)?.as_ref().ok()?.cards, &host.macs)
 }
 
-/// What `ethtool` shows in the host's report. A card that is not armed is a fault only if a wake is
-/// known to depend on it, because some firmware wakes a host whatever Linux shows.
+/// What `ethtool` shows in the host's report. A finding is a fault only if it is new since the
+/// last wake, because some firmware wakes a host whatever Linux shows.
 fn card(
     visit: &DoctorContext<'_>,
     name: &HostName,
@@ -145,22 +142,38 @@ fn card(
     checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(told!("wake_card", host = name));
-    let Some(WakeCard { name: card, wol, .. }) = reported_card(visit, name, host) else {
+    let Some(reported) = reported_card(visit, name, host) else {
         if !host.macs.is_empty() && visit.reports.get(name).is_some_and(Result::is_ok) {
             by.unknown(told!("wake_card/unlisted", host = name));
         }
         return;
     };
-    let was_armed = record.is_some_and(|record| record.card.armed_for_last_wake);
-    let is_only_way = host.wake.by.iter().all(|way| way == PACKET);
-    match wol {
-        WolState::Armed => by.good(told!("wake_card/armed", card, host = name)),
-        WolState::Disarmed if was_armed && is_only_way => {
-            by.fault(told!("wake_card/no_longer", card, host = name));
+    let (card, wol) = (&reported.name, reported.wol);
+    if let Some(mac) = reported.unnamed_mac(&host.macs) {
+        by.warning(told!("wake_card/bonded", card, host = name, mac));
+    }
+    let (code, finding, mut remedy) = match wol {
+        WolState::Armed => return by.good(told!("wake_card/armed", card, host = name)),
+        WolState::Unknown => return by.unknown(told!("wake_card/unknown", card, host = name)),
+        WolState::Disarmed => told!("wake_card/disarmed", card, host = name),
+        WolState::Unplugged => told!("wake_card/unplugged", card, host = name),
+        WolState::Unshown | WolState::Unsupported => {
+            told!("wake_card/unsupported", card, host = name)
         }
-        WolState::Disarmed => by.warning(told!("wake_card/disarmed", card, host = name)),
-        WolState::Unsupported => by.warning(told!("wake_card/unsupported", card, host = name)),
-        WolState::Unknown => by.unknown(told!("wake_card/unknown", card, host = name)),
+        WolState::Missing => {
+            let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
+            let own = own(visit, name, report.map_or(&[], |report| &report.nics));
+            told!("wake_card/missing", host = name, own)
+        }
+    };
+    // A card that nothing brings up has no link, and its `post-up` line never runs.
+    if !reported.is_port && matches!(wol, WolState::Disarmed | WolState::Unplugged) {
+        remedy = format!("{remedy}\n{}", phrase!(DOCTOR, "wake_card/auto", card));
+    }
+    if record.is_some_and(|record| endangers_wake(record, wol, &host.wake.by)) {
+        by.fault((code, phrase!(DOCTOR, "wake_card/no_longer", finding, host = name), remedy));
+    } else {
+        by.warning((code, finding, remedy));
     }
 }
 
@@ -187,6 +200,7 @@ fn proof(
         return;
     }
     let card = reported_card(visit, name, host);
+    let card = card.as_ref().filter(|card| card.wol != WolState::Missing);
     let interface = card.map_or("IFACE", |card| card.name.as_str());
     let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
     let mut by = checks.by(told!("wake_proven", host = name));

@@ -6,6 +6,7 @@ use jiff::Timestamp;
 use spot_messages::reason;
 use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, WolState};
+use spot_policy::Host;
 
 use super::BOOT_MARGIN;
 use crate::ledger::{AttemptKind, Entry, Presence};
@@ -16,6 +17,13 @@ use crate::reasons::{Facts, wake_card};
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
 const STARTS_WITHIN: Duration = Duration::from_secs(360);
+/// A longer `boot_within` extends that, except for this part, which follows the kernel's start.
+const JOINS_WITHIN: Duration = Duration::from_secs(240);
+
+/// How soon after the first packet a host starts its kernel, if that packet is what wakes it.
+fn kernel_starts_within(settings: &Host) -> Duration {
+    STARTS_WITHIN.max(settings.boot_within.saturating_sub(JOINS_WITHIN))
+}
 
 /// What a host has proven that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
@@ -39,8 +47,11 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Undertaking, booted: 
     let last_way = wake.ways.last().map_or(wake.since, |way| way.accepted_at.unwrap_or(way.since));
     // Most machines do not report when they booted. The time at which they first answer is used
     // instead, so they get their whole boot time.
-    let machine = facts.policy.host(host).filter(|_| facts.seen.is_machine(host));
-    let starts_within = machine.map_or(STARTS_WITHIN, |settings| settings.boot_within);
+    let starts_within = match facts.policy.host(host) {
+        Some(settings) if facts.seen.is_machine(host) => settings.boot_within,
+        Some(settings) => kernel_starts_within(settings),
+        None => STARTS_WITHIN,
+    };
     let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
     was_silent && booted_in_time && !wake.settings_changed
 }
@@ -55,7 +66,8 @@ fn proven_by_abandoned_wake(
     let (record, settings) = (facts.ledger.host(host), facts.policy.host(host)?);
     let given_up = record.failure(AttemptKind::Wake)?.at;
     // A boot after the notice of the failure may be the owner's answer to it.
-    let booted_in_time = booted <= given_up.min(given_up - settings.boot_within + STARTS_WITHIN);
+    let booted_in_time =
+        booted <= given_up.min(given_up - settings.boot_within + kernel_starts_within(settings));
     let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
         || facts.ledger.policy_in_force_since() > record.last_wake_packet;
     (booted_in_time && !settings_changed).then(|| settings.wake_fingerprint())
@@ -94,8 +106,10 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
     let changed = |host: &HostName| {
         let card = wake_card::reported(facts, host)?;
         let known = &facts.ledger.host(host).card;
-        let is_renamed = card.wol != WolState::Unknown && card.name != known.name;
-        (card.wol != known.wol || is_renamed).then(|| Entry::WakeCardSeen {
+        // A report without the output of `ethtool` shows only that the card is there.
+        let is_news =
+            card.name != known.name || ![known.wol, WolState::Unknown].contains(&card.wol);
+        is_news.then(|| Entry::WakeCardSeen {
             host: host.clone(),
             card: card.name.clone(),
             wol: card.wol,
@@ -105,7 +119,7 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
         .policy
         .hosts()
         .keys()
-        .filter(|host| !facts.is_always_on(host))
+        .filter(|host| !facts.is_always_on(host) && facts.seen.is_member(host))
         .filter_map(changed)
         .collect()
 }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_model::{CpuModel, Equipment, HookRun, HostName, WolState};
+use spot_model::{CpuModel, Equipment, HookRun, HostName};
 
 use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
@@ -375,7 +375,7 @@ impl HostRecord {
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();
                 self.failures.remove(&AttemptKind::PowerOff);
                 self.hooks.drop_due();
-                self.card.armed_at_power_off = self.card.wol == WolState::Armed;
+                self.card.host_left();
                 seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
@@ -449,12 +449,10 @@ impl HostRecord {
                 self.unproven_because = None;
                 if matches!(entry, Entry::WakeProven { .. }) {
                     self.proven_at = Some(at);
-                    self.card.armed_for_last_wake = self.card.armed_at_power_off;
+                    self.card.host_woke();
                 }
             }
-            Entry::WakeCardSeen { card, wol, .. } => {
-                (self.card.name, self.card.wol) = (card.clone(), *wol);
-            }
+            Entry::WakeCardSeen { card, wol, .. } => self.card.seen(card, *wol),
             Entry::WayTried { way, woke, .. } => {
                 self.ways.insert(way.clone(), WayAttempt { at, woke: *woke });
             }

@@ -236,8 +236,12 @@ impl fmt::Display for Entry {
             Entry::WakeCardSeen { host, card, wol } => match wol {
                 WolState::Armed => entry!("wake_card_seen/armed", host, card),
                 WolState::Disarmed => entry!("wake_card_seen/disarmed", host, card),
-                WolState::Unsupported => entry!("wake_card_seen/unsupported", host, card),
-                WolState::Unknown => entry!("wake_card_seen/unknown", host),
+                WolState::Missing => entry!("wake_card_seen/missing", host),
+                WolState::Unplugged => entry!("wake_card_seen/unplugged", host, card),
+                WolState::Unshown | WolState::Unsupported => {
+                    entry!("wake_card_seen/unsupported", host, card)
+                }
+                WolState::Unknown => entry!("wake_card_seen/unknown", host, card),
             },
             Entry::WakeVouched { host, .. } => entry!("wake_vouched", host),
             Entry::WakeFailed { host, attempts } => entry!("wake_failed", host, attempts),

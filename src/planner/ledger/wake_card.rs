@@ -1,6 +1,6 @@
 //! What is remembered of the network card that wakes a host.
 
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize};
 use spot_model::WolState;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -9,14 +9,91 @@ pub struct WakeCardRecord {
     /// As of the host's last report.
     pub name: String,
     pub wol: WolState,
-    /// Whether it was armed when the host last went off.
-    pub armed_at_power_off: bool,
-    /// Whether it was armed when the host was last seen to wake.
-    pub armed_for_last_wake: bool,
+    /// Its state when the host last went off.
+    #[serde(alias = "armed_at_power_off", deserialize_with = "state_or_flag")]
+    at_power_off: Option<WolState>,
+    /// The state in which it last woke the host. Until then, the first state that was seen.
+    #[serde(alias = "armed_for_last_wake", deserialize_with = "state_or_flag")]
+    at_last_wake: Option<WolState>,
 }
 
 impl WakeCardRecord {
     pub fn is_empty(&self) -> bool {
         *self == WakeCardRecord::default()
+    }
+
+    /// Whether `wol` is known to be worse than the state in which the card last woke its host.
+    pub fn is_setback(&self, wol: WolState) -> bool {
+        match self.at_last_wake.unwrap_or(wol) {
+            WolState::Unknown => wol == WolState::Missing,
+            before => wol < before && wol != WolState::Unknown,
+        }
+    }
+
+    pub(super) fn seen(&mut self, name: &str, wol: WolState) {
+        self.at_last_wake = self.at_last_wake.or(self.state()).or(Some(wol));
+        (self.name, self.wol) = (name.to_owned(), wol);
+    }
+
+    pub(super) fn host_left(&mut self) {
+        self.at_power_off = self.state();
+    }
+
+    pub(super) fn host_woke(&mut self) {
+        self.at_last_wake = self.at_power_off.or(self.state());
+    }
+
+    fn state(&self) -> Option<WolState> {
+        (!self.is_empty()).then_some(self.wol)
+    }
+}
+
+/// Journals of 0.3.0 have only whether Wake-on-LAN was enabled.
+fn state_or_flag<'de, D: Deserializer<'de>>(from: D) -> Result<Option<WolState>, D::Error> {
+    #[derive(Deserialize)]
+    #[serde(untagged)]
+    enum Stored {
+        State(Option<WolState>),
+        Enabled(bool),
+    }
+    Ok(match Stored::deserialize(from)? {
+        Stored::State(state) => state,
+        Stored::Enabled(enabled) => enabled.then_some(WolState::Armed),
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use WolState::*;
+
+    use super::*;
+
+    #[test]
+    fn only_a_known_change_for_the_worse_is_a_setback() {
+        let all = [Missing, Unplugged, Unshown, Unsupported, Disarmed, Unknown, Armed];
+        for (woke_with, setbacks) in [
+            (Armed, &[Missing, Unplugged, Unshown, Unsupported, Disarmed][..]),
+            (Disarmed, &[Missing, Unplugged, Unshown, Unsupported]),
+            (Unshown, &[Missing, Unplugged]),
+            (Unknown, &[Missing]),
+            (Missing, &[]),
+        ] {
+            let mut card = WakeCardRecord::default();
+            card.seen("eno1", Armed);
+            card.seen("eno1", woke_with);
+            card.host_left();
+            card.host_woke();
+            let found = Vec::from_iter(all.into_iter().filter(|wol| card.is_setback(*wol)));
+            assert_eq!(found, setbacks, "{woke_with:?}");
+        }
+    }
+
+    #[test]
+    fn an_older_journal_keeps_the_state_of_the_last_wake() {
+        let stored = r#"{"wol":"disarmed","armed_at_power_off":false,"armed_for_last_wake":true}"#;
+        let card: WakeCardRecord = serde_json::from_str(stored).unwrap();
+        assert!(card.is_setback(card.wol));
+        let again = serde_json::to_string(&card).unwrap();
+        assert_eq!(serde_json::from_str::<WakeCardRecord>(&again).unwrap(), card);
     }
 }

@@ -124,7 +124,7 @@ pub struct NeedsState {
     pub undecided_sleeps: BTreeSet<HostName>,
 }
 
-/// The most configurations read for one plan: each takes two requests, and a drain may need
+/// The most configurations read for one plan: each takes several requests, and a drain may need
 /// hundreds.
 const MOST_CONFIGURATIONS_PER_TURN: usize = 16;
 /// The last answers are renewed at this age.

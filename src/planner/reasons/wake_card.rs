@@ -1,27 +1,56 @@
 //! What a host's network card says about its next wake.
 //!
-//! Some firmware wakes a host whatever Linux shows. So a card that is not armed keeps its host on
-//! only if it was armed for the last wake that `spot` saw.
+//! Some firmware wakes a host whatever Linux shows. So a card keeps its host on only if it has
+//! changed for the worse since the last wake that `spot` saw.
 
 use spot_model::{HostName, PACKET, WakeCard, WolState};
 
 use super::facts::Facts;
 use super::ways::usable;
+use super::{Blocked, blocked, outage};
+use crate::ledger::HostRecord;
 
 /// The card that is to wake `host`, as its last report shows it.
-pub fn reported<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a WakeCard> {
+pub fn reported(facts: &Facts<'_>, host: &HostName) -> Option<WakeCard> {
     facts.seen.wake_card(host, &facts.policy.host(host)?.macs)
 }
 
 /// Whether `spot` may power `host` off by itself, as far as its next wake is concerned.
 pub fn is_expected_to_wake(facts: &Facts<'_>, host: &HostName) -> bool {
-    facts.proven(host) && disarmed_since_last_wake(facts, host).is_none()
+    facts.proven(host) && setback(facts, host).is_none()
 }
 
-/// The name of the card of `host`, if it was armed for its last wake and is disarmed now, and there
-/// is no other way to switch the host on.
-pub fn disarmed_since_last_wake<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a str> {
-    let card = &facts.ledger.hosts.get(host)?.card;
-    let was_disarmed = card.armed_for_last_wake && card.wol == WolState::Disarmed;
-    (was_disarmed && usable(facts, host).iter().all(|way| *way == PACKET)).then_some(&card.name)
+/// Whether a card in the state `wol` puts the next wake in doubt: it has changed for the worse, and
+/// none of the host's other `ways` was seen to switch it on.
+pub fn endangers_wake<'a>(
+    record: &HostRecord,
+    wol: WolState,
+    ways: impl IntoIterator<Item = &'a String>,
+) -> bool {
+    let ways = Vec::from_iter(ways);
+    let uses_packets = ways.is_empty() || ways.iter().any(|way| *way == PACKET);
+    let mut others = ways.iter().filter(|way| **way != PACKET);
+    let has_proven_way = others.any(|way| record.ways.get(*way).is_some_and(|tried| tried.woke));
+    record.card.is_setback(wol) && uses_packets && !has_proven_way
+}
+
+/// The block of a host that stays on because of its card. On battery it goes off all the same,
+/// because it would otherwise lose its power with its guests running.
+pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    let record = facts.ledger.hosts.get(host)?;
+    if !endangers_wake(record, record.card.wol, usable(facts, host))
+        || outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
+    {
+        return None;
+    }
+    let card = &record.card.name;
+    match record.card.wol {
+        WolState::Missing => Some(blocked!("unproven/no_card", host)),
+        WolState::Unplugged => Some(blocked!("unproven/unplugged", host, card)),
+        WolState::Unshown | WolState::Unsupported => {
+            Some(blocked!("unproven/unsupported", host, card))
+        }
+        WolState::Disarmed => Some(blocked!("unproven/disarmed", host, card)),
+        WolState::Unknown | WolState::Armed => None,
+    }
 }

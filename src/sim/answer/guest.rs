@@ -261,6 +261,7 @@ fn current(asking: &RequestContext, guest: &Guest) -> Value {
         entry["qmpstatus"] = json!(guest.run.word());
         if guest.run != GuestRunState::Stopped {
             let tap = format!("tap{}i0", guest.vmid);
+            entry["running-machine"] = json!(guest.qemu.machine() + "+pve0");
             entry["nics"] = json!({ tap: { "netin": 0, "netout": 0 } });
         }
     }

@@ -164,6 +164,12 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
                 false => Err(ApiRefusal::NotThere),
             })
         }
+        ("GET", ["capabilities", "qemu", "machines"]) => forwarded(asking, node, &[], |asking| {
+            let versions = asking.world.hosts[&asking.at].qemu.and_older();
+            let machines = versions
+                .map(|qemu| json!({ "id": qemu.machine(), "type": "i440fx", "version": qemu }));
+            Ok(Value::from_iter(machines).into())
+        }),
         ("GET", ["replication"]) => forwarded(asking, node, &["guest"], |asking| {
             let wanted = asking.number("guest")?;
             let here = |guest: &Guest| {

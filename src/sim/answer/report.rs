@@ -40,6 +40,8 @@ pub(super) fn text(world: &World, at: &HostName) -> String {
     }
     let _ = writeln!(out, "==== info about network ====\n");
     command(&mut out, "ip -details -statistics address", &addresses(world, at));
+    let stanzas = host.bridges.iter().map(|name| format!("iface {name} inet manual\n"));
+    command(&mut out, "cat /etc/network/interfaces", &String::from_iter(stanzas));
     if host.reports_ethtool() {
         command(&mut out, "ethtool eno1", &ethtool(host.wol));
     }
@@ -159,9 +161,10 @@ fn addresses(world: &World, at: &HostName) -> String {
     let host = &world.hosts[at];
     let mac = host.mac.map(|mac| mac.to_string()).unwrap_or_else(|| "00:00:00:00:00:00".into());
     let further = host.bridges.iter().filter(|name| *name != "vmbr0").zip(4..).map(|(name, number)| {
+        let filtering = u8::from(!host.isolated_bridges.contains(name));
         format!(
             "{number}: {name}: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 qdisc noqueue state UP \
-             group default\n    bridge forward_delay 0 hello_time 200 max_age 2000\n"
+             group default\n    bridge forward_delay 0 hello_time 200 vlan_filtering {filtering}\n"
         )
     });
     format!(
@@ -187,6 +190,7 @@ fn ethtool(wol: CardSetting) -> String {
         CardSetting::Armed => ("pumbg", "g"),
         CardSetting::Disarmed | CardSetting::Firmware => ("pumbg", "d"),
         CardSetting::Unsupported => ("d", "d"),
+        CardSetting::Unshown => return "Settings for eno1:\n\tLink detected: yes\n".into(),
     };
     format!(
         "Settings for eno1:\n\tSupported ports: [ TP ]\n\tSpeed: 1000Mb/s\n\tDuplex: Full\n\

@@ -1,5 +1,5 @@
 # The cluster of `spot demo --setup`: three hosts as the installer of PVE leaves them, with one vote
-# each and local disks. The card of host3 is not armed for Wake-on-LAN. It starts at the present time.
+# each and local disks. Wake-on-LAN is disabled on the card of host3. It starts at the present time.
 cluster: homelab
 seed: 3
 

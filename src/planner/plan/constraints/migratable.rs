@@ -18,7 +18,7 @@ use spot_policy::{Qnetd, Serves};
 use super::harm::may_repeat;
 use super::processor;
 use super::rules::{asked_since, waits};
-use super::target::{has_bridges, has_hook_script, has_same_architecture};
+use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_architecture};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{may_restart, migration_method, needs_replica, or_shut_down};
@@ -215,11 +215,12 @@ fn target_allows(
     may_arrive(ctx, vmid, how, target)?;
     // PVE starts no VM with more processors than its host has, and a live migration starts it there
     // (`MAX 4 vcpus allowed per VM on this node`).
-    if let Some((own, host)) = guest.cpu.zip(ctx.seen.hosts.get(target).and_then(|it| it.cpu))
+    let configured = guest.facts(ctx.seen).and_then(|facts| facts.processors);
+    if let Some(needs) = configured.or(guest.cpu.map(|cpu| cpu.cores))
+        && let Some(has) = ctx.seen.hosts.get(target).and_then(|host| Some(host.cpu?.cores))
         && guest.kind == GuestKind::Vm
-        && own.cores > host.cores
+        && needs > has
     {
-        let (has, needs) = (host.cores, own.cores);
         return Err(Blocker::lasting(cause!("too_few_processors", target, has, needs)));
     }
     let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_VALID_FOR));
@@ -240,7 +241,8 @@ fn target_allows(
     if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
         return Err(Blocker::lasting(cause!("replicated_elsewhere", target)));
     }
-    processor_allows(ctx, guest, facts, target)
+    processor_allows(ctx, guest, facts, target)?;
+    has_machine_version(ctx, guest, facts, target)
 }
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a

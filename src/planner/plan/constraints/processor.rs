@@ -25,10 +25,11 @@ const LEVEL_3: [&str; 8] = ["abm", "avx", "avx2", "bmi1", "bmi2", "f16c", "fma",
 const LEVEL_4: [&str; 5] = ["avx512bw", "avx512cd", "avx512dq", "avx512f", "avx512vl"];
 
 /// Prefixes of the names that PVE offers for models of one vendor.
-const INTEL: [&str; 20] = [
+const INTEL: [&str; 21] = [
     "486",
     "Broadwell",
     "Cascadelake",
+    "ClearwaterForest",
     "Conroe",
     "Cooperlake",
     "GraniteRapids",
@@ -217,6 +218,7 @@ mod tests {
             "uses a CPU from Intel (cpu: Haswell-noTSX), but host3 has one from AMD"
         );
         assert!(describe(Some("EPYC-Rome-v2"), &amd, &intel).is_some());
+        assert!(describe(Some("ClearwaterForest"), &intel, &amd).is_some());
         let unnamed = processor("Example CPU", "");
         assert_eq!(describe(Some("EPYC-Rome-v2"), &amd, &unnamed), None, "QEMU judges it itself");
     }

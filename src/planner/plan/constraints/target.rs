@@ -1,5 +1,5 @@
 //! What a guest needs to start on another host, beyond memory and storages: its architecture, its
-//! bridges and its hook script.
+//! bridges, its hook script and its machine version.
 //!
 //! PVE checks none of them before it moves a container or a stopped VM. What is not known stands
 //! against nothing: the move goes on, and is undone if the guest does not start.
@@ -8,15 +8,15 @@ use std::time::Duration;
 
 use spot_messages::{cause, list};
 use spot_model::request::{Migration, Request};
-use spot_model::{GuestFacts, HostName, Question};
+use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
 
 use crate::ledger::AttemptKind;
-use crate::plan::context::{PlanContext, PlannedMove};
+use crate::plan::context::{Freshness, PlanContext, PlannedMove};
 use crate::reasons::obstacle::or_shut_down;
 use crate::reasons::{Blocker, Guest, May, blocked};
 
-/// The report of a host that lacks a bridge is read again this often, to see whether it was added.
-const MISSING_BRIDGE_READ_EVERY: Duration = Duration::from_mins(30);
+/// A host that lacks a bridge or a machine version is asked this often whether it has it now.
+const LACK_READ_EVERY: Duration = Duration::from_mins(30);
 
 /// Whether both hosts have the same architecture.
 pub fn has_same_architecture(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
@@ -36,7 +36,7 @@ pub fn has_bridges(
     (facts, how): (&GuestFacts, Migration),
     target: &HostName,
 ) -> May {
-    let bridges = &ctx.ledger.host(target).equipment.bridges;
+    let Equipment { bridges, bridges_without_vlans, .. } = &ctx.ledger.host(target).equipment;
     if bridges.is_empty() {
         // A live migration that lacks a bridge fails without harm, so it waits for a report only
         // after a failure, or if the preview of a command would promise the move.
@@ -47,13 +47,51 @@ pub fn has_bridges(
             (how != Migration::Live || has_failed || is_commanded) && !facts.bridges.is_empty();
         return if matters { await_first_report(ctx, target) } else { Ok(()) };
     }
-    let Some(bridge) = facts.bridges.difference(bridges).next() else { return Ok(()) };
-    // The owner may have added the bridge before they booted the target or sent this host off.
+    let obstacle = if let Some(bridge) = facts.bridges.difference(bridges).next() {
+        blocked!("obstacle/bridge", bridge, target)
+    } else if let Some(bridge) = facts.tagged_bridges.intersection(bridges_without_vlans).next() {
+        blocked!("obstacle/vlan", bridge, target)
+    } else {
+        return Ok(());
+    };
+    read_report_if_older(ctx, target, lack_counts_for(ctx, guest, target));
+    or_shut_down(guest, obstacle.guest(guest.vmid)).intrinsic()
+}
+
+/// How old the finding may be that `target` lacks something. The owner may have added it before
+/// they booted the target, or sent the guest's host off.
+fn lack_counts_for(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Duration {
     let changed = ctx.ledger.host(target).ready.max(ctx.ledger.host(&guest.host).down_since());
     let since_change = changed.and_then(|at| ctx.now.duration_since(at).try_into().ok());
-    let age = since_change.unwrap_or(Duration::MAX).min(MISSING_BRIDGE_READ_EVERY);
-    read_report_if_older(ctx, target, age);
-    or_shut_down(guest, blocked!("obstacle/bridge", bridge, target).guest(guest.vmid)).intrinsic()
+    since_change.unwrap_or(Duration::MAX).min(LACK_READ_EVERY)
+}
+
+/// Whether the QEMU of `target` can continue a running VM.
+pub fn has_machine_version(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    facts: &GuestFacts,
+    target: &HostName,
+) -> May {
+    let Some(machine) = &facts.machine else { return Ok(()) };
+    let question = Question::QemuMachines(target.clone());
+    let is_lacking = match ctx.seen.last_answer(&question) {
+        Some(Answer::QemuMachines(machines)) if machines.contains(machine) => return Ok(()),
+        answer => answer.is_some(),
+    };
+    let age = ctx.seen.age(&question);
+    if ctx.open_to_guests(target) && age.is_none_or(|age| age > lack_counts_for(ctx, guest, target))
+    {
+        // An update must be noticed even while no move is planned because of this obstacle.
+        ctx.with_freshness(Freshness::Fresh, || ctx.ask(question));
+        if age.is_none() && ctx.is_for_a_request() {
+            return Err(Blocker::AwaitingData);
+        }
+    }
+    if !is_lacking {
+        return Ok(());
+    }
+    or_shut_down(guest, blocked!("obstacle/machine", machine, target).guest(guest.vmid)).intrinsic()
 }
 
 /// A request waits for the first report of its target, unless that cannot be read.

@@ -391,8 +391,8 @@ fn may_go_off(
             None => blocked!("unproven", host).lasting(),
         };
     }
-    if let Some(card) = wake_card::disarmed_since_last_wake(ctx, host).filter(|_| !commanded) {
-        return blocked!("unproven/disarmed", host, card).lasting();
+    if let Some(setback) = wake_card::setback(ctx, host).filter(|_| !commanded) {
+        return setback.lasting();
     }
     let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {

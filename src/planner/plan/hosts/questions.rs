@@ -44,15 +44,15 @@ const BACKUPS_AFTER_A_GAP: Duration = Duration::from_secs(120);
 const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 /// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
 const REPORTS_AHEAD: Duration = Duration::from_secs(20);
-/// How often the report of a host is read while its disarmed network card keeps it on.
-const DISARMED_CARD_AGAIN: Duration = Duration::from_secs(540);
+/// How often the report of a host is read while its network card keeps it on.
+const DOUBTFUL_CARD_AGAIN: Duration = Duration::from_secs(540);
 
 pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     votes(ctx);
     readiness(ctx);
     outside(ctx);
     before_a_drain(ctx);
-    disarmed_cards(ctx);
+    doubtful_cards(ctx);
     crate::plan::constraints::machines::ask(ctx);
     knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
     ctx.with_freshness(Freshness::Cached, || {
@@ -121,11 +121,11 @@ fn before_a_drain(ctx: &PlanContext<'_>) {
     }
 }
 
-/// Only its report shows that a card has been armed again.
-fn disarmed_cards(ctx: &PlanContext<'_>) {
+/// Only its report shows that a card can wake its host again.
+fn doubtful_cards(ctx: &PlanContext<'_>) {
     for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
-        if !ctx.is_always_on(host) && wake_card::disarmed_since_last_wake(ctx, host).is_some() {
-            ctx.ask_every(ctx.seen.report_question(host), DISARMED_CARD_AGAIN);
+        if !ctx.is_always_on(host) && wake_card::setback(ctx, host).is_some() {
+            ctx.ask_every(ctx.seen.report_question(host), DOUBTFUL_CARD_AGAIN);
         }
     }
 }
