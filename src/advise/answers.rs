@@ -29,6 +29,8 @@ pub struct Answers {
     pub users: BTreeMap<Vmid, BTreeSet<Vmid>>,
     /// The door of each guest, or that it gets none.
     pub doors: BTreeMap<Vmid, Option<DoorAnswer>>,
+    /// Whether hosts are woken for their scrubs and certificates.
+    pub upkeep: Option<bool>,
     pub tariff: Tariff,
 }
 

@@ -25,6 +25,7 @@ mod rules;
 pub mod savings;
 pub mod summary;
 pub mod trial;
+pub mod upkeep;
 mod usage;
 pub mod votes;
 mod week;

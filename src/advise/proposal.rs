@@ -46,6 +46,7 @@ pub(super) fn of(
             Tier::Medium | Tier::High => String::new(),
         };
     }
+    super::upkeep::write(&mut draft, home, answers);
     notes.extend(choices::overfull(home, stuck));
     let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
     draft.guests = guests;

@@ -83,7 +83,13 @@ pub async fn read(
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let mut questions = copy::questions(&first);
     questions.extend([Question::BackupJobs, Question::Permissions]);
-    let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    // These only decide whether `upkeep` is proposed, so a missing answer is no gap.
+    let of_upkeep = first
+        .members()
+        .into_iter()
+        .flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]);
+    let all = Vec::from_iter(questions.iter().cloned().chain(of_upkeep));
+    let mut seen = backend.observe_once(&all, ANSWERS_WITHIN).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
     }

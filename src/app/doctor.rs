@@ -29,6 +29,7 @@ mod quorum;
 mod rights;
 mod signals;
 mod sleepers;
+mod upkeep;
 mod waking;
 
 use std::collections::BTreeMap;
@@ -190,6 +191,7 @@ async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostNam
     rights::rights(&visit, &mut checks).await;
     quorum::quorum(&visit, &mut checks);
     waking::waking(&visit, &mut checks).await;
+    upkeep::upkeep(&visit, &mut checks).await?;
     machines::machines(&visit, &mut checks).await?;
     own_checks::own_checks(&visit, &mut checks).await;
     hooks::hooks(&visit, &mut checks).await;

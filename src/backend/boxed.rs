@@ -10,6 +10,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::request::{Request, RequestResult};
+use spot_model::upkeep::CertificateIssuer;
 use spot_model::{ClockState, HostName, Moment, Observation, Question, WolTarget};
 
 use crate::{Backend, Call, Clock, Reply, Transport, TransportError, Waker, WorkGuard};
@@ -98,16 +99,25 @@ impl AnyTransport {
 }
 
 impl Transport for AnyTransport {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        self.0.accepts_renewal(host, issuer)
+    }
+
     fn send(&self, call: Call) -> impl Future<Output = Result<Reply, TransportError>> {
         self.0.send(call)
     }
 }
 
 trait DynTransport {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool;
     fn send(&self, call: Call) -> BoxFuture<'_, Result<Reply, TransportError>>;
 }
 
 impl<T: Transport> DynTransport for T {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        Transport::accepts_renewal(self, host, issuer)
+    }
+
     fn send(&self, call: Call) -> BoxFuture<'_, Result<Reply, TransportError>> {
         Box::pin(Transport::send(self, call))
     }

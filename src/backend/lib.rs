@@ -22,6 +22,7 @@ pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
 use jiff::Timestamp;
 pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};
+use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, Moment, Observation, Question};
 
 /// A cluster that can be observed and given requests.
@@ -170,6 +171,11 @@ pub enum TransportError {
 /// Carries API calls: over TLS to real hosts, or in memory to simulated ones.
 pub trait Transport: Clone + 'static {
     fn send(&self, call: Call) -> impl Future<Output = Result<Reply, TransportError>>;
+
+    /// Whether `host` stays trusted when it shows a new certificate of this issuer.
+    fn accepts_renewal(&self, _host: &HostName, _issuer: CertificateIssuer) -> bool {
+        true
+    }
 }
 
 /// Sends magic packets: by sockets, or to the simulated cluster.

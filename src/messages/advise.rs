@@ -368,6 +368,18 @@ pub const ROWS: &[Row] = &[
     ("line/served", "This storage is served by {guest}.", ""),
     ("line/not_served", "This storage is served by {server}, which is no guest.", ""),
     ("line/price/subject", "price", ""),
+    ("line/upkeep/subject", "upkeep", ""),
+    (
+        "line/upkeep",
+        "wakes {hosts} at 00:14 for the monthly ZFS scrub, and at 00:50 if a certificate is due",
+        "",
+    ),
+    ("line/upkeep/off", "no host is woken for a ZFS scrub or a certificate; spot only warns", ""),
+    (
+        "ask/upkeep",
+        "Wake hosts at night when a ZFS scrub or the renewal of a certificate is due?",
+        "",
+    ),
     ("line/price", "A kWh costs {price}.", ""),
     ("line/price/assumed", "A kWh is assumed to cost {price}.", ""),
     ("obstacle/guests", "{host} stays on for {guests}. It could sleep with `{options}`.", ""),

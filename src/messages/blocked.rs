@@ -655,6 +655,32 @@ pub const ROWS: &[Row] = &[
         "move corosync-qnetd to a machine that is always on",
     ),
     (
+        "zfs_scan",
+        "{host} stays on until the {kind} of its ZFS pool {pool} ends, for {limit} at most",
+        "wait, or [spot down {host}]; ZFS continues after the next boot",
+    ),
+    (
+        "scrub_overdue",
+        "spot has seen no ZFS scrub of {pools} on {host} since {date}",
+        "run `zpool scrub {names}` on {host}{prevention}",
+    ),
+    (
+        "scrub_overdue/in_vain",
+        "spot no longer wakes {host} for the ZFS scrub, because none was done in three tries",
+        "check /etc/cron.d/zfsutils-linux on {host}, and run `zpool scrub {names}` there",
+    ),
+    ("certificate_ends", "the certificate of {host} expires on {date}", "{renewal}{prevention}"),
+    (
+        "certificate_ends/expired",
+        "the certificate of {host} expired on {date}",
+        "{renewal}{prevention}",
+    ),
+    (
+        "certificate_ends/in_vain",
+        "the certificate of {host} is valid until {date}, and three nights brought no renewal. spot no longer wakes {host} for it",
+        "`journalctl -u pve-daily-update` on {host} shows why; {renewal}",
+    ),
+    (
         "ceph",
         "Ceph needs {daemon} on {host}: {words}",
         "wait until Ceph is healthy (`ceph -s`), move its daemons off {host}, or set `inhibit: {ceph: false}` for {host}",

@@ -80,6 +80,7 @@ codes! {
         Busy "busy"
         BusyWhile "busy_while"
         Ceph "ceph"
+        CertificateEnds "certificate_ends"
         ClockUnsure "clock_unsure"
         ConfigRose "config_rose"
         DeviceSilent "device_silent"
@@ -140,6 +141,7 @@ codes! {
         RestInVain "rest_in_vain"
         RightMissing "right_missing"
         RunsWithout "runs_without"
+        ScrubOverdue "scrub_overdue"
         ServesBackups "serves_backups"
         ServesGuests "serves_guests"
         ServesQnetd "serves_qnetd"
@@ -164,6 +166,7 @@ codes! {
         VotesShort "votes_short"
         WakeFailing "wake_failing"
         WatchdogReset "watchdog_reset"
+        ZfsScan "zfs_scan"
     }
 }
 
@@ -182,6 +185,7 @@ impl BlockCode {
                 | ServesQnetd
                 | StorageMounted
                 | Ceph
+                | ZfsScan
                 | Ha
                 | SpotStay
                 | BusyWhile
@@ -282,6 +286,7 @@ codes! {
         Signal "signal"
         Storage "storage"
         Unmanaged "unmanaged"
+        Upkeep "upkeep"
         VotePassed "vote_passed"
         Votes "votes"
         Window "window"
@@ -315,6 +320,7 @@ impl ReasonCode {
                 | Frozen
                 | Proving
                 | Unmanaged
+                | Upkeep
                 | Nothing
         )
     }

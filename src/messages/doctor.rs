@@ -16,6 +16,11 @@ const ENABLE_FOR_GOOD: &str = "enable it now, as root on {host}:
 To enable it after every boot, add this line below `iface {card}` in /etc/network/interfaces:
     post-up /usr/sbin/ethtool -s $IFACE wol g";
 
+/// What renews an expired certificate.
+const RENEW: &str = "renew it, as root on {host}:
+    pvecm updatecerts --force && systemctl restart pveproxy
+For a certificate from ACME, run `pvenode acme cert renew` instead.";
+
 pub const ROWS: &[Row] = &[
     // This machine.
     ("config", "reading spot.yaml", ""),
@@ -140,6 +145,11 @@ pub const ROWS: &[Row] = &[
         "check `url`, the token's name and its secret, and whether {host} is on",
     ),
     (
+        "endpoint/expired",
+        "the certificate of {host} expired on {date}, so spot cannot connect to it",
+        RENEW,
+    ),
+    (
         "endpoint/renewed",
         "{host} at {url} has a new certificate, which the cluster knows and spot.yaml does not",
         "add this line under `pins` of {host} in spot.yaml, then systemctl reload spot:\n          - \"{new}\"",
@@ -162,7 +172,7 @@ pub const ROWS: &[Row] = &[
     (
         "endpoint/not_public",
         "no CA of this system vouches for the certificate of {host} as {name}",
-        "if it has expired: `ssh root@{host} pvenode acme cert renew`; if it is another one that `pvenode cert info` shows there, add this line for {host} in spot.yaml:\n    pins: [\"{new}\"]",
+        "if it is one that `pvenode cert info` shows there, add this line for {host} in spot.yaml:\n    pins: [\"{new}\"]",
     ),
     ("certificate", "the certificate shown at {url}", ""),
     ("certificate/unread", "{why}", "try again"),
@@ -174,7 +184,7 @@ pub const ROWS: &[Row] = &[
     (
         "certificate/expired",
         "the certificate of {host} expired on {date}; it is {pinned}",
-        "ssh root@{host} pvecm updatecerts --force",
+        RENEW,
     ),
     (
         "certificate/expires",
@@ -397,6 +407,26 @@ pub const ROWS: &[Row] = &[
         "wake_mac/wrong",
         "{host} has no network card {mac}",
         "correct `mac:` of {host} in its policy; its network cards: {own}",
+    ),
+    (
+        "upkeep",
+        "the ZFS pools and certificates of {host}, or the journal while it is off",
+        "",
+    ),
+    (
+        "upkeep/good",
+        "no scrub of the ZFS pools of {host} is overdue: {pools}",
+        "",
+    ),
+    (
+        "upkeep/forbidden",
+        "the API token may not read the ZFS pools of {host}, so no scrub or resilver keeps it on",
+        "if {host} uses ZFS, grant the token `Sys.Audit` on `/`",
+    ),
+    (
+        "upkeep/unread",
+        "{host} stays on as long as its ZFS pools cannot be read: {why}",
+        "check `zpool status` on {host}, or set `inhibit: {zfs: false}` for it",
     ),
     ("wake_card", "the output of `ethtool` in the report of {host}", ""),
     (

@@ -25,6 +25,7 @@ codes! {
         GuestMovedAway "guest_moved_away"
         GuestNotMoved "guest_not_moved"
         GuestParked "guest_parked"
+        HealthSeen "health_seen"
         Held "held"
         HoldLifted "hold_lifted"
         HooksDue "hooks_due"
@@ -91,6 +92,7 @@ impl EntryKind {
         HostCame,
         HostAnswered,
         HostProcessor,
+        HealthSeen,
         HostEquipped,
         HostWanted,
         OnFor,

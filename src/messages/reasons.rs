@@ -29,6 +29,13 @@ pub const ROWS: &[Row] = &[
         "its schedule is paused: {signal} was {reading} until {ago} ago (policy {policy})",
         "",
     ),
+    ("upkeep", "upkeep (monthly ZFS scrub)", "[spot down {host}]"),
+    ("upkeep/renewal", "upkeep (renewal of its certificate)", ""),
+    (
+        "demand/upkeep",
+        "it is woken at night when a ZFS scrub or the renewal of its certificate is due",
+        "",
+    ),
     ("by_hand", "it was switched on manually", "[spot down {host}]"),
     (
         "door",

@@ -98,6 +98,11 @@ pub const ROWS: &[Row] = &[
         "no card of {host} has the MAC address of its policy, so the test will probably fail",
         "",
     ),
+    (
+        "interrupts_scan",
+        "this interrupts the {kind} of the ZFS pool {pool} on {host} until its next boot",
+        "",
+    ),
     ("prove/already", "the test wake of {host} is already running", ""),
     ("dry", "this command is real, even in dry-run mode: {what}", ""),
     (

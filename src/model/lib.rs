@@ -29,6 +29,7 @@ pub mod signal;
 pub mod task;
 #[warn(clippy::wildcard_enum_match_arm)]
 pub mod undertaking;
+pub mod upkeep;
 mod wake_card;
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -197,6 +198,10 @@ pub enum Question {
     Ceph(HostName),
     /// The machine versions that the host's QEMU can run.
     QemuMachines(HostName),
+    /// The host's ZFS pools, each with its latest scrub or resilver.
+    Pools(HostName),
+    /// The host's certificates, and the time zone in which its timers run.
+    Certificates(HostName),
     /// The configured storages.
     Storages,
     /// A check from `spot.yaml`: is this host in use?
@@ -241,6 +246,11 @@ pub enum Answer {
     HaStatus(Box<HaStatus>),
     Ceph(ObservedCeph),
     QemuMachines(BTreeSet<String>),
+    Pools(upkeep::ObservedPools),
+    Certificates {
+        certificates: Vec<upkeep::Certificate>,
+        zone: String,
+    },
     Storages(BTreeMap<String, StorageConfig>),
     /// Whether the host is busy.
     Check(bool),

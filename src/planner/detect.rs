@@ -43,7 +43,7 @@ pub(crate) use self::votes::ledger_with_votes;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
-use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal};
+use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal, upkeep};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -81,6 +81,7 @@ pub fn changes(
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),
+        upkeep::changes(facts),
     ];
     noticed.into_iter().chain(consequences.into_iter().flatten()).collect()
 }

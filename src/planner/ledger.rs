@@ -39,6 +39,7 @@ mod sentences;
 mod sockets;
 #[cfg(test)]
 mod tests;
+pub mod upkeep;
 mod uses;
 mod voters;
 mod wake_card;

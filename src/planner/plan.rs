@@ -97,6 +97,8 @@ pub struct Plan {
     /// The guests that are in use, as far as that matters.
     pub in_use: BTreeMap<Vmid, GuestUse>,
     pub vote_outlook: VoteOutlook,
+    /// When hosts are next on for a scrub or a renewal.
+    pub upkeep: Vec<crate::reasons::upkeep::UpkeepWindow>,
     pub questions: BTreeSet<Question>,
     /// The latest time for the next look, if nothing happens earlier.
     pub revisit_at: Option<Timestamp>,
@@ -192,6 +194,8 @@ pub fn plan(
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
     plan.vote_outlook = VoteOutlook::new(&ctx);
+    plan.findings.extend(reports::upkeep::report(&ctx));
+    plan.upkeep = reports::upkeep::windows(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));
     (plan.questions, plan.revisit_at) = ctx.into_questions_and_revisit();
     (plan.desired, plan.ends) = (ctx.desired, ctx.ends);

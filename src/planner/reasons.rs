@@ -33,6 +33,7 @@ pub mod sending;
 pub mod signal;
 pub mod storage;
 pub mod timed;
+pub mod upkeep;
 pub mod votes;
 pub mod wake_blocks;
 pub mod wake_card;
@@ -63,6 +64,7 @@ const SOURCES: &[Reasons] = &[
     lease::reasons,
     booking::reasons,
     in_use::reasons,
+    upkeep::reasons,
 ];
 
 /// The state of every host in the policy and in the cluster. `before` holds the last known ends of

@@ -494,6 +494,8 @@ pub struct Published {
     /// So that a wrong link is refused without a turn. They are in no document.
     pub links: crate::ledger::HourLinks,
     pub vote_outlook: crate::plan::VoteOutlook,
+    /// When hosts are next on for a scrub or a renewal.
+    pub upkeep: Vec<WindowView>,
 }
 
 impl Published {
@@ -501,8 +503,18 @@ impl Published {
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
         let (backups, stopped) = (Vec::new(), Vec::new());
-        let (tally, links, vote_outlook) = Default::default();
-        Published { status, plan, policy: None, backups, stopped, tally, links, vote_outlook }
+        let (tally, links, vote_outlook, upkeep) = Default::default();
+        Published {
+            status,
+            plan,
+            policy: None,
+            backups,
+            stopped,
+            tally,
+            links,
+            vote_outlook,
+            upkeep,
+        }
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.
@@ -511,7 +523,12 @@ impl Published {
         let next =
             policy.and_then(|policy| WindowView::next(policy, host, self.status.at, &self.backups));
         let booked = self.status.booked.iter().find(|one| one.host == *host).cloned();
-        let next = next.into_iter().chain(booked).min_by_key(|one| one.opens);
+        let upkeep = self
+            .upkeep
+            .iter()
+            .filter(|window| window.host == *host && window.opens > self.status.at);
+        let next =
+            next.into_iter().chain(booked).chain(upkeep.cloned()).min_by_key(|one| one.opens);
         Some(WhyView { next_window: next, ..self.status.why(host)? })
     }
 }

@@ -56,6 +56,8 @@ section! {
         "enforce" enforce: bool = FLAG, false;
         /// A magic packet for it, from any sender, starts a lease.
         "knock" knock: bool = FLAG, false;
+        /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
+        "upkeep" upkeep: bool = FLAG, false;
         /// It sleeps early when idle, and stays on while in use.
         "idle" idle: Option<Idle> = IDLE, None;
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
@@ -311,7 +313,7 @@ fn doubts(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, host: &
             "write `mac: \"…\"` with the address of the card that listens for magic packets",
         );
     }
-    for key in ["knock", "idle"] {
+    for key in ["knock", "idle", "upkeep"] {
         if let Some(at) = fields.given(key).filter(|_| tier == Some(Tier::Low)) {
             let message = format!("a host of tier low is always on, so `{key}` has no effect");
             reader.warning(&at.key_place(), message, format!("remove `{key}`"));

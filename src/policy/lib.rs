@@ -330,6 +330,8 @@ pub enum Inhibitor {
     Ha,
     /// A guest tagged `spot-stay`.
     StayTag,
+    /// A scrub or resilver of one of its ZFS pools.
+    Zfs,
 }
 
 impl Inhibitor {
@@ -342,6 +344,7 @@ impl Inhibitor {
         ("ceph", Inhibitor::Ceph),
         ("ha", Inhibitor::Ha),
         ("stay_tag", Inhibitor::StayTag),
+        ("zfs", Inhibitor::Zfs),
     ];
 }
 

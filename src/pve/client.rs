@@ -78,6 +78,10 @@ impl Client {
         Client { transport, token, standalone: Cell::new(false), only_reads: Cell::new(false) }
     }
 
+    pub(crate) fn transport(&self) -> &AnyTransport {
+        &self.transport
+    }
+
     /// A GET whose reply is read by `parse`; any status but 200 is an error.
     pub async fn get<R>(
         &self,

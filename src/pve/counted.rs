@@ -7,6 +7,8 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use spot_backend::{Call, Reply, Transport, TransportError};
+use spot_model::HostName;
+use spot_model::upkeep::CertificateIssuer;
 
 /// More endpoints than `spot` uses; any beyond are counted together.
 const ENDPOINTS: usize = 100;
@@ -52,6 +54,10 @@ impl<T> CountingTransport<T> {
 }
 
 impl<T: Transport> Transport for CountingTransport<T> {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        self.inner.accepts_renewal(host, issuer)
+    }
+
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let (method, path) = (call.method.as_str(), call.path.clone());
         let answer = self.inner.send(call).await;
@@ -82,6 +88,7 @@ fn endpoint(path: &str) -> String {
             "storage" => Some("{storage}"),
             "resources" => Some("{sid}"),
             "backup" => Some("{job}"),
+            "zfs" => Some("{pool}"),
             _ if part.starts_with("UPID:") || part.starts_with("UPID%3A") => Some("{upid}"),
             _ if part.bytes().all(|b| b.is_ascii_digit()) && !part.is_empty() => Some("{vmid}"),
             _ => None,

@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use spot_backend::{Call, Clock, Reply, Transport, TransportError};
+use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, Moment};
 
 /// Older readings are ignored.
@@ -48,6 +49,10 @@ impl<T, C> DateRecorder<T, C> {
 }
 
 impl<T: Transport, C: Clock> Transport for DateRecorder<T, C> {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        self.inner.accepts_renewal(host, issuer)
+    }
+
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let host = call.to.clone();
         let answer = self.inner.send(call).await;

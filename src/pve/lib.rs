@@ -38,6 +38,7 @@ pub mod tls;
 mod wake;
 mod wake_cards;
 pub mod wire;
+mod zfs_scan;
 
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
@@ -547,6 +548,8 @@ fn quick(question: &Question) -> bool {
         | Question::ConfiguredVotes
         | Question::BackupJobs
         | Question::WakeAddress(_)
+        | Question::Pools(_)
+        | Question::Certificates(_)
         | Question::QemuMachines(_)
         | Question::Guest(_)
         | Question::Replications
@@ -636,6 +639,8 @@ impl Backend for PveBackend {
                         | Question::Storages
                         | Question::HaStatus
                         | Question::QemuMachines(_)
+                        | Question::Pools(_)
+                        | Question::Certificates(_)
                 );
                 if aged {
                     return true;

@@ -4,6 +4,8 @@
 //! A host's own state is read at its own address; for a host without an address the answer says so.
 //! Anything doubtful becomes a [`Gap`] with a reason, never a default value.
 
+mod upkeep;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::future::Future;
 use std::time::Duration;
@@ -65,6 +67,8 @@ fn counts_at_once(question: &Question) -> bool {
         | Question::Replications
         | Question::HaStatus
         | Question::Ceph(_)
+        | Question::Pools(_)
+        | Question::Certificates(_)
         | Question::QemuMachines(_)
         | Question::Storages
         | Question::Check { .. }
@@ -94,6 +98,8 @@ pub fn name(question: &Question) -> String {
         Question::Replications => "replication jobs".into(),
         Question::HaStatus => "the HA manager's status".into(),
         Question::Ceph(host) => format!("Ceph on {host}"),
+        Question::Pools(host) => format!("ZFS pools of {host}"),
+        Question::Certificates(host) => format!("certificates of {host}"),
         Question::QemuMachines(host) => format!("machine versions of {host}"),
         Question::Storages => "storages as configured".into(),
         Question::Check { host, check } => format!("check {check} of {host}"),
@@ -219,6 +225,12 @@ impl<'a> ApiJob<'a> {
             Question::Guest(guest) => self.guest(*guest).await,
             Question::Replications => self.replications().await,
             Question::Ceph(host) => self.ceph(host).await,
+            Question::Pools(host) => {
+                upkeep::pools(self, host).await.map(Answer::Pools).map_err(describe)
+            }
+            Question::Certificates(host) => {
+                upkeep::certificates(self, host).await.map_err(describe)
+            }
             Question::QemuMachines(host) => self.qemu_machines(host).await,
             Question::Check { check, .. } => Err(format!("`{check}` is no question to PVE")),
             Question::Hook(_) | Question::MachineTasks(_) | Question::Power(_) => {

@@ -34,6 +34,7 @@ pub use spot_backend::Secret;
 use spot_backend::connection_error::{certificate, find};
 use spot_backend::{Call, Method, Reply, Transport, TransportError};
 use spot_model::HostName;
+use spot_model::upkeep::CertificateIssuer;
 
 /// A LAN answers within milliseconds. A host that is off never answers while its address is still
 /// in the kernel's neighbour table.
@@ -158,6 +159,7 @@ pub struct TlsTransport {
 
 struct HostConnection {
     url: String,
+    trust: Trust,
     /// Reuses connections.
     reads: reqwest::Client,
     /// Opens a new connection for each request.
@@ -185,7 +187,10 @@ impl TlsTransport {
             let reads = client(tls.clone(), usize::MAX).map_err(refused)?;
             let requests = client(tls, 0).map_err(refused)?;
             let url = address.url.trim_end_matches('/').to_owned();
-            Ok((host.clone(), HostConnection { url, reads, requests }))
+            Ok((
+                host.clone(),
+                HostConnection { url, trust: address.trust.clone(), reads, requests },
+            ))
         };
         let addresses = access.addresses.iter().map(line).collect::<Result<_, String>>()?;
         Ok(TlsTransport { addresses: Arc::new(addresses), authorization })
@@ -326,6 +331,11 @@ impl fmt::Display for Mismatch {
 
 impl Error for Mismatch {}
 
+fn has_expired(error: &rustls::Error) -> bool {
+    use CertificateError::{Expired, ExpiredContext};
+    matches!(error, rustls::Error::InvalidCertificate(Expired | ExpiredContext { .. }))
+}
+
 /// Ends a handshake with a cause that can be found in the error later.
 fn refusal(cause: impl Error + Send + Sync + 'static) -> rustls::Error {
     CertificateError::Other(OtherError(Arc::new(cause))).into()
@@ -348,7 +358,7 @@ impl ServerCertVerifier for PinVerifier {
         match &self.authority {
             Some(Issuer::Own(authority)) => authority
                 .verify_server_cert(end_entity, intermediates, server_name, ocsp, now)
-                .map_err(|_| mismatch()),
+                .map_err(|error| if has_expired(&error) { error } else { mismatch() }),
             Some(Issuer::Public(authorities, name)) => {
                 authorities.verify(end_entity, intermediates, name, now).map_err(refusal)
             }
@@ -380,6 +390,15 @@ impl ServerCertVerifier for PinVerifier {
 }
 
 impl Transport for TlsTransport {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        match self.addresses.get(host).map(|line| &line.trust) {
+            Some(Trust::Pins(_)) => false,
+            Some(Trust::Either(..)) => issuer == CertificateIssuer::Cluster,
+            Some(Trust::Public { .. }) => issuer != CertificateIssuer::Cluster,
+            Some(Trust::Authority(_)) | None => true,
+        }
+    }
+
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let Some(line) = self.addresses.get(&call.to) else {
             let why = format!("spot.yaml names no address for {}", call.to);
@@ -484,6 +503,11 @@ impl Failure {
         if let Some(mismatch) = find::<Mismatch>(&why) {
             return TransportError::Untrusted(format!(
                 "{host} ({url}) shows another certificate than the one pinned: {mismatch}. If its certificate was renewed, the new one belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
+            ));
+        }
+        if find::<rustls::Error>(&why).is_some_and(has_expired) {
+            return TransportError::Untrusted(format!(
+                "{host} ({url}) shows a certificate that has expired. To renew it, run `pvecm updatecerts --force && systemctl restart pveproxy` on {host}"
             ));
         }
         if let Some(refused) = find::<NotPublic>(&why) {

@@ -516,6 +516,7 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         | BlockCode::MinOff
         | BlockCode::NotSilentYet
         | BlockCode::MinOn
+        | BlockCode::ZfsScan
         | BlockCode::HostFrozen
         | BlockCode::Busy
         | BlockCode::HostMissing
@@ -581,6 +582,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         BlockCode::DoorUnused => (AlertKind::Guests, Severity::Warning, AT_ONCE),
         BlockCode::NotListening | BlockCode::KnockDeaf => {
             (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
+        }
+        BlockCode::ScrubOverdue | BlockCode::CertificateEnds => {
+            (AlertKind::Hosts, Severity::Warning, CONFIRMED_AFTER)
         }
         BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
         BlockCode::Unseen

@@ -373,6 +373,7 @@ impl CommandContext<'_> {
             granted.names(reply!("others/stand", host = name, leases = told));
             granted.sentences.push(reply!("down/then", off));
         }
+        granted.sentences.extend(self.interrupted_scans(name));
         for booked in &self.ledger.host(name).bookings {
             let from = format!("{:.0}", booked.since);
             granted.sentences.push(reply!("down/booked", by = booked.by, from, host = name));
@@ -480,6 +481,13 @@ impl CommandContext<'_> {
         Ok(granted)
     }
 
+    /// The scrubs and resilvers that run on `host`. A command does not wait for them.
+    fn interrupted_scans(&self, host: &HostName) -> Vec<Text> {
+        let health = self.ledger.host(host).upkeep.health.updated_by(self.seen, host);
+        let running = health.running_scans().filter(|_| self.seen.is_member(host));
+        running.map(|(pool, kind, _)| reply!("interrupts_scan", kind, pool, host)).collect()
+    }
+
     fn test_wake(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
         let (host, by) = (self.known_host(name)?, asker.by);
         self.not_low(name, host)?;
@@ -508,6 +516,7 @@ impl CommandContext<'_> {
         let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
         let mut granted = Accepted::one(proof, reply!("prove", host = name));
         granted.sentences.extend(self.despite_outage(name, None, asker.confirmed)?);
+        granted.sentences.extend(self.interrupted_scans(name));
         let card = self.seen.wake_card(name, &host.macs);
         granted.sentences.extend(card.and_then(|card| card_warning(name, &card)));
         Ok(granted.followed(id))

@@ -191,6 +191,7 @@ impl<S: Backend> Service<S> {
                 // PVE's report shows a guest up to ten seconds after its start.
                 let hosts = command.hosts_to_drain().iter();
                 let on = hosts.filter(|host| seen.is_member(host) && !seen.is_machine(host));
+                self.questions.extend(on.clone().cloned().map(Question::Pools));
                 self.questions.extend(on.cloned().map(Question::LiveGuests));
             }
         }

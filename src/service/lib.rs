@@ -397,6 +397,7 @@ impl<S: Backend> Service<S> {
             tally,
             links,
             vote_outlook,
+            upkeep: plan.upkeep.iter().map(Into::into).collect(),
         });
         for kept in &entries {
             let shown = entry_view(kept);

@@ -137,6 +137,11 @@ impl World {
                 self.host_mut(host).version.clone_from(version);
                 self.tell("owner", format!("updated {host} to PVE {version}"));
             }
+            Event::Zpool { host, does } => {
+                self.host_mut(host).upkeep.pools.iter_mut().for_each(|pool| pool.act(*does, now));
+                let command = format!("{does:?}").to_lowercase();
+                self.tell("owner", format!("told the ZFS pools of {host} to {command}"));
+            }
             Event::UpgradeQemu { host, version } => {
                 self.host_mut(host).qemu = *version;
                 self.tell("owner", format!("updated {host} to QEMU {version}"));

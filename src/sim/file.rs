@@ -15,6 +15,7 @@ use super::habit::Habit;
 use super::qemu::QemuVersion;
 use super::rhythm::Spikes;
 use super::script::Scripted;
+use super::upkeep::{CertificateFile, PoolFile};
 
 /// No machine boots or shuts down faster than this.
 pub const LEAST_BOOT_SECONDS: u32 = 5;
@@ -139,6 +140,11 @@ pub struct HostFile {
     pub isolated_bridges: BTreeSet<String>,
     #[serde(default)]
     pub qemu: QemuVersion,
+    /// Its ZFS pools.
+    #[serde(default)]
+    pub pools: Vec<PoolFile>,
+    #[serde(default)]
+    pub certificate: Option<CertificateFile>,
     /// The hook scripts on its own storages: `local:snippets/up.sh`.
     #[serde(default)]
     pub snippets: BTreeSet<String>,

@@ -108,6 +108,7 @@ pub mod server;
 mod stranding;
 pub mod tally;
 pub mod task;
+pub mod upkeep;
 mod users;
 pub mod world;
 

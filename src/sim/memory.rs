@@ -10,6 +10,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::Serialize;
 use spot_backend::{Call, Method, Reply, Transport, TransportError, Waker};
+use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, WolTarget};
 
 use super::answer::{ApiRequest, ApiResponse, NEVER, NO_ROUTE_AFTER, answer};
@@ -164,6 +165,11 @@ impl<C: SimClock> MemoryTransport<C> {
 }
 
 impl<C: SimClock> Transport for MemoryTransport<C> {
+    fn accepts_renewal(&self, host: &HostName, _issuer: CertificateIssuer) -> bool {
+        let world = self.world.lock().expect("no code panics while it holds the world");
+        world.host(host).is_none_or(|host| !host.upkeep.is_pinned())
+    }
+
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let began = self.clock.now().monotonic;
         let before = self.boot_of(&call.to);

@@ -16,6 +16,7 @@ use super::guests::GuestRunState;
 use super::hardware::QuorumChange;
 use super::qemu::QemuVersion;
 use super::tally::SafetyRule;
+use super::upkeep::Upkeep;
 use super::world::{QueuedEvent, World};
 use crate::task::Step;
 
@@ -165,6 +166,7 @@ pub struct Host {
     /// Those of them that have no port and are not VLAN-aware.
     pub(crate) isolated_bridges: BTreeSet<String>,
     pub(crate) qemu: QemuVersion,
+    pub upkeep: Upkeep,
     /// The hook scripts on its own storages.
     pub(crate) snippets: BTreeSet<String>,
     /// Its Ceph daemons: `mon`, `mgr`, `mds`, or the number of an OSD.
@@ -244,6 +246,7 @@ impl Host {
                 .collect(),
             isolated_bridges: file.isolated_bridges.clone(),
             qemu: file.qemu,
+            upkeep: Upkeep::default(),
             snippets: file.snippets.clone(),
             ceph: file.ceph.clone(),
             cpu: 0.0171471172962227,
@@ -514,6 +517,7 @@ impl World {
             PowerStep::Report => {
                 if self.hosts[name].phase.api_answers() {
                     self.report(name);
+                    self.run_timers(name);
                     next(self, REPORT_EVERY, PowerStep::Report);
                 }
             }
@@ -530,6 +534,14 @@ impl World {
             }
             PowerStep::Leave => self.leave(name, boot),
             PowerStep::PowerGone => self.power_gone(name),
+        }
+    }
+
+    fn run_timers(&mut self, name: &HostName) {
+        let Some(host) = self.hosts.get_mut(name) else { return };
+        for line in host.upkeep.run(self.now, REPORT_EVERY, host.boot, &self.habits.zone) {
+            self.tell(name.as_str(), line);
+            self.changes += 1;
         }
     }
 

@@ -13,6 +13,7 @@ use super::notations::span;
 pub use super::notations::{Rate, Share, Span};
 use super::qemu::QemuVersion;
 use super::rhythm::Bursts;
+use super::upkeep::PoolAction;
 
 /// When an event happens.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -269,6 +270,11 @@ pub enum Event {
         host: HostName,
         version: String,
     },
+    /// The owner starts or pauses a scan of all ZFS pools of the host.
+    Zpool {
+        host: HostName,
+        does: PoolAction,
+    },
     /// VMs that start there from now on get the machine version of this QEMU.
     UpgradeQemu {
         host: HostName,
@@ -518,6 +524,7 @@ impl Event {
             | Event::HaBlind { host, .. }
             | Event::AddBridge { host, .. }
             | Event::Upgrade { host, .. }
+            | Event::Zpool { host, .. }
             | Event::UpgradeQemu { host, .. }
             | Event::Maintenance { host, .. }
             | Event::Backup { host, .. }

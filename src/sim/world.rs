@@ -30,6 +30,7 @@ use super::rights::Token;
 use super::script::{AnswerFault, Event, Scripted};
 use super::tally::{LoggedEvent, SafetyRule, Tally};
 use super::task::{Step, Task, TaskId};
+use super::upkeep::Upkeep;
 
 /// PVE keeps a broadcast figure for five minutes (`status.c`).
 pub(crate) const FIGURES_KEPT: Duration = Duration::from_secs(300);
@@ -246,6 +247,7 @@ impl World {
 
     /// Puts a host into the state that it has had for a long time when the simulation begins.
     fn set_running(&mut self, file: &HostFile) {
+        self.host_mut(&file.name).upkeep = Upkeep::new(&file.pools, file.certificate, self.now);
         match file.state {
             Power::On => self.has_been_up(&file.name),
             Power::Off => {

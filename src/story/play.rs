@@ -17,6 +17,7 @@ use spot_io::machines::WithMachines;
 use spot_messages::ReasonCode;
 use spot_model::door::Caller;
 use spot_model::request::{Request, RequestResult};
+use spot_model::upkeep::CertificateIssuer;
 use spot_model::{
     Here, HostName, Knock, Mode, Moment, Observation, Question, SignalReading, SignalValues,
 };
@@ -275,6 +276,7 @@ fn explains_circles(report: &TurnReport) -> bool {
             entry,
             Entry::ConditionChanged { .. }
                 | Entry::HoursChosen { .. }
+                | Entry::UpkeepTried { .. }
                 | Entry::PowerOffDeclined { .. }
                 | Entry::PowerOffFailed { .. }
                 | Entry::WakeFailed { .. }
@@ -635,6 +637,10 @@ impl<K> Clone for ObservedTransport<K> {
 }
 
 impl<K: Hooks> Transport for ObservedTransport<K> {
+    fn accepts_renewal(&self, host: &HostName, issuer: CertificateIssuer) -> bool {
+        self.below.accepts_renewal(host, issuer)
+    }
+
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         self.hooks.sends(&call);
         self.below.send(call).await

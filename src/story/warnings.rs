@@ -129,6 +129,7 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::Configure { .. }
             | Event::AddBridge { .. }
             | Event::Upgrade { .. }
+            | Event::Zpool { .. }
             | Event::UpgradeQemu { .. }
             | Event::Load(_)
             | Event::Backup { .. }

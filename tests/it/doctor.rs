@@ -17,7 +17,8 @@ const WORLD: &str = "
 cluster: homelab
 hosts:
   - { name: host1, votes: 1, mac: 'a8:a1:59:00:00:01', version: '8.1.4' }
-  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', wakeonlan: 'a8:a1:59:00:00:22' }
+  - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', wakeonlan: 'a8:a1:59:00:00:22',
+      pools: [{ name: tank, scrubbed_days_ago: 80 }], certificate: { ends_in_days: 5, acme: true } }
 storages:
   - { name: nas, shared: true, kind: nfs, served_by: host2 }
 guests:
@@ -144,7 +145,9 @@ fn every_problem_is_reported_with_evidence_and_remedy() {
         ("votes", "warning", "host2 can never be off", "spot quorum --advise"),
         ("wake_mac", "warning", "PVE would wake host2 at a8:a1:59:00:00:22", "--wakeonlan"),
         ("wake_mac", "fault", "host2 has no network card a8:a1:59:00:00:0f", "a8:a1:59:00:00:02"),
-        ("wake_card", "unknown", "no physical card with its MAC", "ethtool IFACE"),
+        ("wake_card", "warning", "no physical card of host2 has", "a8:a1:59:00:00:02 (eno1)"),
+        ("upkeep", "warning", "no ZFS scrub of tank on host2", "`upkeep: true`"),
+        ("upkeep", "warning", "the certificate of host2 expires", "pvenode acme cert renew"),
         ("wake_proven", "warning", "is not proven", "ethtool -s IFACE wol g"),
         ("busy_while", "fault", "`sessions` gives no clear answer, so host2", "exits with 0"),
         ("ha", "warning", "runs vm:100", "shutdown_policy=migrate"),

@@ -280,6 +280,12 @@ cases:
     then: *off
     story:
       events: [{ at: Mon 07:58, task: { host: host2, kind: imgcopy, for: 1h } }]
+  blocked zfs_scan:
+    at: Mon 08:05
+    then: *off
+    story:
+      hosts: [{ name: host2, pools: [{ name: tank }] }]
+      events: [{ at: Mon 07:58, zpool: { host: host2, does: resilver } }]
   blocked ceph:
     at: Mon 08:05
     then: *off

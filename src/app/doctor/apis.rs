@@ -84,6 +84,13 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
     let known = known.and_then(|cluster| {
         cluster.nodes.into_iter().find(|one| one.node == node).and_then(|one| one.fingerprint)
     });
+    // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
+    if let Some((_, ended)) = shown.holds.filter(|(_, ends)| *ends < crate::cli::now())
+        && known.is_none_or(|known| known == new)
+        && !matches!(door.trust, Trust::Pins(_))
+    {
+        return Some(told!("endpoint/expired", host, date = ended.strftime("%F")));
+    }
     Some(match (known, shown.public_name(node), &door.trust) {
         (Some(known), _, _) if known != new => told!("endpoint/stranger", host, url),
         (_, Some(name), _) => told!("endpoint/public", host, url, name),

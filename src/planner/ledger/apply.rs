@@ -90,6 +90,8 @@ impl Ledger {
             | Entry::WayTried { host, .. }
             | Entry::WakeVouched { host, .. }
             | Entry::WakeCardSeen { host, .. }
+            | Entry::HealthSeen { host, .. }
+            | Entry::UpkeepTried { host, .. }
             | Entry::WakeUnproven { host, .. }
             | Entry::WakeFailed { host, .. }
             | Entry::PowerOffFailed { host, .. }

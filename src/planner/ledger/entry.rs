@@ -438,6 +438,17 @@ pub enum Entry {
         host: HostName,
         print: String,
     },
+    /// Its ZFS pools or its certificates have changed.
+    HealthSeen {
+        host: HostName,
+        health: super::upkeep::HostHealth,
+    },
+    /// It is on, or is being woken, in the window for a chore.
+    UpkeepTried {
+        host: HostName,
+        chore: super::upkeep::Chore,
+        until: Timestamp,
+    },
     /// The report of the host shows another state of the card that wakes it.
     WakeCardSeen {
         host: HostName,

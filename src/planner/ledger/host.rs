@@ -20,6 +20,7 @@ use super::learned::{ExpectedWake, keep};
 use super::lease::Lease;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
+use super::upkeep::UpkeepRecord;
 use super::wake_card::WakeCardRecord;
 
 /// The holder of the lease of a host that was switched on manually.
@@ -235,6 +236,8 @@ pub struct HostRecord {
     pub unproven_because: Option<String>,
     #[serde(skip_serializing_if = "WakeCardRecord::is_empty")]
     pub card: WakeCardRecord,
+    #[serde(skip_serializing_if = "UpkeepRecord::is_empty")]
+    pub upkeep: UpkeepRecord,
     pub failures: BTreeMap<AttemptKind, Failure>,
     /// The last refusal to switch it off, since it came up.
     pub declined: Option<DeclinedPowerOff>,
@@ -453,6 +456,8 @@ impl HostRecord {
                 }
             }
             Entry::WakeCardSeen { card, wol, .. } => self.card.seen(card, *wol),
+            Entry::HealthSeen { health, .. } => self.upkeep.update(health.clone()),
+            Entry::UpkeepTried { chore, until, .. } => self.upkeep.tried(*chore, *until),
             Entry::WayTried { way, woke, .. } => {
                 self.ways.insert(way.clone(), WayAttempt { at, woke: *woke });
             }

@@ -10,6 +10,7 @@ use spot_model::request::Request;
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{BackupJob, Hours};
 
+use super::upkeep::{Chore, HostHealth};
 use super::{
     BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, PausedBy, Sending, StopCause, Wants,
 };
@@ -60,6 +61,20 @@ impl Entry {
                 host.unwrap_or("spot").to_owned()
             }
         }
+    }
+}
+
+fn health_seen(host: &spot_model::HostName, health: &HostHealth) -> String {
+    let pools = health.pools.iter().map(|(pool, record)| match (record.running, record.scrubbed) {
+        (Some((kind, _)), _) => entry!("health_seen/running", kind, pool),
+        (None, Some(at)) => entry!("health_seen/scrubbed", pool, date = at.strftime("%F")),
+        (None, None) => entry!("health_seen/pool", pool),
+    });
+    let ends = health.certificates.iter().map(|certificate| certificate.ends).min();
+    let ends = ends.map(|ends| entry!("health_seen/certificate", date = ends.strftime("%F")));
+    match health.has_chores() {
+        true => entry!("health_seen", host, facts = list(pools.chain(ends))),
+        false => entry!("health_seen/nothing", host),
     }
 }
 
@@ -243,6 +258,13 @@ impl fmt::Display for Entry {
                 }
                 WolState::Unknown => entry!("wake_card_seen/unknown", host, card),
             },
+            Entry::HealthSeen { host, health } => health_seen(host, health),
+            Entry::UpkeepTried { host, chore: Chore::Scrub, .. } => {
+                entry!("upkeep_tried/scrub", host)
+            }
+            Entry::UpkeepTried { host, chore: Chore::Renewal, .. } => {
+                entry!("upkeep_tried/renewal", host)
+            }
             Entry::WakeVouched { host, .. } => entry!("wake_vouched", host),
             Entry::WakeFailed { host, attempts } => entry!("wake_failed", host, attempts),
             Entry::GuestMoved { guest, from, to, .. } => entry!("guest_moved", guest, from, to),

@@ -8,4 +8,5 @@ pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
+pub mod upkeep;
 pub(super) mod watchdog;

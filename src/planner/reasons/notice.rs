@@ -69,10 +69,12 @@ fn last_end<'r>(reasons: impl Iterator<Item = &'r Reason>, now: Timestamp) -> Op
     ends.collect::<Option<Vec<Timestamp>>>()?.into_iter().max()
 }
 
-/// The end of a backup, of a signal's condition or of a test wake is never announced.
+/// The end of a backup, of upkeep, of a signal's condition or of a test wake is never announced.
 fn needs_no_notice(reason: &Reason) -> bool {
-    matches!(reason.source, ReasonSource::Signal { holds: false } | ReasonSource::TestWake)
-        || reason.for_backups()
+    matches!(
+        reason.source,
+        ReasonSource::Signal { holds: false } | ReasonSource::TestWake | ReasonSource::Upkeep
+    ) || reason.for_backups()
 }
 
 /// Whether another policy has moved the end of the last window into the next half hour.

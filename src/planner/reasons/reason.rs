@@ -85,6 +85,8 @@ pub enum ReasonSource {
     Use,
     /// Its sleep is due or close, and would interrupt a guest that is in use.
     Postponed,
+    /// PVE's timer for a scrub or a renewal is due.
+    Upkeep,
     /// Without its votes there is no quorum.
     Rescue,
     Votes,
@@ -119,6 +121,7 @@ impl ReasonSource {
             ReasonSource::Window
             | ReasonSource::Pressure { .. }
             | ReasonSource::Pool
+            | ReasonSource::Upkeep
             | ReasonSource::Fetch => Urgency::Scheduled,
             ReasonSource::Use
             | ReasonSource::NeededGuest
@@ -153,6 +156,7 @@ impl Reason {
                     OnKind::Person
                 }
             }
+            ReasonSource::Upkeep => OnKind::Schedule,
             ReasonSource::Postponed => OnKind::InUse,
             ReasonSource::Pressure { .. }
             | ReasonSource::Pool
@@ -183,6 +187,7 @@ impl Reason {
                 ReasonSource::TestWake
                     | ReasonSource::Notice
                     | ReasonSource::Fetch
+                    | ReasonSource::Upkeep
                     | ReasonSource::Postponed
                     | ReasonSource::NeededGuest
             )

@@ -18,6 +18,7 @@ use super::backup_runs::later_runs;
 use super::week::{HostHours, Outlook};
 use super::{CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::ledger::Lease;
+use crate::reasons::upkeep::UpkeepWindow;
 
 /// The longest agenda in days, which is also how far windows are computed.
 const DAYS: u32 = 400;
@@ -100,7 +101,8 @@ impl OnDemandView {
             let pressure = policy.when_full_rules(name).map(|full| {
                 reason!("demand/pressure", hosts = list(&full.hosts), limits = full.limits())
             });
-            let others = batch.chain(pressure).chain(idle).chain(signals);
+            let upkeep = host.upkeep.then(|| reason!("demand/upkeep"));
+            let others = batch.chain(pressure).chain(idle).chain(signals).chain(upkeep);
             let sentences = knock.into_iter().chain(guests).chain(others);
             let shown = |sentence| OnDemandView { host: name.clone(), sentence };
             sentences.map(shown).collect::<Vec<_>>()
@@ -170,6 +172,19 @@ impl WindowView {
     }
 }
 
+impl From<&UpkeepWindow> for WindowView {
+    fn from(window: &UpkeepWindow) -> WindowView {
+        let (host, (_, policy)) = (window.host.clone(), window.coded());
+        WindowView {
+            host,
+            policy,
+            opens: window.opens,
+            closes: Some(window.closes),
+            cheapest: None,
+        }
+    }
+}
+
 /// A period in which no policy wakes a host.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct QuietView {
@@ -220,7 +235,7 @@ impl Agenda {
         self.at.checked_add(A_DAY * self.days).unwrap_or(Timestamp::MAX)
     }
 
-    /// Adds the leases that begin later.
+    /// Adds windows that the policy alone does not show: later leases, or those for upkeep.
     pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
         let end = self.end();
         let within = |one: &&WindowView| one.opens < end && one.closes > Some(self.at);

@@ -538,10 +538,16 @@ fn a_pinned_certificate_may_be_expired_and_one_of_a_ca_may_not() {
         assert_eq!(pinned.send(call(Method::Get, "/x", &[])).await.unwrap().status, 200);
         assert_eq!(requests.borrow().len(), 1);
         let pem = pem(&shown.certificate).into_bytes();
-        let vouched = transport(&url, Trust::Authority(pem));
-        let fault = vouched.send(call(Method::Get, "/x", &[])).await.unwrap_err();
-        let TransportError::Untrusted(why) = fault else { panic!("{fault:?}") };
-        assert!(why.contains("it has expired"), "{why}");
+        let host = call(Method::Get, "/x", &[]).to;
+        assert!(!pinned.accepts_renewal(&host, CertificateIssuer::Cluster));
+        for trust in [Trust::Authority(pem.clone()), Trust::Either(vec![Fingerprint([7; 32])], pem)]
+        {
+            let vouched = transport(&url, trust);
+            assert!(vouched.accepts_renewal(&host, CertificateIssuer::Cluster));
+            let fault = vouched.send(call(Method::Get, "/x", &[])).await.unwrap_err();
+            let TransportError::Untrusted(why) = fault else { panic!("{fault:?}") };
+            assert!(why.contains("has expired. To renew it, run `pvecm updatecerts"), "{why}");
+        }
         assert_eq!(requests.borrow().len(), 1, "nothing was sent");
     });
 }

@@ -336,6 +336,7 @@ impl ControlServer {
                         days,
                     )
                     .with_booked(&status.booked)
+                    .with_booked(&published.upkeep)
                     .with_hours(&published)
                 }),
                 // The cause may also be a journal that cannot be written.

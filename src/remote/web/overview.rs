@@ -65,6 +65,7 @@ pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
     let from = timeline::days_before(at, DAYS);
     Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
         .with_booked(&ctx.status().booked)
+        .with_booked(&ctx.published.upkeep)
         .windows
 }
 

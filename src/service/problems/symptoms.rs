@@ -96,7 +96,7 @@ impl Outcomes<'_> {
         use BlockCode::*;
         match hold.code {
             MinOn | VotesShort | BusyWhile | GuestInUse | GuestNeeded | ServesGuests
-            | BackupSoon => true,
+            | BackupSoon | ZfsScan => true,
             BackupRunning | ServesBackups | ReplicationRunning | TaskRunning => {
                 !self.has_hanging_task()
             }

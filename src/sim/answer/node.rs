@@ -110,6 +110,10 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
         ("GET", ["certificates", "info"]) => {
             forwarded(asking, node, &[], |asking| Ok(certificates(asking).into()))
         }
+        ("GET", ["disks", "zfs", pool @ ..]) => {
+            asking.need("/", "Sys.Audit")?;
+            forwarded(asking, node, &[], |asking| zfs(asking, pool.first().copied()))
+        }
         ("GET", ["version"]) => forwarded(asking, node, &[], |asking| Ok(version(asking).into())),
         ("GET", ["config"]) => {
             asking.need("/", "Sys.Audit")?;
@@ -144,7 +148,10 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
             asking.need(&own, "Sys.Audit")?;
             forwarded(asking, node, &[], |asking| {
                 let now = asking.world.now().as_second();
-                Ok(json!({ "time": now, "localtime": now, "timezone": "UTC" }).into())
+                let zone = asking.world.zone();
+                let local = now + i64::from(zone.to_offset(asking.world.now()).seconds());
+                let name = zone.iana_name().unwrap_or("UTC");
+                Ok(json!({ "time": now, "localtime": local, "timezone": name }).into())
             })
         }
         ("GET", ["storage"]) => {
@@ -251,12 +258,28 @@ pub(super) fn forwarded(
     Ok(good)
 }
 
-/// The CA of the cluster, which every host lists; it exists only if the cluster is served on
-/// sockets.
+/// The list of the host's ZFS pools, or the status of the one with this `name`.
+fn zfs(asking: &RequestContext, name: Option<&str>) -> Answer {
+    let mut pools = asking.world.hosts[&asking.at].upkeep.pools.iter();
+    let Some(name) = name else {
+        let listed = pools.map(|pool| json!({ "name": pool.file.name, "health": pool.health() }));
+        return Ok(Value::from_iter(listed).into());
+    };
+    let pool = pools.find(|pool| pool.file.name == name).ok_or(ApiRefusal::NotThere)?;
+    let scan = pool.scan_text(asking.world.zone());
+    Ok(json!({ "name": name, "state": pool.health(), "scan": scan }).into())
+}
+
+/// The CA of the cluster, if that is served on sockets, and the host's certificate, if its file
+/// describes one.
 fn certificates(asking: &RequestContext) -> Value {
     let authority = asking.world.authority.as_ref();
     let entry = |pem: &String| json!({ "filename": "pve-root-ca.pem", "pem": pem });
-    Value::Array(authority.map(entry).into_iter().collect())
+    let own = asking.world.hosts[&asking.at].upkeep.certificate.map(|(file, ends)| {
+        let name = if file.acme { "pveproxy-ssl.pem" } else { "pve-ssl.pem" };
+        json!({ "filename": name, "notafter": ends.as_second() })
+    });
+    Value::Array(authority.map(entry).into_iter().chain(own).collect())
 }
 
 pub(super) fn version(asking: &RequestContext) -> Value {
@@ -369,6 +392,9 @@ fn config(asking: &mut RequestContext) -> Answer {
         all.insert("wakeonlan".into(), json!(property));
         all.insert("description".into(), json!(""));
         all.insert("digest".into(), json!(asking.world.digest(&host.node)));
+    }
+    if host.upkeep.certificate.is_some_and(|(file, _)| file.acme) {
+        all.insert("acmedomain0".into(), json!(format!("{}.example.org", host.node)));
     }
     if let Some(wanted) = wanted {
         all.retain(|name, _| *name == wanted);

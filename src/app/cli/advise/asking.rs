@@ -76,6 +76,10 @@ impl Interview<'_> {
             ScreenLine::Host(host) => self.change_host(host, review),
             ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
             ScreenLine::Storage(name) => self.change_server(name),
+            ScreenLine::Upkeep => {
+                self.answers.upkeep = self.ask.accept("", &phrase!(ADVISE, "ask/upkeep"))?;
+                Ok(())
+            }
             ScreenLine::Price => {
                 let present = self.answers.tariff.price_text();
                 let price = self

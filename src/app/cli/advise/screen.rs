@@ -17,6 +17,7 @@ pub enum ScreenLine {
     Guest(Vmid),
     Storage(String),
     Price,
+    Upkeep,
 }
 
 pub struct AdviceScreen {
@@ -77,6 +78,14 @@ impl AdviceScreen {
             None => phrase!(ADVISE, "line/price/assumed", price = tariff.price_text()),
         };
         rows.push((Some(ScreenLine::Price), phrase!(ADVISE, "line/price/subject"), price));
+        if review.lets_a_host_sleep() && spot_advise::upkeep::matters(home) {
+            let woken = advice.policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
+            let sentence = match list(woken.map(|(host, _)| host)).as_str() {
+                "" => phrase!(ADVISE, "line/upkeep/off"),
+                hosts => phrase!(ADVISE, "line/upkeep", hosts),
+            };
+            rows.push((Some(ScreenLine::Upkeep), phrase!(ADVISE, "line/upkeep/subject"), sentence));
+        }
         let result = match review.lets_a_host_sleep() {
             true => phrase!(ADVISE, "saves", saving = review.savings.a_year),
             false => phrase!(ADVISE, "saves/nothing"),

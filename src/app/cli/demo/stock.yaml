@@ -6,7 +6,7 @@ seed: 3
 hosts:
   - { name: host1, version: "9.2.11", mac: "a8:a1:59:00:00:01", memory_gib: 16, cores: 4, always_on: true }
   - { name: host2, version: "9.2.11", mac: "a8:a1:59:00:00:02", memory_gib: 32, cores: 8, boot_seconds: 45 }
-  - { name: host3, version: "9.2.11", mac: "a8:a1:59:00:00:03", memory_gib: 64, cores: 16, boot_seconds: 45, wol: disarmed }
+  - { name: host3, version: "9.2.11", mac: "a8:a1:59:00:00:03", memory_gib: 64, cores: 16, boot_seconds: 45, wol: disarmed, certificate: { ends_in_days: 700 } }
 
 storages:
   - { name: local, content: "iso,vztmpl,backup" }

@@ -10,7 +10,8 @@ mod tests;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, cause};
+use spot_messages::{BlockCode, about, cause};
+use spot_model::upkeep::ScanKind;
 use spot_model::{
     Answer, BackupJob, BackupSelection, CLOCK_SKEW, GuestFacts, HostName, ObservedGuest,
     ObservedReplication, ObservedTask, Question, TaskKind, Vmid,
@@ -23,7 +24,7 @@ use super::rules::locked;
 use super::stopped_ha::{keeps_watchdog_armed, must_leave};
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
 
 /// How long an answer that found nothing is valid …
 const CLEAR_FOR: Duration = Duration::from_secs(100);
@@ -44,6 +45,11 @@ const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
 /// How long the HA manager keeps its watchdog after the last service has left a host.
 const ARMED_FOR: Duration = Duration::from_secs(600);
+/// How long after its beginning a scrub keeps its host on, and a resilver.
+const SCRUB_HOLDS_FOR: Duration = Duration::from_hours(24);
+const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
+/// How long a host without ZFS pools counts as such.
+const WITHOUT_POOLS_FOR: Duration = Duration::from_secs(540);
 /// How often the tasks of a machine are read while one runs: it goes off soon after the last.
 const TASKS_AGAIN: Duration = Duration::from_secs(60);
 
@@ -70,6 +76,7 @@ pub fn inhibitors(
     check(Inhibitor::Tasks, pve, &|| no_foreign_task(ctx, host));
     check(Inhibitor::Replication, pve, &|| replication(ctx, host));
     check(Inhibitor::Ceph, pve, &|| ceph(ctx, host));
+    check(Inhibitor::Zfs, pve, &|| zfs(ctx, host));
     check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
     check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
     all.extend(settings.busy_while.iter().map(|check| busy(ctx, host, check)));
@@ -305,6 +312,31 @@ fn replication(ctx: &PlanContext<'_>, host: &HostName) -> May {
     };
     let silent = all.unread.iter().find(|(other, _)| stays(other));
     silent.map_or(Ok(()), |(_, why)| unread(host, what, code, why))
+}
+
+/// A running scrub or resilver. ZFS continues either after a boot, so an outage and a person's
+/// command do not wait for it.
+fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let (record, question) = (ctx.ledger.host(host), Question::Pools(host.clone()));
+    let health = record.upkeep.health.updated_by(ctx.seen, host);
+    let has_no_pools =
+        health.pools.is_empty() && ctx.seen.answer(&question, WITHOUT_POOLS_FOR).is_some();
+    let is_sent_off = ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record));
+    if has_no_pools || is_sent_off || outage::affecting(ctx, host, None).is_some() {
+        return Ok(());
+    }
+    asked(ctx, question, (host, "its ZFS pools", BlockCode::Unread), |_| {
+        for (pool, kind, since) in health.running_scans() {
+            let limit = match kind {
+                ScanKind::Scrub => SCRUB_HOLDS_FOR,
+                ScanKind::Resilver => RESILVER_HOLDS_FOR,
+            };
+            if ctx.waits_until(since + limit) {
+                return blocked!("zfs_scan", host, kind, pool, limit = about(limit)).lasting();
+            }
+        }
+        Ok(())
+    })
 }
 
 fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {

@@ -162,6 +162,7 @@ fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         | ReasonSource::Signal { .. }
         | ReasonSource::Lease { .. }
         | ReasonSource::Fetch
+        | ReasonSource::Upkeep
         | ReasonSource::NeededGuest
         | ReasonSource::TestWake => true,
         ReasonSource::Pressure { .. }

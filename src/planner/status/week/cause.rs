@@ -38,6 +38,7 @@ fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
     let (sentence, remedy) = match (kind, &reason.code) {
         (OnKind::Vote, _) => return vote(),
         (OnKind::Schedule, ReasonCode::Signal) => (phrase!(WEEK, "signal"), Text::default()),
+        (OnKind::Schedule, ReasonCode::Upkeep) => (reason.sentence.clone(), Text::default()),
         (OnKind::Schedule, _) => (reason.sentence.clone(), text!(WEEK, "change/schedule")),
         (OnKind::Person, _) => (reason.sentence.clone(), text!(WEEK, "change/person", host)),
         (OnKind::InUse, ReasonCode::Door) => (phrase!(WEEK, "door"), text!(WEEK, "change/in_use")),

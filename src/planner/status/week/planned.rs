@@ -41,6 +41,7 @@ impl HostHours {
 #[derive(Default)]
 pub struct Outlook {
     windows: Vec<WindowView>,
+    upkeep: Vec<WindowView>,
     voters: Vec<(HostName, Timestamp, Timestamp)>,
     from: Timestamp,
     end: Timestamp,
@@ -56,7 +57,13 @@ impl Outlook {
     ) -> Outlook {
         let end = from.checked_add(Duration::from_hours(24) * days).unwrap_or(Timestamp::MAX);
         let windows = Agenda::of(policy, backups, None, from, days).windows;
-        Outlook { windows, voters: voters.periods(policy, from, end), from, end }
+        Outlook {
+            windows,
+            upkeep: Vec::new(),
+            voters: voters.periods(policy, from, end),
+            from,
+            end,
+        }
     }
 
     /// The outlook of the running service.
@@ -65,7 +72,8 @@ impl Outlook {
         else {
             return Outlook::default();
         };
-        Outlook::new(policy, backups, vote_outlook, status.at, days)
+        let upkeep = published.upkeep.clone();
+        Outlook { upkeep, ..Outlook::new(policy, backups, vote_outlook, status.at, days) }
     }
 
     /// The hours of a host by its windows and its vote alone.
@@ -81,6 +89,10 @@ impl Outlook {
         let mut claims = self.claims(&host.name, resumes);
         if host.always_on() {
             claims.push(self.claim(OnKind::AlwaysOn, self.from, None, reason!("always_on")));
+        }
+        for window in self.upkeep.iter().filter(|window| window.host == host.name) {
+            let sentence = window.policy.clone();
+            claims.push(self.claim(OnKind::Schedule, window.opens, window.closes, sentence));
         }
         for lease in status.booked.iter().filter(|lease| lease.host == host.name) {
             claims.push(self.claim(

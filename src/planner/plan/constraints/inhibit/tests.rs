@@ -55,6 +55,8 @@ fn quiet() -> Observation {
     answer(&mut seen, Question::BackupJobs, Answer::BackupJobs(vec![]));
     answer(&mut seen, Question::Replications, Answer::Replications(Replications::default()));
     answer(&mut seen, Question::Ceph("host2".into()), Answer::Ceph(ObservedCeph::default()));
+    let no_pools = spot_model::upkeep::ObservedPools::Listed(BTreeMap::new());
+    answer(&mut seen, Question::Pools("host2".into()), Answer::Pools(no_pools));
     answer(&mut seen, Question::HaStatus, Answer::HaStatus(Box::default()));
     answer(&mut seen, Question::Storages, Answer::Storages(BTreeMap::new()));
     seen

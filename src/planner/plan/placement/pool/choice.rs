@@ -273,8 +273,10 @@ fn has_lasted(ctx: &PlanContext<'_>, host: &HostName, kind: impl Fn(&BlockCode) 
 /// Whether something other than room keeps a host on.
 fn is_held(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
-    let keeps_host_on =
-        |code: &BlockCode| *code != BlockCode::GuestStays && (code.keeps_on() || code.is_lasting());
+    let keeps_host_on = |code: &BlockCode| {
+        !matches!(code, BlockCode::GuestStays | BlockCode::ZfsScan)
+            && (code.keeps_on() || code.is_lasting())
+    };
     has_lasted(ctx, host, keeps_host_on)
         || (!is_expected_to_wake(ctx, host) && may_take_guests(ctx, host))
         || is_kept_by_tag(ctx, host, settings)

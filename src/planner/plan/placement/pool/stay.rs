@@ -130,11 +130,15 @@ fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     !is_open || !ctx.waits_until(reason.since + TURN_LASTS)
 }
 
-/// Whether a reason holds whichever host has the vote.
+/// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
 fn is_own(reason: &Reason) -> bool {
     !matches!(
         reason.source,
-        ReasonSource::Votes | ReasonSource::Rescue | ReasonSource::NextVoter | ReasonSource::Notice
+        ReasonSource::Votes
+            | ReasonSource::Rescue
+            | ReasonSource::NextVoter
+            | ReasonSource::Notice
+            | ReasonSource::Upkeep
     )
 }
 
@@ -174,10 +178,12 @@ fn can_never_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// Whether an inhibitor has kept a host on for two hours.
 fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    use BlockCode::{Busy, GuestCannotCome, GuestStays, RestInVain, VotesShort};
+    use BlockCode::{Busy, GuestCannotCome, GuestStays, RestInVain, VotesShort, ZfsScan};
     ctx.ledger.blocked.iter().any(|(key, block)| {
-        let is_no_inhibitor =
-            matches!(key.code, Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort);
+        let is_no_inhibitor = matches!(
+            key.code,
+            Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort | ZfsScan
+        );
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
         inhibits && !ctx.waits_until(block.since + TURN_LASTS)
     })

@@ -1,0 +1,49 @@
+//! The scrubs and certificates of the hosts that sleep. For one that is off, the journal has them.
+
+use spot_messages::list;
+use spot_model::upkeep::ObservedPools;
+use spot_model::{Answer, Question};
+use spot_planner::plan::reports::upkeep::warnings;
+use spot_service::journal::Journal;
+
+use super::{ANSWERS_WITHIN, DoctorContext, DoctorFindings, FindingState};
+use crate::connect;
+
+pub(super) async fn upkeep(
+    visit: &DoctorContext<'_>,
+    checks: &mut DoctorFindings,
+) -> anyhow::Result<()> {
+    let (Some(policy), hosts) = (visit.policy, visit.may_power_off()) else { return Ok(()) };
+    let awake = visit.awake.keys().filter(|host| hosts.contains(host)).cloned();
+    let questions = Vec::from_iter(
+        awake.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]),
+    );
+    let seen = if questions.is_empty() {
+        visit.seen.clone()
+    } else {
+        let mut backend =
+            connect::backend(visit.config, Some(policy), spot_backend::RealClock::new(true))?;
+        backend.observe_once(&questions, ANSWERS_WITHIN).await
+    };
+    let journal = Journal::read_only(&connect::journal_path(visit.config));
+    let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
+    for (host, settings) in policy.hosts().iter().filter(|(host, _)| hosts.contains(host)) {
+        let mut by = checks.by(told!("upkeep", host));
+        let pools = Question::Pools(host.clone());
+        if seen.last_answer(&pools) == Some(&Answer::Pools(ObservedPools::Forbidden)) {
+            by.warning(told!("upkeep/forbidden", host));
+        } else if let Some(gap) = seen.gap(&pools) {
+            by.unknown(told!("upkeep/unread", host, why = gap.why));
+        }
+        let mut record = ledger.host(host).upkeep.clone();
+        record.update(record.health.updated_by(&seen, host));
+        let overdue = warnings(host, settings, &record, seen.at.civil);
+        if overdue.is_empty() && !record.health.pools.is_empty() {
+            by.good(told!("upkeep/good", host, pools = list(record.health.pools.keys())));
+        }
+        for warning in overdue {
+            by.add(FindingState::Warning, (warning.sentence, warning.remedy.into()));
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,191 @@
+//! Keeps track of the pools and certificates of hosts that sleep, and warns of an overdue scrub or
+//! a certificate that is about to expire.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{cause, list};
+use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
+use spot_model::{HostName, Question};
+use spot_policy::Host;
+
+use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
+use crate::plan::context::PlanContext;
+use crate::reasons::upkeep::{UpkeepWindow, is_given_up, next_windows};
+use crate::reasons::{Blocked, ReasonSource, blocked};
+
+/// By then a pool has missed two monthly scrubs.
+const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
+/// PVE would have renewed a certificate some days before this.
+const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
+/// Pools and certificates are read this often while their host is on …
+const READ_EVERY: Duration = Duration::from_hours(24);
+/// … and this often while a change is expected, or after a failure.
+const WATCHED_EVERY: Duration = Duration::from_mins(10);
+/// The start of a host's guests comes first.
+const READ_AFTER_READY: Duration = Duration::from_mins(2);
+
+/// The warnings about all hosts that `spot` puts to sleep.
+pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
+    let mut found = Vec::new();
+    for (host, settings) in ctx.policy.hosts() {
+        if ctx.is_always_on(host) || ctx.seen.is_machine(host) {
+            continue;
+        }
+        ask(ctx, host, settings);
+        let record = ctx.ledger.host(host);
+        if !record.power_offs.is_empty() {
+            found.extend(warnings(host, settings, &record.upkeep, ctx.now));
+        }
+    }
+    found
+}
+
+/// The next windows of all hosts. The plan is made again when one opens.
+pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
+    let windows = ctx.policy.hosts().keys().flat_map(|host| next_windows(ctx, host));
+    windows.inspect(|window| _ = ctx.waits_until(window.opens)).collect()
+}
+
+fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
+    let record = ctx.ledger.host(host);
+    let is_settled = record.ready.is_some_and(|ready| ready + READ_AFTER_READY <= ctx.now);
+    if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
+        return;
+    }
+    let health = &record.upkeep.health;
+    let awaits_scrub = health.running_scans().next().is_some()
+        || ctx.reasons(host).iter().any(|reason| reason.source == ReasonSource::Upkeep)
+        || of_pools(host, settings, &record.upkeep, ctx.now).is_some();
+    let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
+    for (question, is_awaited) in [
+        (Question::Pools(host.clone()), awaits_scrub),
+        (Question::Certificates(host.clone()), awaits_renewal),
+    ] {
+        let is_watched = is_awaited || ctx.seen.gap(&question).is_some();
+        ctx.ask_every(question, if is_watched { WATCHED_EVERY } else { READ_EVERY });
+    }
+}
+
+/// What is overdue on one host.
+pub fn warnings(
+    host: &HostName,
+    settings: &Host,
+    record: &UpkeepRecord,
+    now: Timestamp,
+) -> Vec<Blocked> {
+    let of_pools = of_pools(host, settings, record, now);
+    of_pools.into_iter().chain(of_certificates(host, settings, record, now)).collect()
+}
+
+fn of_pools(
+    host: &HostName,
+    settings: &Host,
+    record: &UpkeepRecord,
+    now: Timestamp,
+) -> Option<Blocked> {
+    let since = |pool: &PoolRecord| pool.scrubbed.unwrap_or(pool.first_seen);
+    let is_scrubbing = record.health.running_scans().any(|(_, kind, _)| kind == ScanKind::Scrub);
+    let in_vain = settings.upkeep && is_given_up(record, Chore::Scrub, now) && !is_scrubbing;
+    let pools = record.health.pools.iter();
+    let overdue = pools.filter(|(_, pool)| in_vain || since(pool) + SCRUB_OVERDUE_AFTER <= now);
+    let date = overdue.clone().map(|(_, pool)| since(pool)).max()?.strftime("%F");
+    let pools = Vec::from_iter(overdue.map(|(name, _)| name.as_str()));
+    let (names, pools, prevention) = (pools.join(" "), list(pools), prevention(settings));
+    Some(match in_vain {
+        true => blocked!("scrub_overdue/in_vain", host, names),
+        false => blocked!("scrub_overdue", host, pools, date, names, prevention),
+    })
+}
+
+fn of_certificates(
+    host: &HostName,
+    settings: &Host,
+    record: &UpkeepRecord,
+    now: Timestamp,
+) -> Option<Blocked> {
+    let in_vain = settings.upkeep && is_given_up(record, Chore::Renewal, now);
+    let needs_owner = |certificate: &&Certificate| {
+        let gets_no_wake = in_vain || (settings.upkeep && certificate.pinned);
+        certificate.ends <= now + EXPIRY_WARNED_BEFORE || (gets_no_wake && is_due(certificate, now))
+    };
+    let certificates = record.health.certificates.iter().filter(needs_owner);
+    let certificate = certificates.min_by_key(|certificate| certificate.ends)?;
+    let (date, renewal) = (certificate.ends.strftime("%F"), renewal(host, certificate));
+    let wake_would_help = certificate.renewed_from().is_some() && !certificate.pinned && !in_vain;
+    let prevention = if wake_would_help { prevention(settings) } else { String::new() };
+    Some(if certificate.ends <= now {
+        blocked!("certificate_ends/expired", host, date, renewal, prevention)
+    } else if in_vain {
+        blocked!("certificate_ends/in_vain", host, date, renewal)
+    } else {
+        blocked!("certificate_ends", host, date, renewal, prevention)
+    })
+}
+
+/// Whether PVE or the owner should renew a certificate now.
+fn is_due(certificate: &Certificate, now: Timestamp) -> bool {
+    certificate.renewed_from().unwrap_or(certificate.ends - EXPIRY_WARNED_BEFORE) <= now
+}
+
+/// How the owner renews a certificate.
+fn renewal(host: &HostName, certificate: &Certificate) -> String {
+    let (renewal, key) = match certificate.issuer {
+        CertificateIssuer::Cluster => (cause!("renew/own", host), "ca"),
+        CertificateIssuer::Acme => (cause!("renew/acme", host), "certificate_name"),
+        CertificateIssuer::Custom => (cause!("renew/custom", host), "certificate_name"),
+    };
+    if certificate.pinned { cause!("renew/pinned", host, key, renewal) } else { renewal }
+}
+
+fn prevention(settings: &Host) -> String {
+    if settings.upkeep { cause!("upkeep/missed") } else { cause!("upkeep/off") }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::ledger::upkeep::Tries;
+
+    fn day(number: i64) -> Timestamp {
+        Timestamp::from_second(number * 86_400).unwrap()
+    }
+
+    fn warned(record: &UpkeepRecord, upkeep: bool, on_day: i64) -> String {
+        let settings = Host { upkeep, ..Host::default() };
+        let found = warnings(&"host3".into(), &settings, record, day(on_day));
+        found.iter().map(|warning| warning.sentence.clone() + &warning.remedy.to_string()).collect()
+    }
+
+    #[test]
+    fn a_pool_is_overdue_70_days_after_its_first_sight_or_after_three_tries() {
+        let mut record = UpkeepRecord::default();
+        let pool = PoolRecord { healthy: true, first_seen: day(0), scrubbed: None, running: None };
+        record.health.pools.insert("tank".into(), pool);
+        assert_eq!(warned(&record, false, 69), "");
+        assert!(warned(&record, false, 70).contains("`zpool scrub tank`"));
+        record.tries.insert(Chore::Scrub, Tries { count: 3, until: day(60) });
+        assert!(warned(&record, true, 60).contains("no longer wakes"));
+        let mut health = record.health.clone();
+        health.pools.insert("tank".into(), PoolRecord { scrubbed: Some(day(61)), ..pool });
+        record.update(health);
+        assert_eq!(warned(&record, true, 130), "");
+    }
+
+    #[test]
+    fn a_certificate_is_named_with_what_renews_it() {
+        use CertificateIssuer::{Acme, Cluster};
+        for (issuer, pinned, first_day, remedy) in [
+            (Cluster, false, 90, "pvecm updatecerts"),
+            (Acme, false, 90, "pvenode acme cert renew"),
+            (Cluster, true, 86, "`ca`"),
+            (Acme, true, 70, "`certificate_name`"),
+        ] {
+            let mut record = UpkeepRecord::default();
+            record.health.certificates.push(Certificate { issuer, ends: day(100), pinned });
+            assert_eq!(warned(&record, true, first_day - 1), "");
+            assert!(warned(&record, true, first_day).contains(remedy), "{remedy}");
+            assert!(warned(&record, false, 100).contains("expired on 1970-04-11"));
+        }
+    }
+}

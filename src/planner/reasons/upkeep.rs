@@ -1,0 +1,207 @@
+//! `upkeep: true`: a host is on when PVE's timers would scrub its pools or renew its certificate.
+//!
+//! No API call starts a scrub, so `spot` can only have the host on at the right time. Once a scrub
+//! runs, the inhibitor keeps the host on. Such a window brings no guests and no turn with the vote.
+
+use std::time::Duration;
+
+use jiff::civil::{Date, Time, Weekday, time};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, ToSpan};
+use spot_messages::coded;
+use spot_model::HostName;
+use spot_model::upkeep::{Certificate, CertificateIssuer};
+use spot_policy::zones;
+
+use super::facts::Facts;
+use super::reason::{Reason, ReasonSource};
+use super::{outage, schedule};
+use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
+use crate::ledger::{Entry, HostRecord, PausedBy, Presence};
+
+/// Debian's cron job starts the scrub at this time on the second Sunday of a month …
+const SCRUB_AT: Time = time(0, 24, 0, 0);
+/// … and it has been seen to run within this time.
+const SCRUB_SEEN_WITHIN: Duration = Duration::from_mins(20);
+/// A pool with a more recent scrub needs no wake.
+const SCRUB_LASTS: Duration = Duration::from_hours(21 * 24);
+/// PVE's daily update renews certificates at this time …
+const RENEWAL_AT: Time = time(1, 0, 0, 0);
+/// … after a random delay of up to five hours, and takes some minutes.
+const RENEWED_WITHIN: Duration = Duration::from_mins(5 * 60 + 15);
+/// After this many windows in vain, the host is no longer woken for that chore.
+const TRIES_AT_MOST: u32 = 3;
+/// The next window is among so many dates of a timer: the first may be over.
+const DATES_SEARCHED: usize = 2;
+
+/// A period in which a host is on for a chore.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct UpkeepWindow {
+    pub host: HostName,
+    pub chore: Chore,
+    pub opens: Timestamp,
+    pub closes: Timestamp,
+}
+
+impl UpkeepWindow {
+    pub fn coded(&self) -> (&'static str, String) {
+        match self.chore {
+            Chore::Scrub => coded!(REASONS, "upkeep"),
+            Chore::Renewal => coded!(REASONS, "upkeep/renewal"),
+        }
+    }
+}
+
+pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    let reason = |window: UpkeepWindow| Reason {
+        until: Some(window.closes),
+        ..Reason::new(ReasonSource::Upkeep, window.coded(), window.opens)
+    };
+    in_force(facts, host).into_iter().map(reason).collect()
+}
+
+/// The windows that count now. A host that is on does not go off just before one opens.
+fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
+    let Some(settings) = facts.policy.host(host).filter(|settings| settings.upkeep) else {
+        return Vec::new();
+    };
+    let is_on = facts.ledger.host(host).member;
+    let ahead = if is_on { schedule::soon(facts, host, settings) } else { Duration::ZERO };
+    let must_stay_off = schedule::kept_off(facts, host)
+        || outage::keeps_off(facts, host)
+        || facts.policy.quiet_now(host, facts.now).is_some();
+    let mut windows = next_windows(facts, host);
+    windows.retain(|window| window.opens <= facts.now + ahead && !must_stay_off);
+    windows
+}
+
+/// The open or next window of each chore that will be due.
+pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
+    let record = facts.ledger.host(host);
+    let settings =
+        facts.policy.host(host).filter(|settings| settings.upkeep && settings.can_wake());
+    let is_available = record.mark.is_none() && record.presence() != Presence::Lost;
+    let Some(settings) = settings.filter(|_| is_available && !facts.is_always_on(host)) else {
+        return Vec::new();
+    };
+    let zone = record.upkeep.health.zone.as_deref().and_then(zones::zone);
+    let zone = zone.or_else(|| facts.policy.zone().cloned()).unwrap_or(TimeZone::UTC);
+    let is_up = record.member || facts.ledger.waking(host).is_some();
+    let next_window = |chore: Chore| {
+        let due = due_from(record, chore, facts.now)?;
+        let (lasts, can_be_joined_late) = match chore {
+            Chore::Scrub => (SCRUB_SEEN_WITHIN, is_up),
+            Chore::Renewal => (RENEWED_WITHIN, true),
+        };
+        let earliest = due.max(if can_be_joined_late { facts.now - lasts } else { facts.now });
+        let fires = next_timer(chore, earliest, &zone)?;
+        let opens = first_allowed(facts, host, fires.checked_sub(settings.boot_within).ok()?)?;
+        let closes = fires.checked_add(lasts).ok()?;
+        let is_in_time = opens < if chore == Chore::Scrub { fires } else { closes };
+        is_in_time.then(|| UpkeepWindow { host: host.clone(), chore, opens, closes })
+    };
+    let chores = [Chore::Scrub, Chore::Renewal].into_iter();
+    chores
+        .filter(|chore| !is_given_up(&record.upkeep, *chore, facts.now))
+        .filter_map(next_window)
+        .collect()
+}
+
+/// The time `from`, or the end of the pause and the quiet hours that cover it.
+fn first_allowed(facts: &Facts<'_>, host: &HostName, from: Timestamp) -> Option<Timestamp> {
+    let pause = schedule::paused(facts, host).filter(|pause| pause.by != PausedBy::Idleness);
+    let from = pause.map_or(Some(from), |pause| pause.until)?.max(from);
+    facts.policy.quiet_now(host, from).map_or(Some(from), |quiet| quiet.closes)
+}
+
+/// From when the timer of a chore has something to do.
+fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timestamp> {
+    let health = &record.upkeep.health;
+    match chore {
+        Chore::Scrub => {
+            let due =
+                |pool: &PoolRecord| pool.scrubbed.map_or(pool.first_seen, |at| at + SCRUB_LASTS);
+            health.pools.values().filter(|pool| pool.healthy).map(due).min()
+        }
+        Chore::Renewal => {
+            let renewable =
+                health.certificates.iter().filter(|known| can_be_renewed(record, known, now));
+            let due = renewable.filter_map(Certificate::renewed_from).min()?;
+            // The timer renews all that are due, and the renewal of a pinned one locks `spot` out.
+            let pinned = health.certificates.iter().filter(|certificate| certificate.pinned);
+            let mut lockouts = pinned.filter_map(Certificate::renewed_from);
+            lockouts.all(|from| due.max(now) + RENEWED_WITHIN < from).then_some(due)
+        }
+    }
+}
+
+/// Before version 9, PVE does not renew its own certificate once that has expired.
+fn can_be_renewed(record: &HostRecord, certificate: &Certificate, now: Timestamp) -> bool {
+    let version = record.equipment.version.as_deref().unwrap_or_default();
+    let major = version.split('.').next().and_then(|major| major.parse::<u32>().ok());
+    now < certificate.ends || certificate.issuer != CertificateIssuer::Cluster || major >= Some(9)
+}
+
+/// When the timer of a chore first fires `after` that time, without its random delay.
+fn next_timer(chore: Chore, after: Timestamp, zone: &TimeZone) -> Option<Timestamp> {
+    let today = zone.to_datetime(after).date();
+    let dates = match chore {
+        Chore::Scrub => today.first_of_month().series(1.month()),
+        Chore::Renewal => today.series(1.day()),
+    };
+    let fires = |date: Date| {
+        let local = match chore {
+            Chore::Scrub => {
+                date.nth_weekday_of_month(2, Weekday::Sunday).ok()?.to_datetime(SCRUB_AT)
+            }
+            Chore::Renewal => date.to_datetime(RENEWAL_AT),
+        };
+        zone.to_timestamp(local).ok()
+    };
+    dates.take(DATES_SEARCHED).filter_map(fires).find(|at| *at > after)
+}
+
+pub fn is_given_up(record: &UpkeepRecord, chore: Chore, now: Timestamp) -> bool {
+    record.tries.get(&chore).is_some_and(|tries| tries.count >= TRIES_AT_MOST && tries.until <= now)
+}
+
+/// What is new of pools and certificates, and the windows in which a host has been woken or is on.
+pub(crate) fn changes(facts: &Facts<'_>) -> Vec<Entry> {
+    let mut entries = Vec::new();
+    for host in facts.policy.hosts().keys().filter(|host| !facts.is_always_on(host)) {
+        let record = facts.ledger.host(host);
+        for UpkeepWindow { host, chore, opens, closes } in in_force(facts, host) {
+            let is_tried = record.member || record.last_wake_packet >= Some(opens);
+            let is_new = record.upkeep.tries.get(&chore).is_none_or(|tries| tries.until != closes);
+            if opens <= facts.now && is_tried && is_new {
+                entries.push(Entry::UpkeepTried { host, chore, until: closes });
+            }
+        }
+        if record.member {
+            let health = record.upkeep.health.updated_by(facts.seen, host);
+            if health != record.upkeep.health {
+                entries.push(Entry::HealthSeen { host: host.clone(), health });
+            }
+        }
+    }
+    entries
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_timers_fire_in_the_time_of_the_host() {
+        for (chore, zone, after, expected) in [
+            (Chore::Scrub, "Europe/Berlin", "2026-01-31T12:00Z", "2026-02-07T23:24Z"),
+            (Chore::Scrub, "Europe/Berlin", "2026-03-07T23:24Z", "2026-04-11T22:24Z"),
+            (Chore::Scrub, "America/New_York", "2026-06-01T00:00Z", "2026-06-14T04:24Z"),
+            // There is no 01:00 on this day.
+            (Chore::Renewal, "Europe/London", "2026-03-28T12:00Z", "2026-03-29T01:00Z"),
+        ] {
+            let fires = next_timer(chore, after.parse().unwrap(), &zones::zone(zone).unwrap());
+            assert_eq!(fires, Some(expected.parse().unwrap()), "{zone} {after}");
+        }
+    }
+}

@@ -1,0 +1,19 @@
+# The renewal fails in three nights. spot warns, and does not wake host2 in the fourth.
+home: reference
+hosts: [{ name: host2, certificate: { ends_in_days: 25, acme: true, renewal_fails: true } }]
+guests: [{ vmid: 201, kind: vm, host: host2, disks: [{ storage: nas }] }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true, upkeep: true }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [201] }, prefer: [host2], otherwise: shutdown }]
+  policies:
+    - { name: day, hosts: [host2], run: [{ from: "0 8 * * Sat", for: 14h }] }
+begins: Sat 21:30
+ends: Wed 01:30
+expect:
+  - { from: "Tue 01:00", until: "Tue 06:00", on: [host2] }
+  - { from: "Tue 06:30", until: "Wed 01:30", off: [host2] }
+  - { from: "Tue 06:00", until: "Tue 07:00", warned: [certificate_ends], of: [host2] }
