@@ -349,6 +349,7 @@ fn lost() -> ApiResponse {
 fn refused_by_fault(status: u16) -> ApiResponse {
     let refusal = match status {
         401 => ApiRefusal::Credential("Authentication failed!".into()),
+        403 => ApiRefusal::Right("/".into(), "Sys.Audit"),
         595 => ApiRefusal::Forwarding(595, "Connection refused", FORWARDED),
         596 => ApiRefusal::Forwarding(596, "Connection timed out", PROXY_PATIENCE),
         597..=599 => ApiRefusal::Forwarding(status, "Connection reset by peer", FORWARDED),

@@ -19,6 +19,7 @@ use spot_sim::{ApiRequest, ApiState, Event, Scripted, World, answer};
 /// `(part of a difference's text, why it is intended)`.
 const MEANT: &[(&str, &str)] = &[
     ("key=\"net0\"", "every simulated guest has a network card, the recorded ones only partly"),
+    ("`running-machine`", "optional in PVE's schema; the recorded VMs did not report it"),
     ("vmgenid", "an option of the recorded guest that is not needed here"),
     ("scsihw", "every simulated VM has this option, the recorded ones only partly"),
     ("ostype", "every simulated VM has this option, the recorded ones only partly"),
