@@ -153,7 +153,11 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         }
         @if let Some(rule) = &guest.rule && (rule.pinned || !rule.prefer.is_empty()) {
             dt { "Preferred hosts" }
-            dd { @if rule.pinned { "none: it is pinned to its host" } @else { (plain(&list(&rule.prefer))) } }
+            dd { @if rule.pinned { "none: it is pinned to its host" } @else {
+                @for (place, host) in rule.prefer.iter().enumerate() {
+                    @if place > 0 { ", then " } (plain(host.as_str()))
+                }
+            } }
         }
         @if host.is_some_and(|host| host.may_sleep()) {
             dt { "When its host sleeps" } dd { (when_host_sleeps(ctx, guest)) }

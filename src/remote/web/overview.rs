@@ -164,8 +164,9 @@ fn figures(ctx: &PageContext<'_>) -> Markup {
 fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
     let currency = savings.currency.as_deref().unwrap_or_default();
     let energy = |spared: &PeriodSavings| {
-        let kwh = spared.kwh.map(|kwh| format!("{:.1} kWh", kwh.number()));
-        let money = spared.money.map(|money| format!("{:.2} {}", money.number(), plain(currency)));
+        let kwh = spared.kwh.map(|kwh| format!("{:.1}\u{a0}kWh", kwh.number()));
+        let money =
+            spared.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), plain(currency)));
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
     let (total, week) = (energy(&savings.total), energy(&savings.week));
