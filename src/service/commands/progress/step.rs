@@ -44,7 +44,9 @@ impl TurnSnapshot<'_> {
             HostState::On if one.want == CommandWant::TestWake && self.has_booted_since(one) => {
                 phrase!(COMMANDS, "step/boots", host)
             }
-            HostState::On if one.want == CommandWant::Drain && !self.runs_guests(host) => {
+            HostState::On | HostState::ShuttingDown(PowerOffStage::Confirming)
+                if one.want == CommandWant::Drain && !self.runs_guests(host) =>
+            {
                 phrase!(COMMANDS, "step/drained", host)
             }
             HostState::On if !self.runs_guests(host) => phrase!(COMMANDS, "step/confirms", host),
