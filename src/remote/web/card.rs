@@ -89,9 +89,9 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     }
     let next = windows.iter().find(|one| one.host == host.name && one.opens > now)?;
     if ctx.published.upkeep.contains(next) {
-        return Some(html! { "next on " (ctx.when(next.opens)) " for " (next.policy) });
+        return Some(html! { "turns on at " (ctx.when(next.opens)) " for " (next.policy) });
     }
     let wakes = host.ahead.as_ref().map_or(next.opens, |ahead| ahead.wakes_at.max(now));
     let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-    Some(html! { "next on " (ctx.when(wakes)) " for " (kind) (plain(&next.named())) })
+    Some(html! { "turns on at " (ctx.when(wakes)) " for " (kind) (plain(&next.named())) })
 }

@@ -107,7 +107,8 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
     let mut home = Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into() }]);
     let drain = home.one(0, HostState::On);
     let Home { plan, ledger, seen, .. } = &home;
-    let turn = TurnSnapshot { plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
+    let turn =
+        TurnSnapshot { policy: None, plan, ledger, seen, hosts: &[], entries: &[], now: at(0) };
     let step = turn.step(&drain, &mut at(0));
     assert!(step.starts_with("spot checks that no guest is left on host3"), "{step}");
 }
