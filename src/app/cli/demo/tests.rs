@@ -92,7 +92,7 @@ fn card(page: &str, host: &HostName) -> String {
     let mut cards =
         page.split("<article").skip(1).filter_map(|rest| rest.split("</article").next());
     let card = cards.find(|card| card.contains(&format!("data-host=\"{host}\""))).expect("a card");
-    card.split('<').filter_map(|tag| Some(tag.split_once('>')?.1)).collect()
+    Vec::from_iter(card.split('<').filter_map(|tag| Some(tag.split_once('>')?.1))).join(" ")
 }
 
 /// Whether `text` has the words of `sentence` in their order. Times and the names of guests are
@@ -110,7 +110,16 @@ fn the_card_the_status_why_and_the_week_give_the_same_main_reason() {
     const RENEWED_WITHIN: Duration = Duration::from_mins(1);
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build().unwrap();
     let (mut kinds, mut differs_since) = (BTreeSet::new(), BTreeMap::new());
-    for (published, causes) in play_the_day().turns.take() {
+    let mut turns = play_the_day().turns.take();
+    // Within an hour, a turn that changes nothing need not be drawn again.
+    turns.dedup_by_key(|(Published { status, .. }, causes)| {
+        let hosts = status
+            .hosts
+            .iter()
+            .map(|host| (host.stage.clone(), host.why().cloned(), host.reasons.len()));
+        (status.at.as_second() / 3600, Vec::from_iter(hosts), status.holds.clone(), causes.clone())
+    });
+    for (published, causes) in turns {
         let (status, now) = (&published.status, published.status.at);
         let page = tokio::task::LocalSet::new().block_on(&runtime, overview(&published));
         let mut console = Console::stdout(now);
