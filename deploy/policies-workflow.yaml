@@ -8,5 +8,9 @@ jobs:
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v7
+        with: { fetch-depth: 0 }
       - run: sudo apt-get install --yes ./spot.deb
       - run: spot check --format github policies
+      - name: Show what the pull request changes in its summary
+        if: github.event_name == 'pull_request'
+        run: spot check --against "origin/$GITHUB_BASE_REF" policies >> "$GITHUB_STEP_SUMMARY"

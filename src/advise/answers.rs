@@ -13,6 +13,7 @@ use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
 
 use super::savings::Tariff;
+use super::weekdays::Weekdays;
 
 #[derive(Clone, Debug, Default)]
 pub struct Answers {
@@ -31,6 +32,8 @@ pub struct Answers {
     pub doors: BTreeMap<Vmid, Option<DoorAnswer>>,
     /// Whether hosts are woken for their scrubs and certificates.
     pub upkeep: Option<bool>,
+    /// The spare votes that the owner has chosen, which the home has been given already.
+    pub spare: Option<u32>,
     pub tariff: Tariff,
 }
 
@@ -52,7 +55,7 @@ impl ChoiceKind {
         ("move", ChoiceKind::Move),
         ("replicate", ChoiceKind::Replicate),
         ("restart", ChoiceKind::Restart),
-        ("stop", ChoiceKind::Stop),
+        ("shutdown", ChoiceKind::Stop),
         ("move-once", ChoiceKind::MoveOnce),
         ("keep", ChoiceKind::Keep),
     ];
@@ -69,6 +72,10 @@ impl FromStr for ChoiceKind {
     type Err = String;
 
     fn from_str(text: &str) -> Result<ChoiceKind, String> {
+        // The word of earlier versions, which the JSON still has.
+        if text.eq_ignore_ascii_case("stop") {
+            return Ok(ChoiceKind::Stop);
+        }
         let found = ChoiceKind::WORDS.iter().find(|(word, _)| text.eq_ignore_ascii_case(word));
         let known = ChoiceKind::WORDS.map(|(word, _)| word).join(", ");
         found.map(|(_, kind)| *kind).ok_or_else(|| phrase!(ADVISE, "choice/unknown", text, known))
@@ -91,8 +98,9 @@ pub enum HostHours {
     History,
     /// The windows of the present policy.
     Unchanged,
-    /// Every day between these times.
+    /// Between these times, beginning on each of these days.
     Off {
+        days: Weekdays,
         from: Time,
         until: Time,
     },
@@ -101,7 +109,7 @@ pub enum HostHours {
 impl HostHours {
     /// What is proposed for a host of which nothing is known.
     pub const AT_NIGHT: HostHours =
-        HostHours::Off { from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
+        HostHours::Off { days: Weekdays::ALL, from: time(1, 0, 0, 0), until: time(7, 0, 0, 0) };
 }
 
 impl fmt::Display for HostHours {
@@ -109,8 +117,8 @@ impl fmt::Display for HostHours {
         match self {
             HostHours::History => f.write_str("history"),
             HostHours::Unchanged => f.write_str("unchanged"),
-            HostHours::Off { from, until } => {
-                write!(f, "{}-{}", from.strftime("%H:%M"), until.strftime("%H:%M"))
+            HostHours::Off { days, from, until } => {
+                write!(f, "{}{}-{}", days.prefix(), from.strftime("%H:%M"), until.strftime("%H:%M"))
             }
         }
     }
@@ -119,16 +127,20 @@ impl fmt::Display for HostHours {
 impl FromStr for HostHours {
     type Err = String;
 
-    /// `01:00-07:00`, `from 1 to 7`, `11 pm - 6:30 am`, `history` or `unchanged`
+    /// `01:00-07:00`, `Mon-Fri from 1 to 7`, `11 pm - 6:30 am`, `history` or `unchanged`
     fn from_str(text: &str) -> Result<HostHours, String> {
         let times = match text.trim() {
             "history" => return Ok(HostHours::History),
             "unchanged" => return Ok(HostHours::Unchanged),
-            times => times.trim_start_matches("from "),
+            times => times,
         };
+        let first_digit = times.find(|c: char| c.is_ascii_digit()).unwrap_or_default();
+        let (days, times) = times.split_at(first_digit);
+        let days = Weekdays::read(days.trim().trim_end_matches("from"));
+        let days = days.ok_or_else(|| phrase!(ADVISE, "hours/odd", text))?;
         let ends = times.split_once(['-', '–']).or_else(|| times.split_once(" to "));
         match ends.and_then(|(from, until)| clock_time(from).zip(clock_time(until))) {
-            Some((from, until)) if from != until => Ok(HostHours::Off { from, until }),
+            Some((from, until)) if from != until => Ok(HostHours::Off { days, from, until }),
             Some(_) | None => Err(phrase!(ADVISE, "hours/odd", text)),
         }
     }
@@ -184,7 +196,7 @@ mod tests {
         for text in ["23:00-06:00", "23-6", "from 23:00 to 6:00", "11 pm – 6 am"] {
             assert_eq!(text.parse::<HostHours>().unwrap().to_string(), "23:00-06:00", "{text}");
         }
-        for odd in ["", "night", "7:00", "7-7", "25-3", "1-2-3"] {
+        for odd in ["", "night", "7:00", "7-7", "25-3", "1-2-3", "Mon-Fry 1-7"] {
             assert!(odd.parse::<HostHours>().is_err(), "{odd}");
         }
     }

@@ -96,6 +96,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
         None => phrase!(ADVISE, "guest/unread"),
     });
     let is_open = match present {
+        _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
         ChoiceKind::Keep => !rule.is_some_and(holds_in_place),
         // Before the first advice, a rule for all guests is the guess of `spot init`.
         ChoiceKind::Stop => {

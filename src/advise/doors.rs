@@ -90,6 +90,7 @@ pub(super) fn proposed(
     }
     let stopped =
         guests.iter().filter(|it| answers.takes_proposal && it.chosen == ChoiceKind::Stop);
+    let stopped = stopped.filter(|guest| !home.leaves_alone(&guest.host));
     let unasked = stopped.map(|it| it.vmid).filter(|vmid| !answers.doors.contains_key(vmid));
     wanted.extend(unasked.filter(|vmid| needs.iter().any(|it| it.worth_a_door.contains(vmid))));
     wanted.retain(|vmid| !has_door_or_knock(home, *vmid));

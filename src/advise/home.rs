@@ -1,7 +1,7 @@
 //! The home that is advised: what its cluster has answered, its present policy or a first one, and
 //! the use of its guests.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -28,8 +28,8 @@ use super::usage::{GuestUse, RunPattern};
 /// A week, but for the step that PVE has not finished yet.
 pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
 /// The tags by which a guest is decided in PVE's own web UI.
-const STOP_TAG: &str = "spot-stop";
-const MOVE_TAG: &str = "spot-move";
+pub const STOP_TAG: &str = "spot-stop";
+pub const MOVE_TAG: &str = "spot-move";
 
 /// What `spot.yaml`, the journal and this machine say.
 pub struct Setting {
@@ -55,6 +55,10 @@ pub struct Home {
     pub(super) obstacles: BTreeMap<Vmid, Forecast>,
     /// Whether the present policy comes from an earlier advice.
     pub was_advised: bool,
+    /// The hosts whose hours and `proven` stay as the present policy has them.
+    pub(super) settled_hosts: BTreeSet<HostName>,
+    /// Whether nothing is proposed for their guests and backups either.
+    only_new_hosts: bool,
     /// The number of files that the present policy has.
     pub(super) policy_files: usize,
     /// Whether the draft, as one file, means what the owner's files do.
@@ -117,14 +121,71 @@ impl Home {
             immobile,
             obstacles,
             was_advised,
+            settled_hosts: BTreeSet::new(),
+            only_new_hosts: false,
             policy_files: files.len(),
             is_draft_faithful,
         };
-        let (seen, without_rules) =
-            (home.awake(), Policy { guests: Vec::new(), ..home.policy.clone() });
-        (home.immobile, home.obstacles) =
-            (forecasts(&home.policy, &seen), forecasts(&without_rules, &seen));
+        home.forecast();
         Ok(home)
+    }
+
+    fn forecast(&mut self) {
+        let (seen, without_rules) =
+            (self.awake(), Policy { guests: Vec::new(), ..self.policy.clone() });
+        (self.immobile, self.obstacles) =
+            (forecasts(&self.policy, &seen), forecasts(&without_rules, &seen));
+    }
+
+    /// Keeps the hours of every host that the present policy has.
+    pub fn keep_hours(&mut self) {
+        self.settled_hosts = self.policy.hosts().keys().cloned().collect();
+    }
+
+    /// Proposes nothing for the hosts that the present policy has, or for their guests.
+    pub fn advise_only_new_hosts(&mut self) {
+        self.keep_hours();
+        self.only_new_hosts = true;
+    }
+
+    pub(super) fn leaves_alone(&self, host: &HostName) -> bool {
+        self.only_new_hosts && self.settled_hosts.contains(host)
+    }
+
+    /// Adds the hosts of `spot.yaml` that the policy lacks, and the MAC addresses that it lacks.
+    pub fn complete_hosts(&mut self) -> Result<(), String> {
+        for (name, found) in first_hosts(&self.findings, &self.setting.here) {
+            let host = HostName::new(&name);
+            let lacks_mac = self
+                .policy
+                .host(&host)
+                .is_some_and(|known| known.tier != Tier::Low && !known.can_wake());
+            match self.draft.host(&host) {
+                Some(entry) if lacks_mac => {
+                    entry
+                        .keys
+                        .extend(macs_of(&self.findings, &host).map(|macs| ("mac".into(), macs)));
+                }
+                None if self.findings.seen.hosts[&host].has_url => {
+                    self.draft.hosts.push((name, found))
+                }
+                Some(_) | None => {}
+            }
+        }
+        self.policy = self.draft.policy()?;
+        self.forecast();
+        Ok(())
+    }
+
+    /// Whether the policy says how many votes to spare, be it none.
+    pub fn names_spare(&self) -> bool {
+        self.draft.settings.get("quorum").is_some_and(|quorum| quorum.get("spare").is_some())
+    }
+
+    pub fn set_spare(&mut self, votes: u32) -> Result<(), String> {
+        self.draft.settings.entry("quorum".into()).or_insert(Value::Null)["spare"] = votes.into();
+        self.policy = self.draft.policy()?;
+        Ok(())
     }
 
     /// The home with rules for the tags `spot-stop` and `spot-move`, from which a proposal starts.
@@ -351,12 +412,8 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
         };
         let (tier, _) = proposed_tier(&findings.cluster, node, lives_on, is_standalone);
         let mut entry = DraftEntry::new(String::new(), [("tier", tier.to_string().into())]);
-        let macs = findings.macs.get(host).into_iter().flatten().filter(|_| tier != Tier::Low);
-        match Vec::from_iter(macs.map(|mac| Value::from(mac.to_string()))).as_slice() {
-            [] => {}
-            [one] => drop(entry.keys.insert("mac".into(), one.clone())),
-            many => drop(entry.keys.insert("mac".into(), many.to_vec().into())),
-        }
+        let macs = macs_of(findings, host).filter(|_| tier != Tier::Low);
+        entry.keys.extend(macs.map(|macs| ("mac".into(), macs)));
         if let Some(served) = findings.served.get(&node.node).filter(|_| tier != Tier::Low) {
             let one = |it: &ServedStorage| {
                 let keys =
@@ -368,4 +425,13 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
         hosts.push((host.to_string(), entry));
     }
     hosts
+}
+
+/// The value of a host's `mac`, if its addresses could be read.
+fn macs_of(findings: &Findings, host: &HostName) -> Option<Value> {
+    match findings.macs.get(host)?.as_slice() {
+        [] => None,
+        [only] => Some(only.to_string().into()),
+        several => Some(several.iter().map(ToString::to_string).collect()),
+    }
 }

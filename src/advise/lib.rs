@@ -29,8 +29,9 @@ pub mod upkeep;
 mod usage;
 pub mod votes;
 mod week;
+mod weekdays;
 mod whole;
 
-pub use home::{Home, Setting};
+pub use home::{Home, MOVE_TAG, STOP_TAG, Setting};
 pub use hours::described as hours_in_words;
 pub use whole::WholeAdvice;

@@ -3,7 +3,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use jiff::civil::Time;
 use serde::Serialize;
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
@@ -12,7 +11,6 @@ use spot_policy::{GuestRule, InUse};
 
 use super::answers::{Answers, HostHours};
 use super::home::{ENOUGH_HISTORY, Home};
-use super::hours::clock;
 use super::jobs::weekly_runs;
 use super::usage::{GuestUse, HALF_HOUR, RunPattern};
 use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
@@ -55,7 +53,7 @@ pub struct HostNeeds {
 impl HostNeeds {
     /// Whether the history or the owner has given it hours in which its guests run.
     pub fn has_hours(&self) -> bool {
-        !self.windows.is_empty() || self.hours == HostHours::Unchanged
+        !self.windows.is_empty() || (self.hours == HostHours::Unchanged && self.hours_a_week > 0.0)
     }
 }
 
@@ -83,9 +81,10 @@ pub(super) fn own_hours_name(host: &HostName) -> String {
     format!("{host}-hours")
 }
 
-/// Whether the owner has given an earlier advice the hours of a host.
+/// Whether the hours of a host stay unless the owner gives it others.
 pub fn has_own_hours(home: &Home, host: &HostName) -> bool {
-    home.policy.rules().iter().any(|rule| rule.name == own_hours_name(host))
+    home.settled_hosts.contains(host)
+        || home.policy.rules().iter().any(|rule| rule.name == own_hours_name(host))
 }
 
 /// Where the hours of a host come from. Those that the owner gave an earlier advice stay.
@@ -105,16 +104,6 @@ fn present_windows(home: &Home, host: &HostName) -> HalfHours {
     let all = std::iter::successors(Some(home.now()), |at| Some(*at + HALF_HOUR)).take(WEEK);
     let open = all.filter(|at| home.policy.opening(host, *at, &[]).is_some());
     open.map(|at| half_hour(at, &home.zone)).collect()
-}
-
-/// The window between two nights, and its half hours.
-fn daily_window(opens: Time, closes: Time) -> (WindowText, HalfHours) {
-    let minutes =
-        closes.duration_since(opens).as_mins().rem_euclid(24 * 60).unsigned_abs() as usize;
-    let first = opens.duration_since(Time::MIN).as_mins().unsigned_abs() as usize / 30;
-    let length = format!("{}h{}m", minutes / 60, minutes % 60).replace("h0m", "h");
-    let open = (0..WEEK).filter(|at| (at + DAY - first) % DAY < minutes.div_ceil(30));
-    (WindowText { from: clock(opens), length }, open.collect())
 }
 
 fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
@@ -156,10 +145,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         }
         HostHours::History => (Vec::new(), HalfHours::new()),
         HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
-        HostHours::Off { from, until } => {
-            let (window, open) = daily_window(until, from);
-            (vec![window], open)
-        }
+        HostHours::Off { days, from, until } => days.windows_around(from, until),
     };
 
     let (mut irregular, mut unconfirmed) = (BTreeSet::new(), BTreeSet::new());

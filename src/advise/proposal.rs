@@ -18,6 +18,7 @@ use super::hours::clock;
 use super::needs::{HostNeeds, WindowText, own_hours_name};
 use super::rules;
 use super::savings::Tariff;
+use super::weekdays::Weekdays;
 
 pub struct Proposal {
     pub text: String,
@@ -36,7 +37,7 @@ pub(super) fn of(
     let (mut draft, mut notes) = (home.draft.clone(), Vec::new());
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
-        if remove_proof(&mut entry.keys) {
+        if !home.settled_hosts.contains(host) && remove_proof(&mut entry.keys) {
             notes.push(phrase!(ADVISE, "changed/proven", host));
         }
         write_watts(entry, home, &answers.tariff, host);
@@ -57,7 +58,11 @@ pub(super) fn of(
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);
     }
-    for (storage, hosts) in backups {
+    for (storage, mut hosts) in backups {
+        hosts.retain(|host| !home.leaves_alone(host));
+        if hosts.is_empty() {
+            continue;
+        }
         let hosts = Vec::from_iter(hosts.iter().map(HostName::as_str));
         let name = draft.free_name(&format!("backups-to-{storage}"));
         let keys = [
@@ -150,18 +155,20 @@ fn add_windows(
 
 fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
     let host = &needs.name;
+    let run = needs.windows.iter().map(|WindowText { from, length }| window(from, ("for", length)));
     let (name, comment, run) = match needs.hours {
-        HostHours::Off { from, until } => {
+        HostHours::Off { days, from, until } if days != Weekdays::ALL => {
+            let (from, until) = (days.prefix() + &clock(from), clock(until));
+            let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
+            (own_hours_name(host), comment, run.collect())
+        }
+        HostHours::Off { from, until, .. } => {
             let (from, until) = (clock(from), clock(until));
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (own_hours_name(host), comment, vec![window(&until, ("to", &from))])
         }
         HostHours::History | HostHours::Unchanged => {
             let comment = phrase!(ADVISE, "policy/windows", host, hours = needs.hours_a_week);
-            let run = needs
-                .windows
-                .iter()
-                .map(|WindowText { from, length }| window(from, ("for", length)));
             (format!("{host}-in-use"), comment, run.collect())
         }
     };

@@ -30,7 +30,7 @@ pub struct Findings {
     pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
     pub(super) replications: Vec<SurveyedJob>,
     pub(super) versions: BTreeMap<HostName, String>,
-    /// Read only if there is no policy yet.
+    /// Read only for hosts that the policy cannot wake yet.
     pub(super) macs: BTreeMap<HostName, Vec<Mac>>,
     /// By PVE's name of their host.
     pub(super) served: BTreeMap<String, Vec<ServedStorage>>,
@@ -119,7 +119,9 @@ pub async fn read(
         let to = if look.has_url { host } else { &asked };
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
         let node = cluster.nodes.iter().find(|node| node.node == look.node);
-        if let Some(node) = node.filter(|_| policy.is_none()) {
+        let known = policy.and_then(|policy| policy.host(host));
+        let lacks_mac = known.is_none_or(|known| known.tier != Tier::Low && !known.can_wake());
+        if let Some(node) = node.filter(|_| lacks_mac) {
             let found = wake_addresses_with_report(survey, to, node, reports.remove(host), &tell);
             macs.insert(host.clone(), found.await.0);
         }

@@ -153,7 +153,8 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
     // A plain `wait` was written before the history of the guest was known.
     let lacks_limits = keys.get("in_use").is_none_or(|value| value == "wait");
-    if is_interrupted && !is_batch_work && lacks_limits {
+    let is_settled = home.settled_hosts.contains(&guest.host) && guest.chosen == guest.present;
+    if is_interrupted && !is_batch_work && lacks_limits && !is_settled {
         keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
     }
     keys

@@ -23,7 +23,7 @@ pub(super) fn write(draft: &mut Draft, home: &Home, answers: &Answers) {
         let Some(entry) = draft.host(host).filter(|_| sleeps) else { continue };
         if let Some(answer) = answers.upkeep {
             entry.keys.insert("upkeep".into(), answer.into());
-        } else if is_proposed {
+        } else if is_proposed && !home.settled_hosts.contains(host) {
             entry.keys.entry("upkeep".into()).or_insert(true.into());
         }
     }

@@ -93,6 +93,21 @@ fn allowed_by_votes(home: &Home, sleepers: &[HostName]) -> (Vec<HostName>, usize
     (may_sleep, off_together)
 }
 
+/// The spare votes with which the cluster outlasts the reboot of any host while others sleep.
+/// `None` if HA has no guests, if the policy keeps that many, or if a reboot costs the quorum even
+/// with all hosts on.
+pub fn spare_for_ha(home: &Home) -> Option<u32> {
+    let mut states = home.findings.seen.guests.values().filter_map(|guest| guest.ha.as_deref());
+    let has_ha = states.any(|state| state != "ignored");
+    let votes = counted(home);
+    let largest = votes.hosts.values().copied().max()?;
+    let above_quorum = votes.all().saturating_sub(votes.all() / 2 + 1);
+    let (may_sleep, _) = allowed_by_votes(home, &sleepers(home));
+    let sleeping: u32 = may_sleep.iter().map(|host| votes.hosts[host]).sum();
+    let left = above_quorum.saturating_sub(sleeping).max(home.policy.quorum().spare);
+    (has_ha && left < largest && largest <= above_quorum).then_some(largest)
+}
+
 pub fn of(home: &Home) -> VoteAdvice {
     let (seen, quorum) = (&home.findings.seen, home.policy.quorum());
     let sleepers = sleepers(home);

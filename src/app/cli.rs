@@ -27,6 +27,7 @@ pub(crate) mod questions;
 mod quorum;
 mod reference;
 mod reload;
+mod removal;
 mod rights;
 mod schema;
 mod show;
@@ -98,6 +99,9 @@ pub enum CliCommand {
     /// List the names of all hosts, for completions
     #[command(hide = true)]
     HostNames,
+    /// Name the hosts that are off and say how to wake them, for the removal of the package
+    #[command(hide = true)]
+    HostsOff,
     /// Print the manual page, or write all pages into a folder
     Man {
         /// The folder for `spot.1`, `spot-run.1` and the others
@@ -343,6 +347,9 @@ pub struct CheckArgs {
     /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
     #[arg(long)]
     pub live: bool,
+    /// Also print what these policies change, compared with this git revision
+    #[arg(long, value_name = "REV")]
+    pub against: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -500,6 +507,7 @@ fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
         }
         CliCommand::Man { to } => manual::pages(to.as_deref()),
         CliCommand::HostNames => block_on(completions::host_names(&cli.place.path)),
+        CliCommand::HostsOff => removal::hosts_off(&cli.place.path),
         CliCommand::Rights(args) => rights::rights(args),
         CliCommand::Schema { of } => schema::schema(*of),
         CliCommand::Cluster(ClusterCommand::Quorum(args)) if quorum::needs_no_cluster(args) => {

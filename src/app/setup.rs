@@ -9,12 +9,14 @@ mod connecting;
 mod doors;
 mod interrupt;
 mod local_pve;
+mod members;
 mod revisiting;
 mod service;
 mod summary;
 mod system;
 mod token;
 mod waking;
+mod way_out;
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
@@ -23,12 +25,12 @@ use clap::Args;
 pub use interrupt::{on_interrupt, stop_now};
 pub use local_pve::{LocalPve, PveAccounts};
 use spot_io::policy_source::PolicyOrigin;
-use spot_messages::phrase;
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Mode, Tier};
 use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
-use crate::cli::advise::{AdviseAnswers, Agreement, agree};
+use crate::cli::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, agree};
 use crate::cli::init::{AccessArgs, is_starter_policy};
 use crate::cli::output::{self, Console, Style};
 use crate::cli::questions::{self, Prompter};
@@ -38,7 +40,8 @@ use crate::{connect, doctor};
 
 #[derive(Debug, Default, Args)]
 pub struct SetupArgs {
-    /// Create a read-only token, write spot.yaml, and start the service as a dry run
+    /// Create a read-only token, write spot.yaml, and start the service as a dry run; later, add a
+    /// host that has joined
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub connect: Option<bool>,
     #[command(flatten)]
@@ -46,7 +49,8 @@ pub struct SetupArgs {
     /// Go on although some hosts are off
     #[arg(long)]
     pub allow_off: bool,
-    /// Accept the advice. A policy that exists changes only by the options that follow
+    /// Accept the advice. A policy that exists gets the hosts and MAC addresses that it lacks, and
+    /// otherwise changes only by the options that follow
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub accept: Option<bool>,
     #[command(flatten)]
@@ -54,6 +58,9 @@ pub struct SetupArgs {
     /// Let the token power off the hosts that are to sleep, and no others
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub grant: Option<bool>,
+    /// Give PVE the MAC addresses of those hosts, for `pvenode wakeonlan`
+    #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
+    pub pve_macs: Option<bool>,
     /// Give the service the capability CAP_NET_RAW, if a door at a guest's own address needs it
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub raw_frames: Option<bool>,
@@ -63,6 +70,9 @@ pub struct SetupArgs {
     /// Also test hosts whose network card has Wake-on-LAN disabled
     #[arg(long)]
     pub test_disarmed: bool,
+    /// Also test hosts that are on for a lease or a guest started by hand; that ends those leases
+    #[arg(long)]
+    pub test_in_use: bool,
     /// Let spot act by itself: `mode: act`
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub arm: Option<bool>,
@@ -106,10 +116,14 @@ struct Setup<'a, S> {
     sleepers: Vec<(HostName, String)>,
     /// The hosts whose tier lets them sleep, but which a guest or the votes keep on.
     kept_on: Vec<HostName>,
+    /// The hosts that would sleep if the policy said how to wake them.
+    without_mac: Vec<HostName>,
+    /// The hosts that are no longer in the cluster.
+    retired: Vec<HostName>,
     /// The password of the web UI, if this run has generated it.
     password: Option<Secret>,
-    /// Lines for the end, about the advice that this run has saved.
-    reminders: Vec<String>,
+    /// The advice that this run has saved.
+    advice: Option<AcceptedAdvice>,
 }
 
 pub async fn setup(cli: &Cli, args: &SetupArgs) -> anyhow::Result<Exit> {
@@ -135,8 +149,10 @@ pub async fn run(
         yes,
         sleepers: Vec::new(),
         kept_on: Vec::new(),
+        without_mac: Vec::new(),
+        retired: Vec::new(),
         password: None,
-        reminders: Vec::new(),
+        advice: None,
     };
     match setup.take_steps().await {
         Ok(exit) => Ok(exit),
@@ -164,9 +180,8 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Ok(Exit::Failure);
             }
         }
-        let config = self.config()?;
-        if !has_policy(&config) || has_unseen_policy(&config) || self.args.answers_advice() {
-            self.advise().await?;
+        if let Some(scope) = self.scope_of_advice().await? {
+            self.advise(scope).await?;
             self.finish().await?;
         } else {
             self.find_sleepers().await?;
@@ -177,22 +192,42 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
         }
         self.print_summary().await?;
-        Ok(Exit::Success)
+        let is_complete = self.without_mac.is_empty() || self.args.allow_off;
+        Ok(if is_complete { Exit::Success } else { Exit::Failure })
+    }
+
+    /// `None` if this run leaves the policy as it is.
+    async fn scope_of_advice(&mut self) -> anyhow::Result<Option<AdviceScope>> {
+        let completes_policy = self.follow_members().await?;
+        let config = self.config()?;
+        Ok(if !has_policy(&config) || has_unseen_policy(&config) {
+            Some(AdviceScope::Everything)
+        } else if completes_policy {
+            Some(AdviceScope::NewHosts)
+        } else {
+            self.args.answers_advice().then_some(AdviceScope::OpenChoices)
+        })
     }
 
     /// The steps after the advice. Each does only what is still missing.
     async fn finish(&mut self) -> anyhow::Result<()> {
         self.match_rights().await?;
         if self.sleepers.is_empty() {
-            say(&phrase!(SETUP, "advice/no_sleeper"))?;
+            say(&self.missing_macs().unwrap_or_else(|| phrase!(SETUP, "advice/no_sleeper")))?;
             return Err(Unfinished.into());
         }
+        self.give_pve_the_macs().await?;
         self.permit_doors().await?;
         self.check_and_test(waking::Tested::Skip).await?;
         self.arm().await
     }
 
-    async fn advise(&mut self) -> anyhow::Result<()> {
+    fn missing_macs(&self) -> Option<String> {
+        (!self.without_mac.is_empty())
+            .then(|| phrase!(SETUP, "no_mac", hosts = list(&self.without_mac)))
+    }
+
+    async fn advise(&mut self, scope: AdviceScope) -> anyhow::Result<()> {
         heading(2, &phrase!(SETUP, "step/advise"))?;
         if self.args.accept == Some(false) {
             return Err(Unfinished.into());
@@ -202,13 +237,13 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.ask.missing("--accept yes");
             return self.ask.all_answered();
         }
-        match agree(&self.config()?, self.file, &self.args.advice, accepts).await? {
+        match agree(&self.config()?, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
-                self.reminders = summary::of_advice(&advice);
                 self.set_sleepers(|host| advice.sleepers.iter().any(|(it, _)| it == host))?;
                 if advice.changed_config {
                     self.control_service(service::ServiceAction::Reload).await?;
                 }
+                self.advice = Some(advice);
                 Ok(())
             }
             Agreement::Declined if self.keeps_starter_policy()? => self.find_sleepers().await,
@@ -245,10 +280,12 @@ impl<S: LocalSystem> Setup<'_, S> {
     fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
         let config = self.config()?;
         let policy = check::current_policy(&config)?;
-        (self.sleepers, self.kept_on) = (Vec::new(), Vec::new());
-        for (name, node) in &config.hosts {
+        (self.sleepers, self.kept_on, self.without_mac) = Default::default();
+        for (name, node) in config.hosts.iter().filter(|(name, _)| !self.retired.contains(name)) {
             let Some(host) = policy.host(name).filter(|it| it.tier != Tier::Low) else { continue };
-            if can_sleep(name) {
+            if can_sleep(name) && !host.can_wake() {
+                self.without_mac.push(name.clone());
+            } else if can_sleep(name) {
                 self.sleepers.push((name.clone(), node.as_ref().unwrap_or(&host.node).clone()));
             } else {
                 self.kept_on.push(name.clone());
@@ -265,6 +302,12 @@ impl<S: LocalSystem> Setup<'_, S> {
         };
         self.ask.all_answered()?;
         Ok(answer == Some(true))
+    }
+
+    /// Like [`Setup::consent`], but a script that gives no answer goes on without the change.
+    fn offer(&mut self, given: Option<bool>, text: &str) -> anyhow::Result<bool> {
+        let unasked = (!self.ask.is_interactive()).then_some(self.yes);
+        self.consent("", given.or(unasked), text)
     }
 
     /// Waits until the owner has done something elsewhere; a script must come back instead.
@@ -284,16 +327,20 @@ impl<S: LocalSystem> Setup<'_, S> {
 
 impl SetupArgs {
     fn answers_advice(&self) -> bool {
-        let AdviseAnswers { choose, off, move_by, serves, needed_by, door, watts, price } =
+        let AdviseAnswers { choose, off, move_by, serves, needed_by, door, watts, price, spare } =
             &self.advice;
         let counts =
             [choose.len(), off.len(), serves.len(), needed_by.len(), door.len(), watts.len()];
-        counts.iter().any(|count| *count > 0) || move_by.is_some() || price.is_some()
+        counts.iter().any(|count| *count > 0)
+            || move_by.is_some()
+            || price.is_some()
+            || spare.is_some()
     }
 
     /// Whether an option says what to do after the advice.
     fn answers_any(&self) -> bool {
-        let consents = [self.accept, self.grant, self.raw_frames, self.test_wake, self.arm];
+        let consents =
+            [self.accept, self.grant, self.pve_macs, self.raw_frames, self.test_wake, self.arm];
         consents.iter().any(Option::is_some) || self.changes_page() || self.ntfy.is_some()
     }
 

@@ -7,6 +7,7 @@
 
 mod branch;
 mod cache;
+mod checkout;
 mod folder;
 mod folder_watch;
 mod ignored_files;
@@ -19,6 +20,7 @@ use std::time::Duration;
 
 pub use branch::{Branch, GitTransport, Signers};
 use cache::CachedPolicy;
+pub use checkout::read_at_revision;
 pub use folder::read_folder;
 use jiff::Timestamp;
 use spot_backend::revision::SHORT_DIGITS;

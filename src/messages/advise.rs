@@ -60,6 +60,27 @@ pub const ROWS: &[Row] = &[
     ("votes", "The cluster needs {needed} of its {all} votes.", ""),
     ("votes/no_sleeper", "None: the policy keeps every host on, as `tier: low` or as a voter.", ""),
     ("votes/standalone", "{host} is in no cluster, so it has no votes to keep and may sleep.", ""),
+    (
+        "spare/risk",
+        "HA manages guests here, and the cluster has no vote to spare while hosts sleep. If one more host reboots or fails then, HA resets every host that runs its guests.",
+        "",
+    ),
+    (
+        "spare/proposed",
+        "A spare vote prevents that, but fewer hosts can sleep: with three equal votes, none.",
+        "",
+    ),
+    ("spare/ask", "Keep a spare vote? With no, you accept the risk.", ""),
+    (
+        "spare/remedy",
+        "Run `spot up --all` before every reboot, or keep a spare vote with `--spare {votes}`.",
+        "",
+    ),
+    (
+        "spare/kept",
+        "Votes kept above the quorum: {votes}. With `--spare 0` more hosts may sleep, but HA may reset a host when another reboots.",
+        "",
+    ),
     ("votes/none", "So no host may sleep.", ""),
     ("votes/all", "So {hosts} may sleep at any time.", ""),
     ("votes/some", "So {hosts} may sleep, but only {count} at a time.", ""),
@@ -166,7 +187,7 @@ pub const ROWS: &[Row] = &[
     ("ask/line/refused", "That cannot be changed: {why}", ""),
     (
         "ask/hours",
-        "When is {host} off? Type hours such as 01:00-07:00, or `history`, or `unchanged`",
+        "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00, `history`, or `unchanged`",
         "",
     ),
     (
@@ -218,7 +239,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "hours/odd",
-        "`{text}` names no hours; write them like 01:00-07:00, or `history` or `unchanged`",
+        "`{text}` names no hours; write them like 01:00-07:00 or Mon-Fri 18:00-08:00, or `history` or `unchanged`",
         "",
     ),
     ("door/odd", "`{text}` is not a door; write it like 192.168.1.60:8096 or 8096,27015/udp", ""),
@@ -407,6 +428,11 @@ pub const ROWS: &[Row] = &[
     ("title/savings", "What it saves", ""),
     ("plays", "Playing the last seven days on a simulated copy of the cluster.", ""),
     ("saves", "That saves {saving} a year, compared with hosts that are always on.", ""),
+    (
+        "saves/no_mac",
+        "The saving is not known yet: spot has no MAC address to wake {hosts}. A host stays on until it has one.",
+        "",
+    ),
     ("saves/nothing", "No host can sleep, so this saves nothing.", ""),
     ("saves/blocked", "{host} stayed on longest for this: {block}.", ""),
     ("saves/guests", "Moves of guests a day: {moves}. Interruptions a day: {stops}.", ""),

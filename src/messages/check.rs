@@ -7,6 +7,20 @@ pub const ROWS: &[Row] = &[
     ("invalid", "the policies in {place} are not valid; see {show}", ""),
     ("unnamed", "which policies? There is no {config} and no ./{here}: name a file or folder", ""),
     ("config/valid", "{path}: valid (its secrets were not read)", ""),
+    ("against", "Compared with {revision}:", ""),
+    ("against/failed", "{path} cannot be compared with {revision}: {why}", ""),
+    ("against/unknown", "git knows no such commit; check the name, or fetch it first", ""),
+    (
+        "against/no_folder",
+        "--against compares policies in a git checkout; name their folder, as in `spot check --against main policies`",
+        "",
+    ),
+    ("against/first", "everything is new, because {revision} has no policies here", ""),
+    (
+        "against/invalid",
+        "the changes cannot be listed, because the policies of {revision} are not valid",
+        "",
+    ),
     ("config/live", "--live is for policies; `spot doctor` compares {path} with the cluster", ""),
     // The cluster.
     ("asks", "Asking the cluster about its hosts and guests; that takes up to 11 seconds.", ""),

@@ -197,6 +197,12 @@ pub const ROWS: &[Row] = &[
         "try again when spot sees the cluster; known hosts: {known}",
     ),
     ("guest/ambiguous", "several guests are named {name}", "name one by its number: {numbers}"),
+    (
+        "removal/off",
+        "{host} is off, and spot will no longer wake it. Its power button switches it on.",
+        "",
+    ),
+    ("removal/packet", "So does a wake-up packet to {macs}, as `pvenode wakeonlan` sends it.", ""),
     ("no_moves", "Nothing to do.", ""),
     ("no_plan", "Nothing can be planned: no service runs.", ""),
     ("packets", "wake-up packets since {since}: {packets}", ""),

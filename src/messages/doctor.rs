@@ -392,6 +392,7 @@ pub const ROWS: &[Row] = &[
         "{host} could not be asked, so its MAC address {macs} cannot be checked",
         "fix the problem above first",
     ),
+    ("wake_mac/not_in_pve", "PVE has no MAC address for {host}, so `pvenode wakeonlan` cannot wake it without spot", "run this on {host}: pvenode config set --wakeonlan {mac}"),
     (
         "wake_mac/differs",
         "PVE would wake {host} at {theirs}, and the policy at {macs}",

@@ -117,6 +117,7 @@ pub const ROWS: &[Row] = &[
         "move it to a policy of its own, which has no `except`",
     ),
     ("ahead/past", "this window of {day} is over", "remove it, or correct its year"),
+    ("key/of_config", "unknown key `{key}`", "`{key}` belongs in spot.yaml, not in a policy"),
     (
         "key/hours_off",
         "unknown key `{key}`",

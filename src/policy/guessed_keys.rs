@@ -1,4 +1,4 @@
-//! The help for keys that people guess when they think of the hours in which a host is off.
+//! The help for guessed keys: for the hours in which a host is off, and from `spot.yaml`.
 
 use spot_messages::advice;
 use spot_yaml::diagnostic::Diagnostic;
@@ -7,7 +7,21 @@ use spot_yaml::diagnostic::Diagnostic;
 const WORDS_FOR_OFF: [&str; 9] =
     ["off", "poweroff", "sleep", "asleep", "shutdown", "down", "downtime", "suspend", "night"];
 
-/// Says in the error for such a key how those hours are written.
+/// Sections of `spot.yaml` that people look for in a policy.
+const OF_CONFIG: [&str; 10] =
+    ["doors", "signals", "hooks", "checks", "machines", "ways", "notices", "page", "price", "mode"];
+
+/// Says in the error for a key of `spot.yaml` that it belongs there.
+pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
+    let key = fault.path.rsplit('.').next().unwrap_or_default();
+    let (unknown, help) = advice!(POLICIES, "key/of_config", key);
+    if OF_CONFIG.contains(&key) && fault.message == unknown && (key == fault.path || key == "doors")
+    {
+        fault.help = help;
+    }
+}
+
+/// Says in the error for a key like `off` how those hours are written.
 pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
     let means_off = key.split(['_', '-', ' ']).any(|word| WORDS_FOR_OFF.contains(&word));

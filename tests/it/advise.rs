@@ -154,7 +154,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     assert!(home.read("requests.jsonl").lines().all(|line| line.contains("\"GET\"")));
 
     let (code, _, err) = home.spot(&["advise", "--choose", "gpu=move"]);
-    assert!(code == 2 && err.contains("choose one of stop, keep"), "{err}");
+    assert!(code == 2 && err.contains("choose one of shutdown, keep"), "{err}");
 }
 
 #[test]
@@ -335,7 +335,7 @@ fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
     let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect("two screens");
     assert!(
-        before.contains("No host can sleep") && before.contains("`--choose 102=stop`"),
+        before.contains("No host can sleep") && before.contains("`--choose 102=shutdown`"),
         "{out}"
     );
     assert_eq!(after.matches("shut down with host2: off from 23:30 to 06:00").count(), 1, "{out}");
@@ -364,7 +364,7 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
     assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
     let proposed = home.advice(&["--yes", "--choose", "stop"]);
     assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
-    assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=stop"));
+    assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=shutdown"));
     assert!(!proposed["next_steps"].to_string().contains("mode: act"), "{proposed:#}");
 }
 
@@ -407,7 +407,7 @@ tokens:";
     let options = ["--yes", "--choose", "truenas=stop", "--needed-by", "truenas=film"];
     let summary = home.advice(&options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
-    assert!(summary.contains("It could sleep with `--choose 112=stop`."), "{summary}");
+    assert!(summary.contains("It could sleep with `--choose 112=shutdown`."), "{summary}");
 
     let followed = home.advice(&[&options[..], &["--choose", "112=stop"]].concat());
     assert!(hours_off(&followed) > 100.0, "{followed:#}");
@@ -501,7 +501,7 @@ fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once(
     let reads = |host: &str| requests.matches(&format!("/nodes/{host}/report")).count();
     assert_eq!([reads("host1"), reads("host2")], [1, 1]);
     let (code, _, err) = home.spot(&["advise", "--choose", "dns=move-once"]);
-    assert!(code == 2 && err.contains("choose one of stop, keep"), "{err}");
+    assert!(code == 2 && err.contains("choose one of shutdown, keep"), "{err}");
 
     home.write_policy(
         "moves.yaml",

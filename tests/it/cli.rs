@@ -281,6 +281,8 @@ fn a_host_is_woken_and_powered_off_by_commands() {
     let (code, out, err) = home.spot(&["down", "host3"]);
     assert_eq!(code, 0, "{out}{err}");
     assert!(out.contains("host3 can go off from ") && out.ends_with("host3 is off\n"), "{out}");
+    let (_, at_removal, _) = home.spot(&["hosts-off"]);
+    assert!(at_removal.contains("host3 is off") && !at_removal.contains("host1"), "{at_removal}");
     let requests = fs::read_to_string(home.path("requests.jsonl")).expect("written");
     assert!(requests.contains("\"command\":\"shutdown\""), "a power-off was asked for");
     assert!(!requests.contains("11111111-2222"), "the secret is never written");

@@ -478,17 +478,51 @@ fn the_pre_commit_hook_refuses_invalid_policies() {
     assert_eq!(repository.git(&["log", "--oneline"]).lines().count(), 2);
 }
 
-#[test]
-fn the_workflow_annotates_errors_at_their_line() {
+/// The command of the example workflow that begins with these words.
+fn workflow_step(words: &str) -> String {
     let workflow = fs::read_to_string(deploy("policies-workflow.yaml")).expect("there");
     let read: serde_json::Value = serde_yaml::from_str(&workflow).expect("it is YAML");
     let steps = read["jobs"]["check"]["steps"].as_array().expect("steps");
-    let last = steps.last().and_then(|step| step["run"].as_str()).expect("it runs something");
-    assert!(last.starts_with("spot check "), "{last}");
+    let mut commands = steps.iter().filter_map(|step| step["run"].as_str());
+    commands.find(|command| command.starts_with(words)).expect(words).to_owned()
+}
+
+#[test]
+fn the_workflow_puts_what_a_pull_request_changes_into_its_summary() {
+    let (repository, step) = (Repository::new(), workflow_step("spot check --against"));
+    let commit = |branch: &str| {
+        repository.git(&["commit", "--allow-empty", "--no-verify", "-m", branch]);
+        repository.git(&["update-ref", &format!("refs/remotes/origin/{branch}"), "HEAD"]);
+    };
+    commit("empty");
+    for (branch, policy) in [("broken", "hosts: 3"), ("main", POLICY)] {
+        repository.write("policies/home.yaml", policy);
+        repository.git(&["add", "policies"]);
+        commit(branch);
+    }
+    repository.write("policies/home.yaml", &POLICY.replace("medium", "high"));
+    for (base, code, part) in [
+        ("main", 0, "Compared with origin/main:\n- host2"),
+        ("empty", 0, "everything is new"),
+        ("broken", 0, "are not valid"),
+        ("typo", 2, "git knows no such commit"),
+    ] {
+        let mut shell = repository.command("bash");
+        shell.envs([("GITHUB_BASE_REF", base), ("GITHUB_STEP_SUMMARY", "/dev/stderr")]);
+        let output = shell.args(["-e", "-c", &step]).output().expect("it runs");
+        let summary = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.code() == Some(code) && summary.contains(part), "{base}: {summary}");
+    }
+}
+
+#[test]
+fn the_workflow_annotates_errors_at_their_line() {
+    let step = workflow_step("spot check --format");
     let repository = Repository::new();
     let run = || {
         // Runs it like the workflow does.
-        let output = repository.command("bash").args(["-e", "-c", last]).output().expect("it runs");
+        let output =
+            repository.command("bash").args(["-e", "-c", &step]).output().expect("it runs");
         (output.status.code(), String::from_utf8_lossy(&output.stdout).into_owned())
     };
     assert_eq!(run(), (Some(0), String::new()));

@@ -175,6 +175,7 @@ impl Host {
         write("pve/.members", MEMBERS, 0o640);
         write("secret", SECRET, 0o600);
         write("bin/pveum", PVEUM, 0o755);
+        write("bin/pvesh", "#!/bin/sh\necho \"pvesh $*\" >> ran\n", 0o755);
         write("bin/systemctl", SYSTEMCTL, 0o755);
         std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_spot"), folder.path().join("spot"))
             .expect("linked");
@@ -272,7 +273,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
 
     let (code, said, ran) = host.setup(&["--yes"]);
     assert_eq!(code, 0, "{said}\n{}", host.text("log"));
-    assert!(ran.starts_with("pveum acl delete /nodes/host1 --roles SpotNode"), "{ran}");
+    assert!(ran.contains("pveum acl delete /nodes/host1 --roles SpotNode"), "{ran}");
     assert!(said.contains("post-up /usr/sbin/ethtool -s $IFACE wol g"), "{said}");
     assert!(said.contains("host2 is not tested"), "--yes is not enough for that: {said}");
     assert!(said.contains("host2 stays on until it has passed a test wake"), "{said}");
@@ -422,4 +423,100 @@ fn on_another_machine_the_commands_are_only_printed() {
     let (code, said, ran) = host.setup(&answers);
     assert_eq!((code, ran.as_str()), (1, "systemctl enable --now spot\n"), "{said}");
     assert!(host.text("etc/spot.yaml").contains("\nhere: outside\n"));
+}
+
+const POLICY_FILE: &str = "etc/policies/home.yaml";
+const UNTESTED: [&str; 2] = ["--yes", "--test-wake=no"];
+
+#[test]
+fn a_host_that_has_joined_is_added_and_one_that_has_left_is_named() {
+    let host = Host::of(WORLD_WITH_GUESTS);
+    host.setup(&["--connect=yes", "--accept=no"]);
+    // The files are from a time when the cluster had `old` instead of host3.
+    let config = host.text("etc/spot.yaml").replace("  host3:", "  old:");
+    let url = host.options.last().and_then(|option| option.rsplit('=').next()).expect("of host3");
+    let gone = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a port");
+    fs::write(host.path("etc/spot.yaml"), config.replace(url, &format!("https://{gone}")))
+        .expect("written");
+    let policy = r#"timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, watts: 33 }
+  old: { tier: high, mac: "a8:a1:59:00:00:09" }
+policies:
+  # Mine.
+  - { name: mine, hosts: [host2, old], run: [{ from: "06:15", for: 3h }] }
+"#;
+    fs::write(host.path(POLICY_FILE), policy).expect("written");
+    let (code, said, _) = host.setup(&UNTESTED);
+    assert!(code == 0 && said.contains("host3 has joined"), "{code}: {said}");
+    for part in
+        ["old is no longer in", &gone.to_string(), "home.yaml:5: ", "home.yaml:8: ", "wakes host3."]
+    {
+        assert!(said.contains(part), "{part}: {said}");
+    }
+    assert!(host.text("etc/spot.yaml").contains(&format!("host3: {{ url: \"{url}\"")));
+    // A later change of one choice keeps the owner's lines too.
+    assert_eq!(host.setup(&["--yes", "--test-wake=no", "--watts=host3=50"]).0, 0);
+    let saved = host.text(POLICY_FILE);
+    for line in policy.lines().chain(["a8:a1:59:00:00:03", "host3-in-use"]) {
+        assert!(saved.contains(line), "{line}: {saved}");
+    }
+}
+
+#[test]
+fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
+    let host = Host::of(&WORLD.replace("wol: disarmed", "wakeonlan: ''"));
+    let (code, said, ran) = host.setup(&["--yes", "--test-wake=no", "--off=Mon-Fri 18:00-08:00"]);
+    let hours = "off except Tue-Fri 08:00 to 18:00 and Sat 08:00 to Mon 18:00";
+    assert!(code == 0 && said.contains(hours), "{code}: {said}");
+    assert!(said.contains("saves power only once it has passed its test wake"), "{said}");
+    assert!(host.text("etc/spot.yaml").contains("\nprice: 0.30 EUR"));
+    assert!(ran.contains("pvesh set /nodes/host2/config --wakeonlan a8:a1:59:00:00:02"), "{ran}");
+    assert!(host.spot(&["doctor"]).1.contains("pvenode config set --wakeonlan a8:a1:59:00:00:02"));
+    let (code, said) = host.spot(&["check", "--live"]);
+    assert!(code == 0 && !said.contains("warning"), "{said}");
+
+    assert_eq!(host.spot(&["up", "host2", "--no-wait"]).0, 0);
+    let (_, said, _) = host.setup(&UNTESTED);
+    assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
+    let (_, said, _) = host.setup(&["--test-in-use", "--test-wake=no"]);
+    assert!(said.contains("wakes host2."), "{said}");
+
+    fs::write(host.path(POLICY_FILE), host.text(POLICY_FILE) + "doors: {}\n").expect("written");
+    assert!(host.spot(&["check"]).1.contains("`doors` belongs in spot.yaml"));
+}
+
+#[test]
+fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
+    let host = Host::of(&WORLD.replace("wol: disarmed", "state: off"));
+    let (code, said, _) = host.setup(&["--yes", "--allow-off"]);
+    assert!(
+        code == 1 && said.contains("could not read the MAC address of host2"),
+        "{code}: {said}"
+    );
+    assert!(!said.contains("kWh (") && !said.contains("spot is armed"), "{said}");
+
+    let awake = Host::new();
+    awake.setup(&["--connect=yes", "--accept=no"]);
+    fs::copy(host.path(POLICY_FILE), awake.path(POLICY_FILE)).expect("copied");
+    let (code, said, _) = awake.setup(&UNTESTED);
+    assert!(code == 0 && awake.text(POLICY_FILE).contains("a8:a1:59:00:00:02"), "{code}: {said}");
+}
+
+#[test]
+fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk() {
+    let guest = "guests:\n  - { vmid: 100, kind: vm, host: host1, ha: started }";
+    let host =
+        Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
+    let (code, said, _) = host.setup(&UNTESTED);
+    assert!(
+        code == 1 && said.contains("HA resets") && said.contains("--spare 0"),
+        "{code}: {said}"
+    );
+    let proposal = || host.spot(&["advise", "--yes", "--json"]).1;
+    assert!(proposal().contains("spare: 1"));
+    let (code, said, _) = host.setup(&["--yes", "--test-wake=no", "--spare=0"]);
+    assert!(code == 0 && said.contains("up --all` before every reboot"), "{code}: {said}");
+    assert!(proposal().contains("spare: 0"));
 }

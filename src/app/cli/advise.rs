@@ -11,6 +11,7 @@ mod report;
 mod review;
 mod saving;
 mod screen;
+mod spare;
 
 use std::cell::RefCell;
 use std::path::{Path, PathBuf};
@@ -47,6 +48,7 @@ pub struct AdviseArgs {
     /// Judge this policy file or folder instead of proposing one
     #[arg(long, value_name = "PATH")]
     #[arg(conflicts_with_all = ["choose", "off", "move_by", "serves", "needed_by", "door", "write"])]
+    #[arg(conflicts_with = "spare")]
     pub policy: Option<PathBuf>,
     #[command(flatten)]
     pub answers: AdviseAnswers,
@@ -69,8 +71,21 @@ pub struct Occasion {
     pub file: Option<PathBuf>,
     /// `spot.yaml`, unless the policy is written for another place.
     pub config_file: Option<PathBuf>,
+    /// The present policy is the guess of `spot init`, so nothing in it is a choice of the owner.
+    pub is_starter: bool,
     /// The proposal is taken without a question.
     pub yes: bool,
+}
+
+/// How much of the present policy the advice of `spot setup` may change unasked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum AdviceScope {
+    /// There is none, or only the guess of `spot init`.
+    Everything,
+    /// Hours stay, and guests that nobody has decided get a proposal.
+    OpenChoices,
+    /// Only hosts and MAC addresses that it lacks are added.
+    NewHosts,
 }
 
 /// An advice as the owner has left it.
@@ -105,14 +120,27 @@ pub async fn agree(
     config: &Config,
     config_file: &Path,
     answers: &AdviseAnswers,
+    scope: AdviceScope,
     yes: bool,
 ) -> anyhow::Result<Agreement> {
     let args = AdviseArgs { answers: answers.clone(), write: Some(None), ..AdviseArgs::default() };
-    let (home, occasion) = read_home(config, config_file, &args, yes).await?;
-    let home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+    let (mut home, occasion) = read_home(config, config_file, &args, yes).await?;
+    match scope {
+        AdviceScope::Everything => {}
+        AdviceScope::OpenChoices => home.keep_hours(),
+        AdviceScope::NewHosts => home.advise_only_new_hosts(),
+    }
+    home.complete_hosts().map_err(anyhow::Error::msg)?;
+    if scope != AdviceScope::NewHosts {
+        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+    }
+    // A script does not change the quorum of a policy that is in use, unless it says so.
+    if scope == AdviceScope::Everything || !yes || answers.spare.is_some() {
+        spare::choose(&mut home, &args, &occasion)?;
+    }
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     show(drawing::gaps(&console, &home.findings.gaps))?;
-    let Consultation { answers, review, is_accepted } =
+    let Consultation { mut answers, review, is_accepted } =
         consult(&console, &home, &args, &occasion).await?;
     if is_accepted.is_none() {
         show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
@@ -123,6 +151,10 @@ pub async fn agree(
     let Some(file) = occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(yes)) else {
         return Ok(Agreement::Declined);
     };
+    if scope == AdviceScope::Everything {
+        // The assumed price was accepted with the screen, and the service counts the saving by it.
+        answers.tariff.price = Some(answers.tariff.price());
+    }
     let saved = save(&home, &review, &answers, &occasion, file)?;
     show(drawing::written(&console, file, &saved, &occasion))?;
     show(drawing::next_steps(&console, saved.left_to_do.as_slice()))?;
@@ -189,6 +221,7 @@ async fn read_home(
         price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
         file,
+        is_starter: revision.files.iter().any(|file| super::init::is_starter_policy(&file.text)),
         config_file: is_in_force.then(|| config_file.to_owned()),
         yes,
     };
@@ -251,11 +284,11 @@ fn show(text: String) -> anyhow::Result<()> {
 }
 
 /// Gives the advice for a home that has been read.
-pub async fn give(home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
-    let home = match args.policy {
-        None => home.with_rules_for_tags().map_err(anyhow::Error::msg)?,
-        Some(_) => home,
-    };
+pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
+    if args.policy.is_none() {
+        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+        spare::choose(&mut home, args, &occasion)?;
+    }
     let console = Console::stdout(home.now()).in_zone(home.zone.clone());
     let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
     show(drawing::gaps(&console, &home.findings.gaps))?;

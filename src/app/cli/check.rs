@@ -1,6 +1,7 @@
 //! `spot check`: all errors of the policies at once, for people, scripts and CI; with `--live`,
 //! also a comparison with the cluster. It also checks `spot.yaml`.
 
+mod changes;
 mod cluster;
 mod config_file;
 mod hooks;
@@ -47,6 +48,9 @@ struct CheckReport<'a> {
     /// Only with `--live`.
     #[serde(skip_serializing_if = "Option::is_none")]
     live: Option<&'a ClusterComparison>,
+    /// Only with `--against`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changes: Option<&'a [String]>,
 }
 
 #[derive(Serialize)]
@@ -95,6 +99,11 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         // An invalid policy cannot be compared with the cluster.
         (None, true | false) | (Some(_), false) => None,
     };
+    let compared = args.against.as_ref().zip(reading.policy.as_ref());
+    let changes = match compared {
+        Some((revision, policy)) => Some(changes::since(revision, &origin, policy).await?),
+        None => None,
+    };
     faults.extend(config_file::warnings(&config.path));
     // Later findings are sorted in by their place, too.
     faults.sort_by(|one, other| {
@@ -107,6 +116,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
             files: folder.names(),
             faults: faults.iter().map(shape).collect(),
             live: survey.as_ref(),
+            changes: changes.as_deref(),
         })?,
         CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
         CheckFormat::Human => {
@@ -116,6 +126,9 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
             say(&origin, &folder.files, &faults, errors)?;
         }
     }
+    if let Some(((revision, policy), changes)) = compared.zip(changes) {
+        changes::print(revision, &changes, policy, args.format)?;
+    }
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
@@ -123,6 +136,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
 fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
     let name = path.display().to_string();
     anyhow::ensure!(!args.live, phrase!(CHECK, "config/live", path = plain(&name)));
+    anyhow::ensure!(args.against.is_none(), phrase!(CHECK, "against/no_folder"));
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
     let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
     match args.format {
@@ -131,6 +145,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
             files: vec![&name],
             faults: faults.iter().map(shape).collect(),
             live: None,
+            changes: None,
         })?,
         CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
         CheckFormat::Human => {

@@ -9,6 +9,7 @@
 
 mod access;
 mod discovery;
+mod joined;
 mod writing;
 
 use std::collections::BTreeMap;
@@ -20,6 +21,7 @@ use anyhow::Context;
 use clap::Args;
 use discovery::{DiscoveredCluster, SpotLocation};
 use jiff::tz::TimeZone;
+pub use joined::KnownCluster;
 use spot_backend::RealClock;
 use spot_messages::{advice, list, phrase};
 use spot_model::{ClockState, Mac, Tier};
@@ -400,41 +402,46 @@ async fn urls(
 ) -> anyhow::Result<BTreeMap<String, String>> {
     let mut urls = BTreeMap::new();
     for node in &found.cluster.nodes {
-        let name = &node.node;
-        if node.local {
-            urls.insert(name.clone(), found.url.clone());
-            continue;
-        }
-        let given = of_host(&args.hosts, name);
-        let proposal = found.proposed_api_url(node);
-        if given.is_none()
-            && let Some(url) = &proposal
-            && node.online
-            && found.is_api_url_of(node, url).await.is_ok()
-        {
-            say(&phrase!(INIT, "door/found", host = name, url));
-            urls.insert(name.clone(), url.clone());
-            continue;
-        }
-        let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
-        let proposal = proposal.as_deref();
-        let question = Prompt { flag: &flag, text: &text, given, proposal };
-        while let Some(url) = ask.text(question, address::api)? {
-            let its = if node.online {
-                found.is_api_url_of(node, &url).await
-            } else {
-                discovery::resolves(&url).await
-            };
-            match its {
-                Ok(()) => {
-                    urls.insert(name.clone(), url);
-                    break;
-                }
-                Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
-            }
-        }
+        urls.extend(url_of(found, node, args, ask).await?.map(|url| (node.node.clone(), url)));
     }
     Ok(urls)
+}
+
+/// The address of one host's API; `None` if there is nobody to ask for it.
+async fn url_of(
+    found: &DiscoveredCluster,
+    node: &SurveyedNode,
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<String>> {
+    let name = &node.node;
+    if node.local {
+        return Ok(Some(found.url.clone()));
+    }
+    let given = of_host(&args.hosts, name);
+    let proposal = found.proposed_api_url(node);
+    if given.is_none()
+        && let Some(url) = &proposal
+        && node.online
+        && found.is_api_url_of(node, url).await.is_ok()
+    {
+        say(&phrase!(INIT, "door/found", host = name, url));
+        return Ok(proposal);
+    }
+    let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
+    let question = Prompt { flag: &flag, text: &text, given, proposal: proposal.as_deref() };
+    while let Some(url) = ask.text(question, address::api)? {
+        let checked = if node.online {
+            found.is_api_url_of(node, &url).await
+        } else {
+            discovery::resolves(&url).await
+        };
+        match checked {
+            Ok(()) => return Ok(Some(url)),
+            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+        }
+    }
+    Ok(None)
 }
 
 async fn here(

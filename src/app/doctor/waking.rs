@@ -90,7 +90,11 @@ async fn address(
         nics.is_none_or(|nics| nics.iter().any(|nic| [nic.mac, nic.own_mac].contains(&Some(mac))))
     };
     let wrong = host.macs.iter().find(|mac| !has(**mac));
-    let property = visit.survey.wake_property(name, node).await.ok().flatten();
+    let property = visit.survey.wake_property(name, node).await;
+    if property == Ok(None) && wrong.is_none() && !visit.config.standalone {
+        by.warning(told!("wake_mac/not_in_pve", host = name, mac = host.macs[0]));
+    }
+    let property = property.ok().flatten();
     let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
     // The policy and PVE each name a MAC address. One that belongs to none of the host's network
     // cards must not be recommended as a replacement for the other.

@@ -6,6 +6,7 @@ use spot_model::Mode;
 use super::arming::{self, ConfigEdit};
 use super::waking::Tested;
 use super::{LocalSystem, Setup};
+use crate::cli::advise::AdviceScope;
 use crate::cli::questions::Prompt;
 use crate::config::{Config, address};
 
@@ -30,7 +31,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
             Choice::Advice => {
-                self.advise().await?;
+                self.advise(AdviceScope::OpenChoices).await?;
                 return self.finish().await;
             }
             Choice::TestWakes => {
@@ -62,6 +63,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
         let is_finished = config.mode == Mode::Act
             && untested.is_empty()
+            && self.commands_for_macs().await?.is_empty()
             && self.doors_without_capability(config).is_empty()
             && self.rights_match().await?;
 

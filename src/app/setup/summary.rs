@@ -32,7 +32,9 @@ impl<S: LocalSystem> Setup<'_, S> {
             let agenda: Option<Agenda> = query_service(&config, agenda).await?;
             say(&phrase!(SETUP, "end/tonight"))?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
-            let sleepers = sleepers.filter(|host| !self.kept_on.contains(&host.name));
+            let sleepers = sleepers.filter(|host| {
+                self.sleepers.iter().any(|(name, _)| *name == host.name) || host.node.is_none()
+            });
             let limits = status.holds.iter().filter(|block| block.code.is_limit());
             let lines = sleepers.map(|host| outlook(host, &status, agenda.as_ref()));
             for line in lines.chain(limits.map(|block| block.sentence.to_string()).take(1)) {
@@ -42,7 +44,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !self.kept_on.is_empty() {
             say(&phrase!(SETUP, "end/kept_on", hosts = list(&self.kept_on)))?;
         }
-        self.reminders.iter().try_for_each(|line| say(line))?;
+        if let Some(advice) = &self.advice {
+            of_advice(advice).iter().try_for_each(|line| say(line))?;
+            say(&saving(advice, config.mode, &status))?;
+        }
+        self.missing_macs().iter().try_for_each(|line| say(line))?;
         say(&phrase!(SETUP, "end/next"))?;
         self.print_undo(&config)
     }
@@ -90,7 +96,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 }
 
 /// What follows from an advice, and what it leaves for the owner to do.
-pub fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
+fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
     let mut lines = Vec::new();
     for (host, hours) in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
@@ -105,9 +111,20 @@ pub fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
     for (host, command) in &advice.commands {
         lines.push(format!("{}\n    {command}", phrase!(SETUP, "advice/command", host)));
     }
-    let (file, saving) = (advice.file.display(), &advice.saving_a_year);
-    lines.push(phrase!(SETUP, "end/saving", file, saving));
     lines
+}
+
+/// The saving is promised only if every host that it counts on will sleep.
+fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
+    let are_tested = advice
+        .sleepers
+        .iter()
+        .all(|(host, _)| status.hosts.iter().any(|view| view.name == *host && view.proven));
+    let (file, saving) = (advice.file.display(), &advice.saving_a_year);
+    match mode {
+        Mode::Act if are_tested => phrase!(SETUP, "end/saving", file, saving),
+        Mode::Act | Mode::DryRun => phrase!(SETUP, "end/saving/later", file),
+    }
 }
 
 /// When a host goes off next and returns, or why it stays on.

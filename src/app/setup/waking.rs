@@ -35,7 +35,11 @@ impl<S: LocalSystem> Setup<'_, S> {
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
                 say(&phrase!(SETUP, "test/disarmed/later", host))?;
             } else {
-                tests.extend(preview(&config, &host).await?);
+                let mut test = preview(&config, &host).await?;
+                if test.is_none() && self.ends_leases_for_test(&config, &host).await? {
+                    test = preview(&config, &host).await?;
+                }
+                tests.extend(test);
             }
         }
         if tests.is_empty() {
@@ -79,6 +83,38 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
             found.disarmed.iter().for_each(|host| self.system.card_was_armed(host));
         }
+    }
+
+    /// Offers to end the leases that prevent a test, such as that of a guest which was started by
+    /// hand. `--yes` is not enough, because somebody may be using that guest.
+    async fn ends_leases_for_test(
+        &mut self,
+        config: &Config,
+        host: &HostName,
+    ) -> anyhow::Result<bool> {
+        let status = self.status().await?;
+        let is_in_service =
+            status.hosts.iter().any(|view| view.name == *host && !view.draining && !view.frozen);
+        let test = Command::Preview { of: Box::new(Command::TestWake { host: host.clone() }) };
+        let release = Command::Release { host: host.clone() };
+        let is_in_use = is_in_service
+            && matches!(submit(config, test, false).await?, CommandReply::Refused { .. })
+            && matches!(
+                submit(config, Command::Preview { of: Box::new(release.clone()) }, false).await?,
+                CommandReply::Preview { .. }
+            );
+        if !is_in_use {
+            return Ok(false);
+        }
+        let given =
+            self.args.test_in_use.then_some(true).or((!self.ask.is_interactive()).then_some(false));
+        if self.ask.decide("--test-in-use", &phrase!(SETUP, "test/release", host), given)?
+            != Some(true)
+        {
+            say(&phrase!(SETUP, "test/release/later", host))?;
+            return Ok(false);
+        }
+        Ok(command::print_reply(&submit(config, release, true).await?)? == Exit::Success)
     }
 
     /// `--yes` is not enough, because such a host may have to be switched on by hand.

@@ -10,7 +10,7 @@
 //! so the new commit must also be younger than the one in use. Otherwise the server could bring
 //! back an old commit with a valid signature.
 
-mod mirror;
+pub(super) mod mirror;
 mod tree;
 
 use std::ffi::OsString;

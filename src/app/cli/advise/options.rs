@@ -14,7 +14,7 @@ use spot_model::{HostName, Vmid};
 use spot_planner::status::Price;
 use spot_policy::scalars;
 
-use crate::cli::parse;
+use crate::cli::{hints, parse};
 use crate::config::LONGEST_CURRENCY;
 
 /// The answer that there is no such guest, or no door.
@@ -22,12 +22,13 @@ pub const NONE: &str = "none";
 
 #[derive(Clone, Debug, Default, Args)]
 pub struct AdviseAnswers {
-    /// What happens to guests that keep a host on: move, replicate, restart, stop, move-once or
-    /// keep. Without GUESTS it applies to all for which it is possible and harmless, and the first
-    /// one counts
+    /// What happens to guests that keep a host on: move, replicate, restart, shutdown, move-once
+    /// or keep. Without GUESTS it applies to all for which it is possible and harmless, and the
+    /// first one counts
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
-    /// When hosts are off: 01:00-07:00, history or unchanged. Without HOST it applies to all
+    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history or unchanged. Without HOST
+    /// it applies to all
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
     /// Who carries out a move-once [default: spot, if you accept that and choose none yourself]
@@ -48,6 +49,10 @@ pub struct AdviseAnswers {
     /// The price of a kWh, such as "0.32 EUR" [default: that of spot.yaml]
     #[arg(long, value_name = "PRICE", value_parser = price)]
     pub price: Option<Price>,
+    /// Votes to keep above the quorum while hosts sleep; 0 accepts that HA may reset a host
+    /// [default: 1 if HA manages guests]
+    #[arg(long, value_name = "VOTES")]
+    pub spare: Option<u32>,
 }
 
 /// One `--choose`.
@@ -81,6 +86,7 @@ impl AdviseAnswers {
         let usual_mover = if takes_proposal && !names_a_move { Mover::Spot } else { Mover::Hand };
         let mut answers = Answers {
             takes_proposal,
+            spare: self.spare,
             mover: self.move_by.unwrap_or(usual_mover),
             ..Answers::default()
         };
@@ -130,7 +136,12 @@ pub fn as_options(answers: &Answers) -> String {
     options
         .extend(answers.choices.iter().map(|(vmid, choice)| format!("--choose {vmid}={choice}")));
     options.extend(answers.choices_for_all.iter().map(|choice| format!("--choose {choice}")));
-    options.extend(answers.hours.iter().map(|(host, hours)| format!("--off {host}={hours}")));
+    options.extend(
+        answers
+            .hours
+            .iter()
+            .map(|(host, hours)| format!("--off {host}={}", hints::quoted(&hours.to_string()))),
+    );
     match answers.mover {
         Mover::Spot => options.push("--move-by spot".into()),
         Mover::Hand => options.extend(answers.takes_proposal.then(|| "--move-by hand".into())),
@@ -144,6 +155,7 @@ pub fn as_options(answers: &Answers) -> String {
     options.extend(
         answers.doors.iter().map(|(vmid, door)| format!("--door {vmid}={}", or_none(door))),
     );
+    options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
     let tariff = &answers.tariff;
     options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
     options.extend(tariff.price.iter().map(|_| format!("--price '{}'", tariff.price_text())));

@@ -1,8 +1,8 @@
 //! The advice on one screen: a line for each host and guest, and the saving.
 
-use spot_advise::Home;
 use spot_advise::savings::Tariff;
 use spot_advise::trial::PlayedHost;
+use spot_advise::{Home, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
@@ -86,7 +86,13 @@ impl AdviceScreen {
             };
             rows.push((Some(ScreenLine::Upkeep), phrase!(ADVISE, "line/upkeep/subject"), sentence));
         }
+        let sleepers = summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name);
+        let without_mac =
+            list(sleepers.filter(|host| {
+                advice.policy.host(host).is_some_and(|settings| !settings.can_wake())
+            }));
         let result = match review.lets_a_host_sleep() {
+            true if !without_mac.is_empty() => phrase!(ADVISE, "saves/no_mac", hosts = without_mac),
             true => phrase!(ADVISE, "saves", saving = review.savings.a_year),
             false => phrase!(ADVISE, "saves/nothing"),
         };
@@ -120,6 +126,11 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let mut remarks = review.summary.obstacles.clone();
     if advice.votes.may_sleep.is_empty() {
         remarks.extend(advice.votes.sentences.iter().cloned());
+    }
+    if let Some(votes) = votes::spare_for_ha(home) {
+        remarks.push(phrase!(ADVISE, "spare/risk") + " " + &phrase!(ADVISE, "spare/remedy", votes));
+    } else if home.policy.quorum().spare > 0 {
+        remarks.push(phrase!(ADVISE, "spare/kept", votes = home.policy.quorum().spare));
     }
     let can_sleep = |host: &&PlayedHost| {
         review.summary.hosts.iter().any(|it| it.name == host.name && it.can_sleep)

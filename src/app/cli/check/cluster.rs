@@ -11,6 +11,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use serde::Serialize;
+use spot_advise::{MOVE_TAG, STOP_TAG};
 use spot_backend::RealClock;
 use spot_messages::{advice, phrase};
 use spot_model::quorum::disorder::written_device_votes;
@@ -241,9 +242,11 @@ impl ClusterComparison {
             let named =
                 policy.guest_rules().get(at).is_some_and(|rule| rule.matches.name.is_some());
             let unmatched = self.rules.get(at).is_some_and(|rule| rule.guests.is_empty());
+            let tag = policy.guest_rules().get(at).and_then(|rule| rule.matches.tag.as_deref());
+            let is_for_later_guests = matches!(tag, Some(STOP_TAG | MOVE_TAG));
             // A guest whose name PVE has forgotten, because its host has been off for long, may
             // still match.
-            if unmatched && self.guests_seen && (self.all_named || !named) {
+            if unmatched && !is_for_later_guests && self.guests_seen && (self.all_named || !named) {
                 let (why, help) = advice!(CHECK, "guests/none");
                 faults.push(mark.warning(why, help));
             }

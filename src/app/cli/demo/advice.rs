@@ -37,6 +37,7 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
     let home = Home::new(findings, &files, setting).map_err(anyhow::Error::msg)?;
     let occasion = Occasion {
+        is_starter: false,
         price: Some(super::page::price()),
         mode: Mode::DryRun,
         price_follows_signal: false,

@@ -21,7 +21,7 @@ use spot_pve::{
 
 use crate::cli::output;
 use crate::config::address::PVE_PORT;
-use crate::config::{bare_token, secret_of};
+use crate::config::{Config, bare_token, secret_of};
 use crate::local_machine::LocalMachine;
 
 /// The number of guests whose network cards are compared with this machine's, with one request
@@ -93,6 +93,34 @@ impl DiscoveredCluster {
             anyhow::bail!(phrase!(INIT, "no_certificate", url, host = node.node));
         }
         Ok(DiscoveredCluster { url: url.to_owned(), cluster, alone, first, access, survey })
+    }
+
+    /// The cluster as the first host of `spot.yaml` that has quorum reports it.
+    pub(super) async fn of_config(config: &Config) -> Option<DiscoveredCluster> {
+        let access = config.access.clone();
+        let survey = Survey::new(TlsTransport::new(config).ok()?, access.token.clone());
+        for (host, api) in &config.access.addresses {
+            let Ok(cluster) = survey.cluster(host).await else { continue };
+            // A retired host may be quorate by itself, so it must know another one.
+            let is_ours = cluster.nodes.len() > 1 || config.hosts.len() <= 2;
+            if cluster.quorate && is_ours {
+                let (url, first) = (api.url.clone(), host.clone());
+                return Some(DiscoveredCluster {
+                    url,
+                    cluster,
+                    alone: false,
+                    first,
+                    access,
+                    survey,
+                });
+            }
+        }
+        None
+    }
+
+    /// Whether PVE says that it has no Wake-on-LAN address for `node`.
+    pub(super) async fn lacks_wake_property(&self, node: &SurveyedNode) -> bool {
+        node.online && self.survey.wake_property(&self.first, &node.node).await == Ok(None)
     }
 
     /// From now on each host is asked at its own address, because a report takes 6 to 11 s and PVE

@@ -24,7 +24,7 @@ const WORDS_CHARACTERS: usize = 200;
 
 /// Why a step failed, with its remedy.
 #[derive(Debug)]
-pub(super) struct MirrorError {
+pub struct MirrorError {
     pub(super) sentence: String,
     remedy: &'static str,
     /// The mirror's size limit was exceeded.
@@ -32,7 +32,7 @@ pub(super) struct MirrorError {
 }
 
 impl MirrorError {
-    pub(super) fn describe(&self) -> String {
+    pub fn describe(&self) -> String {
         match self.remedy {
             "" => self.sentence.clone(),
             remedy => format!("{}; {remedy}", self.sentence),

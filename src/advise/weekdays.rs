@@ -1,0 +1,68 @@
+//! The days on which a host goes off, and the windows that remain between those hours.
+
+use std::collections::BTreeMap;
+
+use jiff::civil::Time;
+
+use super::hours::clock;
+use super::needs::WindowText;
+use super::week::{DAYS, HalfHours, WEEK, day_names};
+
+const MINUTES_A_DAY: usize = 24 * 60;
+
+/// At least one day of the week, from Monday.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Weekdays([bool; 7]);
+
+impl Weekdays {
+    pub const ALL: Weekdays = Weekdays([true; 7]);
+
+    /// `Mon-Fri`, `sun..thu` or `Sat,Sun`; nothing means every day.
+    pub(super) fn read(text: &str) -> Option<Weekdays> {
+        if text.is_empty() {
+            return Some(Weekdays::ALL);
+        }
+        let mut days = [false; 7];
+        for range in text.replace("..", "-").split(',') {
+            let (first, last) = range.split_once(['-', '–']).unwrap_or((range, range));
+            let (first, last) = (day_number(first)?, day_number(last)?);
+            (0..=(last + 7 - first) % 7).for_each(|step| days[(first + step) % 7] = true);
+        }
+        Some(Weekdays(days))
+    }
+
+    /// What stands before a time of day: `Mon-Fri `, or nothing for every day.
+    pub(super) fn prefix(self) -> String {
+        if self == Weekdays::ALL { String::new() } else { day_names(&self.numbers()) + " " }
+    }
+
+    fn numbers(self) -> Vec<usize> {
+        (0..7).filter(|day| self.0[*day]).collect()
+    }
+
+    /// The windows of a host that is off between these times, and their half hours.
+    pub(super) fn windows_around(self, from: Time, until: Time) -> (Vec<WindowText>, HalfHours) {
+        let days = self.numbers();
+        let next_days = days.iter().skip(1).copied().chain([days[0] + 7]);
+        let (mut by_length, mut open) = (BTreeMap::<usize, [bool; 7]>::new(), HalfHours::new());
+        for (day, next_day) in days.iter().zip(next_days) {
+            let wake_day = day + usize::from(until < from);
+            let (opens, closes) = (minute_of_week(wake_day, until), minute_of_week(next_day, from));
+            by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
+            open.extend((0..(closes - opens).div_ceil(30)).map(|step| (opens / 30 + step) % WEEK));
+        }
+        let windows = by_length.into_iter().map(|(minutes, days)| WindowText {
+            from: Weekdays(days).prefix() + &clock(until),
+            length: format!("{}h{}m", minutes / 60, minutes % 60).replace("h0m", "h"),
+        });
+        (windows.collect(), open)
+    }
+}
+
+fn day_number(name: &str) -> Option<usize> {
+    DAYS.iter().position(|day| day.eq_ignore_ascii_case(name.trim()))
+}
+
+fn minute_of_week(day: usize, time: Time) -> usize {
+    day * MINUTES_A_DAY + time.duration_since(Time::MIN).as_mins().unsigned_abs() as usize
+}

@@ -1,0 +1,184 @@
+//! Hosts that have joined or left the cluster since an earlier run.
+//!
+//! A new host is added to `spot.yaml` here, and to the policy by the advice. Nothing is deleted for
+//! a host that has left, because only the owner knows what should become of its rules.
+
+use std::collections::BTreeMap;
+
+use spot_io::policy_source::PolicyOrigin;
+use spot_messages::{list, phrase};
+use spot_model::{HostName, Tier};
+use spot_pve::SurveyedNode;
+
+use super::service::ServiceAction;
+use super::{LocalSystem, Setup, has_policy, say};
+use crate::cli::init::KnownCluster;
+use crate::cli::{check, files};
+use crate::config::{Config, edit};
+
+impl<S: LocalSystem> Setup<'_, S> {
+    /// Returns whether the advice is to add a host or a MAC address to the policy.
+    pub(super) async fn follow_members(&mut self) -> anyhow::Result<bool> {
+        let config = self.config()?;
+        let cluster = KnownCluster::read(&config).await;
+        let nodes = Vec::from_iter(cluster.iter().flat_map(KnownCluster::nodes));
+        let known = nodes_by_host(&config);
+        for (host, name) in &known {
+            if !nodes.is_empty() && nodes.iter().all(|node| node.node != *name) {
+                self.print_lines_to_delete(&config, host)?;
+                self.retired.push(host.clone());
+            }
+        }
+        let mut has_added = false;
+        for node in nodes {
+            let host = known.iter().find(|(_, name)| **name == node.node).map(|(host, _)| host);
+            let host = host.cloned().unwrap_or_else(|| HostName::new(&node.node));
+            if let Some(cluster) = &cluster
+                && config.hosts.iter().all(|(name, _)| *name != host)
+            {
+                has_added |= self.add_to_config(cluster, &host, node).await?;
+            }
+        }
+        self.offer_to_complete_policy(cluster.as_ref(), has_added).await
+    }
+
+    async fn add_to_config(
+        &mut self,
+        cluster: &KnownCluster,
+        host: &HostName,
+        node: &SurveyedNode,
+    ) -> anyhow::Result<bool> {
+        let file = self.file.display();
+        say(&phrase!(SETUP, "joined", host, file))?;
+        if !node.online {
+            say(&phrase!(SETUP, "joined/off", host))?;
+            return Ok(false);
+        }
+        if !self.offer(self.args.connect, &phrase!(SETUP, "joined/ask", host))? {
+            say(&phrase!(SETUP, "joined/later"))?;
+            return Ok(false);
+        }
+        let entry =
+            cluster.config_entry(&self.config()?, node, &self.args.access, &mut self.ask).await?;
+        let text = std::fs::read_to_string(self.file)?;
+        let text = edit::set(&text, &["hosts", host.as_str()], &entry)?;
+        edit::validate(self.file, &text)?;
+        say(&format!("{}\n    {host}: {entry}", phrase!(SETUP, "edit", file)))?;
+        files::replace(self.file, &text)?;
+        self.control_service(ServiceAction::Reload).await?;
+        Ok(true)
+    }
+
+    async fn offer_to_complete_policy(
+        &mut self,
+        cluster: Option<&KnownCluster>,
+        has_added: bool,
+    ) -> anyhow::Result<bool> {
+        let config = self.config()?;
+        if !has_policy(&config) {
+            return Ok(false);
+        }
+        let policy = check::current_policy(&config)?;
+        let mut incomplete = nodes_by_host(&config);
+        incomplete.retain(|host, _| {
+            !self.retired.contains(host)
+                && policy
+                    .host(host)
+                    .is_none_or(|known| known.tier != Tier::Low && !known.can_wake())
+        });
+        if incomplete.is_empty() {
+            return Ok(false);
+        }
+        say(&phrase!(SETUP, "incomplete", hosts = list(incomplete.keys())))?;
+        let is_one_file = matches!(config.policies, PolicyOrigin::Folder(_))
+            && config.policies.in_force(&config.state).files.len() == 1;
+        if !is_one_file {
+            print_lines_to_add(cluster, &incomplete).await?;
+            return Ok(false);
+        }
+        // The owner may have left a host out on purpose, so `--yes` alone adds only a new one.
+        let is_left_out = !has_added && incomplete.keys().any(|host| policy.host(host).is_none());
+        let given = self.args.accept.or((is_left_out && self.yes).then_some(false));
+        let completes = self.offer(given, &phrase!(SETUP, "incomplete/ask"))?;
+        if !completes && !self.args.answers_advice() {
+            say(&phrase!(SETUP, "incomplete/later"))?;
+        }
+        Ok(completes)
+    }
+
+    fn print_lines_to_delete(&self, config: &Config, host: &HostName) -> anyhow::Result<()> {
+        say(&phrase!(SETUP, "left", host))?;
+        for line in lines_about(&std::fs::read_to_string(self.file)?, host) {
+            // Any other line of this file may contain a secret.
+            let text = if line.is_its_entry { line.text } else { "…" };
+            say(&format!("    {}:{}: {text}", self.file.display(), line.number))?;
+        }
+        for file in config.policies.in_force(&config.state).files {
+            for line in lines_about(&file.text, host) {
+                say(&format!("    {}:{}: {}", file.name, line.number, line.text))?;
+            }
+        }
+        say(&phrase!(SETUP, "left/then", host))
+    }
+}
+
+/// PVE's name of each host that `spot.yaml` or the policy has, without the machines beside them.
+fn nodes_by_host(config: &Config) -> BTreeMap<HostName, String> {
+    let policy = check::current_policy(config).ok();
+    let hosts = policy.iter().flat_map(|policy| policy.hosts());
+    let mut nodes =
+        BTreeMap::from_iter(hosts.map(|(name, host)| (name.clone(), host.node.clone())));
+    nodes.retain(|host, _| !config.beside.machines.contains_key(host));
+    for (host, node) in &config.hosts {
+        let node = node.as_ref().or(nodes.get(host)).cloned();
+        nodes.insert(host.clone(), node.unwrap_or_else(|| host.to_string()));
+    }
+    nodes
+}
+
+/// For policies in git or in several files, which `spot` does not write.
+async fn print_lines_to_add(
+    cluster: Option<&KnownCluster>,
+    hosts: &BTreeMap<HostName, String>,
+) -> anyhow::Result<()> {
+    say(&phrase!(SETUP, "incomplete/by_hand"))?;
+    for (host, name) in hosts {
+        let mut macs = Vec::new();
+        if let Some(cluster) = cluster
+            && let Some(node) = cluster.nodes().find(|node| node.node == *name)
+        {
+            macs.extend(cluster.macs(node).await.iter().map(|mac| format!("\"{mac}\"")));
+        }
+        let macs = if macs.is_empty() { "ITS-MAC-ADDRESS".into() } else { macs.join(", ") };
+        say(&format!("    {host}: {{ tier: medium, mac: [{macs}] }}"))?;
+    }
+    Ok(())
+}
+
+struct Line<'a> {
+    number: usize,
+    text: &'a str,
+    /// It belongs to the host's own entry under `hosts`.
+    is_its_entry: bool,
+}
+
+/// The lines of a YAML file that define or name `host`.
+fn lines_about<'a>(file: &'a str, host: &HostName) -> Vec<Line<'a>> {
+    let (mut lines, mut in_hosts, mut entry_indent) = (Vec::new(), false, None);
+    for (text, number) in file.lines().zip(1..) {
+        let content = text.trim_start();
+        if content.is_empty() || content.starts_with('#') {
+            continue;
+        }
+        let indent = text.len() - content.len();
+        in_hosts = if indent == 0 { content.starts_with("hosts:") } else { in_hosts };
+        let begins_entry = in_hosts && content.starts_with(&format!("{host}:"));
+        entry_indent =
+            entry_indent.filter(|entry| indent > *entry).or(begins_entry.then_some(indent));
+        let mut words = content.split(|c: char| !c.is_alphanumeric() && !"-_.".contains(c));
+        if entry_indent.is_some() || words.any(|word| word == host.as_str()) {
+            lines.push(Line { number, text, is_its_entry: entry_indent.is_some() });
+        }
+    }
+    lines
+}
