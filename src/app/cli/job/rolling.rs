@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use jiff::Timestamp;
-use spot_messages::{about, advice, list, phrase, reply};
+use spot_messages::{BlockCode, about, advice, list, phrase, reply};
 use spot_model::HostName;
 use spot_planner::status::{HostView, ModeCode, StateCode, Status};
 use spot_remote::control::Query;
@@ -133,7 +133,9 @@ impl RollingDrain<'_> {
         let woken = self.job.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
         anyhow::ensure!(self.follow(woken).await?, phrase!(COMMANDS, "rolling/not_woken"));
         let drained = command::submit(self.job.service, drain_of(host), true).await?;
-        anyhow::ensure!(self.follow(drained).await?, phrase!(COMMANDS, "rolling/not_drained"));
+        // Another host may still bring the missing votes, and the safety check waits for that.
+        let goes_on = self.follow(drained).await? || waits_for_votes(&self.status().await?, host);
+        anyhow::ensure!(goes_on, phrase!(COMMANDS, "rolling/not_drained"));
         self.wait_until_safe(host).await
     }
 
@@ -228,6 +230,11 @@ fn ready_since(status: &Status, host: &HostName) -> Option<Timestamp> {
     view(status, host)
         .filter(|view| view.state == StateCode::On && status.quorate == Some(true))?
         .ready
+}
+
+fn waits_for_votes(status: &Status, host: &HostName) -> bool {
+    view(status, host)
+        .is_some_and(|view| view.holds.iter().any(|block| block.code == BlockCode::VotesShort))
 }
 
 fn drain_of(host: &HostName) -> Command {
