@@ -480,7 +480,7 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     assert_eq!(host.spot(&["up", "host2", "--no-wait"]).0, 0);
     let (_, said, _) = host.setup(&UNTESTED);
     assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
-    let (_, said, _) = host.setup(&["--test-in-use", "--test-wake=no"]);
+    let (_, said, _) = host.setup(&["--yes", "--test-in-use", "--test-wake=no"]);
     assert!(said.contains("wakes host2."), "{said}");
 
     fs::write(host.path(POLICY_FILE), host.text(POLICY_FILE) + "doors: {}\n").expect("written");
