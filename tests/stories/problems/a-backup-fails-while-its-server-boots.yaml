@@ -14,8 +14,9 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [121] }, prefer: [host3], otherwise: shutdown, serves: pbs }]
   policies: [{ name: backups, hosts: [host2, host3], for_backups: { storage: pbs } }]
-begins: Mon 12:00
-ends: Tue 06:00
+begins: Mon 20:00
+ends: Tue 04:00
 expect:
+  - { until: "Tue 00:00", warned: [goes_off], of: [host3] }
   - { from: "Tue 03:00", until: "Tue 03:45", warned: [backup_lost], of: [121] }
   - { not_over: [121] }

@@ -9,7 +9,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]
   guests: [{ match: { vmid: [140] }, otherwise: keep-awake }]
-begins: Mon 17:00
-ends: Tue 04:00
+begins: Mon 13:30
+ends: Tue 01:00
 expect:
   - { from: "Mon 17:30", on: [host2], at_most: { notices: 0 } }

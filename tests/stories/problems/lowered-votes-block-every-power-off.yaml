@@ -1,5 +1,6 @@
 # The owner has lowered the expected votes and forgotten that. spot warns, and sees when they are right again.
 home: reference
+hosts: [{ name: host2, state: off }]
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -7,7 +8,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]
-begins: Mon 12:00
+begins: Mon 16:30
 events:
   - { at: "Mon 17:00", expected_votes: 4 }
   - { at: "Mon 19:00", expected_votes: 5 }
