@@ -5,6 +5,7 @@
 mod another_hour;
 mod doors;
 mod jobs;
+mod problems;
 mod replies;
 mod sockets;
 

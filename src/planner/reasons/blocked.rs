@@ -105,6 +105,9 @@ impl std::fmt::Display for Blocker {
 }
 
 impl Blocked {
+    /// The part of a block that has the code of an inhibitor, although that could not be read.
+    pub const UNREAD: &str = "unread";
+
     pub fn temporary<T>(self) -> May<T> {
         Err(Blocker::Temporary(self))
     }

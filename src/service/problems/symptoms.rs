@@ -62,7 +62,8 @@ impl Outcomes<'_> {
         let view = self.status.hosts.iter().find(|view| view.name == *host)?;
         let blocks = || self.status.holds.iter().filter(|hold| hold.guest == Some(guest));
         let is_reported = blocks().any(|hold| hold.code == BlockCode::GuestWaits);
-        if is_reported || view.draining || (!is_ready(view) && is_off_by_choice(view)) {
+        let is_copy = blocks().any(|hold| hold.code == BlockCode::GuestCopy);
+        if is_reported || is_copy || view.draining || (!is_ready(view) && is_off_by_choice(view)) {
             return None;
         }
         let block = blocks().next_back();
@@ -94,6 +95,9 @@ impl Outcomes<'_> {
     /// Whether the owner wants a host to wait for this.
     fn is_chosen(&self, hold: &BlockView) -> bool {
         use BlockCode::*;
+        if hold.part.as_deref() == Some(Blocked::UNREAD) {
+            return false;
+        }
         match hold.code {
             MinOn | VotesShort | BusyWhile | GuestInUse | GuestNeeded | ServesGuests
             | BackupSoon | ZfsScan => true,

@@ -139,7 +139,7 @@ fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question)
 
 /// What cannot be read counts as active.
 fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> May {
-    Blocked { code, ..blocked!("unread", host, what, why) }.lasting()
+    Blocked { code, ..blocked!("unread", host, what, why) }.part(&Blocked::UNREAD).lasting()
 }
 
 /// The tag with which an owner keeps a guest, and so its host, where it is.

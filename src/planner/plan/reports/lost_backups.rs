@@ -9,6 +9,7 @@ use spot_model::{BackupJob, HostName, ObservedTask, TaskKind};
 use super::missed_backups::sleeps_with_storage;
 use crate::ledger::LeaveCause;
 use crate::plan::context::PlanContext;
+use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, Guest, blocked, paused};
 
 /// Later than this after a run, the ledger may no longer show what was on during it.
@@ -49,16 +50,17 @@ fn failed_without_storage(
     if task.succeeded() != Some(false) || ended + JUDGED_WITHIN <= ctx.now {
         return None;
     }
-    let (storage, time) = (job.storage.as_ref()?, format!("{:.0}", task.started));
-    if let Some(server) = ctx.guests().find(|guest| guest.served_storages().contains(storage)) {
-        let was_unready = match (server.record.runs(), server.record.stopped()) {
-            (Some(start), _) => task.started < start.at + SERVES_WITHIN,
-            (None, Some((stop, _))) => stop.at <= ended && !is_kept_off(ctx, &server.host),
-            // A person has stopped it.
-            (None, None) => false,
-        };
+    let time = format!("{:.0}", task.started);
+    let was_not_serving = |server: &Guest<'_>| match (server.record.runs(), server.record.stopped())
+    {
+        (Some(start), _) => task.started < start.at + SERVES_WITHIN,
+        (None, Some((stop, _))) => stop.at <= ended && !is_kept_off(ctx, &server.host),
+        // A person has stopped it.
+        (None, None) => false,
+    };
+    if let Some(server) = servers_for(ctx, job).into_iter().find(was_not_serving) {
         let lost = blocked!("backup_lost/guest", job = job.id, time, guest = server.vmid);
-        return was_unready.then(|| lost.host(&server.host));
+        return Some(lost.host(&server.host));
     }
     let was_unready = |host: &&HostName| {
         let record = ctx.ledger.host(host);
