@@ -525,6 +525,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("guest_cannot_come", "guest {guest} cannot move to {host}: it {why}", ""),
     (
+        "guest_in_use/stays",
+        "guest {guest} keeps running on {host} while it is in use",
+        "it is stopped or moved when its use is over",
+    ),
+    (
         "guest_in_use",
         "guest {guest} is not restarted on {host} while it is or may be in use",
         "it moves when its use is over; `in_use` in its rule says what counts as use",

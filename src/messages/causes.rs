@@ -78,7 +78,6 @@ pub const ROWS: &[Row] = &[
     ("no_quorum/host", "it has no quorum itself", ""),
     ("no_result", "after an hour there is no result yet ({request})", ""),
     ("not_hibernated", "its hibernation failed ({why}); spot tries again at {at}", ""),
-    ("in_use", "it is in use", ""),
     ("signal_odd", "its value {reading} does not fit the condition `{condition}`", ""),
     ("not_moved", "guest {guest} is not migrated, because it {why}", ""),
     ("not_needed", "not needed any more", ""),

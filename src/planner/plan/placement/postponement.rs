@@ -17,7 +17,7 @@ use spot_model::{GuestKind, HostName, LoadSample, Vmid};
 use super::capacity::Reservations;
 use super::evacuation::{GuestEvacuation, departures_by_rule, intrinsic_obstacle};
 use crate::ledger::{Entry, NOTICE_BEFORE_SLEEP, Postponement};
-use crate::plan::constraints::rules::{fallback_hosts, waits};
+use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::reasons::activity::{
     Unwatched, burst_watch, load_record, quiet_for, spikes_count_from, use_settings, use_state,
@@ -328,7 +328,8 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
 pub fn spare_guests_in_use(ctx: &PlanContext<'_>, fates: &mut [GuestEvacuation<'_>]) {
     for (guest, fate) in fates.iter_mut().filter(|(it, _)| ctx.waited_for.contains(&it.vmid)) {
         if fate.as_ref().is_ok_and(|departure| departure.interrupts(*guest)) {
-            *fate = waits(guest.vmid, &guest.host, cause!("in_use")).temporary();
+            *fate =
+                blocked!("guest_in_use/stays", host = &guest.host, guest = guest.vmid).temporary();
         }
     }
 }
