@@ -127,6 +127,13 @@ impl World {
             Event::HaState { guest, state } => self.set_ha_state(*guest, state),
             Event::Configure { guest, config } => self.manually(*guest, |there| {
                 there.config.extend(config.clone());
+                let name = there.config.remove("name").or(there.config.remove("hostname"));
+                if let Some(name) = name {
+                    there.name = name;
+                }
+                if let Some(onboot) = there.config.remove("onboot") {
+                    there.onboot = onboot == "1";
+                }
                 format!("changed the configuration of guest {}", there.vmid)
             }),
             Event::AddBridge { host, bridge } => {

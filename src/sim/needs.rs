@@ -20,7 +20,7 @@ const UNFORESEEABLE_FOR: Duration = Duration::from_secs(30);
 
 impl World {
     /// Whether a guest runs and has booted.
-    pub(crate) fn is_serving(&self, vmid: Vmid) -> bool {
+    pub fn is_serving(&self, vmid: Vmid) -> bool {
         self.guests.get(&vmid).is_some_and(|guest| {
             let boot =
                 Duration::from_secs(guest.boot_seconds.unwrap_or(DEFAULT_BOOT_SECONDS).into());

@@ -298,6 +298,11 @@ impl World {
         &self.story
     }
 
+    /// Empties the log, so that a long run does not collect it.
+    pub fn take_story(&mut self) -> Vec<LoggedEvent> {
+        std::mem::take(&mut self.story)
+    }
+
     pub fn hosts(&self) -> impl Iterator<Item = &Host> {
         self.hosts.values()
     }

@@ -31,7 +31,7 @@
 //!   - { at: "Tue 03:00", service_down: 5m }
 //!   - { at: "Tue 08:30", door: llm }             # one request at a door of the settings
 //!   - { at: "Tue 08:35", signal: { builds: 3 } } # null: unreadable; a list: one a minute
-//! ends: Tue 09:00                  # within a week
+//! ends: Tue 09:00                  # a week later: Tue 09:00 +1w
 //! expect:                          # at one moment, or during a period
 //!   - { at: "Mon 08:15", on: [host2], running: { 130: host2 } }
 //!   - { from: "Mon 23:00", until: "Tue 07:45", off: [host2], stopped: [130] }

@@ -53,6 +53,11 @@ const CALM: Duration = Duration::from_secs(300);
 /// The same for a run in haste: PVE has reported what happened, and a turn has seen that.
 const CALM_IN_HASTE: Duration = Duration::from_secs(40);
 
+/// While work is under way, [`Hooks::turns_on_change`] looks at the cluster in these steps …
+const BUSY_STEP: Duration = Duration::from_secs(2);
+/// … and lets at most this time pass without a turn.
+const BUSY_PAUSE: Duration = Duration::from_secs(30);
+
 /// The input of a run: a simulated cluster, its policy, and the requests to the service.
 pub struct Scenario {
     pub name: String,
@@ -148,6 +153,22 @@ pub trait Hooks: 'static {
     /// late.
     fn is_in_haste(&self) -> bool {
         false
+    }
+
+    /// Whether turns are skipped also while `spot` waits for a boot or a task, and soon after each
+    /// change. That is for runs of weeks; a step may come some seconds late.
+    fn turns_on_change(&self) -> bool {
+        false
+    }
+
+    /// Called before each turn, for people who react to what they see. Returns what they do now.
+    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
+        Vec::new()
+    }
+
+    /// When [`Hooks::reactions`] must be called again at the latest.
+    fn next_reaction(&self) -> Duration {
+        Duration::MAX
     }
 
     /// Called before each turn, with the requests that it will handle.
@@ -323,6 +344,7 @@ impl ScenarioRun {
             let now = stage.clock.now().civil;
             let mut has_news = self.windows_change(now);
             has_news |= self.edge_passes(service.store().ledger(), now);
+            self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
                 has_news |= !matches!(event, ScenarioEvent::Down { .. });
                 match event {
@@ -416,7 +438,11 @@ impl ScenarioRun {
             if at >= self.lasts {
                 return None;
             }
-            self.wait_for_next_turn(stage, service.backend(), &report, &**hooks).await;
+            if hooks.turns_on_change() {
+                self.wait_for_change(stage, service.backend(), &report, &**hooks).await;
+            } else {
+                self.wait_for_next_turn(stage, service.backend(), &report, &**hooks).await;
+            }
         }
         panic!("{} goes round in a circle", self.name);
     }
@@ -450,6 +476,52 @@ impl ScenarioRun {
         std::mem::replace(&mut self.edges, ahead).iter().any(|edge| *edge <= now)
     }
 
+    fn next_event(&self, hooks: &impl Hooks) -> Duration {
+        let next = self.events.last().map_or(self.lasts, |(after, _)| *after);
+        next.min(self.lasts).min(hooks.next_reaction())
+    }
+
+    /// Waits until the next turn is due, and then until the cluster changes or the plan does. The
+    /// longer nothing has happened, the further apart are the turns in between.
+    async fn wait_for_change(
+        &mut self,
+        stage: &Simulation,
+        backend: &impl Backend,
+        report: &TurnReport,
+        hooks: &impl Hooks,
+    ) {
+        let (began, plan) = (stage.clock.now(), &report.published.plan);
+        if !report.entries.is_empty() {
+            self.stirred = began.monotonic;
+        }
+        let asked = report.revisit.monotonic.saturating_sub(began.monotonic);
+        let calm = began.monotonic - self.stirred;
+        let (step, pause) = match asked < QUIET {
+            true if report.requests_sent > 0 => (BUSY_STEP, BUSY_PAUSE),
+            true => (BUSY_STEP, (calm * 8).min(BUSY_PAUSE).max(calm / 8)),
+            false => (QUIET, calm * 5),
+        };
+        let edge = plan.revisit_at.map(|edge| edge.duration_since(began.civil));
+        let edge = edge.map_or(pause, |left| Duration::try_from(left).unwrap_or_default());
+        let pause = pause.min(edge).min(hooks.turn_interval().unwrap_or_default());
+        let pause = if asked.is_zero() { asked } else { pause.max(asked) };
+        let pause = pause.min(self.next_event(hooks).saturating_sub(began.monotonic));
+        let mut waited = asked.min(pause);
+        loop {
+            backend.wait_until(began.plus(waited)).await;
+            let (now, changes) = (stage.clock.now().monotonic, stage.world().changes());
+            if std::mem::replace(&mut self.changes, changes) != changes {
+                self.stirred = now;
+                return;
+            }
+            // The wait ends early for an answer that the next turn needs.
+            if waited == pause || now < began.monotonic + waited {
+                return;
+            }
+            waited = pause.min(waited + step);
+        }
+    }
+
     /// Waits until the next turn is due. With a `turn_interval` it also skips turns that would
     /// repeat the last one: nothing has happened for long, and no work is due.
     async fn wait_for_next_turn(
@@ -460,7 +532,7 @@ impl ScenarioRun {
         hooks: &impl Hooks,
     ) {
         let began = stage.clock.now();
-        let next = self.events.last().map_or(self.lasts, |(after, _)| *after).min(self.lasts);
+        let next = self.next_event(hooks);
         let wait = |until: Duration| {
             let now = stage.clock.now();
             backend.wait_until(now.plus(until.saturating_sub(now.monotonic)))

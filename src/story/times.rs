@@ -1,6 +1,6 @@
 //! The times of a story: a weekday and a local time.
 //!
-//! A story lasts less than seven days, so a weekday and a time mean exactly one moment. It begins
+//! They mean the first such moment of the story, and `Mon 07:30 +1w` a week later. A story begins
 //! in the week of 5 January 2026, in which daylight saving time never begins or ends. A story on a
 //! bundle begins in the week after the bundle was written, so that the dates of its policy apply.
 
@@ -44,20 +44,28 @@ impl StoryCalendar {
     pub fn shown(&self, after: Duration) -> String {
         let at = (self.begins + after).to_zoned(self.zone.clone());
         let form = if at.second() == 0 { "%a %H:%M" } else { "%a %H:%M:%S" };
-        at.strftime(form).to_string()
+        let begins = self.zone.to_datetime(self.begins);
+        match at.datetime().duration_since(begins).as_hours() / (7 * 24) {
+            0 => at.strftime(form).to_string(),
+            weeks => format!("{} +{weeks}w", at.strftime(form)),
+        }
     }
 }
 
 /// The first moment with this weekday and time that is not before `from`.
 fn first_from(text: &str, from: Timestamp, zone: &TimeZone) -> Result<Timestamp, ValueError> {
     let read = || {
+        let (text, weeks) = text.trim().split_once(" +").unwrap_or((text, "0w"));
+        let weeks: u8 = weeks.strip_suffix('w')?.parse().ok()?;
         let (day, time) = text.trim().split_once(' ')?;
         let weekday = i8::try_from(DAYS.iter().position(|known| *known == day)?).ok()?;
         let time: Time = time.trim().parse().ok()?;
         let dates = zone.to_datetime(from).date().series(1.day()).take(8);
         let dates = dates.filter(|date| date.weekday().to_monday_zero_offset() == weekday);
-        let moments = dates.filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok());
-        moments.map(|at| at.timestamp()).find(|at| *at >= from)
+        let mut moments =
+            dates.filter_map(|date| date.to_datetime(time).to_zoned(zone.clone()).ok());
+        let first = moments.find(|at| at.timestamp() >= from)?;
+        Some(first.checked_add(i64::from(weeks).weeks()).ok()?.timestamp())
     };
     read().ok_or_else(|| ValueError {
         message: format!("`{text}` is not a moment of a story"),
@@ -78,7 +86,9 @@ mod tests {
         assert_eq!([hours("Fri 17:30"), hours("Fri 18:30"), hours("Fri 16:30")], [0, 1, 167]);
         assert_eq!(times.shown(times.after("Mon 10:00:20").unwrap()), "Mon 10:00:20");
         assert_eq!(times.shown(times.after("Mon 08:15").unwrap()), "Mon 08:15");
-        for text in ["Mon", "07:30", "Mo 07:30", "Mon 25:00", "Mon 7.30", ""] {
+        assert_eq!([hours("Fri 17:30 +1w"), hours("Fri 16:30 +1w")], [168, 335]);
+        assert_eq!(times.shown(times.after("Mon 08:15 +20w").unwrap()), "Mon 08:15 +20w");
+        for text in ["Mon", "Mon 07:30 +1", "07:30", "Mo 07:30", "Mon 25:00", "Mon 7.30", ""] {
             assert!(times.after(text).is_err(), "{text}");
         }
     }

@@ -4,15 +4,18 @@
 //! the block must stay until the end. Then each command of `spot` and each line of policy in the
 //! remedy, as the status showed it, is applied in a run of its own, and the block must be gone.
 
+mod reading;
+
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
 use libtest_mimic::{Failed, Trial};
+use reading::{commands, merge, policy_lines};
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
-use spot_messages::{BlockCode, Row, TABLES, Verb};
+use spot_messages::{BlockCode, Row, TABLES};
 use spot_model::Moment;
 use spot_planner::ledger::Entry;
 use spot_planner::status::BlockView;
@@ -140,29 +143,6 @@ fn is_of(block: &BlockView, (_, sentence, remedy): Row) -> bool {
     row.split(['{', '}']).filter(|piece| !is_placeholder(piece)).all(|piece| shown.contains(piece))
 }
 
-/// The commands of `spot` that change something, as events of a story.
-fn commands(remedy: &str) -> Vec<Value> {
-    let words =
-        remedy.split(' ').map(|word| word.trim_matches(['`', ',', ';', '(', ')', '[', ']']));
-    let words: Vec<&str> = words.collect();
-    let command = |at: usize| match &words[at..] {
-        ["spot", "up", "--guest", guest, ..] => Some(json!({ "up": guest })),
-        ["spot", "up", host, "--for", length, ..] => Some(json!({ "up": host, "for": length })),
-        ["spot", verb, host, ..] if Verb::ALL.iter().any(|known| known.typed() == *verb) => {
-            Some(json!({ (*verb): host, "yes": true }))
-        }
-        _ => None,
-    };
-    (0..words.len()).filter_map(command).collect()
-}
-
-/// What stands in backticks and gives a value to a key.
-fn policy_lines(remedy: &str) -> Vec<Value> {
-    let quoted = remedy.split('`').skip(1).step_by(2).filter(|text| text.contains(": "));
-    // A row with placeholders is not valid YAML yet.
-    quoted.map(|text| serde_yaml::from_str(text).unwrap_or(Value::Null)).collect()
-}
-
 /// The policy with this line in the place to which its key belongs.
 fn with_line(policy: &Value, block: &BlockView, line: Value) -> Value {
     let mut policy = policy.clone();
@@ -178,19 +158,6 @@ fn with_line(policy: &Value, block: &BlockView, line: Value) -> Value {
         merge(&mut policy["guests"][0], &line);
     }
     policy
-}
-
-fn merge(base: &mut Value, over: &Value) {
-    match (base, over) {
-        (Value::Object(base), Value::Object(over)) => {
-            for (key, value) in over {
-                merge(base.entry(key.clone()).or_insert(Value::Null), value);
-            }
-            // `null` takes a key away.
-            base.retain(|_, value| !value.is_null());
-        }
-        (base, over) => base.clone_from(over),
-    }
 }
 
 struct Outcome {

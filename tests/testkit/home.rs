@@ -10,10 +10,10 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{Backend, Call, Clock, Method};
+use spot_backend::{Backend, Call, Method};
 use spot_model::request::{Request, RequestResult};
 use spot_model::undertaking::UndertakingEvent;
-use spot_model::{Door, DoorTarget, Here, HostName, Mode, Period, SignalValues, Vmid};
+use spot_model::{Door, DoorTarget, Here, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
 use spot_planner::status::Status;
 use spot_policy::{GuestRule, GuestTraits, Policy, SHORT_STAY};
@@ -40,16 +40,11 @@ const A_MOMENT: Duration = Duration::from_secs(60);
 const PUT_OFF: Duration = Duration::from_secs(20 * 60);
 /// … at most this often.
 const PUT_OFF_AT_MOST: usize = 6;
-/// If the service waits this long after a turn, nothing was in progress.
-const QUIET: Duration = Duration::from_secs(29);
-const DAY: Duration = Duration::from_secs(24 * 3600);
 /// The door of the guest that migrates.
 pub const GUEST_DOOR: &str = "desktop";
 /// The signals of every home, with their first values.
 pub const SIGNALS: [(&str, &str); 4] =
     [("builds", "0"), ("mains", "online"), ("streams", "0"), ("smb", "open")];
-/// The requests of a quiet turn.
-const LOOK: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
 
 /// The input of a run: a simulated cluster, its policies, and the requests to the service.
 pub struct Home {
@@ -155,44 +150,6 @@ pub struct Asked {
     pub first_of_turn: bool,
 }
 
-/// The costs of a long run.
-#[derive(Clone, Debug, Default)]
-pub struct Life {
-    /// Turns in which nothing was in progress and no answer was expected, and their API calls.
-    pub quiet_turns: usize,
-    pub quiet_calls: usize,
-    /// Further calls while nothing was in progress, by path.
-    pub beside: BTreeMap<String, usize>,
-    /// The state at the start of each day.
-    pub days: Vec<Day>,
-    /// When each host came up and left, in local time.
-    pub came: Vec<(HostName, Timestamp)>,
-    pub left: Vec<(HostName, Timestamp)>,
-}
-
-/// The resources of the process.
-#[derive(Clone, Copy, Debug)]
-pub struct Day {
-    pub resident_kib: u64,
-    pub descriptors: usize,
-    pub ledger_bytes: usize,
-    pub journal_bytes: u64,
-}
-
-impl Day {
-    fn now(journal: &Path, ledger_bytes: usize) -> Day {
-        /// The page size in `/proc/self/statm`, on every machine that runs these tests.
-        const PAGE_KIB: u64 = 4;
-        let pages = std::fs::read_to_string("/proc/self/statm").unwrap_or_default();
-        let resident = pages.split(' ').nth(1).and_then(|pages| pages.parse::<u64>().ok());
-        let descriptors = std::fs::read_dir("/proc/self/fd").map_or(0, Iterator::count);
-        let size = |path: &Path| std::fs::metadata(path).map_or(0, |file| file.len());
-        let journal_bytes = size(journal) + size(&journal.with_extension("sqlite-wal"));
-        let resident_kib = resident.unwrap_or(0) * PAGE_KIB;
-        Day { resident_kib, descriptors, ledger_bytes, journal_bytes }
-    }
-}
-
 /// The result of a run.
 pub struct Played {
     name: String,
@@ -209,7 +166,6 @@ pub struct Played {
     pub tally: Tally,
     /// Changes in the last turns, which should have none.
     unrest: Vec<String>,
-    pub life: Life,
     /// Broken safety rules found by the observer: the rule, and a sentence.
     found: Vec<(&'static str, String)>,
     pub halted: bool,
@@ -363,8 +319,6 @@ struct Recorder {
     _folder: tempfile::TempDir,
     asked: RefCell<Vec<Asked>>,
     posts: RefCell<Vec<String>>,
-    /// The paths of all API calls in this turn.
-    calls: RefCell<Vec<String>>,
     /// How many changes had been requested before this turn.
     posted: Cell<usize>,
     /// Whether the first request of this turn has been sent.
@@ -382,12 +336,9 @@ struct Recorder {
 struct Turns {
     count: usize,
     unrest: Vec<String>,
-    life: Life,
     status: Option<Status>,
     /// When something last changed or a request was sent.
     stirred: Duration,
-    /// The next turn comes early, because an answer is expected or work is in progress.
-    awaits: bool,
     /// How often the end was postponed.
     put_off: usize,
     /// When work was last in progress.
@@ -412,13 +363,12 @@ impl Recorder {
             _folder: folder,
             asked: RefCell::default(),
             posts: RefCell::default(),
-            calls: RefCell::default(),
             posted: Cell::new(0),
             turn_asked: Cell::new(false),
             halted: Cell::new(false),
             stopping: Cell::new(false),
             stopped: Notify::new(),
-            turns: RefCell::new(Turns { awaits: true, ..Turns::default() }),
+            turns: RefCell::default(),
         }
     }
 
@@ -578,15 +528,6 @@ impl Recorder {
             Some(Line::events(after, kept.at, &format!("the second spot asks: {request}")))
         });
         let events = events.into_iter().chain(asked).collect();
-        let came = kept.iter().filter_map(|kept| match &kept.entry {
-            Entry::HostJoined { host, .. } => Some((host.clone(), kept.at)),
-            _ => None,
-        });
-        let left = kept.iter().filter_map(|kept| match &kept.entry {
-            Entry::HostLeft { host, .. } => Some((host.clone(), kept.at)),
-            _ => None,
-        });
-        let life = Life { came: came.collect(), left: left.collect(), ..turns.life.clone() };
         Played {
             name: self.name.clone(),
             turns: turns.count,
@@ -598,7 +539,6 @@ impl Recorder {
             end: standing(&world),
             tally: world.tally(),
             unrest: turns.unrest.clone(),
-            life,
             found: self.watch.found(),
             halted: self.halted.get(),
             unexpected_warnings: Vec::new(),
@@ -621,7 +561,6 @@ impl Hooks for Recorder {
 
     /// Records every call that changes something.
     fn sends(&self, call: &Call) {
-        self.calls.borrow_mut().push(call.path.clone());
         if call.method != Method::Get {
             let params: Vec<String> =
                 call.params.iter().map(|(name, value)| format!("{name}={value}")).collect();
@@ -673,7 +612,6 @@ impl Hooks for Recorder {
         self.watch.went_with_host(stage.world().went_with_host());
         self.turn_asked.set(false);
         self.posted.set(self.posts.borrow().len());
-        self.calls.borrow_mut().clear();
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
@@ -687,20 +625,6 @@ impl Hooks for Recorder {
         let changes = changes.map(ToString::to_string);
         let asked = self.posts.borrow()[self.posted.get()..].to_vec();
         let asked: Vec<String> = changes.chain(asked).collect();
-        let rests = report.revisit.monotonic.saturating_sub(stage.clock.now().monotonic);
-        let awaited = std::mem::replace(&mut turns.awaits, rests < QUIET);
-        if asked.is_empty() && rests >= QUIET {
-            let calls = self.calls.borrow();
-            // Without quorum, `spot` also asks another member, to find out which of them is cut
-            // off.
-            if !awaited && report.status().quorate != Some(false) {
-                turns.life.quiet_turns += 1;
-                turns.life.quiet_calls += calls.len();
-            }
-            for path in calls.iter().filter(|path| !LOOK.contains(&path.as_str())) {
-                *turns.life.beside.entry(path.clone()).or_default() += 1;
-            }
-        }
         if !asked.is_empty() {
             turns.stirred = now;
         }
@@ -726,10 +650,6 @@ impl Hooks for Recorder {
             turns.busy = Some(now);
         }
         turns.count += 1;
-        if now >= DAY * u32::try_from(turns.life.days.len()).expect("some days") {
-            let ledger = serde_json::to_string(turn.store.ledger()).expect("JSON");
-            turns.life.days.push(Day::now(&self.journal, ledger.len()));
-        }
         self.watch.turned(&report.published);
         turns.status = Some(report.status().clone());
         let broken =

@@ -60,7 +60,7 @@ impl StoryDraft {
             expects.from = moment_of(reader, "from", Duration::ZERO)?;
             expects.until = moment_of(reader, "until", lasts)?;
             if expects.until < expects.from {
-                let help = "a story is shorter than a week, so each moment comes once";
+                let help = "write a moment of the second week as `Mon 07:30 +1w`";
                 reader.error(&fields.place(), "this ends before it begins", help);
             }
         }

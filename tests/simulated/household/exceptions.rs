@@ -1,0 +1,59 @@
+//! What the judge counts, and the few cases in which the manual says that it is no fault.
+
+use serde::Serialize;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Count {
+    /// Cut off, or not served after one boot.
+    UsesFailed,
+    UnwantedStarts,
+    BackupsLost,
+    /// For six hours.
+    HostsOnForNothing,
+    /// A warning without a problem, an "over" while it lasts, or a remedy that does not help.
+    WrongMessages,
+    /// What the simulated cluster itself objects to, as in every story.
+    PromisesBroken,
+}
+
+use Count::*;
+
+pub const COUNTS: [Count; 6] =
+    [UsesFailed, UnwantedStarts, BackupsLost, HostsOnForNothing, WrongMessages, PromisesBroken];
+
+pub struct Exception {
+    pub excuses: &'static [Count],
+    /// The page of the manual that it rests on, and the words there.
+    pub page: &'static str,
+    pub words: &'static str,
+}
+
+macro_rules! exceptions {
+    ($($name:ident $excuses:tt $page:literal $words:literal)*) => {
+        $(pub const $name: &Exception =
+            &Exception { excuses: &$excuses, page: $page, words: $words };)*
+        pub const ALL: &[&Exception] = &[$($name),*];
+    };
+}
+
+exceptions! {
+    ONE_WAKE_OF_A_SHARE [UnwantedStarts] "doors.md"
+        "So a share costs one needless wake, not one every night."
+    JUST_SHUT_DOWN [UsesFailed] "doors.md"
+        "If the client is still trying five minutes later, the guest starts."
+    SCANNER [UnwantedStarts, HostsOnForNothing] "doors.md"
+        "Every connection wakes the host, even a port scan."
+    START_AT_BOOT [UnwantedStarts] "concepts.md"
+        "A guest that you stopped stays off until you, or \"Start at boot\", start it."
+    ON_FOR_SAFETY [UnwantedStarts, HostsOnForNothing] "quorum.md"
+        "never powers a host off if that would cost the quorum, and it wakes a host when votes"
+    BELOW_THE_THRESHOLDS [UsesFailed] "doors.md"
+        "Sending 30 kB/s over the network is enough"
+    STOPPED_BY_OWNER [UsesFailed, BackupsLost] "concepts.md"
+        "A guest that you stopped stays off"
+    SHUT_DOWN_BY_OWNER [UsesFailed, BackupsLost] "concepts.md"
+        "leaves it off until its next window, 12 hours at most"
+    COMMAND_COMES_FIRST [UsesFailed, BackupsLost] "concepts.md"
+        "`spot drain`, the guest's own `run:` window, `preemptible` and an outage come first."
+}

@@ -1,0 +1,340 @@
+//! Judges what the household got. It knows the diary and the facts of the home, and nothing of how
+//! `spot` decides.
+//!
+//! It first collects every harm, whatever its cause. A harm is then forgiven for the time in which
+//! an exception covers it, or in which the world made it unavoidable and the owner was warned.
+
+use std::time::Duration;
+
+use spot_model::Vmid;
+
+use crate::diary::{Cause, Diary, Subject, Trouble, Warning, periods_of};
+use crate::exceptions::Count;
+use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
+use crate::periods::{Period, hours, instant, length, local, minutes, widened, without};
+
+const ON_FOR_NOTHING: Duration = hours(6);
+/// A warning is timely if it comes this soon after the harm is plain.
+const WARNED_WITHIN: Duration = hours(1);
+/// Everything works again this long after a trouble has ended.
+const RECOVERY: Duration = minutes(15);
+/// A host may be woken this long before it is wanted, and stay on this long afterwards.
+const AHEAD: Duration = minutes(30);
+const AFTERWARDS: Duration = hours(1);
+/// A host that boots more slowly than `spot` first assumes is up this late in its window.
+const LATE: Duration = minutes(3);
+const BACKUP_WITHIN: Duration = hours(1);
+
+#[derive(Clone)]
+pub struct Finding {
+    pub count: Count,
+    pub subject: Subject,
+    pub period: Period,
+    pub what: String,
+}
+
+struct Harm {
+    finding: Finding,
+    /// The other hosts and guests on which the outcome depends.
+    depends_on: Vec<Subject>,
+    /// It counts only if it lasts longer than this.
+    tolerance: Duration,
+    /// Whether somebody asked at that moment, rather than a schedule.
+    is_requested: bool,
+}
+
+impl Harm {
+    fn new(count: Count, subject: Subject, period: Period, what: &str) -> Harm {
+        let finding = Finding { count, subject, period, what: format!("{subject} {what}") };
+        Harm { finding, depends_on: Vec::new(), tolerance: Duration::ZERO, is_requested: false }
+    }
+
+    fn involves(&self, subject: Subject) -> bool {
+        [Subject::Home, self.finding.subject].contains(&subject)
+            || self.depends_on.contains(&subject)
+    }
+}
+
+struct Judge<'j> {
+    home: &'j Home,
+    diary: &'j Diary,
+    days: u32,
+    whole: Period,
+}
+
+/// What went wrong in these days, in order of time.
+pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
+    let judge = Judge { home, diary, days, whole: Duration::ZERO..local(days, Duration::ZERO) };
+    let mut harms = judge.failed_uses();
+    harms.extend(judge.missed_hours());
+    harms.extend(judge.lost_backups());
+    harms.extend(HOSTS.into_iter().flat_map(|host| judge.waste(host)));
+    harms.retain(|harm| length(&harm.finding.period) > harm.tolerance);
+    let mut findings: Vec<Finding> =
+        harms.iter().filter_map(|harm| judge.unforgiven(harm)).collect();
+    findings.extend(judge.wrong_messages(&harms));
+    findings.extend(diary.promises_broken.iter().map(|(at, what)| Finding {
+        count: Count::PromisesBroken,
+        subject: Subject::Home,
+        period: instant(*at),
+        what: what.clone(),
+    }));
+    findings.sort_by_key(|finding| finding.period.start);
+    findings
+}
+
+impl Judge<'_> {
+    fn failed_uses(&self) -> Vec<Harm> {
+        let mut harms = Vec::new();
+        for wish in &self.diary.uses {
+            let needs = wish.needs.map(Subject::Guest).into_iter();
+            let depends_on: Vec<Subject> = needs.chain([Subject::Host(wish.host)]).collect();
+            let mut apps = self.home.apps.iter().filter(|app| app.access != Access::Window);
+            harms.push(Harm {
+                depends_on: depends_on.clone(),
+                tolerance: self.home.boot[wish.host],
+                is_requested: apps.any(|app| Subject::Guest(app.guest) == wish.subject),
+                ..Harm::new(
+                    Count::UsesFailed,
+                    wish.subject,
+                    wish.waited.clone(),
+                    "was asked for in vain",
+                )
+            });
+            harms.extend(wish.cut_off.map(|at| Harm {
+                depends_on,
+                ..Harm::new(Count::UsesFailed, wish.subject, instant(at), "was cut off in use")
+            }));
+        }
+        harms
+    }
+
+    /// Hosts and guests that were not there when the policy says so.
+    fn missed_hours(&self) -> Vec<Harm> {
+        let mut harms = Vec::new();
+        let mut expect = |subject, host, hours: Vec<Period>, tolerance| {
+            let hours = hours.into_iter().map(|open| open.start..open.end.min(self.whole.end));
+            for gap in without(hours, self.diary.times_up(subject)) {
+                let is_edit = self.diary.windows.iter().any(|(since, _)| *since == gap.start);
+                harms.push(Harm {
+                    depends_on: vec![Subject::Host(host)],
+                    tolerance: if is_edit { self.home.boot[host] } else { tolerance },
+                    ..Harm::new(Count::UsesFailed, subject, gap, "was off in its hours")
+                });
+            }
+        };
+        for host in &self.home.sleepers {
+            expect(Subject::Host(host), *host, self.windows(host), LATE);
+        }
+        let host = self.home.media_host();
+        // Guests are not started for half an hour or less.
+        let long = self.windows(host).into_iter().filter(|open| length(open) > minutes(45));
+        expect(Subject::Guest(PHOTOS), host, long.collect(), self.home.boot[host]);
+        for guest in &self.home.movers {
+            let always = vec![self.whole.clone()];
+            expect(Subject::Guest(*guest), self.diary.host_of[guest], always, minutes(10));
+        }
+        harms
+    }
+
+    fn windows(&self, host: Host) -> Vec<Period> {
+        self.diary.open_windows(host, 0..self.days)
+    }
+
+    fn backup_runs(&self) -> impl Iterator<Item = Period> {
+        let begins =
+            (0..self.days).filter_map(|day| Some(local(day, self.home.backup.as_ref()?.time)));
+        begins.map(|at| at..at + BACKUP_WITHIN)
+    }
+
+    fn backup_hosts(&self) -> &[Host] {
+        self.home.backup.as_ref().map_or(&[], |backup| &backup.hosts)
+    }
+
+    fn lost_backups(&self) -> impl Iterator<Item = Harm> {
+        let lost =
+            self.backup_runs().filter(|run| self.diary.backups.range(run.clone()).count() == 0);
+        lost.map(|run| {
+            let hosts = self.backup_hosts().iter().map(|host| Subject::Host(host));
+            Harm {
+                depends_on: hosts.chain([Subject::Guest(BACKUP_SERVER)]).collect(),
+                // An excuse for any part of the run covers all of it.
+                tolerance: BACKUP_WITHIN - Duration::from_secs(1),
+                ..Harm::new(Count::BackupsLost, Subject::Guest(PHOTOS), run, "was not backed up")
+            }
+        })
+    }
+
+    /// When anybody or anything wanted `host` to be on.
+    fn wanted(&self, host: Host) -> Vec<Period> {
+        if !self.home.sleepers.contains(&host) && !self.backup_hosts().contains(&host) {
+            return vec![self.whole.clone()];
+        }
+        let mut wanted = self.windows(host);
+        wanted.extend(periods_of(&self.diary.wanted, host));
+        wanted.extend(periods_of(&self.diary.by_hand, host));
+        if self.backup_hosts().contains(&host) {
+            wanted.extend(without(self.backup_runs(), periods_of(&self.diary.pauses, host)));
+        }
+        if self.home.shape == Shape::Stock && host == "host2" {
+            // It is the cheaper voter, and is spared only while host3 is on for a window.
+            wanted.extend(without([self.whole.clone()], self.windows("host3")));
+        }
+        wanted
+    }
+
+    /// The hours of a host, and the starts of guests on it, that nobody wanted.
+    fn waste(&self, host: Host) -> Vec<Harm> {
+        let (subject, wanted) = (Subject::Host(host), self.wanted(host));
+        let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
+        let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
+            tolerance: ON_FOR_NOTHING,
+            ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")
+        });
+        let mut harms: Vec<Harm> = idle.collect();
+        for (at, guest, _) in self.diary.starts.iter().filter(|(.., on)| *on == host) {
+            let start =
+                |what| Harm::new(Count::UnwantedStarts, Subject::Guest(*guest), instant(*at), what);
+            if periods_of(&self.diary.unwanted, *guest).any(|period| period.contains(at)) {
+                harms.push(start("was started, although the owner keeps it stopped"));
+            } else if !self.home.movers.contains(guest)
+                && !wanted.iter().any(|period| widened(period, AHEAD, AFTERWARDS).contains(at))
+            {
+                harms.push(Harm { depends_on: vec![subject], ..start("was started for nobody") });
+            }
+        }
+        harms
+    }
+
+    fn unforgiven(&self, harm: &Harm) -> Option<Finding> {
+        let Finding { count, period, .. } = &harm.finding;
+        let excused = self.diary.excused.iter().filter(|(exception, subject, _)| {
+            exception.excuses.contains(count) && harm.involves(*subject)
+        });
+        let unavoidable = self.diary.troubles.iter().filter(|trouble| {
+            self.makes_unavoidable(trouble, harm) && self.is_known_in_time(trouble, harm)
+        });
+        let forgiven = excused.map(|(.., period)| period.clone());
+        let forgiven =
+            forgiven.chain(unavoidable.map(|it| widened(&it.period, Duration::ZERO, RECOVERY)));
+        let left = without([period.clone()], forgiven);
+        let period = left.into_iter().find(|part| length(part) > harm.tolerance)?;
+        Some(Finding { period, ..harm.finding.clone() })
+    }
+
+    fn makes_unavoidable(&self, trouble: &Trouble, harm: &Harm) -> bool {
+        let count = harm.finding.count;
+        let is_loss = matches!(count, Count::UsesFailed | Count::BackupsLost);
+        let is_own = harm.involves(trouble.subject);
+        // With equal votes, the other host stands in for one that is away.
+        let stands_in = self.home.shape == Shape::Stock && !is_loss;
+        match trouble.cause {
+            Cause::Outage | Cause::Restart => is_own && is_loss || stands_in,
+            Cause::Unreachable | Cause::HiddenWakeFault => is_own || stands_in,
+            Cause::LeftOff => is_own && is_loss && !harm.is_requested,
+            Cause::CannotSleep => is_own && !is_loss,
+            Cause::NoPolicyForBackups => count == Count::BackupsLost,
+            Cause::Harmless => false,
+        }
+    }
+
+    fn is_known_in_time(&self, trouble: &Trouble, harm: &Harm) -> bool {
+        let plain = harm.finding.period.start.max(trouble.period.start) + harm.tolerance;
+        let deadline = plain + WARNED_WITHIN;
+        matches!(trouble.cause, Cause::Outage | Cause::Restart)
+            || harm.finding.count == Count::UnwantedStarts
+            || deadline > self.whole.end
+            || self.diary.was_warned(trouble.subject, &(trouble.period.start..deadline))
+    }
+
+    fn wrong_messages(&self, harms: &[Harm]) -> Vec<Finding> {
+        let mut wrong = Vec::new();
+        for warning in &self.diary.warnings {
+            if !self.is_founded(warning, harms) {
+                wrong.push((warning.at, "a warning without a problem", warning));
+            }
+            if let Some(over) = warning.over.filter(|over| self.lasts(warning, *over)) {
+                wrong.push((over, "called over while it lasts", warning));
+            }
+        }
+        let unhelped = self.diary.unhelped.iter();
+        wrong.extend(unhelped.map(|(at, warning)| (*at, "its remedy did not help", warning)));
+        let findings = wrong.into_iter().map(|(at, fault, warning)| Finding {
+            count: Count::WrongMessages,
+            subject: warning.subject(),
+            period: instant(at),
+            what: format!("{fault} ({}): {}", warning.code, warning.sentence),
+        });
+        findings.collect()
+    }
+
+    fn is_founded(&self, warning: &Warning, harms: &[Harm]) -> bool {
+        let is_during =
+            |period: &Period| widened(period, Duration::ZERO, AFTERWARDS).contains(&warning.at);
+        if warning.is_announcement() {
+            let mut by_hand = periods_of(&self.diary.by_hand, warning.host.unwrap_or_default());
+            if by_hand.any(|period| is_during(&period)) {
+                return true;
+            }
+        }
+        let has_trouble = self.diary.troubles.iter().any(|trouble| {
+            let concerns_quorum = self.home.shape == Shape::Stock
+                && matches!(trouble.cause, Cause::Unreachable | Cause::HiddenWakeFault);
+            trouble.cause != Cause::Restart
+                && is_during(&trouble.period)
+                && (concerns_quorum || self.diary.is_about(warning, trouble.subject))
+        });
+        // A backup is worth a warning also if the owner has caused its loss, and beforehand.
+        let has_harm = harms.iter().any(|harm| match harm.finding.count {
+            Count::BackupsLost => {
+                warning.code.contains("backup")
+                    && widened(&harm.finding.period, hours(24), hours(24)).contains(&warning.at)
+            }
+            _ => {
+                is_during(&harm.finding.period)
+                    && self.diary.is_about(warning, harm.finding.subject)
+                    && self.unforgiven(harm).is_some()
+            }
+        });
+        let is_kept_off = self.diary.excused.iter().any(|(exception, _, period)| {
+            exception.excuses.contains(&Count::BackupsLost) && period.contains(&warning.at)
+        });
+        let foretells = warning.code.contains("backup")
+            && (is_kept_off || warning.at + hours(24) > self.whole.end);
+        // No drawn cluster has a vote to spare.
+        let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
+        has_trouble || has_harm || foretells || is_at_risk
+    }
+
+    /// Whether the defect of a host that a warning was about is still there at this time.
+    fn lasts(&self, warning: &Warning, at: Duration) -> bool {
+        // A guest that runs again, perhaps on another host, has no problem any more.
+        let runs =
+            |guest: Vmid| self.diary.times_up(Subject::Guest(guest)).any(|up| up.contains(&at));
+        let host =
+            warning.host.or(warning.guest.and_then(|it| self.diary.host_of.get(&it).copied()));
+        let Some(subject) = host.map(Subject::Host) else { return false };
+        let is_up = self
+            .diary
+            .times_up(subject)
+            .any(|up| widened(&up, Duration::ZERO, RECOVERY).contains(&at));
+        let mut defects = self.diary.troubles.iter().filter(|trouble| {
+            trouble.subject == subject
+                && trouble.period.contains(&warning.at)
+                && trouble.period.contains(&at)
+        });
+        defects.any(|trouble| match trouble.cause {
+            Cause::Unreachable | Cause::LeftOff => !warning.guest.is_some_and(runs),
+            Cause::HiddenWakeFault => !is_up,
+            Cause::CannotSleep => is_up && !self.had_other_trouble(warning),
+            Cause::NoPolicyForBackups => warning.code.contains("backup"),
+            Cause::Outage | Cause::Restart | Cause::Harmless => false,
+        })
+    }
+
+    fn had_other_trouble(&self, warning: &Warning) -> bool {
+        let periods =
+            self.diary.troubles.iter().map(|it| widened(&it.period, Duration::ZERO, RECOVERY));
+        periods.filter(|period| period.contains(&warning.at)).count() > 1
+    }
+}

@@ -1,0 +1,190 @@
+//! Plays ordinary life in drawn homes, and judges what the household gets (docs/testing.md).
+//!
+//! `tests/run household` passes its options on as `SPOT_HOUSEHOLD_FROM`, `_SEEDS`, `_DAYS` and
+//! `_SHRINK`. A home that goes wrong leaves its log and a story in `target/tmp/household`.
+
+mod chores;
+mod costs;
+mod diary;
+mod exceptions;
+mod family;
+mod hardware;
+mod home;
+mod house;
+mod judge;
+mod life;
+mod owner;
+mod periods;
+#[path = "../../remedies/reading.rs"]
+mod remedies;
+mod run;
+mod shrink;
+
+use std::path::Path;
+use std::rc::Rc;
+use std::sync::Mutex;
+use std::{fs, thread};
+
+use costs::Meter;
+use exceptions::{COUNTS, Count};
+use home::{Home, Shape};
+use house::{read_story, story_with};
+use libtest_mimic::{Arguments, Failed, Trial};
+use run::{Household, Outcome};
+use serde_json::{Value, json};
+use shrink::Case;
+use spot_testkit::{files, sample};
+
+/// So many of a hundred homes must be right. None may break a promise.
+const RIGHT_PERCENT: usize = 95;
+/// Later findings in one home mostly repeat the first ones.
+const FINDINGS_SHOWN: usize = 8;
+
+fn main() {
+    let mut arguments = Arguments::from_args();
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    // The memory of the process can be measured only while nothing else runs.
+    let threads = arguments.test_threads.replace(1).unwrap_or(cores);
+    let trials = vec![
+        Trial::test("each exception rests on the manual", exceptions_rest_on_the_manual),
+        Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
+        Trial::test("the cost of a day does not grow", costs_do_not_grow),
+        Trial::test("households get what they want", move || households_are_served(threads)),
+    ];
+    // A few days cannot show growth.
+    let trials = sample::of(&arguments, trials, |_, name| !name.contains("grow"));
+    libtest_mimic::run(&arguments, trials).exit();
+}
+
+fn first_seed() -> u64 {
+    sample::size("SPOT_HOUSEHOLD_FROM", 1, 1)
+}
+
+fn days(sample: u64, full: u64) -> u32 {
+    u32::try_from(sample::size("SPOT_HOUSEHOLD_DAYS", sample, full)).expect("a number of days")
+}
+
+fn exceptions_rest_on_the_manual() -> Result<(), Failed> {
+    let mut missing = Vec::new();
+    for exception in exceptions::ALL {
+        let page = fs::read_to_string(spot_testkit::root().join("docs").join(exception.page))?;
+        if !Vec::from_iter(page.split_whitespace()).join(" ").contains(exception.words) {
+            missing.push(format!("docs/{} no longer says: {}", exception.page, exception.words));
+        }
+    }
+    if missing.is_empty() { Ok(()) } else { Err(missing.join("\n").into()) }
+}
+
+fn quiet_turns_are_cheap() -> Result<(), Failed> {
+    let home = Rc::new(Home::bare(Shape::Reference, &mut fastrand::Rng::with_seed(1)));
+    let meter = Rc::new(Meter::new(false));
+    Household { home, episodes: Vec::new(), days: 2 }.play(Some(meter.clone()));
+    Ok(meter.check_quiet_turns()?)
+}
+
+fn costs_do_not_grow() -> Result<(), Failed> {
+    let household = Household::draw(first_seed(), days(28, 28).max(28));
+    let meter = Rc::new(Meter::new(true));
+    let outcome = household.play(Some(meter.clone()));
+    print_findings(first_seed(), &household, &outcome);
+    let (costs, grown) = meter.growth();
+    let mut figures = figures(&[outcome], household.days);
+    figures["costs"] = costs;
+    println!("\n{figures}");
+    if grown.is_empty() { Ok(()) } else { Err(format!("these have grown: {grown:?}").into()) }
+}
+
+fn households_are_served(threads: usize) -> Result<(), Failed> {
+    let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, 7);
+    let (seeds, days) = (Mutex::new(seeds), days(3, 14));
+    let next_seed = || seeds.lock().expect("counting does not panic").next();
+    let work = || Vec::from_iter(std::iter::from_fn(next_seed).map(|seed| play(seed, days)));
+    let outcomes: Vec<Outcome> = thread::scope(|scope| {
+        let workers = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
+        workers.into_iter().flat_map(|worker| worker.join().expect("no home panics")).collect()
+    });
+    println!("\n{}", figures(&outcomes, days));
+    let (right, homes) = (right(&outcomes), outcomes.len());
+    if total(&outcomes, Count::PromisesBroken) > 0 {
+        Err("a promise was broken".into())
+    } else if right * 100 < homes * RIGHT_PERCENT {
+        Err(format!("only {right} of {homes} homes are right").into())
+    } else {
+        Ok(())
+    }
+}
+
+fn right(outcomes: &[Outcome]) -> usize {
+    outcomes.iter().filter(|outcome| outcome.findings.is_empty()).count()
+}
+
+fn total(outcomes: &[Outcome], count: Count) -> usize {
+    let findings = outcomes.iter().flat_map(|outcome| &outcome.findings);
+    findings.filter(|finding| finding.count == count).count()
+}
+
+fn figures(outcomes: &[Outcome], days: u32) -> Value {
+    let counts = COUNTS.map(|count| (count, total(outcomes, count)));
+    let mut figures = json!(std::collections::BTreeMap::from(counts));
+    let others = json!({
+        "from": first_seed(), "days": days, "homes": outcomes.len(), "right": right(outcomes),
+        "uses": outcomes.iter().map(|outcome| outcome.uses).sum::<usize>(),
+        "turns": outcomes.iter().map(|outcome| outcome.turns).sum::<usize>(),
+    });
+    remedies::merge(&mut figures, &others);
+    figures
+}
+
+fn play(seed: u64, days: u32) -> Outcome {
+    let household = Household::draw(seed, days);
+    let mut outcome = household.play(None);
+    print_findings(seed, &household, &outcome);
+    if let Some(finding) = outcome.findings.first().cloned() {
+        let mut case = Case { household, finding };
+        if sample::size("SPOT_HOUSEHOLD_SHRINK", 0, 0) == 0 {
+            write_files(seed, &case, &mut outcome);
+        } else {
+            case.shrink();
+            let story = read_story(write_files(seed, &case, &mut case.household.play(None)));
+            let record = spot_story::block_on_local(spot_story::record(&story));
+            match files::failed(&spot_story::judge(&story, &record)).first() {
+                Some(failure) => eprintln!("  The story fails too: {failure}"),
+                None => eprintln!("  The story's expectation does not show it; read the log."),
+            }
+        }
+    }
+    Outcome { events: Vec::new(), log: Vec::new(), ..outcome }
+}
+
+fn print_findings(seed: u64, household: &Household, outcome: &Outcome) {
+    let times = story_with(&household.home.story, &[]).times;
+    let mut seen = std::collections::BTreeSet::new();
+    let different = outcome.findings.iter().filter(|finding| seen.insert(&finding.what));
+    for finding in different.take(FINDINGS_SHOWN) {
+        let (shape, at) = (household.home.shape, times.shown(finding.period.start));
+        let lasted = match periods::length(&finding.period).as_secs() / 60 {
+            0 => String::new(),
+            minutes => format!(" ({minutes} min)"),
+        };
+        eprintln!("seed {seed} ({shape:?}), {at}: {}{lasted}", finding.what);
+    }
+}
+
+/// Writes the log and the story of a case, and returns the story.
+fn write_files(seed: u64, case: &Case, outcome: &mut Outcome) -> String {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("household");
+    let times = story_with(&case.household.home.story, &[]).times;
+    let findings = outcome.findings.iter();
+    outcome
+        .log
+        .extend(findings.map(|found| (found.period.start, format!("WRONG: {}", found.what))));
+    outcome.log.sort_by_key(|(at, _)| *at);
+    let log = outcome.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
+    let (story, path) = (case.story(&outcome.events), folder.join(format!("{seed}.yaml")));
+    fs::create_dir_all(&folder)
+        .and_then(|()| fs::write(path.with_extension("log"), String::from_iter(log)))
+        .and_then(|()| fs::write(&path, &story))
+        .expect("the target folder can be written");
+    eprintln!("  See {} and the log beside it.", path.display());
+    story
+}

@@ -1,0 +1,166 @@
+//! The owner, who does one thing at a time, looks only at warnings, and follows their remedies
+//! some hours later.
+
+use std::time::Duration;
+
+use fastrand::Rng;
+use serde_json::{Value, json};
+
+use crate::diary::{Cause, Subject, Use, Warning, host_named};
+use crate::exceptions::{COMMAND_COMES_FIRST, ON_FOR_SAFETY};
+use crate::home::{Host, Shape, list};
+use crate::house::{House, Taken, written};
+use crate::periods::{NEVER, hours, minutes};
+use crate::remedies::{commands, merge, policy_lines};
+
+pub const OWNER: &str = "owner";
+pub const HOLIDAY: &str = "holiday";
+/// The default length of a lease.
+pub const LEASE: Duration = hours(4);
+/// After this time, a window and a backup have shown whether a remedy has helped.
+const HELPS_WITHIN: Duration = hours(26);
+
+pub fn is_usable(house: &House, host: Host) -> bool {
+    !house
+        .suffers(host, &[Cause::Outage, Cause::Unreachable, Cause::HiddenWakeFault, Cause::LeftOff])
+}
+
+/// Waits until the owner is at home, and has nothing else to do.
+pub async fn when_free(house: &House) -> Option<Taken<'_>> {
+    house.until(NEVER, || !house.is_taken(OWNER) && !house.is_taken(HOLIDAY)).await;
+    house.take(OWNER)
+}
+
+/// Waits for a warning about `subject`, and then for some hours.
+pub async fn when_warned(house: &House, subject: Subject, since: Duration, random: &mut Rng) {
+    house.until(NEVER, || house.diary().was_warned(subject, &(since..NEVER))).await;
+    house.wait(minutes(random.u64(60..600))).await;
+}
+
+/// Waits for a host that was asked for, which is a use like any other.
+pub async fn wait_for(house: &House, host: Host) -> Option<()> {
+    let asked = house.now();
+    // A host that is about to shut down still looks up.
+    house.wait(minutes(1)).await;
+    let is_up = house.until(house.home.boot[host] + minutes(5), || house.is_up(host)).await;
+    let (subject, waited) = (Subject::Host(host), asked..house.now());
+    house.diary().uses.push(Use { subject, host, needs: None, waited, cut_off: None });
+    is_up.then_some(())
+}
+
+pub async fn lease(house: &House, host: Host, length: Duration) -> Option<()> {
+    house.tell_spot(json!({ "up": host, "for": written(length), "yes": true }));
+    house.diary().by_hand.push((host, house.next(length)));
+    wait_for(house, host).await
+}
+
+/// The owner begins some work on `host`, and wakes it unless its window is open.
+pub async fn sit_down(house: &House, host: Host) -> Option<Taken<'_>> {
+    let is_possible = is_usable(house, host) && !house.is_paused(host) && !house.is_taken(HOLIDAY);
+    let owner = house.take(OWNER).filter(|_| is_possible)?;
+    if !house.is_up(host) || !house.is_in_window(host, minutes(45)) {
+        lease(house, host, hours(1)).await?;
+        house.wait(minutes(5)).await;
+    }
+    house.is_up(host).then_some(owner)
+}
+
+/// The same for work that must be finished, however long the host is away.
+pub async fn come_back(house: &House, host: Host) -> Taken<'_> {
+    loop {
+        match sit_down(house, host).await {
+            Some(owner) => return owner,
+            None => house.wait(hours(2)).await,
+        }
+    }
+}
+
+pub fn switch_on(house: &House, host: Host) {
+    house.happen(json!({ "switch_on": host }));
+    house.diary().by_hand.push((host, house.next(LEASE + minutes(10))));
+}
+
+/// A command takes `host` out of service for this time, in which another one may have to vote.
+pub fn out_of_service(house: &House, host: Host, length: Duration) {
+    house.excuse(COMMAND_COMES_FIRST, Subject::Host(host), house.next(length));
+    if house.home.shape == Shape::Stock {
+        let other = if host == "host2" { "host3" } else { "host2" };
+        house.excuse(ON_FOR_SAFETY, Subject::Host(other), house.next(length + hours(1)));
+    }
+}
+
+pub async fn test_wake(house: &House, host: Host) {
+    let length = house.home.boot[host] + minutes(25);
+    house.tell_spot(json!({ "test-wake": host, "yes": true }));
+    house.want(host, length);
+    out_of_service(house, host, length);
+    house.wait(length).await;
+}
+
+/// Carries out the first line of policy or command in the remedy, if the problem is still listed.
+/// What must be repaired by hand is repaired first, by the episode that broke it.
+pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) -> Option<()> {
+    let key = warning.key();
+    let is_gone = || !house.listed.borrow().contains(&key);
+    let is_repaired = || house.home.sleepers.iter().all(|host| !house.is_taken(host));
+    house.wait(minutes(random.u64(60..600))).await;
+    house.until(NEVER, is_repaired).await;
+    let owner = when_free(house).await.filter(|_| !is_gone())?;
+    match policy_lines(&warning.remedy).into_iter().find(Value::is_object) {
+        Some(line) => add_line(house, &warning, line)?,
+        None => run(house, commands(&warning.remedy).into_iter().next()?).await?,
+    }
+    drop(owner);
+    if !warning.is_about_the_past()
+        && !house.until(HELPS_WITHIN, || is_gone() || !is_repaired()).await
+    {
+        house.diary().unhelped.push((house.now(), warning));
+    }
+    Some(())
+}
+
+/// Writes a line into the place of the policy to which its key belongs.
+fn add_line(house: &House, warning: &Warning, mut line: Value) -> Option<()> {
+    match line.as_object()?.keys().next()?.as_str() {
+        _ if line.get("name").is_some() => house.edit_policy(|policy| {
+            list(&mut policy["policies"]).retain(|other| other["name"] != line["name"]);
+            list(&mut policy["policies"]).push(line);
+        }),
+        "wake" | "inhibit" | "mac" | "boot_within" => {
+            let host = warning.host?;
+            house.edit_policy(|policy| merge(&mut policy["hosts"][host], &line));
+        }
+        "otherwise" | "restart" | "local_disks" => {
+            line["match"] = json!({ "vmid": [warning.guest?] });
+            house.edit_policy(|policy| {
+                let rules = list(&mut policy["guests"]);
+                match rules.iter_mut().find(|rule| rule["match"] == line["match"]) {
+                    Some(rule) => merge(rule, &line),
+                    None => rules.insert(0, line),
+                }
+            });
+        }
+        // Any other line would change what the household expects, such as which hosts sleep.
+        _ => return None,
+    }
+    Some(())
+}
+
+/// Runs a command for a host, unless it would undo what the owner has chosen.
+async fn run(house: &House, command: Value) -> Option<()> {
+    let named = command.as_object()?.values().filter_map(Value::as_str);
+    let host = named.filter(|word| house.home.boot.contains_key(word)).map(host_named).next()?;
+    if house.is_paused(host) {
+        None
+    } else if command.get("test-wake").is_some() {
+        test_wake(house, host).await;
+        Some(())
+    } else {
+        match command.get("down") {
+            Some(_) => out_of_service(house, host, hours(24)),
+            None => house.diary().by_hand.push((host, house.next(LEASE))),
+        }
+        house.tell_spot(command);
+        Some(())
+    }
+}

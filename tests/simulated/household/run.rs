@@ -1,0 +1,265 @@
+//! Plays the life of one home with the real service, and keeps its diary.
+
+use std::cell::{OnceCell, RefCell};
+use std::collections::VecDeque;
+use std::rc::Rc;
+use std::task::{Context, Waker};
+use std::time::Duration;
+
+use fastrand::Rng;
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde_json::Value;
+use spot_backend::{Call, Clock};
+use spot_model::Vmid;
+use spot_model::request::{Request, RequestResult};
+use spot_service::alerts::{Alert, AlertKey, Severity};
+use spot_service::journal::{Journal, JournalStore};
+use spot_service::outbox::{NoticeContent, Outbox};
+use spot_service::{Command, CommandReply, PolicyUpdate, entry_view};
+use spot_story::block_on_local;
+use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+
+use crate::costs::Meter;
+use crate::diary::{ProblemKey, Warning, host_named};
+use crate::home::Home;
+use crate::house::{House, story_with};
+use crate::judge::{Finding, judge};
+use crate::life::{self, Episode, Running};
+use crate::periods::{NEVER, local};
+use crate::{chores, owner};
+
+/// `spot` takes a quarter of an hour without a turn for its own absence.
+const STRIDE: Duration = Duration::from_mins(14);
+
+/// A home, and what is to happen in it.
+#[derive(Clone)]
+pub struct Household {
+    pub home: Rc<Home>,
+    pub episodes: Vec<Episode>,
+    pub days: u32,
+}
+
+#[derive(Default)]
+pub struct Outcome {
+    pub findings: Vec<Finding>,
+    pub uses: usize,
+    pub turns: usize,
+    /// What people did, as events of a story.
+    pub events: Vec<(Duration, Value)>,
+    pub log: Vec<(Duration, String)>,
+}
+
+impl Household {
+    pub fn draw(seed: u64, days: u32) -> Household {
+        let mut random = Rng::with_seed(seed);
+        let home = Rc::new(Home::draw(&mut random.fork()));
+        Household { home, episodes: life::draw(&mut random, days), days }
+    }
+
+    /// With a meter, the outcome has no events and no log, which would count as memory.
+    pub fn play(&self, meter: Option<Rc<Meter>>) -> Outcome {
+        let lasts = local(self.days, Duration::ZERO);
+        let scenario = Scenario { lasts, ..story_with(&self.home.story, &[]).home() };
+        if let PolicyUpdate::Refused { sentence } = &scenario.policy {
+            panic!("the drawn policy is refused: {sentence}");
+        }
+        let run = Rc::new(Run {
+            home: self.home.clone(),
+            house: OnceCell::new(),
+            to_come: RefCell::new(
+                self.episodes.iter().map(|it| (it.begins(), it.clone())).collect(),
+            ),
+            running: RefCell::default(),
+            outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
+            outcome: RefCell::default(),
+            meter,
+        });
+        block_on_local(play::play(scenario, &run));
+        let diary = run.house().diary();
+        let findings = judge(&self.home, &diary, self.days);
+        Outcome { findings, uses: diary.uses.len(), ..run.outcome.take() }
+    }
+}
+
+struct Run {
+    home: Rc<Home>,
+    house: OnceCell<Rc<House>>,
+    to_come: RefCell<VecDeque<(Duration, Episode)>>,
+    running: RefCell<Vec<Running<'static>>>,
+    outbox: RefCell<Outbox>,
+    outcome: RefCell<Outcome>,
+    meter: Option<Rc<Meter>>,
+}
+
+fn key(key: &AlertKey) -> ProblemKey {
+    let guest = key.guest.as_ref().and_then(|guest| guest.parse().ok()).map(Vmid);
+    (key.topic.code().to_owned(), key.host.as_deref().map(host_named), guest)
+}
+
+fn warning(alert: Alert, at: Duration) -> Warning {
+    let (code, host, guest) = key(&alert.key);
+    Warning {
+        at,
+        code,
+        host,
+        guest,
+        sentence: alert.sentence,
+        remedy: alert.remedy.to_string(),
+        over: None,
+    }
+}
+
+impl Run {
+    fn house(&self) -> &Rc<House> {
+        self.house.get().expect("people react before the first turn")
+    }
+
+    fn begin(&self, episode: impl AsyncFnOnce(&House) -> Option<()> + 'static) {
+        let house = self.house().clone();
+        self.running.borrow_mut().push(Box::pin(async move { episode(&house).await }));
+    }
+
+    fn log(&self, at: Duration, line: String) {
+        if self.meter.is_none() {
+            self.outcome.borrow_mut().log.push((at, line));
+        }
+    }
+
+    fn receive(&self, notice: NoticeContent, at: Duration) {
+        let mut diary = self.house().diary();
+        for (sentence, remedy) in &notice.sentences {
+            let kind = if notice.over { "over" } else { notice.severity.word() };
+            self.log(at, format!("notification: ({kind}) {sentence} → {remedy}"));
+        }
+        for ended in notice.ended.iter().map(key) {
+            if let Some(earlier) = diary.warnings.iter_mut().rfind(|sent| sent.key() == ended) {
+                earlier.over = Some(at);
+            }
+        }
+        for warning in notice.alerts.into_iter().map(|alert| warning(alert, at)) {
+            diary.warnings.push(warning.clone());
+            if !warning.is_announcement() {
+                let mut random = Rng::with_seed(at.as_secs() / 3600);
+                self.begin(async move |house| {
+                    owner::follow_remedy(house, warning, &mut random).await
+                });
+            }
+        }
+    }
+
+    /// Notes what has happened in the simulated cluster.
+    fn read_world(&self, stage: &Simulation) {
+        let since_start = |at: Timestamp| at.duration_since(stage.start).unsigned_abs();
+        let (mut world, mut diary) = (stage.world(), self.house().diary());
+        diary.look_at(&world, stage.clock.now().monotonic);
+        let happened = world.take_story();
+        if !happened.is_empty() {
+            diary.backups.extend(world.completed_backups().map(|(at, _)| since_start(at)));
+        }
+        for event in happened {
+            self.log(since_start(event.at), format!("({}: {})", event.who, event.what));
+            if event.who == "promise" {
+                diary.promises_broken.push((since_start(event.at), event.what));
+            }
+        }
+    }
+}
+
+impl Hooks for Run {
+    fn journal(&self, before: Option<JournalStore>) -> JournalStore {
+        self.outbox.borrow_mut().restart();
+        let opened = match (&self.meter, before) {
+            (Some(meter), before) => {
+                drop(before);
+                Journal::open(&meter.journal(), "home", "household")
+            }
+            (None, Some(before)) => before.reopened(),
+            (None, None) => Journal::in_memory("home", "household"),
+        };
+        opened.expect("the journal opens")
+    }
+
+    fn turn_interval(&self) -> Option<Duration> {
+        self.meter.as_ref().is_none_or(|meter| meter.skips_turns).then_some(STRIDE)
+    }
+
+    fn turns_on_change(&self) -> bool {
+        true
+    }
+
+    fn reactions(&self, stage: &Simulation) -> Vec<ScenarioEvent> {
+        if self.house.get().is_none() {
+            self.house.get_or_init(|| Rc::new(House::new(self.home.clone(), stage.world.clone())));
+            self.begin(chores::move_in);
+        }
+        let (house, now) = (self.house(), stage.clock.now().monotonic);
+        house.clock.set(now);
+        self.read_world(stage);
+        let mut to_come = self.to_come.borrow_mut();
+        let due = to_come.partition_point(|(begins, _)| *begins <= now);
+        for (_, Episode { kind, seed, .. }) in to_come.drain(..due) {
+            self.log(now, format!("episode: {}", kind.name));
+            self.begin(async move |house| (kind.begin)(house, &mut Rng::with_seed(seed)).await);
+        }
+        house.alarm.set(to_come.front().map_or(NEVER, |(begins, _)| *begins));
+        let mut context = Context::from_waker(Waker::noop());
+        self.running
+            .borrow_mut()
+            .retain_mut(|episode| episode.as_mut().poll(&mut context).is_pending());
+        for (at, event) in house.done.take().into_iter().filter(|_| self.meter.is_none()) {
+            self.log(at, format!("event: {event}"));
+            self.outcome.borrow_mut().events.push((at, event));
+        }
+        house.for_spot.take()
+    }
+
+    fn next_reaction(&self) -> Duration {
+        self.house().alarm.get()
+    }
+
+    fn sends(&self, call: &Call) {
+        if let Some(meter) = &self.meter {
+            meter.count_call(call);
+        }
+    }
+
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
+        if let Request::StartGuest { guest, host, .. } = request {
+            let house = self.house();
+            house.diary().starts.push((house.now(), *guest, host_named(host.as_str())));
+        }
+        asked.await
+    }
+
+    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+        if let CommandReply::Refused { sentence, remedy } = reply {
+            self.log(self.house().now(), format!("refused: {sentence} → {remedy}"));
+        }
+    }
+
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        self.outcome.borrow_mut().turns += 1;
+        for stored in &turn.report.entries {
+            let entry = entry_view(stored);
+            self.log(stored.monotonic, format!("{}: {}", entry.who, entry.sentence));
+        }
+        let status = turn.report.status();
+        for notice in self.outbox.borrow_mut().contents(status) {
+            self.receive(notice, turn.at);
+        }
+        let listed = status.problems.iter().map(|problem| {
+            let host = problem.host.as_ref().map(|host| host_named(host.as_str()));
+            (problem.code.to_string(), host, problem.guest)
+        });
+        self.house().listed.replace(listed.collect());
+        if let Some(meter) = &self.meter {
+            meter.count_turn(stage, turn);
+        }
+        lasts
+    }
+}
