@@ -14,7 +14,7 @@ use serde_json::json;
 use spot_model::HostName;
 use spot_policy::text::PolicyFile;
 use spot_service::{Command, CommandReply};
-use spot_story::play::{CompletedTurn, Hooks, Scenario, Simulation, play};
+use spot_story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
 use spot_story::{Story, block_on_local, no_bundles};
 use spot_testkit::sample;
 
@@ -52,7 +52,7 @@ struct Owner {
     /// The next windows that `spot why` has named.
     announced: RefCell<BTreeSet<String>>,
     is_on: Cell<bool>,
-    replies: RefCell<String>,
+    replies: RefCell<Vec<String>>,
 }
 
 impl Hooks for Owner {
@@ -62,7 +62,7 @@ impl Hooks for Owner {
     }
 
     fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
-        *self.replies.borrow_mut() += &format!("{reply:?}");
+        self.replies.borrow_mut().push(format!("{reply:?}"));
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
@@ -107,13 +107,21 @@ fn a_host_that_is_seldom_used_gets_its_scrubs_and_certificates() {
 }
 
 #[test]
-fn spot_down_names_the_resilver_that_it_interrupts() {
+fn the_preview_of_spot_down_names_the_resilver_that_it_interrupts() {
     let events = "events:
-  - { at: Mon 18:00, zpool: { host: host3, does: resilver } }
+  - { at: Mon 18:10, zpool: { host: host3, does: resilver } }
+  - { at: Mon 18:19, down: host3 }
   - { at: Mon 18:20, down: host3, yes: true }";
     let owner = Rc::new(Owner::default());
-    let stage = block_on_local(play(scenario(format!("{HOME}{events}")), &owner));
+    let mut home = scenario(format!("{HOME}{events}"));
+    let first_command = home.events.iter_mut().find_map(|(_, event)| match event {
+        ScenarioEvent::Command { ask, .. } => Some(ask),
+        _ => None,
+    });
+    let down = first_command.unwrap();
+    *down = Command::Preview { of: Box::new(down.clone()) };
+    let stage = block_on_local(play(home, &owner));
     let replies = owner.replies.take();
-    assert!(replies.contains("interrupts the resilver of the ZFS pool tank"), "{replies}");
+    assert!(replies[0].contains("interrupts the resilver of the ZFS pool tank"), "{replies:?}");
     assert_eq!(stage.world().tally().power_offs, 1);
 }
