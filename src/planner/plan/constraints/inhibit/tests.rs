@@ -321,5 +321,5 @@ fn unreadable_data_counts_as_active() {
         seen.answers.remove(question);
         assert_eq!(said(&serves, &seen, false), None, "{question:?}");
     }
-    assert_eq!(unread.len(), 7);
+    assert_eq!(unread.len(), 8);
 }
