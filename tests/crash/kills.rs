@@ -16,6 +16,7 @@ use jiff::Timestamp;
 use rusqlite::{Connection, OpenFlags};
 use spot_service::journal::Journal;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -183,7 +184,7 @@ fn spot(folder: &Path) -> Command {
 /// A simulated cluster and the folder of its service.
 struct Lab {
     folder: tempfile::TempDir,
-    cluster: Running,
+    cluster: Simulator,
     began: Instant,
 }
 
@@ -196,17 +197,10 @@ impl Lab {
         write("world.yaml", &format!("{COMMON}{world}"));
         std::fs::create_dir(folder.path().join("policies")).expect("made");
         write("policies/home.yaml", policy);
-        let mut cluster = Running::start(
-            spot(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--speed", &SPEED.to_string()])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
-        );
-        cluster.says("serving until");
+        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
         let began = now();
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let config: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        write("spot.yaml", &(config.join("\n") + "\n"));
+        let config = cluster.config();
+        write("spot.yaml", &(config + "\n"));
         Lab { folder, cluster, began }
     }
 
@@ -282,7 +276,7 @@ fn kill_in(lab: Lab, kills: usize, random: &mut Rng, figures: &mut Figures) {
     figures.journal_errors.extend(lab.journal_error());
     let ledger = Journal::read_only(&lab.journal()).and_then(|journal| journal.replay());
     let ledger = ledger.expect("the journal can be read");
-    let (told, _) = stopped(lab.cluster);
+    let (told, _) = stopped(lab.cluster.process);
     let seen: serde_json::Value = serde_json::from_str(told.lines().last().expect("a last line"))
         .expect("what the world saw");
     let list = |key: &str| {

@@ -6,7 +6,7 @@ use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 use spot_testkit::root;
-use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 /// The desktop is used on working days. host1 has the votes alone.
@@ -33,7 +33,7 @@ tokens:
 
 struct Home {
     folder: TempDir,
-    _cluster: Running,
+    _cluster: Simulator,
 }
 
 fn spot() -> Command {
@@ -47,16 +47,11 @@ impl Home {
     fn of(world: &str) -> Home {
         let folder = tempfile::tempdir().expect("a folder");
         fs::write(folder.path().join("world.yaml"), world).expect("written");
-        let mut cluster = Running::start(
-            spot()
-                .current_dir(folder.path())
-                .args(["simulate", "--world", "world.yaml", "--requests", "requests.jsonl"])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0", "--speed", "20"]),
+        let cluster = Simulator::start(
+            spot().current_dir(folder.path()),
+            &["--requests", "requests.jsonl", "--speed", "20"],
         );
-        cluster.says("serving until");
-        let lines = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let config: String =
-            lines.take_while(|line| !line.is_empty()).map(|it| it.clone() + "\n").collect();
+        let config = cluster.config() + "\n";
         fs::write(folder.path().join("spot.yaml"), config).expect("written");
         Home { folder, _cluster: cluster }
     }

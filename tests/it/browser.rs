@@ -18,6 +18,7 @@ use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 use url::{ParseError, Url};
 
@@ -61,7 +62,7 @@ policies:
 /// A simulated cluster, and the service with its page.
 struct Home {
     folder: TempDir,
-    _cluster: Running,
+    _cluster: Simulator,
     service: Option<Running>,
     address: String,
 }
@@ -79,19 +80,12 @@ impl Home {
         write("world.yaml", world);
         fs::create_dir(folder.path().join("policies")).expect("made");
         write("policies/home.yaml", policy);
-        let mut cluster = Running::start(
-            spot(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
-                .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
-        );
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let yaml: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
+        let yaml = cluster.config();
         // The page must have the same address after a restart, so its port is chosen once.
         let address = free_address().to_string();
         let page = format!("page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}");
-        write("spot.yaml", &format!("{}\n{page}\n", yaml.join("\n")));
+        write("spot.yaml", &format!("{}\n{page}\n", yaml));
         let mut home = Home { folder, _cluster: cluster, service: None, address };
         home.start(START);
         home

@@ -19,6 +19,7 @@ use std::process::{Command, Output, Stdio};
 
 use serde_json::Value;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 const SPEED: u32 = 40;
@@ -96,7 +97,7 @@ fn spot() -> Command {
 /// A folder with `spot.yaml`, policies and state, beside a simulated cluster.
 struct Home {
     folder: TempDir,
-    cluster: Running,
+    cluster: Simulator,
     config: String,
 }
 
@@ -111,18 +112,12 @@ impl Home {
         fs::write(folder.path().join("world.yaml"), world).expect("written");
         fs::create_dir(folder.path().join("policies")).expect("made");
         fs::write(folder.path().join("policies/home.yaml"), policy).expect("written");
-        let mut cluster = Running::start(
-            spot()
-                .current_dir(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--requests", "requests.jsonl"])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"])
-                .args(["--speed", &SPEED.to_string()]),
+        let cluster = Simulator::start(
+            spot().current_dir(folder.path()),
+            &["--requests", "requests.jsonl", "--speed", &SPEED.to_string()],
         );
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let config: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        let home = Home { config: config.join("\n") + "\n", folder, cluster };
+        let config = cluster.config();
+        let home = Home { config: config + "\n", folder, cluster };
         home.configure(|config| config.to_owned());
         home
     }
@@ -808,7 +803,7 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     assert!(said.contains("lacks VM.Audit VM.Migrate VM.PowerMgmt on /vms"), "{said}");
     assert!(said.contains("pveum acl modify /vms --roles SpotGuest --users"), "{said}");
 
-    let shown = home.cluster.seen.iter().find(|line| line.starts_with("host1  https"));
+    let shown = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
     let shown = shown.and_then(|line| line.split_whitespace().nth(2)).expect("a fingerprint");
     let wrong = "AB".to_owned() + &":AB".repeat(31);
     let (code, said) = doctor(&home, right, |config| config.replace(shown, &wrong));
@@ -840,7 +835,7 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     };
     let (code, said) = doctor(&home, right, two);
     assert!(code == 1 && said.contains("host3 has no address"), "{said}");
-    let pin = home.cluster.seen.iter().find(|line| line.starts_with("host3  https"));
+    let pin = home.cluster.process.seen.iter().find(|line| line.starts_with("host3  https"));
     let pin = pin.and_then(|line| line.split_whitespace().nth(2)).expect("a fingerprint");
     assert!(said.contains(&format!("pins: [\"{pin}\"]")), "the lines to add: {said}");
 

@@ -17,6 +17,7 @@ use std::time::Duration;
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 const LIMIT: Duration = Duration::from_secs(40);
@@ -47,7 +48,7 @@ fn spot() -> Command {
 /// A folder with all files of the service, and a simulated cluster.
 struct Home {
     folder: TempDir,
-    _cluster: Running,
+    _cluster: Simulator,
 }
 
 impl Home {
@@ -57,18 +58,9 @@ impl Home {
         fs::write(at("world.yaml"), WORLD).expect("written");
         fs::create_dir(at("policies")).expect("made");
         fs::write(at("policies/home.yaml"), POLICY).expect("written");
-        let mut cluster =
-            Running::start(
-                spot()
-                    .current_dir(folder.path())
-                    .args(["pretend", "--world", "world.yaml"])
-                    .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
-            );
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let config: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        fs::write(at("spot.yaml"), config.join("\n") + "\n" + more).expect("written");
+        let cluster = Simulator::start(spot().current_dir(folder.path()), &[]);
+        let config = cluster.config();
+        fs::write(at("spot.yaml"), config + "\n" + more).expect("written");
         Home { folder, _cluster: cluster }
     }
 

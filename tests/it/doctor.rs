@@ -2,13 +2,14 @@
 //! line that fixes it.
 
 use std::fs;
-use std::io::{BufRead, BufReader, ErrorKind};
+use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::os::unix::fs::{PermissionsExt, chown};
 use std::path::Path;
-use std::process::{Child, Command, Stdio};
+use std::process::Command;
 
 use serde_json::Value;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 /// Faults: a storage on a host that sleeps, HA that stops its guests, a backup while its host is
@@ -59,7 +60,7 @@ fn spot() -> Command {
 /// The simulated cluster and a `spot.yaml` for it.
 struct Home {
     folder: TempDir,
-    cluster: Child,
+    _cluster: Simulator,
     config: String,
 }
 
@@ -73,20 +74,11 @@ impl Home {
         fs::write(folder.path().join("world.yaml"), world).expect("written");
         fs::create_dir(folder.path().join("policies")).expect("made");
         fs::write(folder.path().join("policies/home.yaml"), POLICY).expect("written");
-        let mut cluster = spot()
-            .current_dir(folder.path())
-            .args(["pretend", "--world", "world.yaml"])
-            .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"])
-            .stdout(Stdio::piped())
-            .spawn()
-            .expect("the program starts");
-        let said = BufReader::new(cluster.stdout.take().expect("piped")).lines();
-        let said = said.map_while(Result::ok).take_while(|line| !line.starts_with("serving until"));
-        let config: Vec<String> = said.skip_while(|line| line != "hosts:").collect();
+        let cluster = Simulator::start(spot().current_dir(folder.path()), &[]);
         // The printed configuration contains the first token; this home uses that of `spot`.
-        let config = config.join("\n").replace("ada@pve!spot", "spot@pve!spot")
+        let config = cluster.config().replace("ada@pve!spot", "spot@pve!spot")
             + "\nchecks:\n  users: { run: [/bin/sh, -c, exit 1] }\n  sessions: { run: [/bin/false-y] }\n";
-        let home = Home { folder, cluster, config };
+        let home = Home { folder, _cluster: cluster, config };
         home.configure(&home.config);
         home
     }
@@ -110,14 +102,6 @@ impl Home {
             .expect("it runs");
         let said = String::from_utf8_lossy(&output.stdout).into_owned();
         (output.status.code().unwrap_or(-1), said)
-    }
-}
-
-impl Drop for Home {
-    fn drop(&mut self) {
-        // The process may have ended already.
-        let _ = self.cluster.kill();
-        let _ = self.cluster.wait();
     }
 }
 

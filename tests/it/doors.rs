@@ -26,6 +26,7 @@ use spot_story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot_story::{Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 /// Longer than any step takes, even on a busy machine.
@@ -68,7 +69,7 @@ guests:
 /// A simulated cluster, and the service with a door.
 struct Home {
     folder: TempDir,
-    _cluster: Running,
+    _cluster: Simulator,
     service: Running,
     spot: SocketAddr,
 }
@@ -90,21 +91,13 @@ impl Home {
         write("world.yaml", WORLD);
         fs::create_dir(folder.path().join("policies")).expect("made");
         write("policies/home.yaml", POLICY);
-        let mut cluster = Running::start(
-            spot(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
-                .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
-        );
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let yaml: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        assert!(yaml.iter().any(|line| line.starts_with("wake_only")), "{yaml:?}");
+        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
+        let yaml = cluster.config();
         let spot_at = free_address();
         let more = format!(
             "page: {{ listen: '{spot_at}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}"
         );
-        let yaml = yaml.join("\n").replace("mode: act", &format!("mode: {mode}"));
+        let yaml = yaml.replace("mode: act", &format!("mode: {mode}"));
         write("spot.yaml", &format!("{yaml}\n{more}\n"));
         let mut service = Running::start(
             spot(folder.path())

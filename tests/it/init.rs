@@ -12,6 +12,7 @@ use std::process::{Child, Command, Output, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 const LIMIT: Duration = Duration::from_secs(120);
@@ -90,13 +91,6 @@ impl Talking {
         }
     }
 
-    /// A word of the first line of its output that begins with `line`.
-    pub fn word(&self, line: &str, nth: usize) -> String {
-        let found = self.heard.lines().find(|one| one.starts_with(line));
-        let word = found.and_then(|line| line.split_whitespace().nth(nth));
-        word.expect("it is printed").to_owned()
-    }
-
     pub fn answer(&mut self, text: &str) {
         self.question = self.heard[..self.past].lines().last().unwrap_or_default().to_owned();
         let mut stdin = self.child.stdin.as_ref().expect("piped");
@@ -123,7 +117,7 @@ impl Drop for Talking {
 /// A simulated cluster and an empty folder.
 struct Home {
     folder: TempDir,
-    _cluster: Talking,
+    _cluster: Simulator,
     urls: Vec<String>,
     pin: String,
     magic: String,
@@ -137,13 +131,7 @@ impl Home {
     fn of(world: &str) -> Home {
         let folder = tempfile::tempdir().expect("a folder");
         fs::write(folder.path().join("world.yaml"), world).expect("written");
-        let mut cluster = Talking::start(
-            spot()
-                .current_dir(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--speed", "20"])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
-        );
-        cluster.says("serving until");
+        let cluster = Simulator::start(spot().current_dir(folder.path()), &["--speed", "20"]);
         let word = |line: &str, nth: usize| cluster.word(line, nth);
         let hosts = ["host1", "host2", "host3"].into_iter();
         let hosts = hosts.filter(|host| world.contains(&format!("name: {host}")));

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -98,16 +99,10 @@ fn names_are_escaped_in_terminal_page_log_and_metrics() {
     write("world.yaml", &WORLD.replace("EVIL", EVIL).replace("WORDS", WORDS));
     fs::create_dir(folder.path().join("policies")).expect("made");
     write("policies/home.yaml", POLICY);
-    let mut cluster = Running::start(
-        spot(folder.path())
-            .args(["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
-            .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
-    );
-    cluster.says("serving until");
-    let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-    let yaml: Vec<&str> = yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+    let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
+    let yaml = cluster.config();
     let address = free_address().to_string();
-    write("spot.yaml", &format!("{}\npage: {{ listen: '{address}' }}\n", yaml.join("\n")));
+    write("spot.yaml", &format!("{}\npage: {{ listen: '{address}' }}\n", yaml));
     let clock = format!("{START}@{SPEED}");
     let mut service = Running::start(spot(folder.path()).args([
         "--config",

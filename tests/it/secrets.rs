@@ -19,6 +19,7 @@ use std::time::Duration;
 
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 /// Longer than any step takes, even on a busy machine.
@@ -111,7 +112,7 @@ fn spot() -> Command {
 /// A folder with a `spot.yaml` full of secrets, and a simulated cluster.
 struct Home {
     folder: TempDir,
-    cluster: Running,
+    cluster: Simulator,
     /// All output, with its names in a fault.
     written: Vec<(String, Vec<u8>)>,
 }
@@ -120,14 +121,10 @@ impl Home {
     fn new() -> Home {
         let folder = tempfile::tempdir().expect("a folder");
         fs::write(folder.path().join("world.yaml"), WORLD).expect("written");
-        let mut cluster = Running::start(
-            spot()
-                .current_dir(folder.path())
-                .args(["pretend", "--world", "world.yaml", "--requests", "requests.jsonl"])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"])
-                .args(["--speed", &SPEED.to_string()]),
+        let cluster = Simulator::start(
+            spot().current_dir(folder.path()),
+            &["--requests", "requests.jsonl", "--speed", &SPEED.to_string()],
         );
-        cluster.says("serving until");
         fs::remove_file(folder.path().join("world.yaml")).expect("it is read");
         let home = Home { folder, cluster, written: Vec::new() };
         home.write("token", TOKEN, 0o600);
@@ -165,15 +162,13 @@ impl Home {
 
     /// Writes a `spot.yaml` with every kind of secret, edited by `change`.
     fn configure(&self, change: impl Fn(String) -> String) {
-        let yaml = self.cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let lines: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
+        let lines = self.cluster.config();
         let unused = free_address();
         let git = format!(
             "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
             self.path("repository").display()
         );
-        let config = lines.join("\n").replace("env: SPOT_TOKEN", "file: token");
+        let config = lines.replace("env: SPOT_TOKEN", "file: token");
         let config = config.replace("policies: policies", &git)
             + &format!(
                 "\npage: {{ listen: \"127.0.0.1:0\", password: {{ env: PAGE_PASSWORD }} }}\n\
@@ -385,7 +380,7 @@ fn no_output_of_the_program_contains_a_secret() {
     // Without the service, and with mistakes in the configuration.
     home.spot(&["status"]);
     home.spot(&["history", "--json"]);
-    let pin = home.cluster.seen.iter().find(|line| line.starts_with("host1  https"));
+    let pin = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
     let pin = pin.and_then(|line| line.split_whitespace().nth(2)).expect("a pin").to_owned();
     let other_pin = "AB".to_owned() + &":AB".repeat(31);
     let mistakes: [(&str, &str); 7] = [
@@ -419,7 +414,7 @@ fn no_output_of_the_program_contains_a_secret() {
 
     // `init`, from the address to its written files.
     home.write("token", TOKEN, 0o600);
-    let url = home.cluster.seen.iter().find(|line| line.starts_with("host1  https"));
+    let url = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
     let url = url.and_then(|line| line.split_whitespace().nth(1)).expect("a URL").to_owned();
     let (url, pin) = (format!("--url={url}"), format!("--fingerprint={pin}"));
     let init = ["--config", "made/spot.yaml", "init", "--yes", &url, &pin];

@@ -9,6 +9,7 @@ use std::path::PathBuf;
 use std::process::{Command, Stdio};
 
 use base64::Engine as _;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 use super::init::{SECRET, Talking, exit_and_output, spot};
@@ -146,7 +147,7 @@ struct Host {
     options: Vec<String>,
     /// The option that confirms the certificate of host1.
     fingerprint: String,
-    _cluster: Talking,
+    _cluster: Simulator,
 }
 
 impl Host {
@@ -163,13 +164,7 @@ impl Host {
             fs::set_permissions(&path, fs::Permissions::from_mode(mode)).expect("set");
         };
         write("world.yaml", &format!("start: {:.0}{world}", now()), 0o644);
-        let mut cluster = Talking::start(
-            spot()
-                .current_dir(folder.path())
-                .args(["simulate", "--world", "world.yaml", "--speed", "20"])
-                .args(["--listen", "127.0.0.1:0", "--magic", "127.0.0.1:0"]),
-        );
-        cluster.says("serving until");
+        let cluster = Simulator::start(spot().current_dir(folder.path()), &["--speed", "20"]);
         let first = cluster.word("host1 ", 1);
         write("pve/local/pve-ssl.pem", &certificate_of(&first), 0o640);
         write("pve/.members", MEMBERS, 0o640);

@@ -6,6 +6,7 @@ pub mod log;
 pub mod ports;
 pub mod running;
 pub mod sample;
+pub mod simulator;
 pub mod storm;
 pub mod story;
 pub mod watch;

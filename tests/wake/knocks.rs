@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 
 use libtest_mimic::Failed;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 use super::wires::TestNetwork;
@@ -47,7 +48,7 @@ pub const OTHER: &str = "BC:24:11:00:00:A2";
 pub struct Home {
     pub network: TestNetwork,
     pub service: Running,
-    _cluster: Running,
+    _cluster: Simulator,
     folder: TempDir,
 }
 
@@ -69,13 +70,8 @@ impl Home {
         fs::write(folder.path().join("world.yaml"), WORLD)?;
         fs::create_dir(folder.path().join("policies"))?;
         fs::write(folder.path().join("policies/home.yaml"), POLICY)?;
-        let serve = ["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"];
-        let mut cluster = Running::start(spot(&serve).args(["--magic", "127.0.0.1:18009"]));
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let yaml: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        let yaml = yaml.join("\n");
+        let cluster = Simulator::start(&mut spot(&[]), &["--magic", "127.0.0.1:18009"]);
+        let yaml = cluster.config();
         let both = yaml.replace("127.0.0.1:18009\"", "127.0.0.1:18009\", \"127.0.0.1:9\"");
         if both == yaml {
             return Err(format!("packets would go elsewhere:\n{yaml}").into());

@@ -9,6 +9,7 @@ use std::process::Command;
 
 use libtest_mimic::Failed;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 use super::wires::TestNetwork;
@@ -111,17 +112,11 @@ impl Lan {
 
     /// Starts the cluster, and writes a `spot.yaml` with these further lines.
     pub fn configure(&mut self, mode: &str, lines: &str) -> Result<(), Failed> {
-        let serve = ["pretend", "--world", "world.yaml", "--listen", "127.0.0.1:0"];
-        let mut cluster =
-            Running::start(self.spot(&[]).args(serve).args(["--magic", "127.0.0.1:0"]));
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let yaml: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        let yaml = yaml.join("\n").replace("mode: act", &format!("mode: {mode}"));
-        assert!(yaml.contains("\nwake_only"), "packets would go elsewhere:\n{yaml}");
+        let cluster = Simulator::start(&mut self.spot(&[]), &[]);
+        let yaml = cluster.config();
+        let yaml = yaml.replace("mode: act", &format!("mode: {mode}"));
         fs::write(self.folder.path().join("spot.yaml"), format!("{yaml}\n{lines}\n"))?;
-        self.programs.push(cluster);
+        self.programs.push(cluster.process);
         Ok(())
     }
 

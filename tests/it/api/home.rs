@@ -10,6 +10,7 @@ use std::time::Duration;
 use serde_json::{Value, json};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
+use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
 pub const ANNA: &str = "5b0c1de7a4f2496e";
@@ -76,17 +77,8 @@ impl Home {
         write("world.yaml", WORLD);
         fs::create_dir(folder.path().join("policies")).expect("made");
         write("policies/home.yaml", POLICY);
-        let mut cluster = Running::start(
-            spot(folder.path())
-                .args(["simulate", "--world", "world.yaml", "--listen", "127.0.0.1:0"])
-                .args(["--magic", "127.0.0.1:0", "--speed", &SPEED.to_string()]),
-        );
-        cluster.says("serving until");
-        let yaml = cluster.seen.iter().skip_while(|line| *line != "hosts:");
-        let yaml: Vec<&str> =
-            yaml.take_while(|line| !line.is_empty()).map(String::as_str).collect();
-        let yaml = yaml.join("\n");
-        assert!(yaml.contains("wake_only"), "{yaml}");
+        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
+        let yaml = cluster.config();
         let address = free_address();
         let page = format!(
             "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  private: true\n  \
@@ -103,7 +95,7 @@ impl Home {
                 .arg(format!("2026-11-23T06:30:00Z@{SPEED}")),
         );
         service.says("the page is at");
-        let _programs = [service, cluster];
+        let _programs = [service, cluster.process];
         let mut home = Home { folder, _programs, address, description: Value::Null };
         home.description = home.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
         let mut watch = home.remote(READER);
