@@ -81,7 +81,7 @@ pub enum CliCommand {
     Agenda(AgendaArgs),
     /// Check policy files or spot.yaml for mistakes
     Check(CheckArgs),
-    /// Set everything up, from the API token to the first night
+    /// Set everything up, from the API token to a working policy
     Setup(Box<setup::SetupArgs>),
     /// Create spot.yaml and a first policy
     Init(Box<init::InitArgs>),
@@ -131,7 +131,7 @@ pub enum ClusterCommand {
     /// Switch hosts off until their next window
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
-    /// Take back `down`, and restore the leases that it ended
+    /// Undo `spot down`, and restore the leases that it ended
     Undo(HostArgs),
     /// End your lease, a pause or a drain of a host
     Release(HostArgs),
@@ -199,7 +199,7 @@ pub struct UpArgs {
     /// Leave the guests that prefer the host where they are
     #[arg(long)]
     pub alone: bool,
-    /// Return at once; the service carries on
+    /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
     /// Run this program here once the hosts are ready, keep them on until it ends, and exit with
@@ -210,14 +210,14 @@ pub struct UpArgs {
 
 #[derive(Debug, Args)]
 pub struct DrainArgs {
-    /// A host, as its policy names it; with a program, several in the order of their turns
+    /// A host, as its policy names it; with a program, several hosts, drained one after the other
     #[arg(value_name = "HOST", value_parser = parse::host, required_unless_present = "program")]
     pub hosts: Vec<HostName>,
-    /// Return at once; the service carries on
+    /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
-    /// Run this program here for each drained host, wait out its reboot, and undrain it. `{host}`
-    /// stands for the host's name
+    /// Run this program here for each drained host, wait until any reboot is over, and undrain it.
+    /// `{host}` stands for the host's name
     #[arg(last = true, value_name = "PROGRAM")]
     pub program: Vec<OsString>,
 }
@@ -229,7 +229,7 @@ pub struct DownArgs {
     pub hosts: Vec<HostName>,
     #[command(flatten)]
     pub lease: LeaseArgs,
-    /// Return at once; the service carries on
+    /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
 }
@@ -258,7 +258,7 @@ pub struct HostWaitArgs {
     /// A host, as its policy names it
     #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: HostName,
-    /// Return at once; the service carries on
+    /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
 }

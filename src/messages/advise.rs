@@ -11,15 +11,15 @@ pub const ROWS: &[Row] = &[
     // When each host is needed.
     ("title/needs", "When each host is needed", ""),
     ("legend", "# regular use   + use now and then   j backup or replication", ""),
-    ("history", "{host}, by {days} days of history", ""),
+    ("history", "{host}, based on {days} days of history", ""),
     (
         "history/short",
-        "PVE has {days} days of history for its guests, which is less than a week. No hours are proposed, and the windows that it has now stay. `--off 01:00-07:00` gives it hours.",
+        "PVE has {days} days of history for its guests, which is less than a week. No hours are proposed, and its schedule stays as it is. To choose when it is off, use for example `--off 01:00-07:00`.",
         "",
     ),
     (
         "history/replaced",
-        "PVE has less than a week of history for its guests, so its hours do not follow from that.",
+        "PVE has less than a week of history for its guests, so its hours are not based on it.",
         "",
     ),
     (
@@ -32,7 +32,7 @@ pub const ROWS: &[Row] = &[
         "This version of PVE keeps one week in steps of three hours, so the hours are rough. A guest that ran for less than 90 minutes does not show.",
         "",
     ),
-    ("use/always", "In use nearly all the time, and so left out of the picture: {guests}.", ""),
+    ("use/always", "In use nearly all the time, and so not shown in the chart: {guests}.", ""),
     (
         "use/irregular",
         "{guest} was used {times} times outside the regular hours. A door at its address starts it when somebody connects. With `knock: true` in its rule, a magic packet starts it.",
@@ -40,7 +40,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "replication/often",
-        "The replication job {job} (`{schedule}`) fails while {host} sleeps. It catches up afterwards. `pvesr update {job} --schedule TIMES` keeps it to the hours of {host}.",
+        "The replication job {job} (`{schedule}`) fails while {host} sleeps. It catches up afterwards. `pvesr update {job} --schedule TIMES` limits it to the hours in which {host} is on.",
         "",
     ),
     ("windows", "Windows that cover this with a margin ({hours} h a week): {windows}.", ""),
@@ -99,7 +99,7 @@ pub const ROWS: &[Row] = &[
     ("votes/risk", "Your votes are uneven, and that is a risk: {risk}.", ""),
     // What keeps each on.
     ("title/guests", "What keeps each host on", ""),
-    ("guests/none", "No guest does: each can move, or its rule lets it stop.", ""),
+    ("guests/none", "No guest keeps a host on: each can move, or its rule lets it stop.", ""),
     (
         "guests/calculated",
         "These figures are estimates. The simulated week follows further down.",
@@ -295,7 +295,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("policy/own_hours", "{host} is off from {from} to {until}, unless something keeps it on.", ""),
     ("changed/rule", "The rule of {guest} no longer has {values}.", ""),
-    ("changed/comment", "This comment of yours goes with what is replaced: {comment}", ""),
+    (
+        "changed/comment",
+        "Your comment is removed together with the lines that are replaced: {comment}",
+        "",
+    ),
     (
         "changed/windows",
         "This replaces the hours that your present policy `{policy}` gives {hosts}.",
@@ -321,7 +325,7 @@ pub const ROWS: &[Row] = &[
     ("written/kept", "The file that it replaces is kept as {file}.", ""),
     (
         "written/config",
-        "{file} has been changed as shown above. That counts once the service is reloaded.",
+        "{file} has been changed as shown above. The change takes effect once the service is reloaded.",
         "",
     ),
     (
@@ -377,7 +381,7 @@ pub const ROWS: &[Row] = &[
     ("line/always_busy", "It is always busy.", ""),
     ("line/quiet", "It shows no load, so its use is unknown.", ""),
     ("line/waits", "spot waits while it is in use.", ""),
-    ("line/ignored", "spot does not wait for its load.", ""),
+    ("line/ignored", "spot does not wait for it to become idle.", ""),
     ("line/door", "A door starts it when somebody connects to {address} at port {ports}.", ""),
     ("line/wakes", "It starts when somebody asks for it.", ""),
     (
@@ -387,7 +391,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("line/needed", "It is not stopped before {users}.", ""),
     ("line/served", "This storage is served by {guest}.", ""),
-    ("line/not_served", "This storage is served by {server}, which is no guest.", ""),
+    (
+        "line/not_served",
+        "This storage is served by {server}, which is not a guest of this cluster.",
+        "",
+    ),
     ("line/price/subject", "price", ""),
     ("line/upkeep/subject", "upkeep", ""),
     (
@@ -434,7 +442,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("saves/nothing", "No host can sleep, so this saves nothing.", ""),
-    ("saves/blocked", "{host} stayed on longest for this: {block}.", ""),
+    ("saves/blocked", "{host} stayed on longest for this reason: {block}.", ""),
     ("saves/guests", "Moves of guests a day: {moves}. Interruptions a day: {stops}.", ""),
     ("saves/backups", "{count} backups would have failed, because their storage was off.", ""),
     ("missed/none", "No guest would have been off while it was in use.", ""),
@@ -489,14 +497,18 @@ pub const ROWS: &[Row] = &[
          systemctl daemon-reload\n\
          systemctl restart spot",
     ),
-    ("next/move", "spot moves these guests as soon as it is armed. This has it move them now:", ""),
+    ("next/move", "spot moves these guests as soon as it is armed. To move them now, run:", ""),
     ("next/mac", "Add the `mac:` of {hosts} to the policy.", ""),
     (
         "next/qnetd",
         "Say in the policy where the QDevice's server runs: `quorum: { qnetd: outside }`, or the VMID of its guest.",
         "",
     ),
-    ("next/rights", "Let the token act. This prints the commands to run on any host:", ""),
+    (
+        "next/rights",
+        "Give the API token the rights to switch hosts and guests. This prints the commands to run on any host:",
+        "",
+    ),
     ("next/test_wake", "Test that each host wakes, unless it has passed that test before:", ""),
     (
         "next/act",

@@ -27,7 +27,7 @@ pub const ROWS: &[Row] = &[
     ("door_unusable/cannot_start", "door {door} wakes nothing: {why}", ""),
     (
         "always_sends",
-        "guest {guest} sends data all the time, so spot cannot tell whether a film is playing",
+        "guest {guest} sends data all the time, so spot cannot tell from that whether it is in use",
         "set `in_use.traffic` in its rule above its idle traffic, or name a signal in `in_use.when`",
     ),
     (
@@ -324,7 +324,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "sleep_undone",
-        "spot gave up emptying {host} for a day, because guest {guest} came back three times",
+        "spot stops moving guests off {host} for a day: guest {guest} came back three times",
         "find out what moves or starts guest {guest}, such as the HA manager or a script; [spot down {host}] tries again at once",
     ),
     (
@@ -345,7 +345,7 @@ pub const ROWS: &[Row] = &[
     (
         "door_unused",
         "door {door} woke guest {guest} six times within a day, and nobody used the guest",
-        "`spot history` shows who called; add monitors and scanners to `ignore` of door {door} in spot.yaml",
+        "`spot history` shows which clients connected; add monitors and scanners to `ignore` of door {door} in spot.yaml",
     ),
     (
         "needs_mismatch/startup",
@@ -364,12 +364,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "no_backup_job",
-        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
+        "no backup job of the cluster writes to `{storage}`, so policy {policy} wakes no host for one",
         "its jobs write to {storages}",
     ),
     (
         "no_backup_job/none",
-        "no backup job of the cluster writes to `{storage}`, so {policy} never opens for one",
+        "no backup job of the cluster writes to `{storage}`, so policy {policy} wakes no host for one",
         "no backup job is enabled: add one under Datacenter → Backup",
     ),
     ("votes_in_disorder", "no host can be powered off: {why}", ""),
@@ -400,7 +400,7 @@ pub const ROWS: &[Row] = &[
     (
         "config_rose",
         "corosync.conf changed while {host} was off ({then} → {now}); {host} needs a copy to rejoin",
-        "when {host} is on, at its console: `scp MEMBER:/etc/pve/corosync.conf /etc/corosync/corosync.conf && systemctl restart corosync`, with the name of a member",
+        "when {host} is on, at its console: `scp MEMBER:/etc/pve/corosync.conf /etc/corosync/corosync.conf && systemctl restart corosync`, where MEMBER is a host that stayed on",
     ),
     (
         "pool_exchange",
@@ -450,7 +450,7 @@ pub const ROWS: &[Row] = &[
     ("outage_held", "{host} stays on although {condition}: {why}", ""),
     (
         "no_prices",
-        "signal {signal} has no prices for policy {policy}, so its hours begin at {from}",
+        "signal {signal} has no prices for policy {policy}, so its hosts are on from {from}",
         "spot doctor reads the signal and shows its list",
     ),
     (
@@ -527,12 +527,12 @@ pub const ROWS: &[Row] = &[
     (
         "guest_in_use/stays",
         "guest {guest} keeps running on {host} while it is in use",
-        "it is stopped or moved when its use is over",
+        "spot stops or moves it once it is idle",
     ),
     (
         "guest_in_use",
         "guest {guest} is not restarted on {host} while it is or may be in use",
-        "it moves when its use is over; `in_use` in its rule says what counts as use",
+        "it moves once it is idle; `in_use` in its rule says what counts as use",
     ),
     (
         "guest_cannot_come/short",
@@ -682,7 +682,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "certificate_ends/in_vain",
-        "the certificate of {host} is valid until {date}, and three nights brought no renewal. spot no longer wakes {host} for it",
+        "the certificate of {host} is valid until {date}, and PVE did not renew it in three nights. spot no longer wakes {host} for it",
         "`journalctl -u pve-daily-update` on {host} shows why; {renewal}",
     ),
     (
@@ -768,7 +768,7 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/qnetd_maybe",
         "may run the QDevice's server, whose votes are needed now",
-        "name the place of corosync-qnetd in a policy: `quorum: { qnetd: outside }`, or the VMID of its guest",
+        "say in a policy where corosync-qnetd runs: `quorum: { qnetd: outside }`, or the VMID of its guest",
     ),
     (
         "obstacle/device",

@@ -30,7 +30,7 @@ pub const ROWS: &[Row] = &[
         "{host} is off or does not answer, and only it can be asked; spot up {host} --for 1h",
         "",
     ),
-    ("guest_late", "the configuration of guest {guest} was not seen in time", ""),
+    ("guest_late", "the configuration of guest {guest} could not be read in time", ""),
     (
         "host/unknown",
         "the cluster has no node named `{node}`",
@@ -89,15 +89,15 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "signal/unknown",
-        "spot.yaml names no signal `{signal}`, so `{condition}` never holds",
+        "spot.yaml names no signal `{signal}`, so `{condition}` is never true",
         "add `{signal}` under `signals:` in spot.yaml",
     ),
     (
         "signal/misspelt",
-        "spot.yaml names no signal `{signal}`, so `{condition}` never holds",
+        "spot.yaml names no signal `{signal}`, so `{condition}` is never true",
         "did you mean `{near}`?",
     ),
-    ("signal/never", "`{condition}` never holds", "{signal} is {values}"),
+    ("signal/never", "`{condition}` is never true", "{signal} is {values}"),
     (
         "signal/no_list",
         "spot.yaml has no signal {signal} with a `list`, so policy {policy} finds no prices",

@@ -76,7 +76,7 @@ pub const ROWS: &[Row] = &[
     ("service/off", "the service does not run", "start it: systemctl start spot"),
     ("service/unasked", "{why}", "journalctl -u spot"),
     ("service/trouble", "the service: {why}", "{remedy}"),
-    ("service/gap", "the service {why}", "it tries again every turn"),
+    ("service/gap", "the service {why}", "it tries again at every poll"),
     ("service/sight", "comparing what the service sees with what this command sees", ""),
     (
         "service/blind",
@@ -171,7 +171,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "endpoint/not_public",
-        "no CA of this system vouches for the certificate of {host} as {name}",
+        "the certificate of {host} is not signed for {name} by a CA that this system trusts",
         "if it is one that `pvenode cert info` shows there, add this line for {host} in spot.yaml:\n    pins: [\"{new}\"]",
     ),
     ("certificate", "the certificate shown at {url}", ""),
@@ -254,7 +254,7 @@ pub const ROWS: &[Row] = &[
     ("rights/all", "the API token has all rights that spot needs", ""),
     (
         "rights/kept_on",
-        "the API token may not power off {hosts}, which cannot sleep as things are",
+        "the API token may not power off {hosts}, which cannot sleep at present anyway",
         "`spot advise` says why; when that has changed, `spot setup` grants the right",
     ),
     (
@@ -282,7 +282,7 @@ pub const ROWS: &[Row] = &[
     (
         "rights_unused/power",
         "the API token may power off {hosts}, which spot never does",
-        "let it only read there:{lines}",
+        "make the token read-only on those hosts:{lines}",
     ),
     // The votes.
     ("standalone", "GET /cluster/config/join of {host}", ""),
@@ -322,7 +322,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wait_for_all/guest",
-        "spot runs in a guest; with wait_for_all it starts only after all hosts, so it wakes none",
+        "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So spot cannot wake them after a power cut",
         "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns it on)",
     ),
     (
@@ -447,7 +447,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_card/no_longer",
-        "{finding}. That was not so at its last wake, so {host} stays on",
+        "{finding}. This has changed since its last wake, so {host} stays on",
         "",
     ),
     (
@@ -482,7 +482,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_proven/untested",
-        "the wake of {host} is not proven, so spot does not power it off by itself",
+        "{host} has not passed a test wake, so spot does not power it off by itself",
         "spot test-wake {host}",
     ),
     ("wake_proven", "the journal's entries about {host}", ""),
@@ -500,7 +500,7 @@ pub const ROWS: &[Row] = &[
     ("wake_proven/lost", "{host} may no longer wake by packet: {why}", ENABLE_AND_TEST),
     (
         "wake_proven/never",
-        "the wake of {host} is not proven, so spot does not power it off by itself",
+        "{host} has not passed a test wake, so spot does not power it off by itself",
         ENABLE_AND_TEST,
     ),
     // What else needs a host.
@@ -559,7 +559,7 @@ pub const ROWS: &[Row] = &[
     ("door_capability/granted", "the service may listen at the addresses of guests", ""),
     (
         "door_capability/unknown",
-        "doors with `ports` need the capability CAP_NET_RAW, and no service runs to be asked",
+        "doors with `ports` need the capability CAP_NET_RAW, which only a running service can show",
         "",
     ),
     (
@@ -575,7 +575,7 @@ pub const ROWS: &[Row] = &[
     ("door_address/unseen", "the network cards behind door {door} could not be read", ""),
     (
         "door_address/unasked",
-        "only root can ask whether another device has {address}",
+        "only root can check whether another device has {address}",
         "run spot doctor as root",
     ),
     (
@@ -675,12 +675,12 @@ pub const ROWS: &[Row] = &[
     ),
     ("ha/policy_unknown", "the shutdown policy of the HA manager is not known: {why}", "try again"),
     ("moves", "the configuration of each guest that may be moved, against its rule and hosts", ""),
-    ("moves/none", "nothing is known that a guest would miss on another host", ""),
+    ("moves/none", "spot found nothing that a guest needs and its other hosts lack", ""),
     ("moves/unread", "{count} guests could not be checked: {why}", "try again"),
     ("moves/target", "guest {guest} prefers a host that it cannot move to: {why}", "{remedy}"),
     (
         "moves/optional",
-        "container {guest} mounts {mounts} if its host has that, and moves even to a host without",
+        "container {guest} mounts {mounts} as optional, so it may move to a host that lacks it",
         "if it needs that, remove `optional` from its `lxc.mount.entry` in /etc/pve/lxc/{guest}.conf, and it stays on its host; if not, delete the line",
     ),
     (

@@ -65,6 +65,6 @@ pub const ROWS: &[Row] = &[
     ("still_open/accept", "to accept it as it is, add this to the policy: `accept: [{item}]`", ""),
     ("hour/keep", "Keep {host} on for another hour", ""),
     ("hour/wake", "Wake {host} for an hour", ""),
-    ("hour/log", "a notification about {host} goes without its link: {why}", ""),
+    ("hour/log", "a notification about {host} is sent without its link: {why}", ""),
     ("taken", "the commit \"{subject}\" by {author} is in force: {changes}", ""),
 ];

@@ -90,7 +90,7 @@ pub const ROWS: &[Row] = &[
     ("stopping", "spot is stopping", "Try again when it runs."),
     ("too_many", "spot has too many requests to answer", "Wait a few seconds and try again."),
     ("busy", "spot is busy and may still do this", "The history shows whether it did."),
-    ("unforeseen", "spot did not say what would happen.", ""),
+    ("unforeseen", "No preview is available for this action.", ""),
     ("dry/ask", "This action is really carried out, although spot is in dry-run mode.", ""),
     // Monitors.
     ("ok/guest", "guest {guest} runs on {host}", ""),
@@ -101,7 +101,7 @@ pub const ROWS: &[Row] = &[
     ("stale", "spot has not looked at the cluster for {age}", ""),
     // Doors.
     ("door/waiting", "waiting for {door}", ""),
-    ("door/dry_run", "{what} is off, and in a dry run a door starts nothing", ""),
+    ("door/dry_run", "{what} is off, and spot does not start it in a dry run", ""),
     ("door/ignored", "{door} is off, and its door ignores this request", ""),
     ("door/silent", "{what} runs, and its service does not answer yet: {why}", ""),
     ("door/stands_in", "door {door} now answers at the address of its guest or machine", ""),
@@ -195,5 +195,5 @@ pub const ROWS: &[Row] = &[
         "would wake at {wakes} to be ready by {ready}, but has quiet hours until {until} ({takes})",
         "",
     ),
-    ("ahead/late", "{takes}, {late} s because it was late before", ""),
+    ("ahead/late", "{takes}, {late} s because an earlier wake finished late", ""),
 ];

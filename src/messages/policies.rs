@@ -29,9 +29,9 @@ pub const ROWS: &[Row] = &[
     ("policy", "policy {of}: {key} {from} → {to}", ""),
     ("policy/hosts", "policy {of} is for {to}, not {from}", ""),
     ("policy/for_backups", "policy {of} opens {to}", ""),
-    ("policy/for_backups/none", "policy {of} no longer opens for backups", ""),
+    ("policy/for_backups/none", "policy {of} no longer keeps hosts on for backups", ""),
     ("policy/when_full", "policy {of} opens when {to}", ""),
-    ("policy/when_full/none", "policy {of} no longer opens for full hosts", ""),
+    ("policy/when_full/none", "policy {of} no longer wakes hosts when others are full", ""),
     ("policy/later", "policy {policy}: its windows change, but not in the next 7 days", ""),
     ("policy/once", "policy {policy} opens once, at {opens}, for {length}", ""),
     ("policy/once/gone", "policy {policy} no longer has its window of {opens}", ""),
@@ -78,7 +78,7 @@ pub const ROWS: &[Row] = &[
     // The cluster.
     ("quorum", "quorum: {key} {from} → {to}", ""),
     ("quorum/spare", "spare votes {from} → {to}", ""),
-    ("quorum/evidence/runtime", "quorum is judged by runtime evidence", ""),
+    ("quorum/evidence/runtime", "quorum is judged by the votes that corosync reports", ""),
     ("quorum/evidence/configured", "quorum is judged by configured votes only", ""),
     ("quorum/rescue/wake", "hosts are woken when the quorum is in danger", ""),
     ("quorum/rescue/tell", "hosts are no longer woken when the quorum is in danger", ""),
@@ -99,11 +99,11 @@ pub const ROWS: &[Row] = &[
     (
         "ahead/overlaps",
         "clocks change on {day}: this window opens at {opens}, before it has closed at {closes}",
-        "`for` is elapsed time; write `to` with the time that the clock shows, or leave it: the two are then one opening",
+        "`for` is elapsed time; write `to` with the time that the clock shows, or leave it: the two windows then merge",
     ),
     (
         "ahead/skipped",
-        "clocks change on {day} and never show {time}, so this window does not open then",
+        "clocks change on {day} and skip {time}, so this window does not open then",
         "move it out of the skipped hour, or write `for`, which is elapsed time",
     ),
     (
@@ -145,7 +145,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "ahead/short",
-        "this window lasts at most half an hour, so it brings no guests to {host}",
+        "this window lasts at most half an hour, so spot moves no guests to {host} for it",
         "make it longer, unless only the host itself is needed",
     ),
     (

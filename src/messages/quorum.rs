@@ -97,7 +97,7 @@ pub const ROWS: &[Row] = &[
     (
         "flag_not_in_force",
         "{flag} in corosync.conf is not active on {hosts}: only a restart of corosync applies it",
-        "only with every host on and the HA manager idle: `systemctl restart corosync` on {hosts}, one after the other; with hosts off that would cost the quorum",
+        "only with every host on and the HA manager idle: `systemctl restart corosync` on {hosts}, one after the other; if hosts are off, the restart makes the cluster lose quorum",
     ),
     (
         "not_taken_over",
@@ -117,7 +117,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "fault/lms",
-        "its QDevice section lacks `votes`, and with uneven votes corosync does not start without",
+        "its QDevice section lacks `votes`, which corosync needs to start when votes are uneven",
         "",
     ),
     (
@@ -149,7 +149,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "advice/impossible",
-        "no votes or QDevice leave {votes} to spare in each set; keep more hosts on, or lower `quorum.spare`",
+        "no choice of votes or QDevice always leaves {votes} to spare. Keep more hosts on, or lower `quorum.spare`",
         "",
     ),
     (
@@ -226,7 +226,7 @@ pub const ROWS: &[Row] = &[
     (
         "wait-for-all",
         "with wait_for_all a lost quorum returns only when every host has been on",
-        "wake all hosts then",
+        "after a loss of quorum, wake all hosts",
     ),
     (
         "allow-downscale",
@@ -243,7 +243,7 @@ pub const ROWS: &[Row] = &[
     ("standalone", "spot.yaml says `standalone: true`, and a host in no cluster has no votes", ""),
     ("late", "{host} has not sent its report in time", ""),
     ("absent_unknown", "it is not known whether an absent host is off: {why}", ""),
-    ("no_votes", "neither runtime nor configured votes are known: {why}", ""),
+    ("no_votes", "spot can read the votes neither from corosync nor from corosync.conf: {why}", ""),
     ("device", "a QDevice at {server}, which casts {votes} now", ""),
     ("device/silent", "a QDevice at {server}, which casts no vote now", ""),
     ("off/uncounted", "the votes without {hosts} cannot be counted: {why}", ""),
@@ -292,8 +292,12 @@ pub const ROWS: &[Row] = &[
     ("awake", "Hosts that the policies leave on: {sets}.", ""),
     ("awake/good", "With the current votes, each of these sets has quorum.", ""),
     ("awake/failing", "The cluster would have no quorum with only these hosts on: {sets}.", ""),
-    ("awake/spare", "Each keeps the quorum.spare ({spare}) as well.", ""),
-    ("awake/no_spare", "These sets do not keep the quorum.spare ({spare}): {sets}.", ""),
+    ("awake/spare", "Each set also has the spare votes that quorum.spare ({spare}) asks for.", ""),
+    (
+        "awake/no_spare",
+        "With only these hosts on, there are fewer spare votes than quorum.spare ({spare}): {sets}.",
+        "",
+    ),
     ("step/edit", "Edit corosync.conf", ""),
     (
         "step/algorithm",

@@ -64,7 +64,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "door/reconnecting",
-        "{clients} kept calling after the shutdown, and must first be silent for {idle}",
+        "spot ignores {clients}, which kept calling after the shutdown, until silent for {idle}",
         "",
     ),
     ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),
@@ -89,7 +89,7 @@ pub const ROWS: &[Row] = &[
     ("at_work", "it or one of its guests is in use", "[spot down {host}]"),
     ("at_work/guest", "guest {guest} is in use", ""),
     ("at_work/was", "guest {guest} was in use a moment ago", ""),
-    ("at_work/may", "guest {guest} has had load lately, and may be in use", ""),
+    ("at_work/may", "guest {guest} was busy recently, and may be in use", ""),
     ("at_work/unwatched", "spot has just started, and checks whether guest {guest} is in use", ""),
     (
         "at_work/backed_up",
@@ -97,7 +97,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("pressure", "there is not enough free memory or CPU on {hosts}", "[spot down {host}]"),
-    ("pressure/lost", "it failed while it ran guests to relieve {hosts}", ""),
+    ("pressure/lost", "it failed while it ran guests for which there was no room on {hosts}", ""),
     ("pressure/room", "there is enough free memory and CPU on {hosts} again", ""),
     (
         "pool",

@@ -39,7 +39,11 @@ pub const ROWS: &[Row] = &[
         "the clock is not synchronised, has jumped, or is behind the journal's last entry",
         "start time synchronisation (chrony) where spot runs, then `timedatectl` shows it",
     ),
-    ("member", "{host} is still a member of the cluster", "spot sends packets when it has left"),
+    (
+        "member",
+        "{host} is still a member of the cluster",
+        "spot sends wake-up packets once it has left the cluster",
+    ),
     ("tier_low", "{host} is of tier low, which is always on", "nothing to do"),
     ("not_here", "spot itself runs on {host}", "run spot on the always-on host"),
     (
@@ -59,7 +63,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "may_rest",
-        "{host} may not be powered off now: it is needed, not managed, or was never seen to wake",
+        "{host} may not be powered off now: it is needed, not managed, or has passed no test wake",
         "spot why {host}",
     ),
     (
@@ -97,7 +101,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "config_settles",
-        "{host} can go off from {at}, when spot has known this corosync.conf for 10 minutes",
+        "{host} can go off from {at}, after spot has watched corosync.conf for 10 minutes",
         "wait: spot makes sure that corosync.conf does not change while a host is off",
     ),
     (
@@ -156,7 +160,7 @@ pub const ROWS: &[Row] = &[
     (
         "qnetd/unsaid",
         "a host is shutting down, and the QDevice's votes may be needed when it has left",
-        "spot continues then; to continue now, name its place in a policy: `quorum: { qnetd: outside }`, or its guest's VMID",
+        "wait until that host is off; or say in a policy where corosync-qnetd runs: `quorum: { qnetd: outside }`, or its guest's VMID",
     ),
     (
         "qnetd/guest",
@@ -166,7 +170,7 @@ pub const ROWS: &[Row] = &[
     (
         "qnetd/any",
         "the QDevice's votes are needed now, and its server may run in guest {guest}",
-        "name the place of corosync-qnetd in a policy: `quorum: { qnetd: outside }`, or its guest's VMID",
+        "say in a policy where corosync-qnetd runs: `quorum: { qnetd: outside }`, or its guest's VMID",
     ),
     ("own_guest", "spot itself runs in that guest", "run spot on the always-on host"),
     (
@@ -204,7 +208,7 @@ pub const ROWS: &[Row] = &[
     (
         "qnetd/interrupted",
         "without {host} the QDevice is needed; its server may run in guest {guest}, now interrupted",
-        "spot continues when that is over; or name the place of corosync-qnetd in a policy: `quorum: { qnetd: outside }`",
+        "spot continues when that is over; or say in a policy where corosync-qnetd runs: `quorum: { qnetd: outside }`",
     ),
     (
         "qnetd/outside",

@@ -24,12 +24,16 @@ pub const ROWS: &[Row] = &[
     ("down", "{host} is set to stay off until {until}", ""),
     ("down/window", "{host} is set to stay off until policy {policy} opens at {until}", ""),
     ("down/booked", "the lease of {by} from {from} still applies, and wakes {host} then", ""),
-    ("down/voter", "{voter} stays on until another host can take its vote: [spot up {host}]", ""),
+    (
+        "down/voter",
+        "{voter} stays on until another host replaces it for the quorum: [spot up {host}]",
+        "",
+    ),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} is set to stay off until you wake it: [spot up {host}]", ""),
     (
         "down/unproven",
-        "the wake of {host} is not proven; you may have to switch it on manually",
+        "{host} has not passed a test wake; you may have to switch it on manually",
         "",
     ),
     ("others/end", "this ends {leases}", ""),
@@ -168,7 +172,7 @@ pub const ROWS: &[Row] = &[
         "[spot drain {host}] moves its guests away; to let it sleep, move spot to a host that is always on",
     ),
     ("outage", "{condition} (policy {policy}), and {host} will use the battery", ""),
-    ("outage/later", "{host} is woken for a later lease only when the mains are back", ""),
+    ("outage/later", "{host} is woken for a later lease only when the power is back", ""),
     (
         "outage/refused",
         "nothing is started on {host} while {condition} (policy {policy})",
@@ -278,7 +282,11 @@ pub const ROWS: &[Row] = &[
         "this link has been used, or is older than two hours",
         "use the web UI, or the link in a newer notification",
     ),
-    ("hour/dry", "in a dry run spot keeps no host on for this", "write `mode: act` in spot.yaml"),
+    (
+        "hour/dry",
+        "this link has no effect while spot is in a dry run",
+        "write `mode: act` in spot.yaml",
+    ),
     ("hour/battery", "the UPS of {host} is on battery", "try again when the power is back"),
     ("hour/test_wake", "the wake of {host} is being tested", "try again when that is over"),
     (
@@ -289,15 +297,19 @@ pub const ROWS: &[Row] = &[
     // Why a door stays closed.
     (
         "door/ended",
-        "it was ended manually while in use; it opens again after {idle} without a request",
+        "it was ended manually while in use; the door works again after {idle} without a request",
         "[spot up {host}] starts it at once",
     ),
     (
         "door/ended/guest",
-        "it was ended manually while in use; it opens again after {idle} without a request",
+        "it was ended manually while in use; the door works again after {idle} without a request",
         "spot up --guest {guest} starts it at once",
     ),
-    ("door/battery", "the UPS of {host} is on battery", "it opens again when the power is back"),
+    (
+        "door/battery",
+        "the UPS of {host} is on battery",
+        "the door works again when the power is back",
+    ),
     (
         "door/by_hand",
         "{host} was shut down manually and stays off until {until}",

@@ -6,7 +6,7 @@ pub const ROWS: &[Row] = &[
     (
         "journal/held",
         "another spot{what} uses the journal {place}",
-        "stop the other one first: systemctl stop spot (or use the commands, which ask it)",
+        "stop the other one first: systemctl stop spot (other commands work while it runs)",
     ),
     (
         "journal/absent",
@@ -99,7 +99,7 @@ pub const ROWS: &[Row] = &[
         "secrets whose files were deleted or changed no longer work, although spot.yaml is refused",
         "",
     ),
-    ("config/reloaded", "The service has taken spot.yaml, and reads the policies again.", ""),
+    ("config/reloaded", "The service has reloaded spot.yaml, and reads the policies again.", ""),
     (
         "config/not_running",
         "no service runs, so there is nothing to reload",

@@ -15,7 +15,7 @@ pub const ROWS: &[Row] = &[
     ("kind/switching", "switching", ""),
     // Causes whose reasons have a sentence that changes from minute to minute, or none.
     ("signal", "a signal in its policy keeps it on", ""),
-    ("door", "a door is used", ""),
+    ("door", "one of its doors gets requests", ""),
     ("in_use", "it or one of its guests is in use", ""),
     ("vote", "the cluster needs its vote", ""),
     ("switching", "it is about to be powered off", ""),

@@ -13,7 +13,7 @@ use super::keys::{Notation, Section, nested, section};
 const CODE_HELP: &str = "write the code of the problem, such as `stays_on`";
 
 section! {
-    /// A problem that stays on the list, and is not sent.
+    /// A problem that you accept: spot still lists it, but sends no notification.
     pub struct AcceptedProblem {
         /// The code of the problem, as the weekly notification names it.
         "problem" code: String = CODE, String::new(), needs CODE_HELP;

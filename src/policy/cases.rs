@@ -362,7 +362,7 @@ pub(crate) const DOUBTFUL: &[(&str, &str, &str)] = &[
     (
         "\"0 8 * * Mon-Fri\", for: 10h",
         "\"15 2 * * *\", to: \"55 2 * * *\"",
-        "clocks change on 2027-03-28 and never show 02:15, so this window does not open then",
+        "clocks change on 2027-03-28 and skip 02:15, so this window does not open then",
     ),
     (
         "policies:",
@@ -398,14 +398,14 @@ pub(crate) const DOUBTFUL: &[(&str, &str, &str)] = &[
     (
         "\"0 8 * * Mon-Fri\", for: 10h",
         "\"2027-03-28 02:15\", to: \"2027-03-28 02:55\"",
-        "never show 02:15",
+        "and skip 02:15",
     ),
     (
         "\"0 8 * * Mon-Fri\", for: 10h",
         "\"0 9 * Aug Sat#1\", to: \"0 23 * * Sun#1\"",
         "leave out the `#` in `to`",
     ),
-    ("for: 10h", "for: 20m", "brings no guests to host3"),
+    ("for: 10h", "for: 20m", "moves no guests to host3"),
     (
         "policies:\n",
         "policies:\n  - { name: dear, hosts: [host3], rest_when: price < 0.3 }\n  \

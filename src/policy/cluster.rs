@@ -11,13 +11,15 @@ use super::{EvidencePolicy, Qnetd, Rescue, scalars};
 use crate::describe::{Describe, Keyword};
 
 section! {
-    /// How carefully votes are kept.
+    /// How spot protects the quorum when it powers hosts off.
     pub struct QuorumPolicy {
-        /// Votes kept above the majority after every power-off.
+        /// How many more votes than the quorum needs must remain after a power-off.
         "spare" spare: u32 = SPARE, 0;
-        /// Hosts that are always on for their votes. Without it, hosts take turns.
+        /// Hosts that always stay on for the quorum. Without this key, spot chooses which hosts
+        /// stay on, and changes them as needed (voter rotation).
         "voters" voters: Vec<HostName> = HOSTS, Vec::new();
-        /// What to do when votes are short: `wake` hosts that can help, or only `tell` you.
+        /// What to do when the cluster has too few votes: `wake` hosts that can help, or only
+        /// `tell` you.
         "rescue" rescue: Rescue = word::<Rescue>(), Rescue::Wake;
         /// Where the QDevice's server runs: `outside` the cluster, or the VMID of its guest, which
         /// is then never interrupted.
@@ -33,7 +35,7 @@ section! {
     pub struct Migrations {
         /// Migrations at once from or to one host.
         "per_host" per_host: u32 = PER_HOST, 1;
-        /// The limit for each of them, such as `110 MiB/s` or `1 Gbit/s`.
+        /// The bandwidth limit for each migration, such as `110 MiB/s` or `1 Gbit/s`.
         "bandwidth" bandwidth: Option<u64> = RATE, None;
     }
 }

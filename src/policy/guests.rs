@@ -26,22 +26,23 @@ section! {
     pub struct GuestRule {
         /// Which guests; all given properties must match.
         "match" matches: Match = MATCH, Match::default(), needs MATCH_HELP;
-        /// It runs on the first of these hosts that is on, ready and has a reason that brings
-        /// guests.
+        /// The guest runs on the first of these hosts that is ready and is on to run guests, for
+        /// example by its schedule or by `spot up`.
         "prefer" prefer: Vec<HostName> = HOSTS, Vec::new();
-        /// What happens when its host sleeps and none of these is on: `migrate` (any other host),
-        /// `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what happens if
-        /// PVE refuses that.
+        /// What happens when its host sleeps and no host of `prefer` is on: `migrate` (any other
+        /// host), `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what
+        /// happens if PVE refuses that.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
         /// `wait`, or the keys below: it is not shut down, hibernated or moved by a restart while
-        /// it is in use. `ignore`: its load is no sign of use.
+        /// it is in use. `ignore`: the guest does not count as in use, however busy it is.
         "in_use" in_use: Option<InUse> = IN_USE, None;
         /// It is never moved, and its host stays on while it runs, unless `otherwise` stops it.
         "pinned" pinned: bool = FLAG, false;
-        /// A container may be moved by a restart. After one that failed, it stays for a day.
+        /// A container may be moved by a restart. If such a move fails, spot waits a day before it
+        /// tries again.
         "restart" restart: bool = FLAG, false;
-        /// Disks on its own host: `replicated` (it moves only to hosts with a replica), `move`,
-        /// `stay`.
+        /// Whether a guest with local disks may migrate: `replicated` (it moves only to hosts with
+        /// a replica), `move`, `stay`.
         "local_disks" local_disks: LocalDisks = word::<LocalDisks>(), LocalDisks::Replicated;
         /// Guests with the same value run on different hosts.
         "apart" apart: Option<String> = GROUP, None;
@@ -62,7 +63,7 @@ section! {
         /// `smb = open`.
         "ready_when" ready_when: Option<Condition> = CONDITION, None;
         /// Its own windows: it is started when one opens and shut down when it closes, on whatever
-        /// host is on. It wakes none.
+        /// host is on. No host is woken for these windows.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
         + edges: crate::window_cache::WindowCache;
     }

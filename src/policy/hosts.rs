@@ -29,7 +29,8 @@ section! {
     /// The settings of one host.
     pub struct Host {
         /// `low` is always on: never powered off, and woken again after a power cut if it has a
-        /// `mac`. `medium` and `high` sleep unless there is a reason.
+        /// `mac`. `medium` and `high` are powered off unless they have a reason to be on, such as a
+        /// schedule.
         "tier" tier: Tier = word::<Tier>(), Tier::High,
             needs "write `tier: low`, `medium` or `high`: what it costs to run; `low` is always on";
         /// The MAC address of the network card that receives magic packets, or a list of them.
@@ -44,17 +45,18 @@ section! {
         /// It stays on at least this long, because shorter runs are not worth a boot.
         "min_on" min_on: Duration = LENGTH, Duration::from_mins(15);
         /// It is powered off only if it can stay off this long, and never in the last half hour
-        /// before a window. Commands and rescues do not wait.
+        /// before a window. This delays neither your commands nor a wake that the quorum needs.
         "min_off" min_off: Duration = LENGTH, Duration::from_mins(10);
         /// How early it is woken before a window: `auto` (by the boot times seen) or a duration.
         "ahead" ahead: WakeAhead = AHEAD, WakeAhead::Auto;
-        /// The time after which a wake has failed. Servers take 2 to 5 minutes.
+        /// A wake counts as failed if the host is not up after this time. Servers take 2 to 5
+        /// minutes.
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
         /// Windows in which its schedule does not wake it. `spot up` still does.
         "quiet" quiet: Vec<Window> = WINDOWS, Vec::new();
         /// Switching it on or off manually is ignored: only the policies decide.
         "enforce" enforce: bool = FLAG, false;
-        /// A magic packet for it, from any sender, starts a lease.
+        /// A magic packet for it, from any sender, keeps it on as `spot up` does.
         "knock" knock: bool = FLAG, false;
         /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
         "upkeep" upkeep: bool = FLAG, false;
@@ -137,8 +139,8 @@ section! {
 section! {
     /// When a host counts as unused.
     pub struct Idle: Copy {
-        /// It and each of its guests use less than this share of their processors, and no guest
-        /// carries 1 MB/s over its network cards and disks.
+        /// The host is idle while its CPU usage and that of each guest is below this value, and
+        /// each guest has less than 1 MB/s of network and disk traffic.
         "below" below_percent: u32 = IDLE_SHARE, 0, needs IDLE_HELP;
         /// How long it must be idle.
         "for" lasts: Duration = SOME_LENGTH, Duration::ZERO, needs IDLE_HELP;

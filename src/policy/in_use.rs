@@ -28,20 +28,23 @@ pub enum InUse {
 }
 
 section! {
-    /// What counts as use of a guest, and how long `spot` waits for its end.
+    /// When a guest counts as in use, and how long `spot` waits for it to become idle.
     pub struct UseSettings {
-        /// It is in use from this share of its processors, such as `5%`. If `cpu`, `traffic` or
-        /// `when` is given, one of them is enough, and the others do not count.
+        /// The guest is in use when its CPU usage reaches this value, such as `5%`. If you set any
+        /// of `cpu`, `traffic` and `when`, spot checks only those, and one match is enough.
         "cpu" cpu_percent: Option<u32> = CPU, None;
-        /// It is in use from this much traffic over its network cards and disks, such as `20 kB/s`.
+        /// The guest is in use when its network and disk traffic reaches this rate, such as `20
+        /// kB/s`.
         "traffic" traffic: Option<BytesPerSecond> = TRAFFIC, None;
-        /// It is in use while a signal says so, or cannot be read: `streams > 0`.
+        /// The guest is in use while this condition is true, or its signal cannot be read: `streams
+        /// > 0`.
         "when" when: Option<Condition> = CONDITION, None;
-        /// The use is over when there has been none for this long: by default 20 minutes, or
+        /// The guest counts as idle after this long without activity: by default 20 minutes, or
         /// `idle.for` of its host.
         "quiet_for" quiet_for: Option<Duration> = SOME_LENGTH, None;
-        /// How long an interruption is put off after it was due: by default 6 hours. A guest that
-        /// you brought up then also keeps its 24 hours.
+        /// The longest time that spot postpones stopping a guest that is in use: by default 6
+        /// hours. With the default, a guest that you started yourself may also stay in use for 24
+        /// hours.
         "at_most" at_most: Option<Duration> = SOME_LENGTH, None;
     }
 }

@@ -19,7 +19,7 @@ section! {
     struct Written {
         /// The condition.
         "is" is: Option<Condition> = CONDITION, None, needs "write `is: \"mains = battery\"`";
-        /// It must have held for this long; a shorter outage changes nothing.
+        /// The condition must have been true for this long; a shorter outage changes nothing.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;
         /// Leases are suspended, too, and `spot up` is refused.
         "over_leases" over_leases: bool = FLAG, false;

@@ -27,20 +27,21 @@ section! {
             needs "write `name: …`: it is shown wherever this policy acts";
         /// The hosts it keeps on. Required, unless `rest_when` names guests.
         "hosts" hosts: Vec<HostName> = HOSTS, Vec::new();
-        /// Its windows.
+        /// The time windows in which its hosts are on.
         "run" run: Vec<Window> = RUN, Vec::new();
-        /// A signal that is a list of prices. Of each window with `from`, `to` and `for`, it takes
-        /// the cheapest hours in one piece.
+        /// A signal that is a list of prices. Between `from` and `to` of each window, spot picks
+        /// the cheapest continuous period of the length `for`.
         "cheapest" cheapest: Option<String> = SIGNAL, None;
-        /// PVE's own backup jobs open a window, and it closes when they have ended.
+        /// Wakes its hosts for PVE's backup jobs, and keeps them on until the jobs have ended.
         "for_backups" for_backups: Option<ForBackups> = mapping::<ForBackups>(), None;
-        /// It keeps its hosts on while a signal says so, and only inside its windows if it has any:
-        /// `builds > 0`.
+        /// It keeps its hosts on while this condition on a signal is true, and only inside its
+        /// windows if it has any: `builds > 0`.
         "when" when: Option<Condition> = CONDITION, None;
-        /// The schedule of its hosts is paused while this holds: `mains = battery`, or the keys
-        /// below.
+        /// The schedule of its hosts is paused while this condition is true: `mains = battery`, or
+        /// the keys below.
         "rest_when" rest_when: Option<RestWhen> = REST_WHEN, None;
-        /// On while other hosts are full, and until its guests fit there again.
+        /// Wakes its hosts when other hosts run short of memory or CPU, and keeps them on until the
+        /// guests fit on the others again.
         "when_full" when_full: Option<WhenFull> = WHEN_FULL, None;
         + edges: crate::window_cache::WindowCache;
         + hours: Vec<Hours>;
@@ -64,7 +65,7 @@ section! {
         /// The storage that the jobs write to.
         "storage" storage: String = STORAGE, String::new(),
             needs "write `{ storage: pbs, before: 10m }`";
-        /// How long before the jobs it opens.
+        /// How long before a backup job the hosts must be on.
         "before" before: Duration = LENGTH, Duration::ZERO;
     }
 }

@@ -38,7 +38,7 @@ pub fn schema() -> Value {
             "policies": said(rules::schema(), "When hosts are on."),
             "quorum": said(
                 QuorumPolicy::schema(),
-                "How carefully votes are kept. Only one file may have this section.",
+                "How spot protects the quorum when it powers hosts off. Only one file may have this section.",
             ),
             "accept": said(accept::schema(), "Problems that stay listed, and are not sent."),
             "migrations":

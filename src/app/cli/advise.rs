@@ -45,7 +45,7 @@ use crate::connect;
 
 #[derive(Debug, Default, Args)]
 pub struct AdviseArgs {
-    /// Judge this policy file or folder instead of proposing one
+    /// Evaluate this policy file or folder instead of proposing one
     #[arg(long, value_name = "PATH")]
     #[arg(conflicts_with_all = ["choose", "off", "move_by", "serves", "needed_by", "door", "write"])]
     #[arg(conflicts_with = "spare")]

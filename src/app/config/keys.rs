@@ -142,7 +142,7 @@ pub const FILE: Section = Section {
     about: "How spot reaches the cluster and acts on it. When hosts are on is defined in the policies.",
     keys: &[
         key("hosts", Named(&Keys(&HOST)), REQUIRED, "The hosts of the cluster, by the names that the policies use. A host that is missing here is never powered off."),
-        key("standalone", Flag, "`false`", "The one host is in no cluster, so it has no votes to keep and may be powered off.").restart(),
+        key("standalone", Flag, "`false`", "Set this if spot manages a single host that is not in a cluster. spot then powers it off without a check of the quorum.").restart(),
         key("ca", PATH, "", "The cluster's certificate authority, a copy of `/etc/pve/pve-root-ca.pem`. Hosts then need no `pins`."),
         key("token", Keys(&TOKEN), REQUIRED, "The API token of PVE. `spot rights` prints the commands that create it."),
         key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. `rehearse` is its former name."),
@@ -154,9 +154,9 @@ pub const FILE: Section = Section {
         key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. For tests."),
         key("machines", Named(&Keys(&MACHINE)), "", "Machines outside the cluster that spot switches too, such as a NAS or a backup server."),
         key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs and URLs that switch a host on or measure it. A policy names them in `wake.by` and `watts.from`."),
-        key("page", Keys(&PAGE), "", "The web UI and the metrics. Without this key there are none."),
-        key("doors", Named(&Keys(&DOOR)), "", "Guests and hosts that are on while requests or connections for them arrive."),
-        key("signals", Named(&Keys(&SIGNAL)), "", "Values from outside, for `when`, `rest_when` and `cheapest` in policies."),
+        key("page", Keys(&PAGE), "", "The web UI and the metrics. Without this key both are disabled."),
+        key("doors", Named(&Keys(&DOOR)), "", "A door starts a guest or wakes a host when a client connects, and keeps it on while requests arrive."),
+        key("signals", Named(&Keys(&SIGNAL)), "", "Values that spot reads from other systems, such as the state of a UPS, for `when`, `rest_when` and `cheapest` in policies."),
         key("checks", Named(&Keys(&CHECK)), "", "Programs and URLs that tell whether a host is in use, for `busy_while` in policies."),
         key("hooks", Named(&Keys(&HOOK)), "", "Programs and URLs that run before a host sleeps or after it is back, for `before_off` and `after_on` in policies."),
         key("price", Either(&[Text("number or signal"), Keys(&PRICE)]), "", "What a kilowatt-hour costs, for the savings that spot shows: `0.32`, `0.32 EUR`, or the name of a signal."),
@@ -202,7 +202,7 @@ pub const SECRET_PLACE: Section = Section {
 
 pub const HERE: Section = Section {
     title: "Own guest",
-    about: "`here`, if spot runs in a VM or container of the cluster.",
+    about: "The form of `here` to use if spot runs in a VM or container of the cluster.",
     keys: &[key("vmid", Text("VMID"), REQUIRED, "The number of that guest.")],
 };
 
@@ -274,7 +274,7 @@ pub const PROGRAM: Section = Section {
 #[rustfmt::skip]
 pub const WAY: Section = Section {
     title: "Way",
-    about: "An entry of `ways`. One of `redfish`, `ipmi`, `tasmota`, `shelly` and `on` says what it is; `watts` alone is a meter.",
+    about: "An entry of `ways`. One of `redfish`, `ipmi`, `tasmota`, `shelly` and `on` says what it is; an entry with only `watts` just measures power.",
     keys: &[
         key("redfish", URL, "", "A BMC with Redfish. It needs `user` and `password`."),
         key("ipmi", Text("address"), "", "A BMC that is reached by `ipmitool`. It needs `user` and `password`."),
@@ -290,8 +290,8 @@ pub const WAY: Section = Section {
         USER.with(&["redfish", "ipmi", "tasmota", "on", "watts"]),
         PASSWORD.with(&["redfish", "ipmi", "tasmota", "on", "watts"]),
         DEVICE_PINS.with(&["redfish", "tasmota", "shelly", "on", "watts"]),
-        key("off_below", Text("watts"), "", "The host counts as off while the plug measures less; at most 30.").with(&["tasmota", "shelly", "on"]),
-        key("bmc", Text("name"), "", "The way with the BMC of the host behind this plug, which tells whether it is off.").with(&["tasmota", "shelly", "on"]),
+        key("off_below", Text("watts"), "", "The host counts as off while the plug measures fewer watts than this; at most 30.").with(&["tasmota", "shelly", "on"]),
+        key("bmc", Text("name"), "", "The entry of `ways` for the BMC of the host on this plug. spot asks that BMC whether the host is off.").with(&["tasmota", "shelly", "on"]),
     ],
 };
 
@@ -313,7 +313,7 @@ pub const PAGE: Section = Section {
         key("listen", ADDRESS, REQUIRED, "Where it listens, such as `127.0.0.1:8010`."),
         key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the page is read-only."),
         key("private", Flag, "`false`", "Nothing is shown before the login."),
-        key("url", Text("URL"), "", "Where browsers reach it, for links from other pages. With this key, notifications have a link for another hour."),
+        key("url", Text("URL"), "", "Where browsers reach it, for links from other pages. With this key, notifications have a link that keeps a host on for another hour."),
         key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers open it. Addresses and local names are always accepted."),
         key("proxies", OneOrMore(&Text("address")), "", "Reverse proxies whose `X-Forwarded-For` is trusted."),
         key("tokens", Named(&Keys(&API_TOKEN)), "", "The tokens of the HTTP API. Leases are recorded under the name of the token."),
@@ -337,16 +337,16 @@ pub const DOOR: Section = Section {
     keys: &[
         key("guest", Text("VMID or name"), "", "The guest that it starts."),
         key("host", Text("host"), "", "The host that it wakes."),
-        key("idle", Duration, "`20m`", "How long it stays open after the last request; from `1m` to `24h`."),
+        key("idle", Duration, "`20m`", "How long the guest or host is kept on after the last request; from `1m` to `24h`."),
         key("token", Either(&[TEXT, SECRET]), "", "The token of its requests; at least 16 characters. Required without `listen` or `ports`."),
-        key("listen", ADDRESS, "", "Where it takes TCP connections."),
-        key("to", Text("HOST:PORT"), "", "Where it passes those connections on."),
-        key("answers", Text("URL, HOST:PORT or port"), "", "It counts as open only once this responds."),
+        key("listen", ADDRESS, "", "The address at which spot accepts TCP connections for this door."),
+        key("to", Text("HOST:PORT"), "", "The address to which spot forwards the connections from `listen`."),
+        key("answers", Text("URL, HOST:PORT or port"), "", "The guest or host counts as ready only once this URL or port responds."),
         key("ports", OneOrMore(&Text("port")), "", "While the guest or machine is off, a request to one of these ports at its own address starts it: `[8096, 27015/udp, 2456-2458/udp]`."),
-        key("address", Text("IPv4 address"), "from PVE or `machines`", "Beside `ports`: the address of the guest or machine."),
-        key("mac", Text("MAC address"), "from PVE or the policy", "Beside `ports`: the network card that has this address."),
-        key("gateway", Text("ignore, wakes or IPv4 address"), "`ignore`", "Beside `ports`: whether requests from the router's own address count. An address names a router that the machine of `spot` does not use itself."),
-        key("ignore", OneOrMore(&Either(&[Text("address, range or path"), Keys(&IGNORED_AGENT)])), "", "Requests that neither wake nor prolong anything: `[192.168.1.5, 10.0.0.0/24, /health, { agent: Uptime-Kuma }]`. Paths and user agents need a `token`."),
+        key("address", Text("IPv4 address"), "from PVE or `machines`", "Used with `ports`: the address of the guest or machine."),
+        key("mac", Text("MAC address"), "from PVE or the policy", "Used with `ports`: the network card that has this address."),
+        key("gateway", Text("ignore, wakes or IPv4 address"), "`ignore`", "Used with `ports`: whether requests from the router's own address count. Give the router's address if it is not the gateway of the machine that runs `spot`."),
+        key("ignore", OneOrMore(&Either(&[Text("address, range or path"), Keys(&IGNORED_AGENT)])), "", "Requests that neither start the guest or host nor keep it on: `[192.168.1.5, 10.0.0.0/24, /health, { agent: Uptime-Kuma }]`. Paths and user agents need a `token`."),
     ],
 };
 
@@ -386,7 +386,7 @@ pub const LIST: Section = Section {
         key("at", OneOrMore(&POINTER), "the whole answer", "Where the list is. Several lists are joined."),
         key("start", Text("field"), "the entry's key", "When an entry begins, as RFC 3339 or Unix time."),
         key("end", Text("field"), "the next start", "When it ends."),
-        key("value", Text("field"), "the entry itself", "Its number."),
+        key("value", Text("field"), "the entry itself", "The field with the value of an entry, such as its price."),
         key("factor", Text("number"), "`1`", "Every number is multiplied by this, such as `0.001` for prices per MWh."),
     ],
 };
@@ -408,7 +408,7 @@ pub const HOOK: Section = Section {
     about: "An entry of `hooks`, with `run` or `url`. `{host}` is replaced by the host's name. After a restart of spot a hook may run a second time.",
     keys: &[
         key("run", COMMAND, "", "The full path of a program, then each argument. Exit code 0 means success."),
-        key("url", URL, "", "It gets a POST. A status of 2xx means success."),
+        key("url", URL, "", "spot sends a POST request to this URL. A status of 2xx means success."),
         key("within", Duration, "`2m`", "The time limit; at most `30m`."),
     ],
 };
@@ -481,6 +481,6 @@ pub const DEAD_MAN: Section = Section {
     about: "`dead_man`: a URL that spot calls while it works, such as a check at Healthchecks.io.",
     keys: &[
         key("url", URL, REQUIRED, "It is called by GET."),
-        key("every", Duration, "after every turn", "The shortest time between two calls."),
+        key("every", Duration, "after every poll", "The shortest time between two calls."),
     ],
 };

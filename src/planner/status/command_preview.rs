@@ -198,7 +198,10 @@ mod tests {
             reading_card: false,
         };
         let sentence = preview.of_guests().unwrap();
-        assert!(sentence.ends_with("; guest 201 will lack /dev/dri if host1 does not have that"));
+        assert!(
+            sentence
+                .ends_with("; guest 201 will lack /dev/dri if that path does not exist on host1")
+        );
     }
 
     #[test]

@@ -22,9 +22,9 @@ pub const NONE: &str = "none";
 
 #[derive(Clone, Debug, Default, Args)]
 pub struct AdviseAnswers {
-    /// What happens to guests that keep a host on: move, replicate, restart, shutdown, move-once
-    /// or keep. Without GUESTS it applies to all for which it is possible and harmless, and the
-    /// first one counts
+    /// What happens to guests that keep a host on: move, replicate, restart, shutdown, move-once or
+    /// keep. Without GUESTS it applies to all for which it is possible and harmless, and the first
+    /// matching --choose wins
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
     /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history or unchanged. Without HOST
@@ -37,7 +37,7 @@ pub struct AdviseAnswers {
     /// The guest that serves an NFS, SMB or PBS storage, or none
     #[arg(long, value_name = "STORAGE=GUEST", value_parser = pair)]
     pub serves: Vec<(String, String)>,
-    /// The guests that mount the shares of a guest from inside, or none
+    /// The guests that mount network shares of this guest in their own system, or none
     #[arg(long, value_name = "GUEST=GUESTS", value_parser = pair)]
     pub needed_by: Vec<(String, String)>,
     /// A door that starts a guest when it is used, such as jellyfin=192.168.1.60:8096, or none

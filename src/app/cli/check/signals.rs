@@ -83,9 +83,13 @@ mod tests {
         ]);
         for (condition, said, help) in [
             ("mains = battery", "", ""),
-            ("mains = batery", "`mains = batery` never holds", "mains is either online or battery"),
+            (
+                "mains = batery",
+                "`mains = batery` is never true",
+                "mains is either online or battery",
+            ),
             ("charge < 40", "", ""),
-            ("charge > 100", "`charge > 100` never holds", "charge is from 0 to 100"),
+            ("charge > 100", "`charge > 100` is never true", "charge is from 0 to 100"),
             ("mians = battery", "names no signal `mians`", "did you mean `mains`?"),
             ("price < 1", "names no signal `price`", "add `price` under `signals:`"),
         ] {
