@@ -21,20 +21,20 @@ hosts:
   host2:
     tier: medium
     mac: "a8:a1:59:00:00:02"        # the network card that receives magic packets
-    boot_within: 6m                 # without an answer by then the wake has failed
+    boot_within: 6m                 # a wake has failed if the host takes longer than this
     min_on: 30m                     # the minimum time that it stays on
     quiet:                          # policies do not wake it at night; `spot up host2` does
-      - { from: "0 0 * * *", to: "0 7 * * *" }
+      - { from: "00:00", to: "07:00" }
     watts: { off: 2, idle: 28, busy: 90 }
 
   host3:
     tier: high
     mac: "a8:a1:59:00:00:03"
-    wake: { proven: true }          # leave this out at home, and run `spot test-wake host3`
+    wake: { proven: true }          # on a real cluster, leave this out and run `spot test-wake host3`
     boot_within: 8m
     min_on: 30m
     min_off: 10m
-    lease: 2h                       # what `spot up host3` means without --for
+    lease: 2h                       # how long `spot up host3` keeps it on by default
     watts: { off: 2, idle: 48, busy: 210 }
 
 # Where guests run: the first rule that matches applies.
@@ -43,11 +43,11 @@ guests:
   - match: { vmid: [100, 101] }
     pinned: true
 
-  # Graphics are passed through, so it can neither move nor hibernate.
+  # A guest with a passed-through graphics card can neither migrate nor hibernate.
   - match: { tag: gpu }
     prefer: [host3]
-    otherwise: shutdown             # and it is started again when host3 is back
-    in_use: wait                    # not while it is in use, for up to six hours
+    otherwise: shutdown             # spot starts it again when host3 is back
+    in_use: wait                    # if it is in use, the shutdown waits for up to six hours
 
   # Desktops run on the strongest host that is on, and are hibernated when none is.
   - match: { tag: desktop }
@@ -55,7 +55,7 @@ guests:
     otherwise: { hibernate: { else: keep-awake } }
     in_use: wait
 
-  # Build containers move by a restart.
+  # Build containers may be restarted in order to migrate them.
   - match: { type: ct, tag: build }
     prefer: [host2, host1]
     restart: true
@@ -67,14 +67,14 @@ guests:
 policies:
   - name: office-hours
     hosts: [host2]
-    run: [{ from: "0 8 * * Mon-Fri", for: 10h }]
+    run: [{ from: "Mon-Fri 08:00", for: 10h }]
     except: ["12-24..01-02", "05-01"]     # no window opens on these dates, every year
 
   - name: night-render
     hosts: [host3]
-    run: [{ from: "0 0 * * Mon-Fri", to: "0 8 * * Mon-Fri" }]
+    run: [{ from: "Mon-Fri 00:00", to: "Mon-Fri 08:00" }]
 
 quorum:
   spare: 0            # votes to keep above the bare majority after every power-off
-  evidence: runtime   # votes as the members themselves count them, fresh before every power-off
-  rescue: wake        # if votes are missing, sleeping hosts are woken for theirs
+  evidence: runtime   # before every power-off, ask the hosts how many votes they count
+  rescue: wake        # if votes are missing, wake hosts that can supply them

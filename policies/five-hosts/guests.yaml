@@ -3,18 +3,18 @@
 # Where guests run: the first rule that matches applies.
 
 guests:
-  # Name service and monitoring stay on the cores.
+  # DNS and monitoring stay on core1 and core2.
   - match: { tag: infra }
     prefer: [core1, core2]
 
-  # Runners are containers: they move by a restart, and are shut down when no worker is on.
+  # Runners are containers: they restart when they migrate, and are shut down when no worker is on.
   - match: { type: ct, name: "runner-*" }
     prefer: [work1, work2]
     restart: true
     otherwise: shutdown
     in_use: wait
 
-  # Models use forge's cards, which are passed through.
+  # Models use forge's graphics cards, which are passed through.
   - match: { tag: gpu }
     prefer: [forge]
     otherwise: shutdown

@@ -8,8 +8,8 @@
 #   forge          high power, for big jobs
 #
 # Each host has one vote, and three of five are a majority. So one more host is on beside
-# the cores, and two may sleep. Then the loss of a host costs the quorum until another is
-# on: spot wakes those whose votes would help (`rescue: wake`).
+# core1 and core2, and two may sleep. If a host fails then, the cluster loses quorum until
+# spot has woken another one (`rescue: wake`).
 #
 # Check this folder with `spot check policies/five-hosts`; try it with
 # `spot demo --policies policies/five-hosts --world policies/worlds/five-hosts.yaml`.
@@ -39,9 +39,9 @@ hosts:
     boot_within: 12m                # its memory test takes long
     min_on: 1h
     lease: 6h
-    reserve: 16 GiB                 # kept free of guests
+    reserve: 16 GiB                 # memory that spot does not fill with guests
     quiet:                          # it is loud: policies do not wake it at night
-      - { from: "0 21 * * *", to: "0 7 * * *" }
+      - { from: "21:00", to: "07:00" }
     watts: { off: 4, idle: 90, busy: 420 }
 
 quorum:

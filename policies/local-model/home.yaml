@@ -42,4 +42,4 @@ guests:
 policies:
   - name: updates
     hosts: [tower]
-    run: [{ from: "0 4 * * Sun", for: 1h }]
+    run: [{ from: "Sun 04:00", for: 1h }]

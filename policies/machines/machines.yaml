@@ -3,7 +3,7 @@
 # A home with a backup server and a NAS beside the cluster, both off most of the day.
 #
 #   mini     low power, always on: router, spot itself
-#   office   on in the office hours; the disks of its VM lie on the NAS
+#   office   on in the office hours; the disks of its VM are on the NAS
 #   backup   a Proxmox Backup Server: on for the nightly job and its own work
 #   filer    the NAS: on while office is
 #
@@ -17,7 +17,7 @@
 #   ways:
 #     plug-office: { tasmota: "http://192.168.1.43", off_below: 5 }
 #
-# Check this file with `spot check policies/machines`; play it with
+# Check this file with `spot check policies/machines`; try it with
 # `spot demo --policies policies/machines --world policies/worlds/machines.yaml`.
 
 timezone: Europe/Berlin
@@ -30,8 +30,8 @@ hosts:
     tier: medium
     mac: "a8:a1:59:00:04:02"
     wake:
-      by: [packet, plug-office]     # its socket, if no packet wakes it
-      proven: true                  # leave this out at home, and run `spot test-wake office`
+      by: [packet, plug-office]     # use the smart plug if Wake-on-LAN fails
+      proven: true                  # on a real cluster, leave this out and run `spot test-wake office`
     watts: { from: plug-office }
 
   backup:
@@ -54,9 +54,9 @@ guests:
 policies:
   - name: office-hours
     hosts: [office]
-    run: [{ from: "0 8 * * Mon-Fri", for: 10h }]
+    run: [{ from: "Mon-Fri 08:00", for: 10h }]
 
-  # One job wakes the backup server, and the host whose guests it covers; that one wakes the NAS.
+  # For the backup job, spot wakes the backup server and office, and the NAS because office needs it.
   - name: nightly-backup
     hosts: [backup, office]
     for_backups: { storage: pbs, before: 10m }

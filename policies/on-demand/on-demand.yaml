@@ -4,7 +4,7 @@
 #
 #   mini     low power, always on: home automation, spot itself                 3 votes
 #   gamer    a gaming PC in a VM, woken from the sofa by Moonlight              1 vote
-#   farm     renders at night, and sleeps when they are done                    1 vote
+#   farm     renders at night, and sleeps when the work is done                 1 vote
 #
 # In Moonlight choose "Wake PC", in Home Assistant the integration "Wake on LAN", on a phone any app
 # for magic packets: each needs the MAC address of the VM's network card, as PVE shows it under
@@ -22,8 +22,8 @@ hosts:
   gamer:
     tier: high
     mac: "a8:a1:59:00:02:02"
-    lease: 4h                       # how long a packet keeps it on; each further one renews that
-    idle: { below: 10%, for: 30m }  # it stays on while in use, and not for an idle VM
+    lease: 4h                       # how long a packet keeps it on; another packet restarts this time
+    idle: { below: 10%, for: 30m }  # it sleeps after 30 idle minutes, even if the VM still runs
 
   farm:
     tier: high
@@ -46,4 +46,4 @@ guests:
     pinned: true
 
 policies:
-  - { name: renders, hosts: [farm], run: [{ from: "0 22 * * *", to: "0 7 * * *" }] }
+  - { name: renders, hosts: [farm], run: [{ from: "22:00", to: "07:00" }] }

@@ -27,13 +27,13 @@ hosts:
     boot_within: 8m                 # its disks start slowly
     min_on: 20m
     min_off: 30m                    # hard disks should not stop and start too often
-    lease: 2h                       # what `spot up vault` means without --for: a restore
+    lease: 2h                       # the default for `spot up vault`, enough for a restore
     watts: { off: 2, idle: 38, busy: 70 }
-    # With the name of your storage on this backup server vault stays on while any host backs up to it:
+    # To keep vault on while any host backs up to it, add this line with the name of your storage:
     # serves: [{ storage: pbs, busy_when: backups }]
 
 guests:
-  # The backup server's own VM: its disks are vault's, so it stays there. It is shut down before
+  # The backup server's own VM: its disks are on vault, so it stays there. It is shut down before
   # vault sleeps, and started again when vault is back.
   - match: { tag: backup }
     pinned: true
@@ -48,11 +48,11 @@ policies:
   # mornings for verification and clean-up.
   - name: nightly-backup
     hosts: [vault]
-    run: [{ from: "20 2 * * *", for: 2h }]
+    run: [{ from: "02:20", for: 2h }]
 
   - name: sunday-verification
     hosts: [vault]
-    run: [{ from: "0 6 * * Sun", to: "0 12 * * Sun" }]
+    run: [{ from: "Sun 06:00", to: "Sun 12:00" }]
 
 quorum:
   spare: 0            # of three votes two are needed, and two remain while vault sleeps

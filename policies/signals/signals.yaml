@@ -15,7 +15,7 @@
 #
 # docs/prices.md has the lines for several tariffs.
 #
-# Check this file with `spot check policies/signals`; play it with
+# Check this file with `spot check policies/signals`; try it with
 # `spot demo --policies policies/signals --world policies/worlds/signals.yaml`.
 
 timezone: Europe/Vienna
@@ -29,7 +29,7 @@ hosts:
     mac: "a8:a1:59:00:03:02"
 
   archive:
-    tier: high                      # the dearest: on battery it goes off first
+    tier: high                      # it draws the most power, so on battery it goes off first
     mac: "a8:a1:59:00:03:03"
 
 guests:
@@ -40,13 +40,13 @@ guests:
 policies:
   # On demand, and on weekdays before anybody pushes.
   - { name: ci, hosts: [builder], when: "builds > 0" }
-  - { name: morning, hosts: [builder], run: [{ from: "0 8 * * Mon-Fri", for: 2h }] }
+  - { name: morning, hosts: [builder], run: [{ from: "Mon-Fri 08:00", for: 2h }] }
 
-  # Between ten and six, and only while a kilowatt-hour costs less than 18 cents.
-  - { name: cheap-hours, hosts: [archive], run: [{ from: "0 22 * * *", to: "0 6 * * *" }], when: "price < 0.18" }
+  # Between 22:00 and 06:00, and only while a kilowatt-hour costs less than 18 cents.
+  - { name: cheap-hours, hosts: [archive], run: [{ from: "22:00", to: "06:00" }], when: "price < 0.18" }
 
   # Whatever power costs: on the first Saturday of a month, but not over Christmas.
-  - { name: scrub, hosts: [archive], run: [{ from: "0 10 * * Sat#1", for: 4h }], except: ["12-24..01-02"] }
+  - { name: scrub, hosts: [archive], run: [{ from: "Sat#1 10:00", for: 4h }], except: ["12-24..01-02"] }
 
-  # The UPS carries mini for hours, if the others are off.
+  # The UPS can power mini for hours, if the others are off.
   - { name: battery, hosts: [builder, archive], rest_when: "mains = battery" }

@@ -1,4 +1,4 @@
-# The home of policies/five-hosts, to play it: a Wednesday in November, three in the morning in New
+# A simulated cluster for policies/five-hosts: a Wednesday in November, three in the morning in New
 # York. Both cores are on, and work1 for its vote. The others sleep,
 # and what runs is crowded on the cores.
 cluster: five-hosts

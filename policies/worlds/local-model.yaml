@@ -1,4 +1,4 @@
-# The home of policies/local-model, to play it: Saturday evening, tower sleeps.
+# A simulated cluster for policies/local-model: Saturday evening, tower sleeps.
 cluster: local-model
 start: 2026-11-21T18:00:00Z          # 19:00 in Berlin
 

@@ -1,4 +1,4 @@
-# The home of policies/machines, to play it: a Monday morning, and the night after it.
+# A simulated cluster for policies/machines: a Monday morning, and the night after it.
 cluster: machines-home
 timezone: Europe/Berlin
 start: 2026-11-23T06:30:00Z          # 07:30 in Berlin

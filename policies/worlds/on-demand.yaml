@@ -1,4 +1,4 @@
-# The home of policies/on-demand, to play it: a Friday afternoon, and a render that runs into the night. Somebody who
+# A simulated cluster for policies/on-demand: a Friday afternoon, and a render that runs into the night. Somebody who
 # plays in the evening is a story: tests/stories/doors/a-packet-for-the-gaming-vm.yaml.
 cluster: on-demand-home
 start: 2026-11-27T15:00:00Z          # 16:00 in Vienna

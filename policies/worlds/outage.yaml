@@ -1,4 +1,4 @@
-# The home of policies/outage, to play it: a Friday morning. No source is there, so the windows alone count.
+# A simulated cluster for policies/outage: a Friday morning. The demo reads no signals, so only the windows apply.
 cluster: outage-home
 start: 2026-11-27T06:30:00Z          # 07:30 in Berlin
 

@@ -1,4 +1,4 @@
-# The home of policies/overflow, to play it: a Friday. From noon on the photos of a holiday are sorted, until the evening.
+# A simulated cluster for policies/overflow: a Friday. From noon on the photos of a holiday are sorted, until the evening.
 cluster: overflow-home
 start: 2026-11-27T08:00:00Z          # 09:00 in Vienna
 

@@ -1,4 +1,4 @@
-# The home of policies/qdevice, to play it: half past one in the night from Sunday to Monday. vault
+# A simulated cluster for policies/qdevice: half past one in the night from Sunday to Monday. vault
 # sleeps, the nuc and the QDevice on the Raspberry Pi are quorate without it.
 cluster: qdevice-home
 start: 2026-11-23T00:30:00Z          # 01:30 in Vienna

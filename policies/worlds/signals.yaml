@@ -1,4 +1,4 @@
-# The home of policies/signals, to play it: a Friday morning. No source is there, so the windows alone count.
+# A simulated cluster for policies/signals: a Friday morning. The demo reads no signals, so only the windows apply.
 cluster: signals-home
 start: 2026-11-27T06:30:00Z          # 07:30 in Vienna
 

@@ -4,8 +4,8 @@ openapi: 3.1.0
 info:
   title: spot
   description: >-
-    All routes are served at the address of the page (`page.listen` in spot.yaml). Those under
-    /api/v1 need a token of `page.tokens`; its name stands in the history and holds its leases.
+    All routes are served at the address of the web UI (`page.listen` in spot.yaml). Those under
+    /api/v1 need a token from `page.tokens`. The history and leases show the token's name.
     Options may be given in the query, as a form or as a JSON object. An unknown option is refused.
     Fields may be added to the answers, but are never renamed.
   license: { name: MIT OR Apache-2.0, identifier: MIT OR Apache-2.0 }
@@ -141,7 +141,7 @@ paths:
   /api/v1/hosts/{host}/undo:
     post:
       tags: [commands]
-      summary: Take back a `down` while the host is still on; the leases that it ended stand again.
+      summary: Take back a `down` while the host is still on; the leases that it ended are restored.
       parameters: &plain [*host, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/hosts/{host}/release:
@@ -156,13 +156,13 @@ paths:
   /api/v1/hosts/{host}/drain:
     post:
       tags: [commands]
-      summary: Move all guests off a host, keep it on and let no guest enter.
+      summary: Move all guests off a host, keep it on and move no guests to it.
       parameters: *plain
       responses: *outcomes
   /api/v1/hosts/{host}/undrain:
     post:
       tags: [commands]
-      summary: End the drain of a host and its pause, whoever began them.
+      summary: End the drain of a host and its pause, no matter who began them.
       parameters: *plain
       responses: *outcomes
   /api/v1/hosts/{host}/freeze:
@@ -243,7 +243,7 @@ paths:
   /ok:
     get:
       tags: [monitors]
-      summary: Whether everything is as it should be. A host that is off on purpose is no fault.
+      summary: Whether everything is as it should be. A host that is off on purpose is not a fault.
       security: &monitor [{}, { password: [] }, { token: [] }]
       responses:
         "200": { description: Nothing is wrong., content: &text { text/plain: {} } }
@@ -270,7 +270,7 @@ paths:
   /summary:
     get:
       tags: [monitors]
-      summary: The home as one flat object, for the widgets of dashboards.
+      summary: The state of the cluster as one flat object, for the widgets of dashboards.
       security: *monitor
       responses:
         "200":
@@ -294,7 +294,7 @@ paths:
   /door/{name}:
     get: &door
       tags: [triggers]
-      summary: Start what the door is for, and keep it on while requests arrive.
+      summary: Start the guest or host of the door, and keep it on while requests arrive.
       security: [{ door: [] }, { doorQuery: [] }]
       parameters:
         - { name: name, in: path, required: true, description: A key of `doors`., schema: { type: string } }
@@ -317,7 +317,7 @@ paths:
       - { name: key, in: path, required: true, description: The key in the link of a notification., schema: { type: string } }
     get:
       tags: [triggers]
-      summary: The page of a link for another hour. It changes nothing.
+      summary: The confirmation page for the link in a notification. It changes nothing.
       security: []
       responses:
         "200": { description: The page with its button., content: *html }
@@ -391,7 +391,7 @@ paths:
   /events:
     get:
       tags: [page]
-      summary: The event `turn` after every turn; open pages then fetch themselves again.
+      summary: Sends the event `turn` after every poll so that open pages can refresh.
       security: *visitor
       responses:
         "200": { description: An endless stream., content: { text/event-stream: {} } }
@@ -400,7 +400,7 @@ paths:
   /ask/guest:
     get:
       tags: [page]
-      summary: Leads to the start of the guest that was typed into the overview.
+      summary: Redirects to the page for starting the guest that was typed into the overview.
       security: *visitor
       parameters: [{ name: name, in: query, description: Its number or name., schema: { type: string } }]
       responses:
