@@ -1,6 +1,6 @@
 //! Plays the life of one home with the real service, and keeps its diary.
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
 use std::task::{Context, Waker};
@@ -73,6 +73,7 @@ impl Household {
             running: RefCell::default(),
             outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
             outcome: RefCell::default(),
+            changes: Cell::default(),
             meter,
         });
         block_on_local(play::play(scenario, &run));
@@ -89,6 +90,8 @@ struct Run {
     running: RefCell<Vec<Running<'static>>>,
     outbox: RefCell<Outbox>,
     outcome: RefCell<Outcome>,
+    /// The simulated cluster's count of events at the last look.
+    changes: Cell<u64>,
     meter: Option<Rc<Meter>>,
 }
 
@@ -153,11 +156,10 @@ impl Run {
         let since_start = |at: Timestamp| at.duration_since(stage.start).unsigned_abs();
         let (mut world, mut diary) = (stage.world(), self.house().diary());
         diary.look_at(&world, stage.clock.now().monotonic);
-        let happened = world.take_story();
-        if !happened.is_empty() {
+        if self.changes.replace(world.changes()) != world.changes() {
             diary.backups.extend(world.completed_backups().map(|(at, _)| since_start(at)));
         }
-        for event in happened {
+        for event in world.take_story() {
             self.log(since_start(event.at), format!("({}: {})", event.who, event.what));
             if event.who == "promise" {
                 diary.promises_broken.push((since_start(event.at), event.what));
