@@ -118,14 +118,14 @@ impl StoryDraft {
         let event: spot_sim::Event = match serde_json::from_value(Value::Object(line)) {
             Ok(event) => event,
             Err(why) => {
-                let help = "docs/reference/stories.md has an example of each event";
+                let help = "docs/stories.md has an example of each event";
                 reader.error(&at.place(), format!("`{what}` does not take this: {why}"), help);
                 return None;
             }
         };
         for host in event.hosts() {
             if self.machines.contains(host.as_str()) && !event.takes_machines() {
-                let help = "docs/reference/stories.md names the events of machines";
+                let help = "docs/stories.md names the events of machines";
                 reader.error(&at.place(), format!("`{what}` cannot happen to a machine"), help);
                 return None;
             }
