@@ -14,6 +14,7 @@ use super::home::{ENOUGH_HISTORY, Home};
 use super::jobs::weekly_runs;
 use super::usage::{GuestUse, HALF_HOUR, RunPattern};
 use super::week::{self, DAY, DAYS, HalfHours, WEEK, WeeklyUse, WeeklyWindow, half_hour};
+pub use super::weekdays::WindowText;
 
 /// A job that runs more often in a week is not worth a window for each run.
 const RUNS_AT_MOST: usize = 14;
@@ -61,14 +62,6 @@ impl HostNeeds {
 pub struct DayPicture {
     pub day: &'static str,
     pub half_hours: String,
-}
-
-/// A window as a policy writes it.
-#[derive(Clone, Debug, Serialize)]
-pub struct WindowText {
-    pub from: String,
-    #[serde(rename = "for")]
-    pub length: String,
 }
 
 /// The needs of every host that may sleep, without the guests that are `moved` away for good.

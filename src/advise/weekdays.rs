@@ -3,12 +3,20 @@
 use std::collections::BTreeMap;
 
 use jiff::civil::Time;
+use serde::Serialize;
 
 use super::hours::clock;
-use super::needs::WindowText;
 use super::week::{DAYS, HalfHours, WEEK, day_names};
 
 const MINUTES_A_DAY: usize = 24 * 60;
+
+/// A window as a policy writes it.
+#[derive(Clone, Debug, Serialize)]
+pub struct WindowText {
+    pub from: String,
+    #[serde(rename = "for")]
+    pub length: String,
+}
 
 /// At least one day of the week, from Monday.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

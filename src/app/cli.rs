@@ -33,6 +33,7 @@ mod schema;
 mod show;
 mod simulate;
 mod target;
+mod up_drain;
 mod watch;
 mod week;
 mod why;
@@ -577,12 +578,12 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
             bundle::write(config()?, place, *names).await
         }
         ClusterCommand::History(args) => query::history(service, args).await,
-        ClusterCommand::Up(args) => command::up(cli, service, args).await,
+        ClusterCommand::Up(args) => up_drain::up(cli, service, args).await,
         ClusterCommand::Down(args) => ask(command::down(service, args)?, !args.no_wait).await,
         ClusterCommand::Undo(HostArgs { host }) => {
             ask(Command::Undo { host: host.clone() }, false).await
         }
-        ClusterCommand::Drain(args) => command::drain(cli, service, args).await,
+        ClusterCommand::Drain(args) => up_drain::drain(cli, service, args).await,
         ClusterCommand::TestWake(HostWaitArgs { host, no_wait }) => {
             ask(Command::TestWake { host: host.clone() }, !no_wait).await
         }

@@ -31,7 +31,8 @@ use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
 use crate::cli::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, agree};
-use crate::cli::init::{AccessArgs, is_starter_policy};
+use crate::cli::files::is_starter_policy;
+use crate::cli::init::AccessArgs;
 use crate::cli::output::{self, Console, Style};
 use crate::cli::questions::{self, Prompter};
 use crate::cli::{Cli, Exit, check, hints};

@@ -25,6 +25,7 @@ pub(crate) mod lease;
 pub mod load;
 mod notice;
 pub mod obstacle;
+pub mod originals;
 pub mod outage;
 pub mod pve_settings;
 mod reason;

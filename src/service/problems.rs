@@ -292,7 +292,8 @@ impl<S: Backend> Service<S> {
                 self.problems.worth_saving().map(|(_, tracked)| tracked.clone()).collect();
             let saved = SavedProblems { tracked, counts: self.problems.counts.completed() };
             let json = serde_json::to_string(&saved).expect("problems are always JSON");
-            // The turn itself reports a journal that cannot be written, and the next one tries again.
+            // The turn itself reports a journal that cannot be written, and the next one tries
+            // again.
             if self.store.save_problems(&json).is_ok() {
                 self.problems.saved = revisions;
             }

@@ -29,7 +29,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("gate", &["jiff", "spot-messages", "spot-model"]),
     ("planner", &["jiff", "serde", "serde_json", "spot-messages", "spot-model", "spot-policy"]),
     ("model", &["jiff", "serde", "spot-messages", "spot-yaml", "thiserror"]),
-    ("messages", &["serde"]),
+    ("messages", &["jiff", "serde"]),
     ("yaml", &["jiff", "saphyr-parser", "strsim"]),
     (
         "policy",

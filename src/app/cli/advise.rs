@@ -221,7 +221,7 @@ async fn read_home(
         price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
         file,
-        is_starter: revision.files.iter().any(|file| super::init::is_starter_policy(&file.text)),
+        is_starter: revision.files.iter().any(|file| super::files::is_starter_policy(&file.text)),
         config_file: is_in_force.then(|| config_file.to_owned()),
         yes,
     };

@@ -9,7 +9,6 @@
 //! **Does not know:** whether a command can be carried out, or when it is done: the service judges
 //! that.
 
-use std::ffi::OsString;
 use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
@@ -17,7 +16,7 @@ use anyhow::Context;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_messages::{Text, advice, phrase, reply};
-use spot_model::{HostName, Tier};
+use spot_model::HostName;
 use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
@@ -26,10 +25,7 @@ use spot_service::{Command, CommandReply};
 
 use super::questions::Progress;
 use super::target::Target;
-use super::{
-    Cli, DownArgs, DrainArgs, Exit, LeaseArgs, UpArgs, check, hints, job, output, parse, query,
-    without_service,
-};
+use super::{Cli, DownArgs, Exit, LeaseArgs, UpArgs, hints, output, parse, query, without_service};
 
 /// How long a command waits for a service that was stopped, and how often it looks.
 const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
@@ -71,69 +67,11 @@ fn lease_term(
     Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
 }
 
-pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result<Exit> {
-    let (hosts, program) = if args.all {
-        (switchable_hosts(service).await?, &args.program[..])
-    } else if args.guest.is_some() {
-        (Vec::new(), &args.program[..])
-    } else {
-        hosts_and_program(&args.hosts, &args.program)?
-    };
-    if !program.is_empty() {
-        return job::up(cli, service, args, hosts).await;
-    }
-    if args.all && hosts.is_empty() {
-        output::line(&phrase!(COMMANDS, "all/on"))?;
-        return Ok(Exit::Success);
-    }
+pub fn up(service: Target<'_>, args: &UpArgs, hosts: Vec<HostName>) -> anyhow::Result<Command> {
     let LeaseTerm { from, until, for_seconds } =
         lease_term(service, args.from.as_ref(), &args.lease)?;
     let (guest, because, alone) = (args.guest.clone(), args.because.clone(), args.alone);
-    let up = Command::Up { hosts, guest, from, until, for_seconds, because, alone };
-    execute(cli, service, up, !args.no_wait).await
-}
-
-pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
-    let (hosts, program) = hosts_and_program(&args.hosts, &args.program)?;
-    if !program.is_empty() {
-        return job::drain(cli, service, args).await;
-    }
-    let [host] = &hosts[..] else { anyhow::bail!(phrase!(COMMANDS, "rolling/one_host")) };
-    let drain = Command::Drain { host: host.clone(), leave_others: false };
-    execute(cli, service, drain, !args.no_wait).await
-}
-
-/// The words after `--` are a program only if a host stands before it, and else the hosts.
-fn hosts_and_program<'a>(
-    hosts: &[HostName],
-    after_dashes: &'a [OsString],
-) -> anyhow::Result<(Vec<HostName>, &'a [OsString])> {
-    if !hosts.is_empty() {
-        return Ok((hosts.to_vec(), after_dashes));
-    }
-    let hosts = after_dashes.iter().map(|word| {
-        let word = word.to_string_lossy();
-        parse::host(&word).ok().with_context(|| phrase!(COMMANDS, "job/no_host", word))
-    });
-    Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
-}
-
-/// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.
-async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> {
-    let Some(status) = query::query_service::<Status>(service, Query::Status).await? else {
-        let config = service.config().with_context(|| phrase!(COMMANDS, "stopped/long"))?;
-        let policy = check::current_policy(config)?;
-        let hosts = config.hosts.iter().map(|(host, _)| host.clone());
-        return Ok(hosts
-            .filter(|host| policy.host(host).is_some_and(|settings| settings.tier != Tier::Low))
-            .collect());
-    };
-    anyhow::ensure!(status.commands.is_some(), phrase!(COMMANDS, "all/unknown"));
-    let hosts = status.hosts.into_iter().filter(|host| {
-        host.node.is_some()
-            && (host.switchable() || host.answering.is_none() || host.state.is_down())
-    });
-    Ok(hosts.map(|host| host.name).collect())
+    Ok(Command::Up { hosts, guest, from, until, for_seconds, because, alone })
 }
 
 pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {

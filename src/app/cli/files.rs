@@ -14,6 +14,15 @@ use anyhow::Context;
 /// The name of a policy file that `spot` writes.
 pub const FIRST_POLICY: &str = "home.yaml";
 
+/// The second line of a first policy. An advice puts its own title above it.
+pub const STARTER_MARK: &str =
+    "# Written by `spot init` as a starting point: change whatever does not fit.";
+
+/// Whether `spot init` has written this policy, and no advice has replaced it.
+pub fn is_starter_policy(text: &str) -> bool {
+    text.lines().nth(1) == Some(STARTER_MARK)
+}
+
 /// Makes the folder and those above it. One that exists keeps its mode.
 pub fn folder(path: &Path, mode: u32) -> anyhow::Result<()> {
     let is_missing = |folder: &&Path| !folder.as_os_str().is_empty() && !folder.exists();

@@ -28,7 +28,6 @@ use spot_model::{ClockState, Mac, Tier};
 use spot_policy::votes::{Votes, never_off};
 use spot_policy::zones;
 use spot_pve::{Fingerprint, Secret, SurveyedNode};
-pub use writing::is_starter_policy;
 use writing::{HostAnswers, InitAnswers, InitPaths};
 
 use super::advise::{AdviseArgs, advise};

@@ -45,11 +45,11 @@ impl Ledger {
         self.uses.apply(at, entry);
         self.cut_sockets.apply(entry);
         self.evictions.apply(at, entry);
-        if let Entry::GuestMoved { guest, from: host, .. } | Entry::GuestStopped { guest, host, .. } =
-            entry
-            && self.draining(host)
+        if let Entry::GuestMoved { guest, from: source, .. }
+        | Entry::GuestStopped { guest, host: source, .. } = entry
+            && self.draining(source)
         {
-            self.evictions.evicted(at, *guest, host);
+            self.evictions.evicted(at, *guest, source);
         }
         match entry {
             Entry::Started { term, alive, .. } => {

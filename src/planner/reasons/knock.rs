@@ -12,7 +12,8 @@ use spot_model::{Door, HostName, Mac, Question, Tier, Vmid};
 
 use super::door_address::cards_of;
 use super::facts::{Facts, Guest};
-use super::identity::{Bearer, macs_of, original_of};
+use super::identity::{Bearer, macs_of};
+use super::originals::original_of;
 use crate::ledger::Entry;
 
 /// The network cards of a guest may change, so they are read again after this time.

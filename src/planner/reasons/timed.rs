@@ -10,9 +10,9 @@ use spot_messages::reason;
 use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
-use super::identity::original_of;
 use super::in_use::keeps_running;
 use super::lease::for_guest;
+use super::originals::original_of;
 use crate::ledger::{LeaseOrigin, NOTICE_BEFORE_SLEEP};
 
 /// A guest that is first seen this soon after a policy came into force ran before it.

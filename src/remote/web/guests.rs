@@ -161,7 +161,9 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         }
         @if host.is_some_and(|host| host.may_sleep()) {
             dt { "When its host sleeps" } dd { (when_host_sleeps(ctx, guest)) }
-        } @else if let Some(forecast) = status.forecasts.iter().find(|known| known.guest == guest.vmid) {
+        } @else if let Some(forecast) =
+            status.forecasts.iter().find(|known| known.guest == guest.vmid)
+        {
             dt { "Migration" } dd { (ctx.words(&forecast.sentence)) }
         }
         @for (title, others) in [("Needs", &guest.needs), ("Needed by", &guest.needed_by)] {

@@ -252,7 +252,9 @@ fn quorum_details(ctx: &PageContext<'_>) -> Markup {
                 summary { "Quorum details" }
                 ul.plain {
                     @for limit in limits { (ctx.blocked(limit)) }
-                    @if let Some(weaker) = &status.evidence_weaker { li.hold { (ctx.words(weaker)) } }
+                    @if let Some(weaker) = &status.evidence_weaker {
+                        li.hold { (ctx.words(weaker)) }
+                    }
                 }
             }
         }

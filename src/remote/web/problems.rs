@@ -43,7 +43,8 @@ fn folded(ctx: &PageContext<'_>, id: &str, title: &str, problems: &[&Problem]) -
 fn rows(ctx: &PageContext<'_>, problems: &[&Problem]) -> Markup {
     html! {
         ul.plain { @for problem in problems {
-            @let is_red = problem.fault || problem.severity == Severity::Urgent && !problem.accepted;
+            @let is_red =
+                problem.fault || problem.severity == Severity::Urgent && !problem.accepted;
             li.hold.bad[is_red].warn[is_pressing(problem) && !is_red] {
                 p {
                     (ctx.words(&problem.sentence))

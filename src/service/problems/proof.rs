@@ -36,7 +36,8 @@ pub(super) enum Proof {
 pub(super) enum Ending {
     /// The thing was seen to work.
     Solved,
-    /// Its subject is gone, the owner has chosen this state, or it is long past. That is no all-clear.
+    /// Its subject is gone, the owner has chosen this state, or it is long past. That is no all-
+    /// clear.
     Dropped,
 }
 

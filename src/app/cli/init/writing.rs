@@ -11,7 +11,7 @@ use spot_model::{Mac, Tier};
 use spot_pve::{Fingerprint, Secret};
 
 use super::discovery::SpotLocation;
-use crate::cli::files::{FIRST_POLICY, folder, keep, put};
+use crate::cli::files::{FIRST_POLICY, STARTER_MARK, folder, keep, put};
 use crate::cli::hints::instance;
 
 /// The folder that the package and systemd's unit use.
@@ -246,15 +246,6 @@ impl InitPaths {
         }
         out
     }
-}
-
-/// The second line of a first policy. An advice puts its own title above it.
-const STARTER_MARK: &str =
-    "# Written by `spot init` as a starting point: change whatever does not fit.";
-
-/// Whether `spot init` has written this policy, and no advice has replaced it.
-pub fn is_starter_policy(text: &str) -> bool {
-    text.lines().nth(1) == Some(STARTER_MARK)
 }
 
 /// A first policy without risk: windows during the day for hosts that are on now, the others on

@@ -11,7 +11,7 @@ use spot_model::{Question, REPORTED_WITHIN, Vmid};
 use super::needed::may_be_running;
 use crate::ledger::LeaseOrigin;
 use crate::plan::context::{PlanContext, PlannedMove};
-use crate::reasons::identity::{Original, has_door, original_of, share_a_mac, with_same_mac};
+use crate::reasons::originals::{Original, has_door, original_of, share_a_mac, with_same_mac};
 use crate::reasons::{Blocked, Guest, May, blocked, for_guest};
 
 /// Before one start, the configurations of at most this many other guests are read.

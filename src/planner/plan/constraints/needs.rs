@@ -12,7 +12,7 @@ use crate::ledger::{GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::dependencies::UnknownNeed;
-use crate::reasons::identity::original_of;
+use crate::reasons::originals::original_of;
 use crate::reasons::storage::served_by_guest;
 use crate::reasons::wake_blocks::pause_against_use;
 use crate::reasons::{Blocked, Blocker, Facts, Guest, May, blocked, for_guest, outage, timed};

@@ -6,7 +6,7 @@ use spot_messages::cause;
 use super::needs::{fault_of_needs, was_stopped_manually};
 use super::rules::waits;
 use crate::ledger::AttemptKind;
-use crate::reasons::identity::with_same_mac;
+use crate::reasons::originals::with_same_mac;
 use crate::reasons::{Blocked, Facts, Guest, blocked};
 
 /// Fewer failed starts in a row may be bad luck.

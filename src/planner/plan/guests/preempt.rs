@@ -18,7 +18,7 @@ use crate::plan::constraints::pci_cards;
 use crate::plan::constraints::shutdown::finishes;
 use crate::plan::context::{PlanContext, PlannedMove, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, fit, free_bytes};
-use crate::reasons::{Guest, identity, outage, timed};
+use crate::reasons::{Guest, originals, outage, timed};
 
 /// A guest that was asked to finish starts again after this time at the earliest.
 const PAUSE_AFTER_PREEMPTION: Duration = Duration::from_secs(900);
@@ -29,7 +29,7 @@ pub fn wanted<'a>(ctx: &PlanContext<'_>, guest: Guest<'a>) -> Option<PendingStar
     if guest.status != RunState::Stopped
         || !may_start_again(ctx, guest.vmid)
         || timed::down(ctx, guest).is_some()
-        || identity::original_of(ctx, guest).is_some()
+        || originals::original_of(ctx, guest).is_some()
     {
         return None;
     }

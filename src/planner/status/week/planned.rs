@@ -113,7 +113,8 @@ impl Outlook {
         HostHours { host: host.name.clone(), periods: without_overlaps(claims) }
     }
 
-    /// The windows of a host from the time at which its schedule `resumes`, and its times as a voter.
+    /// The windows of a host from the time at which its schedule `resumes`, and its times as a
+    /// voter.
     fn claims(&self, host: &HostName, resumes: Timestamp) -> Vec<WeekPeriod> {
         let mut claims = Vec::new();
         for window in self.windows.iter().filter(|window| window.host == *host) {

@@ -1,7 +1,8 @@
 //! Which hosts will be on for their votes at later times, by the turns that can be foreseen.
 //!
-//! At each edge of a window or a lease it asks [`vote_cost`], as the plan will when that time comes.
-//! Each plan keeps the few facts that this needs, so that others can look ahead when they want to.
+//! At each edge of a window or a lease it asks [`vote_cost`], as the plan will when that time
+//! comes. Each plan keeps the few facts that this needs, so that others can look ahead when they
+//! want to.
 
 use std::time::Duration;
 

@@ -1,0 +1,76 @@
+//! `spot up` and `spot drain`: which hosts they mean, and whether a program follows.
+
+use std::ffi::OsString;
+
+use anyhow::Context;
+use spot_messages::phrase;
+use spot_model::{HostName, Tier};
+use spot_planner::status::Status;
+use spot_remote::control::Query;
+use spot_service::Command;
+
+use super::command::{self, execute};
+use super::target::Target;
+use super::{Cli, DrainArgs, Exit, UpArgs, check, job, output, parse, query};
+
+pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result<Exit> {
+    let (hosts, program) = if args.all {
+        (switchable_hosts(service).await?, &args.program[..])
+    } else if args.guest.is_some() {
+        (Vec::new(), &args.program[..])
+    } else {
+        hosts_and_program(&args.hosts, &args.program)?
+    };
+    if !program.is_empty() {
+        return job::up(cli, service, args, hosts).await;
+    }
+    if args.all && hosts.is_empty() {
+        output::line(&phrase!(COMMANDS, "all/on"))?;
+        return Ok(Exit::Success);
+    }
+    let up = command::up(service, args, hosts)?;
+    execute(cli, service, up, !args.no_wait).await
+}
+
+pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
+    let (hosts, program) = hosts_and_program(&args.hosts, &args.program)?;
+    if !program.is_empty() {
+        return job::drain(cli, service, args).await;
+    }
+    let [host] = &hosts[..] else { anyhow::bail!(phrase!(COMMANDS, "rolling/one_host")) };
+    let drain = Command::Drain { host: host.clone(), leave_others: false };
+    execute(cli, service, drain, !args.no_wait).await
+}
+
+/// The words after `--` are a program only if a host stands before it, and else the hosts.
+fn hosts_and_program<'a>(
+    hosts: &[HostName],
+    after_dashes: &'a [OsString],
+) -> anyhow::Result<(Vec<HostName>, &'a [OsString])> {
+    if !hosts.is_empty() {
+        return Ok((hosts.to_vec(), after_dashes));
+    }
+    let hosts = after_dashes.iter().map(|word| {
+        let word = word.to_string_lossy();
+        parse::host(&word).ok().with_context(|| phrase!(COMMANDS, "job/no_host", word))
+    });
+    Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
+}
+
+/// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.
+async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> {
+    let Some(status) = query::query_service::<Status>(service, Query::Status).await? else {
+        let config = service.config().with_context(|| phrase!(COMMANDS, "stopped/long"))?;
+        let policy = check::current_policy(config)?;
+        let hosts = config.hosts.iter().map(|(host, _)| host.clone());
+        return Ok(hosts
+            .filter(|host| policy.host(host).is_some_and(|settings| settings.tier != Tier::Low))
+            .collect());
+    };
+    anyhow::ensure!(status.commands.is_some(), phrase!(COMMANDS, "all/unknown"));
+    let hosts = status.hosts.into_iter().filter(|host| {
+        host.node.is_some()
+            && (host.switchable() || host.answering.is_none() || host.state.is_down())
+    });
+    Ok(hosts.map(|host| host.name).collect())
+}
