@@ -10,7 +10,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{Backend, Call, Method};
+use spot_backend::{Backend, Call, Clock, Method};
 use spot_model::request::{Request, RequestResult};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Door, DoorTarget, Here, Mode, Period, SignalValues, Vmid};
@@ -36,6 +36,8 @@ use crate::watch::{self, Watch};
 const QUIET_AT_THE_END: Duration = Duration::from_secs(7 * 60);
 /// The end of a state is reported within this time.
 const A_MOMENT: Duration = Duration::from_secs(60);
+/// If the service waits this long after a turn, nothing was in progress.
+const QUIET: Duration = Duration::from_secs(29);
 /// A storm whose last minutes coincide with the end of a pause is extended by this time …
 const PUT_OFF: Duration = Duration::from_secs(20 * 60);
 /// … at most this often.
@@ -159,6 +161,8 @@ pub struct Played {
     journaled: Vec<Line>,
     events: Vec<Line>,
     pub asked: Vec<Asked>,
+    /// The number of API calls in each quiet turn.
+    pub quiet_calls: Vec<usize>,
     /// Every API call that changes something.
     pub posts: Vec<String>,
     /// The final state of the simulated cluster: its hosts, and where each guest runs.
@@ -334,6 +338,11 @@ struct Recorder {
 /// The totals of all turns.
 #[derive(Default)]
 struct Turns {
+    /// The API calls of this turn, and of each quiet one.
+    calls: usize,
+    quiet_calls: Vec<usize>,
+    /// Whether the service had nothing in progress after the last turn.
+    has_rested: bool,
     count: usize,
     unrest: Vec<String>,
     status: Option<Status>,
@@ -531,6 +540,7 @@ impl Recorder {
         Played {
             name: self.name.clone(),
             turns: turns.count,
+            quiet_calls: turns.quiet_calls.clone(),
             status: turns.status.clone(),
             journaled: journaled.collect(),
             events,
@@ -561,6 +571,7 @@ impl Hooks for Recorder {
 
     /// Records every call that changes something.
     fn sends(&self, call: &Call) {
+        self.turns.borrow_mut().calls += 1;
         if call.method != Method::Get {
             let params: Vec<String> =
                 call.params.iter().map(|(name, value)| format!("{name}={value}")).collect();
@@ -603,6 +614,7 @@ impl Hooks for Recorder {
     }
 
     fn begins(&self, stage: &Simulation, asks: &[Submission]) {
+        self.turns.borrow_mut().calls = 0;
         asks.iter().for_each(|asking| self.watch.asked(&asking.command));
         if asks.iter().any(|asking| matches!(asking.command, Command::Up { guest: Some(_), .. })) {
             self.watch.died(self.needed_by_rule(&stage.world()).into_iter());
@@ -625,6 +637,10 @@ impl Hooks for Recorder {
         let changes = changes.map(ToString::to_string);
         let asked = self.posts.borrow()[self.posted.get()..].to_vec();
         let asked: Vec<String> = changes.chain(asked).collect();
+        let rests = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
+        if std::mem::replace(&mut turns.has_rested, rests) && rests && asked.is_empty() {
+            turns.quiet_calls.push(turns.calls);
+        }
         if !asked.is_empty() {
             turns.stirred = now;
         }

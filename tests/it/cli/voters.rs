@@ -86,9 +86,7 @@ fn a_quiet_turn_on_a_stock_cluster_needs_three_requests() {
         faults: None,
     };
     let played = home::play(stock, None);
-    let life = &played.life;
     assert_eq!((played.tally.wakes, played.tally.power_offs), (2, 2), "{}", played.log());
-    assert!(life.quiet_turns > 600, "{} quiet turns", life.quiet_turns);
-    let (calls, turns) = (life.quiet_calls, life.quiet_turns);
-    assert!(calls <= 3 * turns, "{calls} in {turns} turns; beside the look: {:?}", life.beside);
+    let (calls, turns) = (played.quiet_calls.iter().sum::<usize>(), played.quiet_calls.len());
+    assert!(turns > 600 && calls <= 3 * turns, "{calls} calls in {turns} quiet turns");
 }
