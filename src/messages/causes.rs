@@ -253,4 +253,10 @@ pub const ROWS: &[Row] = &[
     ("window_open", "its window is open, and its host ({host}) {off}", ""),
     ("without_mounts", "guest {guest} will lack {mounts} if that path does not exist on {to}", ""),
     ("with_partners", "it and {join}, which the HA manager keeps with it", ""),
+    ("stuck_on_voter", "it cannot move, and no rule allows spot to stop it", ""),
+    (
+        "remedy/stuck_on_voter",
+        "give guest {guest} a rule with `otherwise: shutdown`, or move it yourself",
+        "",
+    ),
 ];

@@ -80,6 +80,8 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Problems that block no action. They appear only on the list of problems.
     pub findings: Vec<Blocked>,
+    /// What keeps the hosts on that have the vote only because they cannot go off.
+    pub stuck_voters: Vec<Blocked>,
     /// Guests that should run and do not, each with the host that wants it.
     pub missing_guests: Vec<(Vmid, HostName)>,
     /// Why doors stay closed, by the holders of their leases. The service adds these.
@@ -194,6 +196,7 @@ pub fn plan(
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
     plan.vote_outlook = VoteOutlook::new(&ctx);
+    plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(&ctx));
     plan.upkeep = reports::upkeep::windows(&ctx);
     (plan.awaited, plan.watched_macs) = (signal::awaited(&ctx), watched_macs(&ctx));

@@ -8,5 +8,6 @@ pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
+pub(super) mod stuck_voters;
 pub mod upkeep;
 pub(super) mod watchdog;

@@ -72,7 +72,8 @@ impl Outcomes<'_> {
 
     fn stays_on(&self, view: &HostView, counts: &mut SymptomCounts) -> Vec<Alert> {
         let host = &view.name;
-        let is_wasted = view.should_be_off()
+        let stuck = self.plan.stuck_voters.iter().find(|block| block.host.as_ref() == Some(host));
+        let is_wasted = (view.should_be_off() || stuck.is_some())
             && !is_kept_on_by_policy(view, self.status)
             && !view.holds.iter().any(|hold| self.is_chosen(hold));
         // Guests with large disks may need an hour to leave, every day.
@@ -83,7 +84,7 @@ impl Outcomes<'_> {
         if !is_wasted {
             return Vec::new();
         }
-        let block = self.plan.block_against_sleep(host).map(BlockView::from);
+        let block = self.plan.block_against_sleep(host).or(stuck).map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
         let block = block.as_ref().or(view.holds.iter().find(|hold| hold.code.keeps_on()));
         let cause = quoted(block);

@@ -73,6 +73,11 @@ enum Rank {
 }
 
 impl VoteOutlook {
+    /// The hosts that have the vote in place of a cheaper one only because they cannot go off.
+    pub fn stuck_voters(&self) -> impl Iterator<Item = &HostName> {
+        self.candidates.iter().filter(|voter| voter.stays_on).map(|voter| &voter.host)
+    }
+
     pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
         let quorum = &ctx.quorum_hosts;
         let named = ctx.policy.quorum().voters.iter().filter(|host| quorum.keeps_on(host));
