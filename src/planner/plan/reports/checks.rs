@@ -29,8 +29,9 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     if ctx.policy.quorum().evidence != EvidencePolicy::Runtime {
         return None;
     }
-    let is_reported = ctx.ledger.blocked.keys().any(|key| key.code == BlockCode::VotesInDisorder);
-    if let Some(host) = ctx.seen.seen_from.as_ref().filter(|_| is_reported) {
+    let reported =
+        ctx.ledger.blocked.iter().find(|(key, _)| key.code == BlockCode::VotesInDisorder);
+    if let Some(host) = ctx.seen.seen_from.as_ref().filter(|_| reported.is_some()) {
         ctx.ask_every(Question::Evidence(host.clone()), DISORDER_AGAIN);
     }
     let reports = ctx.seen.hosts.keys().filter_map(|host| {
@@ -38,7 +39,11 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
         let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
         Some((read.asked, host, &**evidence))
     });
-    let (_, host, evidence) = reports.max_by_key(|(asked, ..)| *asked)?;
+    let Some((_, host, evidence)) = reports.max_by_key(|(asked, ..)| *asked) else {
+        // Only a report that can be read shows that the votes are in order again.
+        let sentence = reported?.1.sentence.clone();
+        return Some(Blocked { sentence, ..blocked!("votes_in_disorder", why = "") });
+    };
     let node = |host: &HostName| {
         ctx.seen.hosts.get(host).map_or_else(|| host.to_string(), |seen| seen.node.clone())
     };
