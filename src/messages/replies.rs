@@ -227,6 +227,12 @@ pub const ROWS: &[Row] = &[
         "leave {host} out; update it by hand after `spot up --all` and `spot drain {host}`",
     ),
     (
+        "job/leased",
+        "{by} is using {host}, so it must not reboot now",
+        "wait until that lease has ended",
+    ),
+    ("job/reading", "spot is still checking for work on {host}", ""),
+    (
         "job/unchecked",
         "{host} is not on and drained, so its reboot cannot be checked",
         "spot status shows its state",

@@ -48,7 +48,9 @@ pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::knock::{KnockTarget, watched_macs};
-use crate::reasons::{AnnouncedEnd, Blocked, DesiredState, Facts, May, blocked, schedule, signal};
+use crate::reasons::{
+    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, May, blocked, schedule, signal,
+};
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
 const PAUSE_AFTER_OTHER_INSTANCE: Duration = Duration::from_secs(1800);
@@ -260,6 +262,18 @@ pub fn outcomes(
     wake::wake(&mut ctx);
     power_off::find_joint_sleeps(&mut ctx);
     outcome::outcomes(&ctx, host)
+}
+
+/// The work that stands against a reboot of `host`, and what must be read to know.
+pub fn work_against_reboot(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    now: Moment,
+    host: &HostName,
+) -> (Option<Blocker>, BTreeSet<Question>) {
+    let ctx = build_context(policy, seen, ledger, now.civil, &PreviousTurn::default());
+    (constraints::inhibit::against_reboot(&ctx, host), ctx.into_questions_and_revisit().0)
 }
 
 /// Runs `judge` on a single observation, for commands that have no journal.

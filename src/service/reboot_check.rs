@@ -6,38 +6,49 @@
 use std::collections::BTreeSet;
 
 use spot_backend::Backend;
-use spot_messages::{Text, remedied};
+use spot_messages::{Text, remedied, reply};
 use spot_model::{HostName, Observation, Question};
+use spot_planner::plan::work_against_reboot;
 use tokio::sync::oneshot;
 
+use super::commands::job_holder;
 use super::{Command, CommandReply, Inbox, JobStep, Service, bounds};
 
-type RebootCheck = (HostName, oneshot::Sender<CommandReply>);
+type RebootCheck = (Reboot, oneshot::Sender<CommandReply>);
+
+pub(super) struct Reboot {
+    host: HostName,
+    /// The user who asks, and their job: the leases of these two are no obstacle.
+    holders: [String; 2],
+}
 
 impl<S: Backend> Service<S> {
     /// Takes the checks out of the inbox, and has this turn read what they need.
     pub(super) fn take_reboot_checks(&mut self, inbox: &mut Inbox) -> Vec<RebootCheck> {
         let mut checks = Vec::new();
         inbox.commands.retain_mut(|submission| {
-            let Command::Job { step: JobStep::CheckReboot(host), .. } = &submission.command else {
+            let Command::Job { step: JobStep::CheckReboot(host), number } = &submission.command
+            else {
                 return true;
             };
-            checks.extend(submission.reply_to.take().map(|reply_to| (host.clone(), reply_to)));
+            let holders = [submission.by.clone(), job_holder(&submission.by, *number)];
+            let reboot = Reboot { host: host.clone(), holders };
+            checks.extend(submission.reply_to.take().map(|reply_to| (reboot, reply_to)));
             false
         });
-        for (host, _) in &checks {
+        for (reboot, _) in &checks {
             let Some(mut seen) = self.last_observation.clone() else { break };
             // The last look counts only in its own turn, so all of it is asked again.
             seen.turn_began = self.backend.now();
-            let (_, questions) = self.judge_reboot(host, &seen);
+            let (_, questions) = self.judge_reboot(reboot, &seen);
             self.questions.extend(questions);
         }
         checks
     }
 
     pub(super) fn answer_reboot_checks(&mut self, checks: Vec<RebootCheck>, seen: &Observation) {
-        for (host, reply_to) in checks {
-            let (reply, questions) = self.judge_reboot(&host, seen);
+        for (reboot, reply_to) in checks {
+            let (reply, questions) = self.judge_reboot(&reboot, seen);
             self.questions.extend(questions);
             self.pending_replies.push((reply_to, reply));
         }
@@ -45,7 +56,7 @@ impl<S: Backend> Service<S> {
 
     fn judge_reboot(
         &self,
-        host: &HostName,
+        Reboot { host, holders }: &Reboot,
         seen: &Observation,
     ) -> (CommandReply, BTreeSet<Question>) {
         let ledger = self.store.ledger();
@@ -55,12 +66,31 @@ impl<S: Backend> Service<S> {
             let (_, sentence, remedy) = remedied!(REPLIES, "job/unchecked", host);
             return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
         };
-        let bounds = bounds(policy, seen, ledger, &self.settings, self.backend.now().civil);
+        let now = self.backend.now();
+        let mut leases = ledger.host(host).leases.iter().filter(|lease| {
+            lease.origin.asked() && lease.until.is_none_or(|until| now.civil < until)
+        });
+        if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
+            let (_, sentence, remedy) = remedied!(REPLIES, "job/leased", host, by = lease.by);
+            return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
+        }
+        let (work, about_work) = work_against_reboot(policy, seen, ledger, now, host);
+        if let Some(work) = work {
+            let (sentence, remedy) = match work.blocked() {
+                Some(block) => (block.sentence.clone(), block.remedy.clone()),
+                None => (reply!("job/reading", host).into(), Text::default()),
+            };
+            return (CommandReply::Refused { sentence, remedy }, about_work);
+        }
+        let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
         let under_way = Vec::from_iter(ledger.undertakings.values());
         match spot_gate::against_reboot(host, &under_way, seen, &bounds) {
             Some((refusal, questions)) => {
                 let remedy = if refusal.waiting { Text::default() } else { refusal.remedy };
-                (CommandReply::Refused { sentence: refusal.sentence, remedy }, questions)
+                (
+                    CommandReply::Refused { sentence: refusal.sentence, remedy },
+                    &questions | &about_work,
+                )
             }
             None => (CommandReply::Accepted { sentences: vec![], follow: vec![] }, BTreeSet::new()),
         }

@@ -22,7 +22,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         hosts_and_program(&args.hosts, &args.program)?
     };
     if !program.is_empty() {
-        return job::up(cli, service, args, hosts).await;
+        return job::up(cli, service, args, hosts).await.or_else(fail_on_closed_output);
     }
     if args.all && hosts.is_empty() {
         output::line(&phrase!(COMMANDS, "all/on"))?;
@@ -35,11 +35,19 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
 pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
     let (hosts, program) = hosts_and_program(&args.hosts, &args.program)?;
     if !program.is_empty() {
-        return job::drain(cli, service, args).await;
+        return job::drain(cli, service, args).await.or_else(fail_on_closed_output);
     }
     let [host] = &hosts[..] else { anyhow::bail!(phrase!(COMMANDS, "rolling/one_host")) };
     let drain = Command::Drain { host: host.clone(), leave_others: false };
     execute(cli, service, drain, !args.no_wait).await
+}
+
+/// A closed pipe is a success for other commands, but here it means that the program has not run.
+fn fail_on_closed_output(error: anyhow::Error) -> anyhow::Result<Exit> {
+    match error.downcast_ref() {
+        Some(output::OutputError::Closed) => Ok(Exit::Failure),
+        _ => Err(error),
+    }
 }
 
 /// The words after `--` are a program only if a host stands before it, and else the hosts.

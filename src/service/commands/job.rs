@@ -16,6 +16,11 @@ const LEASE_LASTS: Duration = Duration::from_hours(1);
 /// Early enough that the half hour of notice before a power-off never begins.
 const EXTENDED_AFTER: Duration = Duration::from_mins(15);
 
+/// The name under which a job of this user holds its leases.
+pub(crate) fn job_holder(user: &str, number: u32) -> String {
+    format!("{user} (job {number})")
+}
+
 impl CommandContext<'_> {
     pub(super) fn job(
         &self,
@@ -23,7 +28,7 @@ impl CommandContext<'_> {
         step: &JobStep,
         asker: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let holder = format!("{} (job {number})", asker.by);
+        let holder = job_holder(asker.by, number);
         match step.clone() {
             JobStep::Lease { mut hosts, guest, because, alone } => {
                 hosts.retain(|host| !self.is_on_for_good(host));

@@ -84,6 +84,23 @@ pub fn inhibitors(
     all.into_iter().filter_map(Result::err).collect()
 }
 
+/// The work that a reboot of a drained host would interrupt. The host comes back, so tags and
+/// mounts do not count.
+pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
+    let found = inhibitors(ctx, host, ctx.policy.host(host)?, true);
+    found.into_iter().find(|blocker| {
+        blocker.blocked().is_none_or(|block| {
+            use BlockCode::{
+                BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
+            };
+            matches!(
+                block.code,
+                BusyWhile | Ceph | ReplicationRunning | ServesBackups | ServesGuests | ZfsScan
+            )
+        })
+    })
+}
+
 /// Judges the answer to a question while it is fresh enough for its result, and asks again before
 /// it expires.
 fn asked(
