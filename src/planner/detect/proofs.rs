@@ -49,8 +49,11 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Undertaking, booted: 
     // instead, so they get their whole boot time.
     let starts_within = match facts.policy.host(host) {
         Some(settings) if facts.seen.is_machine(host) => settings.boot_within,
-        Some(settings) => kernel_starts_within(settings),
-        None => STARTS_WITHIN,
+        // Outside a test, a late boot is more likely to be the power button.
+        Some(settings) if facts.ledger.test_wakes.contains_key(host) => {
+            kernel_starts_within(settings)
+        }
+        Some(_) | None => STARTS_WITHIN,
     };
     let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
     was_silent && booted_in_time && !wake.settings_changed
@@ -66,8 +69,7 @@ fn proven_by_abandoned_wake(
     let (record, settings) = (facts.ledger.host(host), facts.policy.host(host)?);
     let given_up = record.failure(AttemptKind::Wake)?.at;
     // A boot after the notice of the failure may be the owner's answer to it.
-    let booted_in_time =
-        booted <= given_up.min(given_up - settings.boot_within + kernel_starts_within(settings));
+    let booted_in_time = booted <= given_up.min(given_up - settings.boot_within + STARTS_WITHIN);
     let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
         || facts.ledger.policy_in_force_since() > record.last_wake_packet;
     (booted_in_time && !settings_changed).then(|| settings.wake_fingerprint())
