@@ -96,6 +96,19 @@ fn a_rolling_drain_refuses_its_own_host_and_stops_at_a_failure_or_ctrl_c() {
 }
 
 #[test]
+fn a_rolling_drain_waits_for_another_job_and_for_work_on_its_host() {
+    let home = Home::of(WORLD, &POLICY.replace("tier: high,", "tier: high, busy_while: [users],"));
+    home.configure(|config| format!("{config}checks: {{ users: {{ run: [/bin/true] }} }}\n"));
+    let _service = home.service();
+    let render = waiting(&home, &["up", "host3"]);
+    let mut update = Running::start(&mut home.command(&["drain", "host3", "--", "touch", "ran"]));
+    update.says("is using host3");
+    render.signal("TERM");
+    update.says("users");
+    assert!(!home.path("ran").exists());
+}
+
+#[test]
 #[ignore = "needs curl"]
 fn hosts_with_equal_votes_reboot_one_after_the_other() {
     let home = Home::of(WORLD, POLICY);
