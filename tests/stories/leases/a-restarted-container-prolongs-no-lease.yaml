@@ -1,5 +1,5 @@
-# The owner takes a lease to update Ollama, and stops and starts that container. A start inside a lease counts like one inside
-# a window, for the host's `lease` at most, so host3 sleeps in the night.
+# The owner takes a lease to update Ollama, and stops and starts that container. The restart changes no end, so host3
+# sleeps after the lease.
 home: stock
 guests:
   - { vmid: 131, kind: ct, name: ollama, host: host3, state: stopped, onboot: true, memory_mib: 8192, disks: [{ storage: local-lvm }] }
@@ -19,5 +19,4 @@ events:
 ends: Tue 02:00
 expect:
   - { at: "Mon 20:50", running: [131] }
-  - { from: "Tue 01:30", off: [host3] }
-  - { warned: [goes_off], of: [host3] }
+  - { from: "Mon 21:45", off: [host3] }
