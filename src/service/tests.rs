@@ -108,7 +108,7 @@ impl Backend for Tiny {
         seen.clock = ClockState::Synchronised;
         let ahead = jiff::SignedDuration::from_hours(self.ahead.get());
         seen.clocks = [("host2".into(), ahead)].into();
-        seen.guests = self.guests.iter().cloned().collect();
+        seen.guests.extend(self.guests.iter().cloned());
         seen.quorate = Some(true);
         seen.seen_from = Some("host1".into());
         for (name, member) in self.members.borrow().iter() {

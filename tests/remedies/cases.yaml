@@ -237,6 +237,18 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
       events: [{ at: Mon 07:58, drain: host3 }]
       ends: Mon 08:28
+  blocked backup_held_off/stopped:
+    at: Mon 08:05
+    then: { backed_up: [100] }
+    story:
+      storages: [{ name: pbs, kind: pbs, shared: true, content: backup, served_by_guest: 130 }]
+      guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "100", lasts: 1m }]
+      policy:
+        guests: [{ match: { vmid: [130] }, otherwise: shutdown, serves: pbs }]
+        policies: [*night, { name: backups, hosts: [host2], for_backups: { storage: pbs, before: 10m } }]
+      events: [{ at: Mon 07:58, stop_guest: 130 }]
+      ends: Mon 08:28
   blocked backup_held_off/server:
     at: Mon 08:05
     then: { backed_up: [100] }
@@ -681,6 +693,7 @@ cases:
       ends: Mon 08:20
 
 not_played:
+  causes remedy/stuck_on_voter: it is part of a warning, and of no block
   blocked ha_no_spare_vote: the warning outlasts a lease on purpose; tests/it/sentences.rs tries the spare vote
   blocked obstacle/no_restart_ha: both lines are needed together; the story an-ha-container-whose-rule-says-shutdown sets them
   # These change neither a policy nor anything by a command of spot.

@@ -20,7 +20,7 @@ use spot_model::HostName;
 use spot_planner::status::{
     CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
-use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Query, Subscription};
+use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
 use spot_service::{Command, CommandReply};
 
 use super::questions::Progress;

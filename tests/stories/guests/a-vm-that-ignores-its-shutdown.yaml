@@ -23,3 +23,4 @@ expect:
   - { at: "Mon 19:00", told: [130] }
   - { from: "Tue 21:10", until: "Wed 07:45", off: [host2] }
   - { from: "Tue 21:10", stopped: [130] }
+  - { warned: [stays_on], of: [host2] }

@@ -22,3 +22,4 @@ ends: Tue 11:30
 expect:
   - { at: "Mon 23:00", off: [host2], or: told }
   - { at: "Tue 08:20", running: { 130: host2 } }
+  - { warned: [stays_on], of: [host2] }

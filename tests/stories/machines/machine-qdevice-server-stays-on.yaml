@@ -19,3 +19,4 @@ expect:
   - { from: "Mon 09:35", on: [filer] }
   - { at: "Mon 11:00", told: [filer] }
   - { warned: [device_silent], of: [host1] }
+  - { warned: [votes_in_disorder] }

@@ -20,3 +20,4 @@ expect:
   - { from: "Mon 21:00", until: "Tue 07:30", off: [host2], running: { 401: host3, 402: host3 } }
   - { at: "Tue 09:00", running: { 401: host2 } }
   - { at_most: { moves: 2 } }
+  - { warned: [stays_on], of: [host3] }

@@ -32,3 +32,4 @@ expect:
   - { from: "Mon 18:00", until: "Mon 21:00", at_most: { moves: 3 } }
   - { from: "Mon 18:00", until: "Mon 18:30", warned: [sleep_undone], of: [130, host3] }
   - { at: "Mon 21:50", off: [host3] }
+  - { warned: [ha_no_spare_vote] }

@@ -22,4 +22,3 @@ expect:
   - { at: "Tue 00:20", off: [host1] }
   - { warned: [goes_off], of: [host1] }
   - { warned: [host_lost], of: [host1] }
-  - { warned: [guest_waits], of: [100, 101] }

@@ -616,6 +616,8 @@ components:
         hosts_off: { type: integer }
         hosts_lost: { type: integer }
         blocked: { description: The number of blocked actions., type: integer }
+        problems: { description: The number of open warnings., type: integer }
+        problem: { description: The most severe of them., type: [string, "null"] }
         next: { description: The next change that depends only on the time., type: [string, "null"] }
         next_at: { type: [string, "null"], format: date-time }
         watts: { type: [integer, "null"] }
