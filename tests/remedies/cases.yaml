@@ -238,7 +238,7 @@ cases:
       events: [{ at: Mon 07:58, drain: host3 }]
       ends: Mon 08:28
   blocked backup_held_off/stopped:
-    at: Mon 08:05
+    at: Mon 08:15
     then: { backed_up: [100] }
     story:
       storages: [{ name: pbs, kind: pbs, shared: true, content: backup, served_by_guest: 130 }]

@@ -793,7 +793,9 @@ fn monitors_are_content_with_a_host_that_is_off_on_purpose() {
 fn monitors_of_a_private_page_send_its_password() {
     inside(async {
         let fixture = fixture("host3", true, true);
-        fixture.publications.send_replace(with_host3("resting", &[]));
+        fixture
+            .publications
+            .send_replace(Arc::new(Published::unplanned(with_host3("resting", &[]))));
         let bearer = format!("\nHost: any.example.net\nAuthorization: Bearer {PASSWORD}");
         for path in ["/ok", "/ok/host3", "/summary"] {
             assert_eq!(fixture.get(path, "").await.status, 401, "{path}");
@@ -806,8 +808,7 @@ fn monitors_of_a_private_page_send_its_password() {
 fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
     inside(async {
         let fixture = fixture("host3", true, false);
-        let mut status =
-            with_host3("resting", &["unproven", "min_off", "wake_failing"]).status.clone();
+        let mut status = with_host3("resting", &["unproven", "min_off", "wake_failing"]);
         status.hosts[0].reasons[0].sentence = "its only reason".into();
         status.hosts[0].usage.cpu_percent = Some(7);
         fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
@@ -824,7 +825,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
 fn only_the_commands_that_a_sentence_offers_become_buttons() {
     inside(async {
         let fixture = fixture("host3", true, false);
-        let mut status = with_host3("resting", &["quiet"]).status.clone();
+        let mut status = with_host3("resting", &["quiet"]);
         let (_, _, remedy) =
             spot_messages::remedied!(REPLIES, "only_others", host = "host3", leases = "");
         let host = &mut status.hosts[0];
