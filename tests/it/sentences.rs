@@ -284,9 +284,9 @@ fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
 }
 
 #[test]
-fn nobody_is_heard_at_the_address_of_a_guest_whose_host_is_lost() {
+fn clients_are_heard_at_the_address_of_a_lost_guest_but_not_on_battery() {
     let calls = |story: &str| Said::of_story(story).lines("at the address of door films").len();
-    assert_eq!(calls("door-at-the-own-address-of-a-lost-host"), 0);
+    assert_eq!(calls("door-at-the-own-address-of-a-lost-host"), 2, "once for each client");
     assert_eq!(calls("door-at-the-own-address-on-battery"), 1, "only after the outage");
 }
 

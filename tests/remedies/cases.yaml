@@ -238,16 +238,16 @@ cases:
       events: [{ at: Mon 07:58, drain: host3 }]
       ends: Mon 08:28
   blocked backup_held_off/stopped:
-    at: Mon 08:15
-    then: { backed_up: [100] }
+    at: Mon 08:20
+    then: { running: [130] }
     story:
       storages: [{ name: pbs, kind: pbs, shared: true, content: backup, served_by_guest: 130 }]
       guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }] }]
-      backups: [{ id: morning, schedule: "08:25", storage: pbs, vmid: "100", lasts: 1m }]
+      backups: [{ id: morning, schedule: "08:45", storage: pbs, vmid: "100", lasts: 1m }]
       policy:
         guests: [{ match: { vmid: [130] }, otherwise: shutdown, serves: pbs }]
-        policies: [*night, { name: backups, hosts: [host2], for_backups: { storage: pbs, before: 10m } }]
-      events: [{ at: Mon 07:58, stop_guest: 130 }]
+        policies: [*night, { name: backups, hosts: [host2], for_backups: { storage: pbs, before: 50m } }]
+      events: [{ at: Mon 08:01, stop_guest: 130 }]
       ends: Mon 08:28
   blocked backup_held_off/server:
     at: Mon 08:05
