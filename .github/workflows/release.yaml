@@ -1,4 +1,4 @@
-# A tag such as v0.3.0 releases Debian packages with their checksums, a container image and the
+# A tag such as v0.4.0 releases Debian packages with their checksums, a container image and the
 # compose.yaml that runs it. Each architecture is built on a machine of its own kind.
 name: release
 on:

@@ -55,7 +55,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "job/options",
-        "the lease lasts as long as the program runs; leave out --for, --until, --from and --no-wait",
+        "the lease lasts while the program runs; leave out --for, --until, --from and --no-wait",
         "",
     ),
     (

@@ -8,7 +8,7 @@ use super::Row;
 const ENABLE_AND_TEST: &str = "enable Wake-on-LAN on its card, now and after every boot, then test it:
     ssh root@{host} ethtool -s {interface} wol g
     spot test-wake {host}
-In /etc/network/interfaces it belongs under `iface {interface}` as `post-up /usr/sbin/ethtool -s $IFACE wol g`; a card outside any bridge also needs the line `auto {interface}`; the firmware must allow waking by network, too.";
+In /etc/network/interfaces it belongs under `iface {interface}` as `post-up /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the line `auto {interface}`. The firmware must allow waking by network, too.";
 
 /// What enables it on a card where it is disabled. `$IFACE` stays right when PVE renames the card.
 const ENABLE_FOR_GOOD: &str = "enable it now, as root on {host}:

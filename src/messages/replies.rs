@@ -224,7 +224,7 @@ pub const ROWS: &[Row] = &[
     (
         "job/own_host",
         "spot itself runs on {host}, so it could not watch that host reboot",
-        "leave {host} out; update it by hand after `spot up --all` and `spot drain {host}`",
+        "leave {host} out; to update it, run `spot up --all`, and then drain it without a program",
     ),
     (
         "job/leased",

@@ -188,7 +188,7 @@ fn what_it_lacks() -> Result<(), Failed> {
 
 fn contradicts_pve() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
-    let films = format!("films: {{ {FILMS}, mac: '02:00:00:00:00:99' }}");
+    let films = format!("films: {{ {FILMS}, address: 10.77.0.60, mac: '02:00:00:00:00:99' }}");
     let music =
         "music: { guest: jellyfin, address: 10.77.0.61, ports: 4533, ignore: 10.77.0.5/24 }";
     lan.configure("act", &format!("doors: {{ {films}, {music} }}"))?;
