@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, list};
 use spot_model::quorum::disorder::{OpenQuestion, recognise};
-use spot_model::{Answer, HostName, Observation, Question};
+use spot_model::{Answer, Evidence, HostName, Observation, Question};
 use spot_policy::{EvidencePolicy, Policy};
 
 use crate::plan::context::PlanContext;
@@ -39,11 +39,20 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
         let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
         Some((read.asked, host, &**evidence))
     });
-    let Some((_, host, evidence)) = reports.max_by_key(|(asked, ..)| *asked) else {
+    let Some((_, host, evidence)) = reports.clone().max_by_key(|(asked, ..)| *asked) else {
         // Only a report that can be read shows that the votes are in order again.
         let sentence = reported?.1.sentence.clone();
         return Some(Blocked { sentence, ..blocked!("votes_in_disorder", why = "") });
     };
+    let newest = disorder_in(ctx, host, evidence)?;
+    // Each member words the same fault with its own name, which is no news.
+    let mut all = reports.filter_map(|(_, host, evidence)| disorder_in(ctx, host, evidence));
+    reported
+        .and_then(|(_, known)| all.find(|found| found.sentence == known.sentence))
+        .or(Some(newest))
+}
+
+fn disorder_in(ctx: &PlanContext<'_>, host: &HostName, evidence: &Evidence) -> Option<Blocked> {
     let node = |host: &HostName| {
         ctx.seen.hosts.get(host).map_or_else(|| host.to_string(), |seen| seen.node.clone())
     };
