@@ -16,6 +16,7 @@ policies:
 /// Every key of a policy file, once.
 pub(crate) const EVERY_KEY: &str = r#"
 timezone: Europe/Berlin
+accept: [{ problem: stays_on, of: host2 }]
 hosts:
   host1: { tier: low }
   host2:
@@ -46,7 +47,7 @@ hosts:
     idle: { below: 5%, for: 20m }
     ahead: 10m
     reserve: 2 GiB
-    inhibit: { backups: false, tasks: true }
+    inhibit: { backups: false, tasks: true, zfs: true }
     watts: { off: 2, idle: 48.5, busy: 210 }
 guests:
   - match: { vmid: 101, name: "web-*", tag: a, pool: p, type: vm }

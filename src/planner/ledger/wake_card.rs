@@ -24,9 +24,11 @@ impl WakeCardRecord {
 
     /// Whether `wol` is known to be worse than the state in which the card last woke its host.
     pub fn is_setback(&self, wol: WolState) -> bool {
-        match self.at_last_wake.unwrap_or(wol) {
-            WolState::Unknown => wol == WolState::Missing,
-            before => wol < before && wol != WolState::Unknown,
+        let before = self.at_last_wake.unwrap_or(wol);
+        if before == WolState::Unknown {
+            wol == WolState::Missing
+        } else {
+            wol < before && wol != WolState::Unknown
         }
     }
 
