@@ -100,8 +100,7 @@ fn prepare_intents<'a>(
     let mut intents = Vec::new();
     let mut begun: BTreeMap<&Move, UndertakingId> = BTreeMap::new();
     let mut last_undertaking = ledger.last_undertaking;
-    let mut last_request = ledger.last_request;
-    for clearance in cleared {
+    for (request_id, clearance) in (ledger.last_request + 1..).zip(cleared) {
         let purpose = clearance.purpose();
         let open = ledger.undertaking(purpose).map(|undertaking| undertaking.id);
         let id = open.or_else(|| begun.get(purpose).copied()).unwrap_or_else(|| {
@@ -112,8 +111,6 @@ fn prepare_intents<'a>(
             entries.push(Entry::Begun { id, purpose: purpose.clone(), because });
             id
         });
-        last_request += 1;
-        let request_id = last_request;
         let by_configured_votes = clearance.by_configured_votes();
         let event = UndertakingEvent::Intended {
             request_id,

@@ -709,7 +709,7 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
     for (standalone, mode, offers) in [(true, Act, 1), (false, Act, 0), (true, DryRun, 0)] {
         let mut outbox = outbox(Severity::Warning);
         let mut list = ProblemList::default();
-        let notices = [0, 90].map(|seconds| {
+        let notices = [0, 330].map(|seconds| {
             let mut status =
                 Status { standalone, mode: mode.clone(), ..missing(seconds, "missing") };
             status.hosts[0].node = Some("host3".into());

@@ -811,7 +811,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
         let mut status = with_host3("resting", &["unproven", "min_off", "wake_failing"]);
         status.hosts[0].reasons[0].sentence = "its only reason".into();
         status.hosts[0].usage.cpu_percent = Some(7);
-        fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
+        fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
         let page = fixture.get("/host/host3", "").await.body;
         let parts = ["wake_failing", "its only reason", "min_off", "CPU 7 %", "unproven"];
         for part in parts.iter().chain(&["href=\"/ask/up/host3\""]) {

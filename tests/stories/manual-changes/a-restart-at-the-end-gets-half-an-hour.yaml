@@ -27,4 +27,5 @@ expect:
   - { from: "Mon 18:05", until: "Mon 18:32", running: [111] }
   - { from: "Mon 18:40", stopped: [111] }
   - { from: "Mon 19:57", until: "Mon 20:24", running: [110] }
-  - { from: "Mon 20:35", off: [host2] }
+  - { from: "Mon 20:30", stopped: [110] }
+  - { from: "Mon 20:40", off: [host2] }

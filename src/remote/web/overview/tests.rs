@@ -126,6 +126,8 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "host3",
             "awake",
             &json!({ "desired": "rest", "guests": [201, 202, 203, 204],
+            "main_reason": reason("blocked", "host3 may sleep, but it came up only just now",
+                Some("2026-11-23T10:10:00Z"))[0],
             "holds": [hold("min_on", Some("host3"), "host3 may sleep, but it came up only just now")] }),
         ),
     ];
