@@ -16,7 +16,6 @@ policies:
 /// Every key of a policy file, once.
 pub(crate) const EVERY_KEY: &str = r#"
 timezone: Europe/Berlin
-accept: [{ problem: stays_on, of: host2 }]
 hosts:
   host1: { tier: low }
   host2:

@@ -154,7 +154,7 @@ mod tests {
     fn warned(record: &UpkeepRecord, upkeep: bool, on_day: i64) -> String {
         let settings = Host { upkeep, ..Host::default() };
         let found = warnings(&"host3".into(), &settings, record, day(on_day));
-        found.iter().map(|warning| warning.sentence.clone() + &warning.remedy.to_string()).collect()
+        found.iter().map(|warning| warning.sentence.clone() + &warning.remedy).collect()
     }
 
     #[test]
