@@ -254,7 +254,8 @@ vm 201 has a local disk without replication (local-zfs:vm-201-disk-0): it keeps 
 runs
 vm 201 has a PCI device (hostpci0): it will be shut down, not migrated
 vm 201 has a rule that allows no other host: it will be shut down, not migrated
-vm 201 has a rule that allows no other host: it keeps host3 on while it runs, because the HA manager \
+vm 201 has a rule that allows no other host: it keeps host3 on while it runs, because \
+the HA manager \
 would restart it
 vm 201 has a rule that allows no other host: it will be hibernated, not migrated
 vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
