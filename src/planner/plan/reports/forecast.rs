@@ -255,8 +255,7 @@ runs
 vm 201 has a PCI device (hostpci0): it will be shut down, not migrated
 vm 201 has a rule that allows no other host: it will be shut down, not migrated
 vm 201 has a rule that allows no other host: it keeps host3 on while it runs, because \
-the HA manager \
-would restart it
+the HA manager would restart it
 vm 201 has a rule that allows no other host: it will be hibernated, not migrated
 vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
 vm 201 is pinned: it keeps host2 on while it runs
