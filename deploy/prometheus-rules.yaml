@@ -79,4 +79,4 @@ groups:
         labels: { severity: info }
         annotations:
           summary: Something wanted has been held for a day ({{ $labels.code }})
-          description: "`spot status` says what, and what would release it."
+          description: "`spot status` shows what is blocked, and the remedy."

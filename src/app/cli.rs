@@ -134,7 +134,7 @@ pub enum ClusterCommand {
     Down(DownArgs),
     /// Undo `spot down`, and restore the leases that it ended
     Undo(HostArgs),
-    /// End your lease, a pause or a drain of a host
+    /// End your `spot up`, `spot down` or `spot drain` of a host
     Release(HostArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
@@ -188,23 +188,23 @@ pub struct UpArgs {
     /// Run this guest, named by number or name, on the first host that its rule prefers
     #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
     pub guest: Option<GuestRef>,
-    /// Begin later; the host is ready by then: 18:00, "tomorrow 8:00", "Sat 09:00",
+    /// Have the host ready at this later time instead of now: 18:00, "tomorrow 8:00", "Sat 09:00",
     /// "2026-11-24 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
     #[command(flatten)]
     pub lease: LeaseArgs,
-    /// The purpose, shown beside the lease
+    /// Why you need the host; `spot status` shows this text
     #[arg(long, value_name = "TEXT")]
     pub because: Option<String>,
-    /// Leave the guests that prefer the host where they are
+    /// Only switch the host on; do not move the guests that prefer it there
     #[arg(long)]
     pub alone: bool,
     /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
-    /// Run this program here once the hosts are ready, keep them on until it ends, and exit with
-    /// its code
+    /// Run this program on this machine once the hosts are ready, keep them on until it ends, and
+    /// exit with its code
     #[arg(last = true, value_name = "PROGRAM")]
     pub program: Vec<OsString>,
 }
@@ -217,8 +217,8 @@ pub struct DrainArgs {
     /// Do not wait for the result; the service continues in the background
     #[arg(long)]
     pub no_wait: bool,
-    /// Run this program here for each drained host, wait until any reboot is over, and undrain it.
-    /// `{host}` stands for the host's name
+    /// Run this program on this machine after each host is drained. spot then waits until any
+    /// reboot is over, and undrains the host. `{host}` stands for the host's name
     #[arg(last = true, value_name = "PROGRAM")]
     pub program: Vec<OsString>,
 }
@@ -285,7 +285,7 @@ pub struct StatusArgs {
     /// Show only this host and its guests
     #[arg(value_name = "HOST", value_parser = parse::host)]
     pub host: Option<HostName>,
-    /// Keep showing it as it changes, until q or Ctrl-C
+    /// Keep the status up to date on the screen, until you press q or Ctrl-C
     #[arg(long)]
     pub watch: bool,
     #[command(flatten)]
@@ -325,8 +325,8 @@ pub struct QuorumArgs {
     /// Compute the votes of the cluster described in FILE, step by step (- for stdin)
     #[arg(long, value_name = "FILE", conflicts_with = "off", long_help = quorum::WHAT_IF)]
     pub what_if: Option<PathBuf>,
-    /// Suggest votes for corosync.conf that let hosts sleep as the policies want; never applied.
-    /// With --what-if: for the nodes of that file
+    /// Suggest votes for corosync.conf that let hosts sleep as the policies want; spot changes
+    /// nothing itself. With --what-if, the advice is for the cluster in that file
     #[arg(long, conflicts_with = "off")]
     pub advise: bool,
     /// Advise for these policies instead of those in spot.yaml
@@ -362,14 +362,15 @@ pub struct HistoryArgs {
     #[arg(long, value_name = "N", default_value_t = 200)]
     #[arg(value_parser = clap::value_parser!(u32).range(1..=10_000))]
     pub last: u32,
-    /// Show why each host was on in the past 7 days, the plan for the next 7, and what would save
-    /// most
+    /// Show why each host was on in the past 7 days, the plan for the next 7, and which change
+    /// would save the most energy
     #[arg(long, conflicts_with_all = ["last", "bundle"])]
     pub week: bool,
     /// Write an anonymised support bundle to this file
     #[arg(long, value_name = "FILE", conflicts_with_all = ["host", "json"])]
     pub bundle: Option<PathBuf>,
-    /// Keep the real names in the bundle, for stories of your own home (spot demo --story)
+    /// Do not anonymise the bundle, so that you can simulate your own cluster with its real names
+    /// (spot demo --story)
     #[arg(long, requires = "bundle")]
     pub names: bool,
     #[command(flatten)]
@@ -381,13 +382,13 @@ pub struct DemoArgs {
     /// Use these policies instead of the built-in ones
     #[arg(long, value_name = "DIR")]
     pub policies: Option<PathBuf>,
-    /// Continue from a support bundle, with its cluster and its policies
+    /// Simulate the cluster and the policies of this support bundle
     #[arg(long, value_name = "FILE", conflicts_with_all = ["policies", "world"])]
     pub bundle: Option<PathBuf>,
     /// Simulate this cluster instead of the built-in one
     #[arg(long, value_name = "FILE")]
     pub world: Option<PathBuf>,
-    /// Number of days; one if not given, with --page until Ctrl-C
+    /// Number of days to simulate. The default is one; with --page, the demo runs until Ctrl-C
     #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=30))]
     pub days: Option<u16>,
@@ -404,14 +405,14 @@ pub struct DemoArgs {
     #[arg(long, value_name = "FILE", num_args = 1.., long_help = demo::STORY)]
     #[arg(conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed", "requests"])]
     pub story: Vec<PathBuf>,
-    /// Show what `spot advise` proposes for a simulated cluster, by the habits of its guests
+    /// Show what `spot advise` proposes for a simulated cluster, based on when its guests are used
     #[arg(long, conflicts_with_all = ["bundle", "days", "page", "seed", "requests", "story", "verbose"])]
     pub advise: bool,
     /// Go through `spot setup` on a simulated cluster
     #[arg(long, conflicts_with_all = ["policies", "bundle", "world", "days", "page", "seed"])]
     #[arg(conflicts_with_all = ["requests", "story", "advise", "json", "verbose"])]
     pub setup: bool,
-    /// Print one JSON event a line, the summary last; with --story, one document a story
+    /// Print each event as a line of JSON, then the summary; with --story, one document per story
     #[arg(long)]
     pub json: bool,
     /// Print the whole journal, not only the outcomes
@@ -436,7 +437,7 @@ pub struct SimulateArgs {
     /// Inject random faults, using this seed
     #[arg(long, value_name = "N")]
     pub seed: Option<u64>,
-    /// Events of the cluster, with their times
+    /// A file of events that happen in the simulated cluster, with their times
     #[arg(long, value_name = "FILE")]
     pub script: Option<PathBuf>,
     /// Log every API request as a line of JSON

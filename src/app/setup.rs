@@ -41,8 +41,8 @@ use crate::{connect, doctor};
 
 #[derive(Debug, Default, Args)]
 pub struct SetupArgs {
-    /// Create a read-only token, write spot.yaml, and start the service as a dry run; later, add a
-    /// host that has joined
+    /// Create a read-only token, write spot.yaml, and start the service as a dry run. If spot.yaml
+    /// exists, add any host that has joined the cluster since
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub connect: Option<bool>,
     #[command(flatten)]
@@ -50,8 +50,8 @@ pub struct SetupArgs {
     /// Go on although some hosts are off
     #[arg(long)]
     pub allow_off: bool,
-    /// Accept the advice. A policy that exists gets the hosts and MAC addresses that it lacks, and
-    /// otherwise changes only by the options that follow
+    /// Accept the proposed policy. If you have a policy already, spot adds the missing hosts and
+    /// MAC addresses, and changes only what options such as --choose and --off ask for
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub accept: Option<bool>,
     #[command(flatten)]
@@ -59,10 +59,11 @@ pub struct SetupArgs {
     /// Let the token power off the hosts that are to sleep, and no others
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub grant: Option<bool>,
-    /// Give PVE the MAC addresses of those hosts, for `pvenode wakeonlan`
+    /// Give PVE the MAC addresses of the hosts that are to sleep, for `pvenode wakeonlan`
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub pve_macs: Option<bool>,
-    /// Give the service the capability CAP_NET_RAW, if a door at a guest's own address needs it
+    /// Give the service the capability CAP_NET_RAW, if it has to listen at a stopped guest's
+    /// address to start that guest on demand
     #[arg(long, value_name = "yes|no", value_parser = questions::yes_or_no)]
     pub raw_frames: Option<bool>,
     /// Power each host off and wake it once, unless it has passed that test
@@ -80,7 +81,7 @@ pub struct SetupArgs {
     /// Where the web UI listens [default: this machine's address, port 8010]
     #[arg(long, value_name = "ADDR")]
     pub page: Option<SocketAddr>,
-    /// Where browsers reach the web UI [default: that address]
+    /// Where browsers reach the web UI [default: the address of --page]
     #[arg(long, value_name = "URL", value_parser = arming::web_address)]
     pub page_url: Option<String>,
     /// Give the web UI a new password

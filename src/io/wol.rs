@@ -61,7 +61,7 @@ impl NetworkWaker {
             let text = (self.passwords)(name)?;
             bytes.extend(password(&text).ok_or_else(|| {
                 format!(
-                    "the credential `{name}` is no SecureOn password: six pairs of hexadecimal \
+                    "the credential `{name}` is not a SecureOn password: six pairs of hexadecimal \
                      digits (aa:bb:cc:dd:ee:ff) or four numbers (1.2.3.4)"
                 )
             })?);
@@ -424,6 +424,6 @@ mod tests {
         let sockets =
             NetworkWaker::new(vec!["127.0.0.1:9".parse().unwrap()], |_| Ok("secret!".into()));
         let why = sockets.send_wake_packets(&[target]).await.unwrap_err();
-        assert!(why.contains("is no SecureOn password") && !why.contains("secret!"), "{why}");
+        assert!(why.contains("is not a SecureOn password") && !why.contains("secret!"), "{why}");
     }
 }

@@ -19,7 +19,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "history/replaced",
-        "PVE has less than a week of history for its guests, so its hours are not based on it.",
+        "PVE has less than a week of history for its guests, so the hours are not based on usage.",
         "",
     ),
     (
@@ -43,7 +43,7 @@ pub const ROWS: &[Row] = &[
         "The replication job {job} (`{schedule}`) fails while {host} sleeps. It catches up afterwards. `pvesr update {job} --schedule TIMES` limits it to the hours in which {host} is on.",
         "",
     ),
-    ("windows", "Windows that cover this with a margin ({hours} h a week): {windows}.", ""),
+    ("windows", "Windows that cover this use with a margin ({hours} h a week): {windows}.", ""),
     ("window", "{from} for {length}", ""),
     (
         "windows/none",
@@ -67,10 +67,10 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "spare/proposed",
-        "A spare vote prevents that, but fewer hosts can sleep: with three equal votes, none.",
+        "A spare vote prevents such a reset, but fewer hosts can sleep. In a cluster of three hosts with one vote each, none can.",
         "",
     ),
-    ("spare/ask", "Keep a spare vote? With no, you accept the risk.", ""),
+    ("spare/ask", "Keep a spare vote? If you answer no, you accept the risk of a reset by HA.", ""),
     (
         "spare/remedy",
         "Run `spot up --all` before every reboot, or keep a spare vote with `--spare {votes}`.",
@@ -90,10 +90,10 @@ pub const ROWS: &[Row] = &[
         "When the host with the most votes fails, the whole cluster stops. Never use uneven votes with shared storage or HA.",
         "",
     ),
-    ("votes/other", "Another way is {change}.", ""),
+    ("votes/other", "Another way to let more hosts sleep is {change}.", ""),
     (
         "votes/steps",
-        "Without a change, {count} of the hosts must be on. `spot quorum --advise` shows the steps.",
+        "With the present votes, {count} of the hosts must be on. `spot quorum --advise` shows how to change the votes.",
         "",
     ),
     ("votes/risk", "Your votes are uneven, and that is a risk: {risk}.", ""),
@@ -131,7 +131,7 @@ pub const ROWS: &[Row] = &[
     ("choice/move", "Move it with its disks: {gib} GiB and about {minutes} min each way.", ""),
     (
         "choice/replicate",
-        "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way. While it runs there, PVE reports that the job fails.",
+        "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way. While it runs there, PVE reports that the replication job fails.",
         "",
     ),
     (
@@ -157,7 +157,7 @@ pub const ROWS: &[Row] = &[
     ("choice/keep", "Keep {host} on for it: up to {cost} a year.", ""),
     (
         "choice/keep/voter",
-        "Keep {host} on for it. That costs little, because {host} is on for its vote much of the time anyway.",
+        "Keep {host} on for it. That costs little, because {host} is often on anyway to keep the quorum.",
         "",
     ),
     ("choice/unknown", "`{text}` is not a choice; write one of {known}", ""),
@@ -202,7 +202,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "ask/users",
-        "Which guests mount shares of {guest} from inside? It is not stopped while one of them runs",
+        "spot keeps {guest} running while guests use its shares. Which guests mount these shares in their own system",
         "",
     ),
     (
@@ -212,7 +212,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "ask/mover",
-        "spot can do such moves itself. It checks the target first, and undoes a move that fails. Let spot move them?",
+        "spot can move these guests to their new host itself. It checks the target first, and undoes a move that fails. Let spot move them?",
         "",
     ),
     ("ask/watts", "How many watts does {host} draw when it is idle? Enter assumes {watts}", ""),
@@ -307,12 +307,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "changed/holidays",
-        "The `except:` dates of {host} differed, so add those that you still want.",
+        "The old policies of {host} had different `except:` dates; add those that you still want.",
         "",
     ),
     (
         "changed/overfull",
-        "{target} lacks {gib} GiB of memory for all the guests that move there once.",
+        "{target} lacks {gib} GiB of memory for all the guests that move there for good.",
         "",
     ),
     (
@@ -330,7 +330,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "write/unfaithful",
-        "the proposal cannot be saved, because your policy would mean something else as one file",
+        "the proposal cannot be saved: merging your policy files would change their meaning",
         "give all its files the same `timezone` and `except`, or copy what you want from the details",
     ),
     (
@@ -340,7 +340,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "write/beside",
-        "{file} would stand beside {other}, and both would define the same hosts",
+        "{file} would be in the same folder as {other}, and both would define the same hosts",
         "give --write no file name, or one in another folder",
     ),
     (
@@ -365,7 +365,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("line/always_on", "always on", ""),
-    ("line/voter", "always on for its vote", ""),
+    ("line/voter", "always on, because the quorum needs its vote", ""),
     ("line/held", "kept on by {guests}", ""),
     ("line/takes_turns", "{hours}, as long as the quorum does not need it", ""),
     ("line/runs_on", "It keeps running on {host}.", ""),
@@ -383,13 +383,13 @@ pub const ROWS: &[Row] = &[
     ("line/waits", "spot waits while it is in use.", ""),
     ("line/ignored", "spot does not wait for it to become idle.", ""),
     ("line/door", "A door starts it when somebody connects to {address} at port {ports}.", ""),
-    ("line/wakes", "It starts when somebody asks for it.", ""),
+    ("line/wakes", "It starts on demand, by a request at its door or by a magic packet.", ""),
     (
         "line/no_door",
-        "It was also used at other hours; `--door {vmid}=ADDRESS:PORTS` starts it then.",
+        "It was also used at other hours; `--door {vmid}=ADDRESS:PORTS` starts it when somebody connects.",
         "",
     ),
-    ("line/needed", "It is not stopped before {users}.", ""),
+    ("line/needed", "It keeps running as long as it is needed by {users}.", ""),
     ("line/served", "This storage is served by {guest}.", ""),
     (
         "line/not_served",
@@ -424,7 +424,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "obstacle/mounted",
-        "Other hosts mount {storage}, which keeps its server running. `{command}` ends that, and they then lose that storage.",
+        "Other hosts mount {storage}, which keeps its server running. `{command}` takes the storage away from those hosts, so that its server can stop.",
         "",
     ),
     (
@@ -434,7 +434,7 @@ pub const ROWS: &[Row] = &[
     ),
     // What it saves.
     ("title/savings", "What it saves", ""),
-    ("plays", "Playing the last seven days on a simulated copy of the cluster.", ""),
+    ("plays", "Replaying the last seven days on a simulated copy of the cluster.", ""),
     ("saves", "That saves {saving} a year, compared with hosts that are always on.", ""),
     (
         "saves/no_mac",
@@ -454,7 +454,7 @@ pub const ROWS: &[Row] = &[
     ("on_for/room", "guests that fit nowhere else", ""),
     ("on_for/blocked", "a guest or task that keeps it on", ""),
     ("on_for/changes", "boots and shutdowns", ""),
-    ("assumed", "This is assumed:", ""),
+    ("assumed", "The estimate assumes the following:", ""),
     (
         "assumed/watts",
         "{host} draws {watts} W when it is idle (`--watts {host}=N` changes that).",
@@ -469,7 +469,7 @@ pub const ROWS: &[Row] = &[
     ("assumed/backup", "A backup takes 20 minutes on each host.", ""),
     (
         "assumed/wakes",
-        "Every host wakes. One that spot has not seen boot takes a minute and a half.",
+        "Every wake succeeds. A boot takes a minute and a half, unless spot has measured it.",
         "",
     ),
     ("assumed/signals", "No signal or check keeps a host on or off, and no hook takes time.", ""),
@@ -480,7 +480,7 @@ pub const ROWS: &[Row] = &[
     ("next/write", "Save the policy:", ""),
     (
         "next/proposal",
-        "No guest is stopped or moved unless you accept that. See what is proposed, or run this at a terminal:",
+        "No guest is stopped or moved unless you accept that. To be asked, run `spot advise` at a terminal. This command shows what spot proposes:",
         "",
     ),
     ("next/config", "Add this to spot.yaml, and reload the service:", ""),

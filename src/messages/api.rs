@@ -6,7 +6,7 @@ pub const ROWS: &[Row] = &[
     // Tokens.
     (
         "token/none",
-        "spot.yaml names no API token, so the API is closed",
+        "spot.yaml names no API token, so the API is disabled",
         "add one there: `page: { tokens: { phone: { file: phone-token } } }`",
     ),
     (
@@ -26,12 +26,16 @@ pub const ROWS: &[Row] = &[
         "use another token, or remove `read_only` from this one in spot.yaml",
     ),
     // Requests.
-    ("no_route", "the API has no {method} {path}", "/api/v1/openapi.json lists what it has"),
+    ("no_route", "the API has no {method} {path}", "/api/v1/openapi.json lists all routes"),
     ("no_command", "there is no command {name}", "use one of: {known}"),
     ("option/unknown", "`{name}` is not an option of this request", "its options are: {known}"),
     ("option/none", "`{name}` is not an option of this request", "it has none; leave it out"),
     ("option/twice", "`{name}` is given twice", "give it once"),
-    ("option/wrong", "`{name}` does not fit: {why}", "/api/v1/openapi.json describes each option"),
+    (
+        "option/wrong",
+        "`{name}` has an invalid value: {why}",
+        "/api/v1/openapi.json describes each option",
+    ),
     ("option/flag", "write true or false", ""),
     ("option/number", "write a whole number from 1 to {most}", ""),
     ("option/single", "write a text, a number, true or false", ""),
@@ -78,7 +82,7 @@ pub const ROWS: &[Row] = &[
     (
         "remote/certificate",
         "the certificate of {url} is not accepted: {why}",
-        "add the CA that signed it to this machine's, or name its file in SSL_CERT_FILE",
+        "add the CA that signed it to this machine's trusted CAs, or name its file in SSL_CERT_FILE",
     ),
     (
         "remote/moved",
@@ -87,12 +91,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "remote/foreign",
-        "{url} answers with {status}, and not like spot's API",
+        "{url} answers with {status}, but the answer does not come from spot's API",
         "check SPOT_URL, a proxy in front of the page, and that the service is not an older version",
     ),
     (
         "remote/local_only",
         "this command needs spot.yaml, and does not work through SPOT_URL",
-        "run it on the machine of the service",
+        "run it on the machine where the service runs",
     ),
 ];

@@ -67,7 +67,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "door_unusable/answers",
-        "door {door} wakes nothing, because {address} still answers although it counts as off",
+        "door {door} wakes nothing, because {address} answers while its guest or machine is off",
         "check that it is really off, and switch off the ARP offload of its network card",
     ),
     (
@@ -118,7 +118,7 @@ pub const ROWS: &[Row] = &[
     ("right_missing", "spot's API token lacks {privilege} on {path}, needed {what}", "{grant}"),
     (
         "rescue_impossible",
-        "the cluster has too few votes, and spot can wake no host that has one",
+        "the cluster has too few votes, and spot cannot wake any host that has a vote",
         "switch on a host that has votes; `spot quorum` lists them",
     ),
     (
@@ -149,7 +149,7 @@ pub const ROWS: &[Row] = &[
     (
         "knock_deaf",
         "magic packets for guests and hosts with `knock` cannot be received: {why}",
-        "free the port, or give spot the capability CAP_NET_BIND_SERVICE as its unit does",
+        "free the port, or give spot the capability CAP_NET_BIND_SERVICE as its systemd unit does",
     ),
     (
         "knock_unread",
@@ -208,7 +208,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "not_silent_yet",
-        "{host} went off less than a minute ago; its test wake starts after that",
+        "{host} went off less than a minute ago; the test wakes it when that minute is over",
         "",
     ),
     (
@@ -365,7 +365,7 @@ pub const ROWS: &[Row] = &[
     (
         "no_backup_job",
         "no backup job of the cluster writes to `{storage}`, so policy {policy} wakes no host for one",
-        "its jobs write to {storages}",
+        "the cluster's backup jobs write to {storages}",
     ),
     (
         "no_backup_job/none",
@@ -671,7 +671,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "scrub_overdue/in_vain",
-        "spot no longer wakes {host} for the ZFS scrub, because none was done in three tries",
+        "spot no longer wakes {host} for the ZFS scrub, because no scrub ran after three such wakes",
         "check /etc/cron.d/zfsutils-linux on {host}, and run `zpool scrub {names}` there",
     ),
     ("certificate_ends", "the certificate of {host} expires on {date}", "{renewal}{prevention}"),
@@ -682,7 +682,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "certificate_ends/in_vain",
-        "the certificate of {host} is valid until {date}, and PVE did not renew it in three nights. spot no longer wakes {host} for it",
+        "the certificate of {host} is valid until {date}, and PVE did not renew it in three nights. spot no longer wakes {host} for the renewal",
         "`journalctl -u pve-daily-update` on {host} shows why; {renewal}",
     ),
     (
@@ -718,7 +718,7 @@ pub const ROWS: &[Row] = &[
     (
         "ha/disarmed",
         "the HA manager is disarmed ({mode}) and moves none of its guests off {host}: {sids}",
-        "`ha-manager crm-command arm-ha` arms it again; `inhibit: {ha: false}` of {host} switches this off",
+        "`ha-manager crm-command arm-ha` arms it again; with `inhibit: {ha: false}` for {host}, spot skips this check",
     ),
     (
         "maintenance",

@@ -27,7 +27,7 @@ pub const ROWS: &[Row] = &[
     ("silent", "no member of the cluster could be asked: {why}", ""),
     (
         "silent/standalone",
-        "{host} is off or does not answer, and only it can be asked; spot up {host} --for 1h",
+        "{host} is off or does not answer, and there is no other host; spot up {host} --for 1h",
         "",
     ),
     ("guest_late", "the configuration of guest {guest} could not be read in time", ""),
@@ -63,7 +63,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "mac/gap",
-        "could not compare the MAC address of {host} with PVE's, because {host} is not on",
+        "could not compare the MAC address of {host} with PVE's setting, because {host} is not on",
         "",
     ),
     (

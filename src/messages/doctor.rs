@@ -35,7 +35,7 @@ pub const ROWS: &[Row] = &[
     ("policies", "reading {place}, as `spot check` does", ""),
     ("policies/valid", "the policies in {place} are valid", ""),
     ("policies/invalid", "{why}", "spot check {place}"),
-    ("policies/unfetched", "{why}", "systemctl start spot, which fetches them"),
+    ("policies/unfetched", "{why}", "systemctl start spot, which fetches the policies"),
     ("repository", "git ls-remote, for {place}", ""),
     ("repository/reached", "{place} can be reached", ""),
     ("repository/unreached", "{place} cannot be reached: {why}", "{remedy}"),
@@ -56,18 +56,18 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "repository/service",
-        "the service itself cannot reach it: {why}",
+        "the service itself cannot reach the repository: {why}",
         "it runs as another user: {command}",
     ),
     ("repository/fetched", "the service fetched the policies {age} ago", ""),
     (
         "repository/refused",
         "the newest commit was refused: {why}",
-        "correct it and push; spot check shows every fault of what was fetched last",
+        "correct it and push; spot check shows every fault in the commit that was fetched last",
     ),
     (
         "zones",
-        "comparing the bundled rules with this machine's, for every window of the policies",
+        "comparing spot's time zone rules with this machine's, for every window of the policies",
         "",
     ),
     ("zones/same", "time zones use the rules bundled with spot (tzdata {edition})", ""),
@@ -265,19 +265,19 @@ pub const ROWS: &[Row] = &[
     (
         "rights/missing",
         "the API token lacks {rights} on {path} ({uses})",
-        "on any host (`spot rights {hosts}` prints the lines for everything):{lines}",
+        "on any host (`spot rights {hosts}` prints the commands for all rights):{lines}",
     ),
     (
         "rights/inherited",
-        "{user} lacks that as well, and has other rights that an entry on {path} would take away",
-        "add it to the role that {user} has (`pveum acl list` shows which):",
+        "the user {user} lacks these rights too, and a new ACL on {path} would replace its others",
+        "add them to the role that {user} has (`pveum acl list` shows which):",
     ),
     ("rights_unused", "GET /access/permissions, against all that spot ever uses", ""),
     ("rights_unused/none", "the API token has no right that spot does not use", ""),
     (
         "rights_unused/some",
         "the API token has rights that spot never uses: {rights}",
-        "`spot rights` prints the lines that make a user with only the rights that spot needs (now it is {user})",
+        "`spot rights` prints the commands that create a user with only the rights that spot needs; the present user is {user}",
     ),
     (
         "rights_unused/power",
@@ -491,7 +491,7 @@ pub const ROWS: &[Row] = &[
         "{host} can be woken, according to its policy (`wake: { proven: true }`)",
         "",
     ),
-    ("wake_proven/seen", "{host} has woken by packet", ""),
+    ("wake_proven/seen", "spot has woken {host} by Wake-on-LAN before", ""),
     (
         "wake_proven/changed",
         "{host} has woken by packet, but `mac:` or `wake:` has changed since",
@@ -507,7 +507,7 @@ pub const ROWS: &[Row] = &[
     ("busy_while", "asking check `{check}` of spot.yaml about {host}", ""),
     (
         "busy_while/undefined",
-        "{host} is in use while `{check}` says so, but spot.yaml has no such check",
+        "the policy of {host} names the check `{check}`, but spot.yaml has no such check",
         "add `{check}` under `checks:` in spot.yaml, or {host} is never powered off",
     ),
     (
@@ -559,7 +559,7 @@ pub const ROWS: &[Row] = &[
     ("door_capability/granted", "the service may listen at the addresses of guests", ""),
     (
         "door_capability/unknown",
-        "doors with `ports` need the capability CAP_NET_RAW, which only a running service can show",
+        "doors with `ports` need the capability CAP_NET_RAW; start the service to check for it",
         "",
     ),
     (
@@ -572,7 +572,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("door_address", "door `{door}` of spot.yaml, this machine's interfaces, and ARP requests", ""),
     ("door_address/good", "door {door} can listen for {address} on {interface}", ""),
-    ("door_address/unseen", "the network cards behind door {door} could not be read", ""),
+    ("door_address/unseen", "the network cards of the guest or machine of door {door} could not be read", ""),
     (
         "door_address/unasked",
         "only root can check whether another device has {address}",
@@ -596,32 +596,32 @@ pub const ROWS: &[Row] = &[
 ("guest_use/maybe_uncounted", "if the PCI device of guest {guest} is a network card, PVE does not count its traffic", "in that case, let a signal say when it is in use: `in_use.when` in its rule"),
 ("guest_use/outside_hours", "a door starts guest {guest} outside its `run` hours too", ""),
     ("door", "door `{door}` of spot.yaml, and the cluster", ""),
-    ("door/guest", "door {door} opens guest {guest}", ""),
+    ("door/guest", "door {door} starts guest {guest}", ""),
     (
         "door/template",
-        "door {door} opens guest {guest}, which is a template and never runs",
+        "door {door} is for guest {guest}, which is a template and never runs",
         "name a guest made from it as `guest:` of door {door} in spot.yaml",
     ),
-    ("door/unseen", "door {door} opens guest {guest}, but no guest could be seen", "spot status"),
+    ("door/unseen", "door {door} is for guest {guest}, but no guest could be seen", "spot status"),
     (
         "door/hidden",
-        "door {door} opens guest {guest}, which spot's API token cannot see",
+        "door {door} is for guest {guest}, which spot's API token cannot see",
         "correct `guest:` of door {door}, or give the token VM.Audit on /vms",
     ),
     (
         "door/nameless",
-        "door {door} opens guest {guest}, but no guest that can be seen now has that name",
+        "door {door} is for guest {guest}, but no guest that can be seen now has that name",
         "correct the name, or write its number: PVE shows no guest names for a host that is off",
     ),
     (
         "door/ambiguous",
-        "door {door} opens guest {guest}, but several guests have that name",
+        "door {door} is for guest {guest}, but several guests have that name",
         "write the number of one as `guest:` of door {door} in spot.yaml",
     ),
-    ("door/host", "door {door} opens {host}", ""),
+    ("door/host", "door {door} wakes {host}", ""),
     (
         "door/unmanaged",
-        "door {door} opens {host}, which no policy names",
+        "door {door} is for {host}, which no policy names",
         "add {host} to `hosts:` of a policy",
     ),
     ("signal", "reading signal `{signal}` of spot.yaml once", ""),
@@ -675,7 +675,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("ha/policy_unknown", "the shutdown policy of the HA manager is not known: {why}", "try again"),
     ("moves", "the configuration of each guest that may be moved, against its rule and hosts", ""),
-    ("moves/none", "spot found nothing that a guest needs and its other hosts lack", ""),
+    ("moves/none", "spot found nothing on the target hosts that would prevent a guest's migration", ""),
     ("moves/unread", "{count} guests could not be checked: {why}", "try again"),
     ("moves/target", "guest {guest} prefers a host that it cannot move to: {why}", "{remedy}"),
     (
@@ -732,7 +732,7 @@ pub const ROWS: &[Row] = &[
         "guest {guest} needs {name}, but guests {guests} have that name",
         "write the VMID of the right guest in the policy instead of its name, or rename the others",
     ),
-    ("needs/fit", "PVE's settings fit the guests that need each other", ""),
+    ("needs/fit", "PVE's start order and storages agree with `needs` and `serves` in the guest rules", ""),
     ("serves/named", "every storage on a host that may be off is named in its policy", ""),
     (
         "serves/unnamed",

@@ -17,17 +17,17 @@ pub const ROWS: &[Row] = &[
     (
         "certificate/differs",
         "{url} has a certificate that does not match --fingerprint: expected {given}, shown {shown}",
-        "if the host's certificate was renewed, give the new one; if not, another machine answers in its place",
+        "if the host's certificate was renewed, give the new fingerprint; if not, another machine answers in its place",
     ),
     (
         "certificate",
         "{url} shows a certificate with the SHA-256 fingerprint\n  {shown}",
-        "Compare it on the host itself: `pvenode cert info`, or System → Certificates in PVE. It is that of pve-ssl.pem, or of pveproxy-ssl.pem where there is one; the CA is listed next to it.",
+        "Compare it on the host itself: `pvenode cert info`, or System → Certificates in PVE. Look at pveproxy-ssl.pem if it exists, otherwise at pve-ssl.pem, and not at the CA.",
     ),
-    ("certificate/same", "Is it the same?", ""),
+    ("certificate/same", "Does the host show the same fingerprint?", ""),
     (
         "certificate/strange",
-        "then another machine answers in place of {url}; no token was sent",
+        "the fingerprints differ, so another machine answers in place of {url}; no token was sent",
         "",
     ),
     (
@@ -36,7 +36,7 @@ pub const ROWS: &[Row] = &[
         "Begin with a read-only one: `spot rights --read-only` prints the commands that create it. Later `spot rights HOST…` adds the rights to act; HOST… are the hosts that may sleep.",
     ),
     ("token", "The token's name", ""),
-    ("secret", "Its secret (not shown)", ""),
+    ("secret", "The token's secret (not shown)", ""),
     ("secret/none", "--token-env: the environment variable `{name}` holds no secret", ""),
     (
         "secret/words",
@@ -46,12 +46,12 @@ pub const ROWS: &[Row] = &[
     (
         "token/refused",
         "{url} refuses this token",
-        "check its name and secret; `pveum user token list USER` shows when it expires, and `pveum user token modify USER NAME --expire 0` keeps it",
+        "check its name and secret; `pveum user token list USER` shows when it expires, and `pveum user token modify USER NAME --expire 0` removes the expiry date",
     ),
     ("token/odd", "`{text}` is not a token ID; write USER@REALM!NAME, such as spot@pve!spot", ""),
     // The cluster.
     ("unread", "the cluster could not be read", ""),
-    ("no_hosts", "{url} names no host of its cluster", ""),
+    ("no_hosts", "the API at {url} lists no hosts", ""),
     (
         "no_cluster",
         "the host at {url} shows no cluster, but is not known to be standalone: {why}",
@@ -71,7 +71,7 @@ pub const ROWS: &[Row] = &[
     ("door", "The address of {host}'s API", ""),
     (
         "door/other",
-        "{url} is not {host}: it shows the certificate {shown}, and the cluster knows {known}",
+        "{url} is not {host}: it shows the certificate {shown}, but that of {host} is {known}",
         "",
     ),
     ("door/unresolved", "{url} has a host name that cannot be resolved ({why})", ""),
@@ -81,7 +81,7 @@ pub const ROWS: &[Row] = &[
     ("here/host", "This machine has the address {address}, so it is {host}.", ""),
     ("here/guest", "This machine has the network card {mac} of guest {guest}.", ""),
     ("here/outside", "This machine's addresses and network cards match no host and no guest.", ""),
-    ("here/unsure", "Not every guest could be compared with this machine.", ""),
+    ("here/unsure", "spot could not check every guest, so this machine may be one of them.", ""),
     ("here/odd", "`{text}` is not a host ({known}), a VMID or `outside`", ""),
     // The hosts.
     (
@@ -104,7 +104,7 @@ pub const ROWS: &[Row] = &[
     ("mac/asks", "Asking {host} for its network cards; that takes up to 11 seconds.", ""),
     (
         "rest_now",
-        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. Should its schedule count instead, even if you have switched it on yourself?",
+        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. Should spot instead power such a host off whenever it is outside its schedule?",
         "",
     ),
     (
@@ -120,9 +120,17 @@ pub const ROWS: &[Row] = &[
         "PVE gives each host one vote, and the cluster works only with more than half of all votes. So {off} of these {all} hosts may be off at a time.",
         "",
     ),
-    ("votes/ask", "Show the votes with which more hosts may sleep? Nothing is changed.", ""),
-    ("votes/later", "`spot quorum --advise` shows the votes with which more hosts may sleep.", ""),
-    ("votes/failed", "There is no advice now: {why}", ""),
+    (
+        "votes/ask",
+        "Show how to change the votes so that more hosts may sleep? Nothing is changed.",
+        "",
+    ),
+    (
+        "votes/later",
+        "`spot quorum --advise` shows how to change the votes so that more hosts may sleep.",
+        "",
+    ),
+    ("votes/failed", "spot cannot advise on the votes now: {why}", ""),
     // Questions in general, and the end.
     (
         "no_terminal",

@@ -32,7 +32,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "way_unknown",
-        "{host} cannot be woken by {way}: `ways:` in spot.yaml has no such entry that can switch on",
+        "{host} cannot be woken by {way}: `ways:` in spot.yaml has no power switch of that name",
         "add {way} under `ways:` in spot.yaml and reload spot; or correct `wake.by`",
     ),
     (
@@ -56,7 +56,11 @@ pub const ROWS: &[Row] = &[
         "smart plug {way} stays on until {host} is confirmed to have been off for a minute",
         "give {way} a `bmc:`, or `off_below:` for its meter, in spot.yaml",
     ),
-    ("machine_answers", "{host} does not answer, or no policy names it", "spot looks again"),
+    (
+        "machine_answers",
+        "{host} does not answer, or no policy names it",
+        "spot checks again at its next poll",
+    ),
     (
         "no_backup_to_it",
         "a backup runs on {on}, and may write to storage {storage} of {host}",
@@ -75,7 +79,7 @@ pub const ROWS: &[Row] = &[
     (
         "storage_unused",
         "{user} has storage {storage} of {host} mounted",
-        "name only hosts that sleep: `pvesm set {storage} --nodes HOST`",
+        "restrict the storage to hosts that sleep too: `pvesm set {storage} --nodes HOST`",
     ),
     (
         "storage_unused/absent",
@@ -111,7 +115,7 @@ pub const ROWS: &[Row] = &[
     ),
     // `spot doctor`.
     ("machine/how", "contacting {host} as configured under `machines:` in spot.yaml", ""),
-    ("machine/serves", "{host} serves", ""),
+    ("machine/serves", "{host} is on and answers", ""),
     ("machine/silent", "{host} is off, or its address is wrong: {why}", ""),
     (
         "machine/stranger",
@@ -157,15 +161,15 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "machine_offer",
-        "{server} serves {storages}, and could be off while that is not needed",
+        "{server} serves {storages}, and could be off while no host needs that storage",
         "in spot.yaml:\n{config}\nin a policy (docs/machines.md explains both):\n{policy}",
     ),
     ("machine_offer/how", "the servers of PVE's storages", ""),
-    ("way/how", "a reading of {way}; nothing is switched", ""),
+    ("way/how", "reading the state of {way}, without switching it", ""),
     ("way/shows", "{way} shows {what}", ""),
     ("way/answers", "{way} answers", ""),
     ("way/silent", "{way} cannot be read: {why}", "check {way} under `ways:` in spot.yaml"),
-    ("way/unread", "{way} can only switch, so only a test wake shows that it works", ""),
+    ("way/unread", "{way} reports no state, so only a test wake shows that it works", ""),
     (
         "way/blind",
         "smart plug {way} is never switched off, because spot cannot tell when its machine is off",
@@ -179,7 +183,11 @@ pub const ROWS: &[Row] = &[
     ("way/untried", "{host} was never woken by {way}", "spot test-wake {host}"),
     ("way_unknown/near", "did you mean `{near}`?", ""),
     ("way_unknown/list", "write a list: `by: [{way}]`", ""),
-    ("way_unknown/how", "the ways of the policies, compared with spot.yaml", ""),
+    (
+        "way_unknown/how",
+        "the plugs and BMCs that the policies name, compared with `ways:` in spot.yaml",
+        "",
+    ),
     ("wake_proven", "{host} was seen to wake, or its policy says that it does", ""),
     ("wake_proven/how", "the wakes of {host} in the journal", ""),
     // Energy.

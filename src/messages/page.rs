@@ -37,7 +37,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "confirm/time",
-        "Nothing has been done yet. Check the result for the time you entered, and confirm.",
+        "Nothing has been done yet. This preview now uses the time you entered. Check it, and confirm.",
         "",
     ),
     ("release/drain", "Undrain", "Guests may run there again."),
@@ -46,7 +46,11 @@ pub const ROWS: &[Row] = &[
     ("prove", "Test wake", "It is powered off and woken once, to see whether Wake-on-LAN works."),
     ("freeze", "Freeze", "It and its guests stay exactly as they are until you unfreeze it."),
     ("thaw", "Unfreeze", "spot manages it again."),
-    ("undo", "Undo", "Its leases and its schedule are restored."),
+    (
+        "undo",
+        "Undo",
+        "The host gets back the leases and the schedule that it had before you turned it off.",
+    ),
     ("undo/title", "Undo turning off {host}", ""),
     (
         "start",
@@ -89,7 +93,11 @@ pub const ROWS: &[Row] = &[
     ("undone", "Nothing was done.", ""),
     ("stopping", "spot is stopping", "Try again when it runs."),
     ("too_many", "spot has too many requests to answer", "Wait a few seconds and try again."),
-    ("busy", "spot is busy and may still do this", "The history shows whether it did."),
+    (
+        "busy",
+        "spot is busy and may still carry out your command",
+        "The history shows whether it did.",
+    ),
     ("unforeseen", "No preview is available for this action.", ""),
     ("dry/ask", "This action is really carried out, although spot is in dry-run mode.", ""),
     // Monitors.
@@ -122,8 +130,12 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("door/dropped", "door {door} closed a connection of {from}: {why}", ""),
-    ("door/left", "the client had closed its side, and the service did not answer soon after", ""),
-    ("door/late", "it did not open within {time}; `spot status` says why", ""),
+    (
+        "door/left",
+        "the client had closed its side, and the service behind the door did not answer in time",
+        "",
+    ),
+    ("door/late", "its guest or host was not ready within {time}; `spot status` says why", ""),
     // Logging in.
     ("log_in", "Log in to turn hosts on and off.", ""),
     (
@@ -138,10 +150,14 @@ pub const ROWS: &[Row] = &[
     ),
     ("wrong_password", "The password is wrong.", ""),
     ("wrong_password/wait", "Too many wrong passwords. Try again in {seconds} s.", ""),
-    ("bearer/missing", "the page is private: give its password or an API token as bearer", ""),
+    (
+        "bearer/missing",
+        "the page is private: give its password or an API token as the bearer token",
+        "",
+    ),
     (
         "bearer/wrong",
-        "the page is private, and this bearer is neither its password nor an API token",
+        "the page is private, and this bearer token is neither its password nor an API token",
         "",
     ),
     (
@@ -195,5 +211,5 @@ pub const ROWS: &[Row] = &[
         "would wake at {wakes} to be ready by {ready}, but has quiet hours until {until} ({takes})",
         "",
     ),
-    ("ahead/late", "{takes}, {late} s because an earlier wake finished late", ""),
+    ("ahead/late", "{takes}, plus {late} s because an earlier wake finished late", ""),
 ];

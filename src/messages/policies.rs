@@ -21,8 +21,8 @@ pub const ROWS: &[Row] = &[
     ("host/knock/false", "{of}: a magic packet for it no longer keeps it on (knock)", ""),
     ("host/quiet", "{of}: its quiet hours change", ""),
     ("host/inhibit", "{of}: inhibit off for {from} → {to}", ""),
-    ("host/serves", "{of}: what it serves changes", ""),
-    ("host/watts", "{of}: its watts change", ""),
+    ("host/serves", "{of}: what it provides to other hosts changes (serves)", ""),
+    ("host/watts", "{of}: its power draw changes (watts)", ""),
     // Policies by their names.
     ("policy/new", "policy {policy} is new", ""),
     ("policy/gone", "policy {policy} is removed", ""),
@@ -59,7 +59,7 @@ pub const ROWS: &[Row] = &[
     ("guests/rule", "{guests}: {changes}", ""),
     ("guests/order", "the order of the guest rules changes; the first that matches applies", ""),
     ("guest", "{key} {to}, not {from}", ""),
-    ("guest/run", "other hours", ""),
+    ("guest/run", "the hours in which they run change", ""),
     ("guest/in_use", "while in use: {to}", ""),
     ("guest/in_use/none", "`in_use` is removed", ""),
     ("guest/in_use/ignore", "their load no longer counts as use", ""),
@@ -150,27 +150,27 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "ahead/quiet",
-        "{host} is quiet whenever this window of `{policy}` is open",
+        "{host} has quiet hours whenever this window of `{policy}` is open",
         "move the window, or shorten the host's `quiet`",
     ),
     (
         "ahead/quiet/some",
-        "{host} is quiet during {some} of {openings} openings of this window of `{policy}`, first on {day}",
+        "{host} has quiet hours in {some} of {openings} openings of this window of `{policy}`, first on {day}",
         "move the window, or shorten the host's `quiet`",
     ),
     (
         "ahead/late",
-        "{host} is quiet {when} this window of `{policy}` opens; it is woken on {woken} instead of {opens}",
+        "{host} has quiet hours {when} this window of `{policy}` opens. It is woken on {woken} instead of {opens}",
         "move the window, or shorten the host's `quiet`",
     ),
     (
         "ahead/unwoken",
-        "no policy ever wakes {host}, which is preferred here",
+        "no policy ever wakes {host}, which this rule prefers",
         "name it in a policy, or wake it by `spot up` when you want it",
     ),
     (
         "ahead/unwoken/all",
-        "no policy ever wakes {host} or another host preferred here",
+        "no policy ever wakes {host} or another host that this rule prefers",
         "name it in a policy, or wake it by `spot up` when you want it",
     ),
 ];

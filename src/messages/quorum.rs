@@ -169,12 +169,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "advice/ffsplit_cost",
-        "While its server is off, {needed} of {hosts} hosts must be on, as without a QDevice.",
+        "While the QDevice is down, {needed} of {hosts} hosts must be on, as without a QDevice.",
         "",
     ),
     (
         "advice/lms_cost",
-        "While its server is off, {needed} of {expected} votes are needed: all {hosts} hosts.",
+        "While the QDevice is down, {needed} of {expected} votes are needed: all {hosts} hosts.",
         "",
     ),
     // Risks of a corosync.conf.
@@ -268,12 +268,16 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("off/device", " (the QDevice does not count: {why})", ""),
-    ("then/safe", "After that, the cluster keeps its quorum through any single failure.", ""),
-    ("then/lost", "After that, the cluster loses its quorum if it loses {any}.", ""),
+    (
+        "then/safe",
+        "With these hosts off, the cluster keeps its quorum through any single failure.",
+        "",
+    ),
+    ("then/lost", "With these hosts off, the cluster loses its quorum if it loses {any}.", ""),
     ("now/safe", "Now, the cluster keeps its quorum through any single failure.", ""),
     ("now/lost", "Now, the cluster loses its quorum if it loses {any}.", ""),
     ("forbidden", "These hosts may not be off together, even if all others are on:", ""),
-    ("no_steps", "The history has no steps, so nothing runs.", ""),
+    ("no_steps", "The `history` in the file has no steps, so there is nothing to compute.", ""),
     ("no_start", "{host} would not start corosync: {why}", ""),
     (
         "unknown_option",
@@ -281,7 +285,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     // What `spot quorum --advise` shows.
-    ("no_report", "no member has sent its report, and only that shows corosync.conf: {why}", ""),
+    (
+        "no_report",
+        "spot reads corosync.conf from a host's system report, and no host has sent one: {why}",
+        "",
+    ),
     (
         "advice/risk",
         "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. No guest can be started or changed until it is back. Hosts with HA guests reset themselves.",
@@ -290,7 +298,7 @@ pub const ROWS: &[Row] = &[
     ("advice/nothing", "nothing needs to change", ""),
     ("advice/no_diff", "{change} (no diff can be shown: {why})", ""),
     ("awake", "Hosts that the policies leave on: {sets}.", ""),
-    ("awake/good", "With the current votes, each of these sets has quorum.", ""),
+    ("awake/good", "With the current votes, each of these sets of hosts has quorum.", ""),
     ("awake/failing", "The cluster would have no quorum with only these hosts on: {sets}.", ""),
     ("awake/spare", "Each set also has the spare votes that quorum.spare ({spare}) asks for.", ""),
     (

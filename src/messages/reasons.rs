@@ -49,12 +49,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "door/from",
-        "{client} opened {door} at {since}, which keeps it on for {idle} after the last request",
+        "{client} used {door} at {since}, which keeps it on for {idle} after the last request",
         "",
     ),
     (
         "door/port",
-        "{client} called port {port} of {door} at {since}, which keeps it on for {idle}",
+        "{client} connected to port {port} of {door} at {since}, which keeps it on for {idle}",
         "",
     ),
     (
@@ -64,7 +64,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "door/reconnecting",
-        "spot ignores {clients}, which kept calling after the shutdown, until silent for {idle}",
+        "spot ignores {clients}, which kept reconnecting after the shutdown. That ends after {idle} without a request",
         "",
     ),
     ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),

@@ -10,7 +10,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "known_host/localhost",
-        "`{node}` means whichever host is asked, not {host}",
+        "in PVE's API, `{node}` means whichever host is asked, not {host}",
         "use the host's node name in PVE",
     ),
     (
@@ -207,7 +207,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "qnetd/interrupted",
-        "without {host} the QDevice is needed; its server may run in guest {guest}, now interrupted",
+        "without {host} the QDevice is needed. Its server may run in guest {guest}, which is being stopped or moved",
         "spot continues when that is over; or say in a policy where corosync-qnetd runs: `quorum: { qnetd: outside }`",
     ),
     (
@@ -217,7 +217,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "never_fits",
-        "the hosts' own reports have contradicted PVE for {length}",
+        "the hosts' own reports and PVE's API have disagreed about the cluster for {length}",
         "compare the members in `pvecm status` on every host with those PVE shows; where they differ, `systemctl restart pve-cluster`",
     ),
 ];

@@ -15,7 +15,11 @@ pub const ROWS: &[Row] = &[
         "{host} stays on until {until}, because a lease or window lasts until then",
         "",
     ),
-    ("up/paused", "after that {host} stays off{until}; [spot release {host}] ends that", ""),
+    (
+        "up/paused",
+        "after that {host} stays off{until}; [spot release {host}] resumes its schedule",
+        "",
+    ),
     ("up/alone", ", without its guests", ""),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("up/guests", ", and guests that prefer it move there", ""),
@@ -111,7 +115,7 @@ pub const ROWS: &[Row] = &[
     ("dry", "this command is real, even in dry-run mode: {what}", ""),
     (
         "dry/acts",
-        "this command is real, even in dry-run mode, and then only spot up wakes a host again",
+        "this command is real, even in dry-run mode. In a dry run, only spot up wakes a host again",
         "",
     ),
     // What happens to the guests of a host that is switched off or drained.
@@ -204,7 +208,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "nothing_to_end",
-        "{host} has no lease of yours, no pause and no drain",
+        "{host} has no lease of yours, its schedule is not paused, and it is not drained",
         "spot why {host} shows what keeps it on or off",
     ),
     (
@@ -231,10 +235,10 @@ pub const ROWS: &[Row] = &[
         "{by} is using {host}, so it must not reboot now",
         "wait until that lease has ended",
     ),
-    ("job/reading", "spot is still checking for work on {host}", ""),
+    ("job/reading", "spot is still checking whether a backup or other work runs on {host}", ""),
     (
         "job/unchecked",
-        "{host} is not on and drained, so its reboot cannot be checked",
+        "{host} is not on and drained, so spot cannot check whether it may reboot",
         "spot status shows its state",
     ),
     (
@@ -303,12 +307,12 @@ pub const ROWS: &[Row] = &[
     // Why a door stays closed.
     (
         "door/ended",
-        "it was ended manually while in use; the door works again after {idle} without a request",
+        "its host was switched off or released manually while in use. The door works again after {idle} without a request",
         "[spot up {host}] starts it at once",
     ),
     (
         "door/ended/guest",
-        "it was ended manually while in use; the door works again after {idle} without a request",
+        "its guest or host was stopped or released manually while in use. The door works again after {idle} without a request",
         "spot up --guest {guest} starts it at once",
     ),
     (

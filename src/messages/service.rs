@@ -96,7 +96,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "config/withdrawn",
-        "secrets whose files were deleted or changed no longer work, although spot.yaml is refused",
+        "the new spot.yaml is refused, but secrets whose files were deleted or changed are revoked",
         "",
     ),
     ("config/reloaded", "The service has reloaded spot.yaml, and reads the policies again.", ""),
@@ -107,8 +107,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "upkeep/remote",
-        "this request is taken only at the socket",
-        "run it on the machine of the service",
+        "this request is accepted only at the service's local socket, not over HTTP",
+        "run it on the machine where the service runs",
     ),
     (
         "upkeep/unknown",
@@ -118,12 +118,12 @@ pub const ROWS: &[Row] = &[
     ("config/hangup", "SIGHUP: spot.yaml and the policies are read again", ""),
     (
         "config/unquoted",
-        "Text of the file may be a secret, and is left out here; `spot check {place}` shows it.",
+        "This message does not quote the file, which may hold secrets. `spot check {place}` shows the full error.",
         "",
     ),
     (
         "config/salvaged",
-        "{place} has faults (see `spot check {place}`); the running service is asked anyway.",
+        "{place} has faults (see `spot check {place}`); the command still goes to the running service.",
         "",
     ),
     (
@@ -148,7 +148,7 @@ pub const ROWS: &[Row] = &[
         "make sure that {folder} exists and spot may write there",
     ),
     ("too_long", "the request is longer than {most} KiB", "send one short JSON line per request"),
-    ("follow", "`follow` can only be true", "close the connection to stop it"),
+    ("follow", "`follow` can only be true", "close the connection to stop following"),
     ("too_many", "too many requests at once", "wait a few seconds and ask again"),
     (
         "busy",

@@ -29,7 +29,7 @@ pub const ROWS: &[Row] = &[
     ("change/person", "ask for less time with `--for`, or set a shorter `lease:` for {host}", ""),
     (
         "change/in_use",
-        "if nobody used it then, raise the thresholds of `in_use`, or `ignore` a client",
+        "if nobody used it then, raise the thresholds of `in_use`, or add a client to a door's `ignore`",
         "",
     ),
     ("change/guests", "`spot plan` shows what would let {host} sleep", ""),

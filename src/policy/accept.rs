@@ -17,7 +17,8 @@ section! {
     pub struct AcceptedProblem {
         /// The code of the problem, as the weekly notification names it.
         "problem" code: String = CODE, String::new(), needs CODE_HELP;
-        /// Its host, VMID, door or backup job. Leave it out for a problem that has none.
+        /// The host, VMID, door or backup job that the problem is about. Leave it out if the
+        /// problem names none.
         "of" subject: Option<String> = SUBJECT, None;
     }
 }

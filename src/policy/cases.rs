@@ -162,7 +162,7 @@ pub(crate) const WRONG: &[(&str, &str, &str, &str)] = &[
         "{ is: a = 1, for: 2d }",
     ),
     ("    run:", "    when: builds\n    run:", "not a condition on a signal", "builds"),
-    ("    run:", "    when: price < 0,18\n    run:", "`0,18` is no number", "price < 0,18"),
+    ("    run:", "    when: price < 0,18\n    run:", "`0,18` is not a number", "price < 0,18"),
     ("    run:", "    rest_when: a > 0 && b > 0\n    run:", "more than once", "a > 0 && b > 0"),
     (
         "    run:",
@@ -331,27 +331,31 @@ pub(crate) const DOUBTFUL: &[(&str, &str, &str)] = &[
         "guests: [{ match: { name: web-? } }]\npolicies:",
         "no name of PVE holds `?`, so this never matches",
     ),
-    ("tier: high", "tier: high, quiet: [{ from: \"0 6 * * *\", for: 14h }]", "is quiet whenever"),
+    (
+        "tier: high",
+        "tier: high, quiet: [{ from: \"0 6 * * *\", for: 14h }]",
+        "has quiet hours whenever",
+    ),
     (
         "tier: high",
         "tier: high, quiet: [{ from: 0 6 * * *, to: 0 9 * * * }, { from: 0 9 * * *, for: 9h }]",
-        "is quiet whenever this window of `work` is open",
+        "has quiet hours whenever this window of `work` is open",
     ),
     (
         "tier: high",
         "tier: high, quiet: [{ from: \"0 22 * * *\", to: \"0 9 * * *\" }]",
-        "is quiet whenever this window of `work` opens; it is woken on Mon 2026-11-30 at 09:00 \
-         instead of 08:00",
+        "has quiet hours whenever this window of `work` opens. It is woken on Mon 2026-11-30 at \
+         09:00 instead of 08:00",
     ),
     (
         "tier: high",
         "tier: high, quiet: [{ from: \"0 7 * * Tue\", for: 12h }]",
-        "is quiet during 57 of 285 openings of this window of `work`, first on Tue 2026-12-01",
+        "has quiet hours in 57 of 285 openings of this window of `work`, first on Tue 2026-12-01",
     ),
     (
         "tier: high",
         "tier: high, quiet: [{ from: \"0 7 * * Tue\", for: 2h }]",
-        "is quiet at 57 of 285 times that this window of `work` opens; it is woken on",
+        "has quiet hours at 57 of 285 times that this window of `work` opens. It is woken on",
     ),
     ("\"0 8 * * Mon-Fri\"", "\"0 8 29 2 *\"", "does not open in the 400 days from 2026-11-28 on"),
     (

@@ -13,7 +13,8 @@ use crate::describe::{Describe, Keyword};
 section! {
     /// How spot protects the quorum when it powers hosts off.
     pub struct QuorumPolicy {
-        /// How many more votes than the quorum needs must remain after a power-off.
+        /// spot powers a host off only if the cluster then still has this many votes more than the
+        /// quorum needs.
         "spare" spare: u32 = SPARE, 0;
         /// Hosts that always stay on for the quorum. Without this key, spot chooses which hosts
         /// stay on, and changes them as needed (voter rotation).
@@ -24,8 +25,9 @@ section! {
         /// Where the QDevice's server runs: `outside` the cluster, or the VMID of its guest, which
         /// is then never interrupted.
         "qnetd" qnetd: Option<Qnetd> = QNETD, None;
-        /// `runtime`: votes as the members themselves count them. `configured`: only those of
-        /// corosync.conf, which is weaker.
+        /// With `runtime`, spot checks the votes that corosync reports on each host. With
+        /// `configured`, it relies on corosync.conf alone, and so cannot see changed votes or a
+        /// dead QDevice.
         "evidence" evidence: EvidencePolicy = word::<EvidencePolicy>(), EvidencePolicy::Runtime;
     }
 }
@@ -33,7 +35,7 @@ section! {
 section! {
     /// How guests move.
     pub struct Migrations {
-        /// Migrations at once from or to one host.
+        /// How many migrations may run at the same time from or to one host.
         "per_host" per_host: u32 = PER_HOST, 1;
         /// The bandwidth limit for each migration, such as `110 MiB/s` or `1 Gbit/s`.
         "bandwidth" bandwidth: Option<u64> = RATE, None;

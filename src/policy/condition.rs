@@ -124,7 +124,8 @@ impl Condition {
             let sign = comparison.sign();
             let help = number_meant(&format!("{signal} {sign}"), value)
                 .unwrap_or_else(|| format!("write a number, such as `{signal} {sign} 10`"));
-            let message = format!("`{}` is no number, and `{sign}` compares numbers", brief(value));
+            let message =
+                format!("`{}` is not a number, and `{sign}` compares numbers", brief(value));
             return fault(message, help);
         }
         Ok(Condition {
@@ -145,7 +146,7 @@ impl Condition {
             return Some(ValueError { message, help: format!("write `{left} {bare}`") });
         }
         let help = number_meant(&left, &value).filter(|_| number(&self.value).is_none())?;
-        let message = format!("`{value}` is no number, so it is compared as a text");
+        let message = format!("`{value}` is not a number, so it is compared as a text");
         Some(ValueError { message, help })
     }
 
@@ -253,13 +254,13 @@ mod tests {
             ("> 0", "is not a condition", "`builds > 0`"),
             ("builds is 3", "is not a condition", "`builds > 0`"),
             ("builds >", "compares with nothing", "`builds > 0`"),
-            ("price < 0,18", "is no number", "write `price < 0.18`"),
-            ("price < 18 ct", "is no number", "without a unit"),
-            ("charge < 60%", "is no number", "write `charge < 60`: the number as the source"),
-            ("sun > 1,500", "is no number", "write `sun > 1500` or `sun > 1.500`"),
-            ("sun > 1,500,000", "is no number", "write `sun > 1500000`"),
-            ("sun > 1.500,5", "is no number", "write `sun > 1500.5`"),
-            ("mains < battery", "is no number", "`mains < 10`"),
+            ("price < 0,18", "is not a number", "write `price < 0.18`"),
+            ("price < 18 ct", "is not a number", "without a unit"),
+            ("charge < 60%", "is not a number", "write `charge < 60`: the number as the source"),
+            ("sun > 1,500", "is not a number", "write `sun > 1500` or `sun > 1.500`"),
+            ("sun > 1,500,000", "is not a number", "write `sun > 1500000`"),
+            ("sun > 1.500,5", "is not a number", "write `sun > 1500.5`"),
+            ("mains < battery", "is not a number", "`mains < 10`"),
             ("builds > 0 and price < 1", "more than once", "one policy for each"),
             ("0 < builds < 9", "more than once", "one policy for each"),
         ] {

@@ -24,19 +24,21 @@ use crate::describe::{Describe, Keyword, said};
 section! {
     /// Where matching guests run, and what happens to them when none of those hosts is on.
     pub struct GuestRule {
-        /// Which guests; all given properties must match.
+        /// The guests that this rule applies to; all given properties must match.
         "match" matches: Match = MATCH, Match::default(), needs MATCH_HELP;
-        /// The guest runs on the first of these hosts that is ready and is on to run guests, for
-        /// example by its schedule or by `spot up`.
+        /// The guest runs on the first of these hosts that is ready and was switched on for running
+        /// guests, for example by its schedule or by `spot up`.
         "prefer" prefer: Vec<HostName> = HOSTS, Vec::new();
         /// What happens when its host sleeps and no host of `prefer` is on: `migrate` (any other
         /// host), `shutdown`, `keep-awake`, or `hibernate: { else: … }`, where `else` says what
         /// happens if PVE refuses that.
         "otherwise" otherwise: Otherwise = OTHERWISE, Otherwise::Migrate;
-        /// `wait`, or the keys below: it is not shut down, hibernated or moved by a restart while
-        /// it is in use. `ignore`: the guest does not count as in use, however busy it is.
+        /// With `wait`, or with the keys below, the guest is not shut down, hibernated or moved by
+        /// a restart while it is in use. With `ignore`, the guest does not count as in use, however
+        /// busy it is.
         "in_use" in_use: Option<InUse> = IN_USE, None;
-        /// It is never moved, and its host stays on while it runs, unless `otherwise` stops it.
+        /// The guest is never moved. Its host stays on while it runs, unless `otherwise` lets spot
+        /// shut it down or hibernate it.
         "pinned" pinned: bool = FLAG, false;
         /// A container may be moved by a restart. If such a move fails, spot waits a day before it
         /// tries again.
@@ -46,24 +48,27 @@ section! {
         "local_disks" local_disks: LocalDisks = word::<LocalDisks>(), LocalDisks::Replicated;
         /// Guests with the same value run on different hosts.
         "apart" apart: Option<String> = GROUP, None;
-        /// A magic packet for its network card starts it, and wakes its host first.
+        /// When spot sees a magic packet for the guest's MAC address, it wakes the host and starts
+        /// the guest.
         "knock" knock: bool = FLAG, false;
         /// How long its host stays on after the guest was shut down, if it is on only for this
         /// guest.
         "idle" idle: Duration = LENGTH, STAYS_AFTER_GUEST;
-        /// Batch work: it runs on spare capacity, and stops when other guests need that.
+        /// The guest runs only while a host has spare capacity, and is stopped when other guests
+        /// need that capacity. This suits batch work.
         "preemptible" preemptible: bool = FLAG, false;
         /// The guests that it needs, by name or VMID. They are started before it, and are not
         /// stopped while it runs.
         "needs" needs: Vec<NeededGuest> = NEEDED_GUESTS, Vec::new();
-        /// The storages of PVE that this guest provides. Guests with a disk there need it, and it
-        /// runs while its host is on for backups to one of them.
+        /// The storages of PVE that this guest provides. spot starts this guest before any guest
+        /// with a disk on them. It also runs this guest while its host is on for a backup to one of
+        /// them.
         "serves" serves: Vec<String> = SERVED_STORAGES, Vec::new();
-        /// When it is ready for the guests that need it: a condition on a signal, such as
-        /// `smb = open`.
+        /// The guests that need this guest start only once this condition on a signal is true, such
+        /// as `smb = open`.
         "ready_when" ready_when: Option<Condition> = CONDITION, None;
-        /// Its own windows: it is started when one opens and shut down when it closes, on whatever
-        /// host is on. No host is woken for these windows.
+        /// The guest's own time windows: it is started when one opens and shut down when it closes,
+        /// on whatever host is on. No host is woken for these windows.
         "run" run: Vec<Window> = WINDOWS, Vec::new();
         + edges: crate::window_cache::WindowCache;
     }
@@ -112,7 +117,7 @@ section! {
         "pool" pool: Option<String> = POOL, None;
         /// `vm` or `ct` (container).
         "type" kind: Option<GuestKind> = word::<GuestKind>(), None;
-        /// `true`: every guest; write it last.
+        /// With `true`, the rule matches every guest, so put that rule last.
         "any" any: bool = ANY, false;
     }
 }

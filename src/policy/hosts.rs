@@ -35,47 +35,51 @@ section! {
             needs "write `tier: low`, `medium` or `high`: what it costs to run; `low` is always on";
         /// The MAC address of the network card that receives magic packets, or a list of them.
         "mac" macs: Vec<Mac> = MACS, Vec::new();
-        /// PVE's name of this host, if it differs from yours.
+        /// PVE's name of this host, if it differs from its name in the policy.
         "node" node: String = NODE, String::new();
         /// How it is woken, if a plain magic packet is not enough.
         "wake" wake: WakeHints = WAKE, WakeHints::default();
         /// How long `spot up` without `--for` keeps it on, and how long it stays on after you
-        /// switched it on.
+        /// pressed its power button.
         "lease" lease: Duration = LEASE, Duration::from_hours(4);
         /// It stays on at least this long, because shorter runs are not worth a boot.
         "min_on" min_on: Duration = LENGTH, Duration::from_mins(15);
         /// It is powered off only if it can stay off this long, and never in the last half hour
-        /// before a window. This delays neither your commands nor a wake that the quorum needs.
+        /// before a window. `min_off` delays neither your commands nor a wake that the quorum
+        /// needs.
         "min_off" min_off: Duration = LENGTH, Duration::from_mins(10);
-        /// How early it is woken before a window: `auto` (by the boot times seen) or a duration.
+        /// How early it is woken before a window: `auto` (based on its measured boot times) or a
+        /// duration.
         "ahead" ahead: WakeAhead = AHEAD, WakeAhead::Auto;
         /// A wake counts as failed if the host is not up after this time. Servers take 2 to 5
         /// minutes.
         "boot_within" boot_within: Duration = SOME_LENGTH, Duration::from_mins(10);
         /// Windows in which its schedule does not wake it. `spot up` still does.
         "quiet" quiet: Vec<Window> = WINDOWS, Vec::new();
-        /// Switching it on or off manually is ignored: only the policies decide.
+        /// If you switch the host on or off outside spot, for example by its power button, spot
+        /// returns it to the state that the policies ask for.
         "enforce" enforce: bool = FLAG, false;
         /// A magic packet for it, from any sender, keeps it on as `spot up` does.
         "knock" knock: bool = FLAG, false;
         /// It is woken at night when its monthly ZFS scrub or the renewal of a certificate is due.
         "upkeep" upkeep: bool = FLAG, false;
-        /// It sleeps early when idle, and stays on while in use.
+        /// The host is powered off before its window ends if it is idle, and stays on beyond the
+        /// window while it is in use.
         "idle" idle: Option<Idle> = IDLE, None;
         /// Memory kept free of guests: a share such as `10 %`, or a size such as `2 GiB`.
         "reserve" reserve: MemoryReserve = RESERVE, MemoryReserve::Percent(10);
-        /// It is started at most this many times a day for capacity or quorum. Windows, leases and
-        /// backups do not count.
+        /// spot wakes the host at most this many times a day to make room for guests or to keep the
+        /// quorum. Wakes for windows, leases and backups do not count towards this limit.
         "starts_a_day" starts_a_day: u32 = STARTS, 4;
-        /// Activities that keep it on; `false` turns one off.
+        /// Activities that delay the host's power-off; set one to `false` to have spot ignore it.
         "inhibit" uninhibited: BTreeSet<Inhibitor> = INHIBIT, BTreeSet::new();
-        /// Checks of `spot.yaml` that keep it on.
+        /// The host stays on while one of these checks of `spot.yaml` reports that it is in use.
         "busy_while" busy_while: Vec<String> = CHECKS, Vec::new();
         /// Hooks of `spot.yaml` that run one after the other before its guests leave and it is
         /// powered off. If one fails, the host stays on.
         "before_off" before_off: Vec<String> = HOOKS, Vec::new();
-        /// Hooks of `spot.yaml` that run when it is ready, and when a power-off is cancelled after
-        /// `before_off`.
+        /// Hooks of `spot.yaml` that run once the host has booted and is ready. They also run if a
+        /// power-off is cancelled after the `before_off` hooks have run.
         "after_on" after_on: Vec<String> = HOOKS, Vec::new();
         /// What it provides to others: a storage, or the QDevice's server.
         "serves" serves: Vec<Serves> = SERVES, Vec::new();
@@ -113,7 +117,8 @@ impl Host {
 section! {
     /// How a host is woken, if a plain magic packet is not enough.
     pub struct WakeHints {
-        /// The ways to switch it on, tried one after the other: `packet`, or ways of `spot.yaml`.
+        /// The ways to switch it on, tried one after the other: `packet` (Wake-on-LAN), or the name
+        /// of a BMC, smart plug or URL under `ways:` in `spot.yaml`.
         "by" by: Vec<String> = WAYS, Vec::new();
         /// The broadcast address of its network, such as 192.168.1.255.
         "broadcast" broadcast: Option<Ipv4Addr> = BROADCAST, None;
@@ -142,7 +147,7 @@ section! {
         /// The host is idle while its CPU usage and that of each guest is below this value, and
         /// each guest has less than 1 MB/s of network and disk traffic.
         "below" below_percent: u32 = IDLE_SHARE, 0, needs IDLE_HELP;
-        /// How long it must be idle.
+        /// How long the host must be idle before it is powered off.
         "for" lasts: Duration = SOME_LENGTH, Duration::ZERO, needs IDLE_HELP;
     }
 }
@@ -162,11 +167,11 @@ section! {
 section! {
     /// The power that a host draws, as written.
     struct Drawn {
-        /// Off.
+        /// Its power draw while it is off, in watts.
         "off" off: Option<f64> = POWER, None;
-        /// On and idle.
+        /// Its power draw while it is on and idle, in watts.
         "idle" idle: Option<f64> = POWER, None;
-        /// At full load.
+        /// Its power draw at full load, in watts.
         "busy" busy: Option<f64> = POWER, None;
         /// The smart plug or BMC under `ways:` of `spot.yaml` that measures it.
         "from" from: Option<String> = METER, None;

@@ -31,7 +31,8 @@ section! {
     /// When a guest counts as in use, and how long `spot` waits for it to become idle.
     pub struct UseSettings {
         /// The guest is in use when its CPU usage reaches this value, such as `5%`. If you set any
-        /// of `cpu`, `traffic` and `when`, spot checks only those, and one match is enough.
+        /// of `cpu`, `traffic` and `when`, spot checks only those that you set, and the guest is in
+        /// use when any of them applies.
         "cpu" cpu_percent: Option<u32> = CPU, None;
         /// The guest is in use when its network and disk traffic reaches this rate, such as `20
         /// kB/s`.
@@ -43,8 +44,8 @@ section! {
         /// `idle.for` of its host.
         "quiet_for" quiet_for: Option<Duration> = SOME_LENGTH, None;
         /// The longest time that spot postpones stopping a guest that is in use: by default 6
-        /// hours. With the default, a guest that you started yourself may also stay in use for 24
-        /// hours.
+        /// hours. Without this key, spot waits up to 24 hours for a guest that you started
+        /// yourself.
         "at_most" at_most: Option<Duration> = SOME_LENGTH, None;
     }
 }

@@ -122,7 +122,17 @@ fn cron() -> Value {
     let half = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9]){0,2}\s*[AaPp][Mm]";
     let once = format!(r"^\s*(19|2[0-9])[0-9]{{2}}-{DAY}(T|,? +)({clock}|{half})\s*$");
     let days = format!(r"({weekdays})((-|\.\.)({weekdays})|#[1-5Ll])?");
-    let event = format!(r"^\s*({days}(,{days})*\s+)?([01]?[0-9]|2[0-3]):[0-5]?[0-9](:00)?\s*$");
+    let event_field = |number: &str| {
+        let part = format!(r"((\*|{number})(/[0-9]{{1,2}})?|({number})\.\.({number}))");
+        format!("{part}(,{part})*")
+    };
+    let date = format!(
+        r"{days}(,{days})*(\s+\*-{month}-\*)?|\*-({month}-)?{day}",
+        month = event_field("0?[1-9]|1[0-2]"),
+        day = event_field("0?[1-9]|[12][0-9]|3[01]"),
+    );
+    let time = format!("{}:{}", event_field("[01]?[0-9]|2[0-3]"), event_field("[0-5]?[0-9]"));
+    let event = format!(r"^\s*(({date})\s+)?{time}(:00)?\s*$");
     let whole = |day: &str, weekday: &str| {
         json!({"pattern":
             format!(r"^\s*({minute}\s+)?{minute}\s+{hour}\s+{day}\s+{month}\s+{weekday}\s*$")})
@@ -133,7 +143,8 @@ fn cron() -> Value {
                         such as `0 8 * * Mon-Fri`; or six with the seconds first. Set the day of \
                         the month or the day of the week, not both. `Sat#1` is the first \
                         Saturday of a month, `Fri#L` the last Friday. Or one date with its time: \
-                        `2026-12-24 18:00`. Or days and a time as in PVE's jobs: `Mon-Fri 07:30`.",
+                        `2026-12-24 18:00`. Or days and a time as in PVE's jobs: `Mon-Fri 07:30`, \
+                        or `*-*-1 08:00` for the first of each month.",
         "anyOf": [whole(any, &weekday), whole(&day, any), {"pattern": once}, {"pattern": event}],
     })
 }

@@ -21,10 +21,11 @@ section! {
         "is" is: Option<Condition> = CONDITION, None, needs "write `is: \"mains = battery\"`";
         /// The condition must have been true for this long; a shorter outage changes nothing.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;
-        /// Leases are suspended, too, and `spot up` is refused.
+        /// While the condition is true, even a lease from `spot up` does not keep a host on, and a
+        /// new `spot up` is refused.
         "over_leases" over_leases: bool = FLAG, false;
-        /// Instead of `hosts`: these guests are shut down, and started again afterwards. The keys
-        /// are those of `match`.
+        /// Use this instead of `hosts` to shut these guests down while the condition is true, and
+        /// start them again afterwards. Select them with the same keys as in `match`.
         "guests" guests: Option<Match> = MATCH, None;
     }
 }

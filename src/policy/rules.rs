@@ -22,7 +22,7 @@ use crate::when_full::{WHEN_FULL, WhenFull};
 section! {
     /// One named policy.
     pub struct Rule {
-        /// Shown wherever this policy acts. No two policies have the same name.
+        /// The name that the status and the history show for this policy. It must be unique.
         "name" name: String = NAME, String::new(),
             needs "write `name: …`: it is shown wherever this policy acts";
         /// The hosts it keeps on. Required, unless `rest_when` names guests.
@@ -54,7 +54,7 @@ section! {
         /// The time zone of its windows, if not that of the file.
         "timezone" zone: Option<TimeZone> = ZONE, None;
         /// Dates on which no window opens, once or yearly: `2026-12-24..2027-01-02`, `05-01`.
-        /// They add to those at the top of its file.
+        /// The `except` dates at the top of the file apply as well.
         "except" except: Vec<Except> = EXCEPT, Vec::new();
     }
 }

@@ -21,13 +21,14 @@ const MOST_PERCENT: u32 = 95;
 section! {
     /// These hosts count as full when all of them that are on reach a limit, for memory or CPU.
     pub struct WhenFull {
-        /// All of these hosts that are on must be full.
+        /// The hosts to watch. The policy wakes its own hosts only when every watched host that is
+        /// on is full.
         "hosts" hosts: Vec<HostName> = HOSTS, Vec::new(), needs HELP;
         /// The memory usage at which a host counts as full.
         "memory" memory_percent: Option<u32> = PERCENT, None;
         /// The CPU usage at which a host counts as full.
         "cpu" cpu_percent: Option<u32> = PERCENT, None;
-        /// How long they must be full; shorter bursts of load wake no host.
+        /// How long the watched hosts must be full; shorter bursts of load wake no host.
         "for" lasts: Duration = SOME_LENGTH, Duration::from_mins(5);
     }
 }

@@ -51,8 +51,8 @@ section! {
         /// When it opens: `0 8 * * Mon-Fri`, `Mon-Fri 08:00`, `0 9 * * Sat#1`, or once,
         /// `2026-12-24 18:00`.
         "from" from: String = CRON, String::new(), needs HELP;
-        /// How long it is open, in elapsed time: `10h`. Together with `to`: how much time is needed
-        /// between `from` and `to`.
+        /// How long it is open, in elapsed time: `10h`. If `to` is set too, the hosts are on for
+        /// only this long between `from` and `to`.
         "for" lasts: Option<Duration> = SOME_LENGTH, None;
         /// When it closes: the first such time after it opened, or a date with its time.
         "to" to: Option<String> = CRON, None;

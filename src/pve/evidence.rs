@@ -237,7 +237,7 @@ impl Status {
         }
         // The quorum is always a majority of the expected votes, except with `two_node`.
         if quorum <= expected / 2 && !two_node || quorum == 0 {
-            return against(format!("`Quorum` {quorum} is no majority of {expected}"));
+            return against(format!("`Quorum` {quorum} is not a majority of {expected}"));
         }
         if self.quorate && total < quorum && !tie_breaker {
             return against(format!("quorate with {total} votes where {quorum} are needed"));
@@ -437,12 +437,14 @@ pub fn corosync_file(text: &str) -> Result<(CorosyncConf, BTreeMap<u32, String>)
         let name = node.get("name").or_else(|| node.get("ring0_addr"));
         let name = name.ok_or("a node of corosync.conf has no name")?.to_owned();
         let id = node.get("nodeid").map_or(Some(at), number).filter(|id| *id > 0);
-        let id = id.ok_or_else(|| format!("`nodeid` of {name} in corosync.conf is no number"))?;
+        let id =
+            id.ok_or_else(|| format!("`nodeid` of {name} in corosync.conf is not a number"))?;
         let votes = match node.get("quorum_votes") {
             None => 1,
             Some(given) => count(given, MOST_VOTES).ok_or_else(|| {
                 format!(
-                    "`quorum_votes` of {name} in corosync.conf is no number up to {MOST_VOTES}: `{given}`"
+                    "`quorum_votes` of {name} in corosync.conf is not a number up to {MOST_VOTES}: \
+                     `{given}`"
                 )
             })?,
         };

@@ -232,9 +232,9 @@ impl<'a> ApiJob<'a> {
                 upkeep::certificates(self, host).await.map_err(describe)
             }
             Question::QemuMachines(host) => self.qemu_machines(host).await,
-            Question::Check { check, .. } => Err(format!("`{check}` is no question to PVE")),
+            Question::Check { check, .. } => Err(format!("`{check}` is not a question for PVE")),
             Question::Hook(_) | Question::MachineTasks(_) | Question::Power(_) => {
-                Err("this is no question to PVE".to_owned())
+                Err("this is not a question for PVE".to_owned())
             }
             Question::Task(upid) => self.task(upid).await,
             Question::TaskReason(upid) => {

@@ -110,7 +110,7 @@ impl Endpoints {
         let node = self.node(host);
         let plain = |b: u8| b.is_ascii_alphanumeric() || b == b'-';
         if node.is_empty() || !node.bytes().all(plain) || node.eq_ignore_ascii_case("localhost") {
-            return Err(format!("`{node}` is no node's name that spot will send requests to"));
+            return Err(format!("`{node}` is not a node name that spot will send requests to"));
         }
         Ok(node)
     }

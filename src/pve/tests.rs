@@ -718,7 +718,7 @@ fn a_power_off_is_never_sent_to_localhost() {
             let RequestResult::Refused { sentence } = answered else {
                 panic!("{node}: {answered:?}")
             };
-            assert!(sentence.contains("no node's name"), "{sentence}");
+            assert!(sentence.contains("not a node name"), "{sentence}");
             assert!(fixture.asked().is_empty());
         }
     });

@@ -199,12 +199,12 @@ fn vmid(number: Option<u64>) -> Option<u32> {
 
 /// `GET /nodes/{n}/report`: plain text in a JSON string.
 pub fn report(body: &[u8]) -> Result<String, String> {
-    data::<Scalar>(body)?.text().ok_or_else(|| "the report is no text".into())
+    data::<Scalar>(body)?.text().ok_or_else(|| "the report is not text".into())
 }
 
 /// Any reply that consists of a single string.
 pub fn word(body: &[u8]) -> Result<String, String> {
-    data::<Scalar>(body)?.text().ok_or_else(|| "the answer is no text".into())
+    data::<Scalar>(body)?.text().ok_or_else(|| "the answer is not text".into())
 }
 
 /// The reply to a POST: a UPID, or nothing.

@@ -144,7 +144,7 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEv
         let report = match connection.poll().await {
             Ok(Event::Incoming(Packet::ConnAck(_))) => {
                 if heard != Some(true) {
-                    tracing::info!("Home Assistant's broker hears us");
+                    tracing::info!("connected to Home Assistant's MQTT broker");
                 }
                 (heard, since) = (Some(true), Some(now()));
                 Some(MqttEvent::Connected)
@@ -154,7 +154,7 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEv
             Err(why) => {
                 if heard != Some(false) {
                     let why = plain(&why.to_string());
-                    tracing::warn!("Home Assistant's broker does not hear us: {why}");
+                    tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
                 }
                 heard = Some(false);
                 // After a short connection the pauses continue, so that it is not reopened at once.

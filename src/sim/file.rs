@@ -663,7 +663,7 @@ impl WorldFile {
         let mut needed = self.guests.iter().flat_map(|guest| &guest.needs).chain(servers);
         if let Some(guest) = needed.find(|guest| !vmids.contains(*guest)) {
             return Err(format!(
-                "`needs` or `served_by_guest` names {guest}, which is no guest here"
+                "`needs` or `served_by_guest` names {guest}, which is not a guest here"
             ));
         }
         if let Some(device) = &self.qdevice {
@@ -671,7 +671,7 @@ impl WorldFile {
                 known(host, "qdevice.server_on")?;
             }
             if let Some(guest) = device.server_in.filter(|guest| !vmids.contains(guest)) {
-                return Err(format!("qdevice.server_in names {guest}, which is no guest here"));
+                return Err(format!("qdevice.server_in names {guest}, which is not a guest here"));
             }
         }
         for scripted in &self.script {

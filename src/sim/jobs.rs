@@ -47,7 +47,7 @@ impl Job {
                 let text = value.as_str().unwrap_or_default();
                 let length: Option<SignedDuration> = text.parse().ok();
                 let length = length.and_then(|length| Duration::try_from(length).ok());
-                length.ok_or(format!("`lasts` of {id} is no length of time such as 20m"))?
+                length.ok_or(format!("`lasts` of {id} is not a length of time such as 20m"))?
             }
         };
         let schedule = match entry.get("schedule").and_then(Value::as_str) {

@@ -48,7 +48,7 @@ impl TryFrom<String> for Rate {
             number.checked_mul(bytes)
         };
         let rate = units.into_iter().find_map(read);
-        rate.map(Rate).ok_or(format!("`{text}` is no rate: write `40 MB/s`"))
+        rate.map(Rate).ok_or(format!("`{text}` is not a rate: write `40 MB/s`"))
     }
 }
 
@@ -71,7 +71,7 @@ impl TryFrom<String> for Share {
         let whole = percent.filter(|percent: &f64| (0.0..=100.0).contains(percent));
         whole
             .map(|percent| Share(percent / 100.0))
-            .ok_or(format!("`{text}` is no share: write `60%`"))
+            .ok_or(format!("`{text}` is not a share: write `60%`"))
     }
 }
 

@@ -45,7 +45,7 @@ impl TryFrom<String> for QemuVersion {
             Some((Ok(major @ OLDEST_MAJOR..), Ok(minor @ ..=LAST_MINOR))) => {
                 Ok(QemuVersion(major, minor))
             }
-            _ => Err(format!("`{text}` is no version of QEMU; write one such as \"9.2\"")),
+            _ => Err(format!("`{text}` is not a version of QEMU; write one such as \"9.2\"")),
         }
     }
 }

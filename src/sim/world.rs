@@ -157,8 +157,9 @@ impl World {
         let entries = std::mem::take(&mut file.backups);
         let zone = match &file.timezone {
             None => TimeZone::UTC,
-            Some(name) => TimeZone::get(name)
-                .map_err(|_| format!("`timezone: {name}` is no time zone such as Europe/Berlin"))?,
+            Some(name) => TimeZone::get(name).map_err(|_| {
+                format!("`timezone: {name}` is not a time zone such as Europe/Berlin")
+            })?,
         };
         let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
         let backups = jobs.collect::<Result<_, String>>()?;

@@ -275,7 +275,7 @@ impl StoryDraft {
                     Some(bundled)
                 }
                 Err(why) => {
-                    reader.error(&at.place(), format!("`{name}` is no home: {why}"), help);
+                    reader.error(&at.place(), format!("`{name}` is not a home: {why}"), help);
                     return None;
                 }
             },

@@ -167,7 +167,7 @@ policies:
     fs::create_dir(home.folder.path().join("policies")).expect("made");
     fs::write(home.folder.path().join("policies/own.yaml"), old).expect("written");
     let (code, _, err) = home.spot(&["advise", "--write", "policies/second.yaml"]);
-    assert!(code == 2 && err.contains("would stand beside"), "{err}");
+    assert!(code == 2 && err.contains("would be in the same folder as"), "{err}");
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
@@ -235,7 +235,7 @@ hosts:
     fs::create_dir(home.folder.path().join("policies")).expect("made");
     fs::write(home.folder.path().join("policies/own.yaml"), policy).expect("written");
     let advice = home.advice(&["--price", "32 ct"]);
-    assert!(advice["guests"].to_string().contains("host2 is on for its vote"), "{advice:#}");
+    assert!(advice["guests"].to_string().contains("host2 is often on anyway"), "{advice:#}");
     assert!(advice["next_steps"].to_string().contains("--price '0.32'"), "{advice:#}");
 }
 
@@ -388,7 +388,7 @@ hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00',
 ",
     );
     let (code, _, err) = home.spot(&["advise", "--write", "merged.yaml"]);
-    assert!(code == 2 && err.contains("would mean something else"), "{err}");
+    assert!(code == 2 && err.contains("would change their meaning"), "{err}");
     assert_eq!(home.read("merged.yaml"), "");
 }
 
@@ -583,7 +583,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
         let advice = home.advice(&["--choose", "dns,desktop=stop", "--choose", choice]);
         let hours = advice["summary"]["hosts"].to_string();
         assert_eq!(hours.matches("the quorum needs its vote").count(), voters, "{hours}");
-        let is_cheap = advice["guests"].to_string().contains("host2 is on for its vote");
+        let is_cheap = advice["guests"].to_string().contains("host2 is often on anyway");
         assert_eq!(is_cheap, voters > 0, "{advice:#}");
     }
 }

@@ -471,7 +471,7 @@ fn without_the_service_the_journal_is_shown_with_its_age() {
         Shape::named(shape).holds(&serde_json::from_str(&out).expect("JSON"));
     }
     let (_, out, _) = home.spot(&["plan"]);
-    assert!(out.starts_with("Nothing can be planned: no service"), "{out}");
+    assert!(out.starts_with("There is no plan, because no service"), "{out}");
     let (_, _, err) = home.spot(&["history", "--host", "host9"]);
     assert!(err.contains("The journal has nothing about host9"), "{err}");
 }
@@ -721,7 +721,8 @@ fn policies_are_compared_with_the_cluster() {
     assert_eq!(live["unmatched"][0]["vmid"], 100);
     assert_eq!(live["stuck"][0]["vmid"], 201, "{live:#}");
     assert_eq!(live["addresses"][0]["cluster"], "a8:a1:59:00:00:02");
-    let unseen = "could not compare the MAC address of host3 with PVE's, because host3 is not on";
+    let unseen =
+        "could not compare the MAC address of host3 with PVE's setting, because host3 is not on";
     assert_eq!(live["gaps"], serde_json::json!([unseen]));
     let (code, out, _) = home.spot(&["check", "--live"]);
     assert!(code == 0 && out.contains("Guests that cannot move"), "{out}");

@@ -41,7 +41,8 @@ fn the_reference_of_the_routes_follows_from_their_description() {
     let words = |value: &serde_yaml::Value| value.as_str().unwrap_or_default().trim().to_owned();
     let mut page = format!(
         "# HTTP reference\n\nThis page is generated from the description that `/api/v1/openapi.json` \
-         serves, which also has the answers.\n[Remote control](../remote.md) has examples.\n\n{}\n",
+         serves, which also describes the responses.\n[Remote control](../remote.md) has \
+         examples.\n\n{}\n",
         words(&api["info"]["description"])
     );
     for tag in api["tags"].as_sequence().expect("there are tags") {

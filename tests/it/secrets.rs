@@ -367,7 +367,7 @@ fn no_output_of_the_program_contains_a_secret() {
     // An invalid SecureOn password fails the wake; a changed file and a bad policy are reported.
     home.write("credentials/wol-host3", &format!("{SECURE_ON} {SECURE_ON}"), 0o600);
     home.spot(&["up", "host3", "--no-wait"]);
-    service.says("is no SecureOn password");
+    service.says("is not a SecureOn password");
     home.configure(|config| config.replace("mode: act", "mode: rehearse"));
     service.signal("HUP");
     service.says("spot.yaml was reloaded");

@@ -365,9 +365,9 @@ fn the_measures_of_a_use_are_named() {
     for (story, signs) in [
         (
             "in-use-a-film-has-just-begun-on-an-idle-host",
-            "from 10 % of its processors and from 1 MB/s over its network cards and disks",
+            "at 10 % CPU usage or more and at 1 MB/s or more of network and disk traffic",
         ),
-        ("in-use-by-a-signal", "while streams > 0 holds or its signal cannot be read"),
+        ("in-use-by-a-signal", "while streams > 0 is true or its signal cannot be read"),
     ] {
         let statuses = Said::of_story(story).statuses.take();
         let mut guests = statuses.iter().flat_map(|status| &status.guests);

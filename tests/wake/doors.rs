@@ -60,8 +60,8 @@ fn behind_a_second_switch() -> Result<(), Failed> {
     is_served(curl)?;
     lan.logs(FALLS_SILENT);
     same(&lan.is_promiscuous()?, &false)?;
-    has(&lan.asked("why host3")?, "10.77.0.41 called port 8096")?;
-    has(&lan.asked("history")?, "10.77.0.41 called port 8096")
+    has(&lan.asked("why host3")?, "10.77.0.41 connected to port 8096")?;
+    has(&lan.asked("history")?, "10.77.0.41 connected to port 8096")
 }
 
 fn behind_a_router() -> Result<(), Failed> {
@@ -80,7 +80,7 @@ fn behind_a_router() -> Result<(), Failed> {
     is_not_answered(&lan, "tv")?;
     others.into_iter().for_each(|curl| drop(curl.ends()));
     let _ssh = lan.client("laptop", &format!("ssh -F none -o BatchMode=yes {ADDRESS} true"));
-    has(&lan.logs(CALLED), "10.88.0.7 called port 22")?;
+    has(&lan.logs(CALLED), "10.88.0.7 connected to port 22")?;
     lan.boot_guest()?;
     lan.network.ip("guest", "route add default via 10.77.0.1")?;
     lan.programs[0].says("SSH-2.0-OpenSSH");
@@ -96,7 +96,7 @@ fn in_a_container() -> Result<(), Failed> {
     lan.stand_in(FILMS)?;
     let list = format!("smbclient -s /dev/null -N -t {PATIENCE} -p 445 -L {ADDRESS}");
     let _smbclient = lan.client("desktop", &list);
-    has(&lan.logs(CALLED), "10.77.0.41 called port 445")?;
+    has(&lan.logs(CALLED), "10.77.0.41 connected to port 445")?;
     lan.boot_guest()?;
     lan.programs[0].says("SMB");
     Ok(())
@@ -118,7 +118,7 @@ fn in_a_vlan() -> Result<(), Failed> {
     lan.keep_running("home", &["tag", "vmbr0", "vlan20"])?;
     lan.stand_in(FILMS)?;
     let tftp = lan.client("tv", &format!("curl -q -sS -m {PATIENCE} tftp://{ADDRESS}/file"));
-    has(&lan.logs(CALLED), "10.77.0.40 called port 69/udp")?;
+    has(&lan.logs(CALLED), "10.77.0.40 connected to port 69/udp")?;
     lan.boot_guest()?;
     is_served(tftp)
 }
@@ -167,7 +167,7 @@ fn for_a_machine() -> Result<(), Failed> {
     lan.start(&[]);
     lan.logs(STANDS_IN);
     let curl = lan.curl("tv", PATIENCE);
-    has(&lan.logs(CALLED), "10.77.0.40 called port 8096")?;
+    has(&lan.logs(CALLED), "10.77.0.40 connected to port 8096")?;
     has(&lan.logs("sent by wake_only"), "nas")?;
     lan.boot_guest()?;
     is_served(curl)
@@ -219,7 +219,7 @@ fn under_a_flood() -> Result<(), Failed> {
         lan.network.says("tv", &[&["crowd", "20000"], frames].concat())?;
     }
     let curl = lan.curl("tv", PATIENCE);
-    has(&lan.logs(CALLED), "10.77.0.40 called port 8096")?;
+    has(&lan.logs(CALLED), "10.77.0.40 connected to port 8096")?;
     lan.network.says("tv", &["crowd", "20000", "69"])?;
     lan.logs("guest 160 runs");
     lan.boot_guest()?;

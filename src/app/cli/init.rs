@@ -68,7 +68,8 @@ pub struct AccessArgs {
     /// Send magic packets only to this address; for simulated clusters
     #[arg(long, value_name = "ADDR")]
     pub wake_only: Option<String>,
-    /// Check this machine's clock, or trust it
+    /// With `check`, spot powers hosts off only while this machine's clock is synchronised; `trust`
+    /// skips that test
     #[arg(long, value_name = "check|trust")]
     pub clock: Option<String>,
     /// The folder of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
@@ -92,13 +93,14 @@ pub struct InitArgs {
     /// Whether spot may power off hosts that were switched on manually
     #[arg(long, value_name = "yes|no")]
     pub rest_now: Option<String>,
-    /// The zone of the first policy's windows [this machine's]
+    /// The time zone of the first policy [this machine's]
     #[arg(long, value_name = "ZONE")]
     pub timezone: Option<String>,
     /// Overwrite an existing spot.yaml, token and first policy; the old files are kept beside them
     #[arg(long)]
     pub overwrite: bool,
-    /// If the votes keep hosts on, show what `spot quorum --advise` suggests, without asking
+    /// If hosts must stay on for the quorum, show what `spot quorum --advise` suggests, without
+    /// asking
     #[arg(long)]
     pub advise: bool,
 }

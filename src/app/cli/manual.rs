@@ -78,13 +78,13 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
     ("doctor", &["spot doctor", "spot doctor -v"], CLEAN),
     ("notify", &["spot notify"], "0: all were sent; 1: at least one was not sent"),
     ("run", &["spot --config spot.yaml run"], "0: the service was stopped"),
-    ("reload", &["spot reload"], "0: spot.yaml was taken; 1: the service refused it"),
+    ("reload", &["spot reload"], "0: the service loaded spot.yaml; 1: the service refused it"),
     ("agenda", &["spot agenda", "spot agenda --policies policies --days 14"], ANSWERED),
     ("check", &["spot check policies", "spot check spot.yaml", "spot check --live"], CLEAN),
     (
         "setup",
         &["spot setup", "spot setup --yes --test-wake no --arm no"],
-        "0: every step was done or left for later; 1: it has stopped at a step",
+        "0: every step was done or left for later; 1: a step could not be finished",
     ),
     (
         "init",

@@ -62,7 +62,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let submit = async |command: Command, confirmed: bool| -> anyhow::Result<CommandReply> {
         let (answer, answered) = oneshot::channel();
         let submission = Submission { command, by: user_name(), confirmed, reply_to: Some(answer) };
-        mailbox.send(submission).await.map_err(|_| anyhow::anyhow!("the turns have ended"))?;
+        mailbox.send(submission).await.map_err(|_| anyhow::anyhow!("spot has stopped polling"))?;
         Ok(answered.await?)
     };
     // These turns carry out only this command, so in mode `act` it needs no confirmation. Without

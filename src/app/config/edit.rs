@@ -39,7 +39,7 @@ pub fn push(text: &str, key: &str, item: &str) -> anyhow::Result<String> {
             |entry: &Entry| matches!(entry.node.value, Value::List(_)) || entry.node.is_nothing();
         anyhow::ensure!(
             list.is_none_or(is_empty),
-            "`{key}` of spot.yaml is no list; add `{item}` yourself"
+            "`{key}` of spot.yaml is not a list; add `{item}` yourself"
         );
         return set(text, &[key], &format!("[{item}]"));
     };

@@ -139,21 +139,21 @@ const URL: Form = Either(&[Text("URL"), SECRET]);
 #[rustfmt::skip]
 pub const FILE: Section = Section {
     title: "Top level",
-    about: "How spot reaches the cluster and acts on it. When hosts are on is defined in the policies.",
+    about: "This file says how spot reaches the cluster and acts on it. The schedules of the hosts belong in the policy files.",
     keys: &[
         key("hosts", Named(&Keys(&HOST)), REQUIRED, "The hosts of the cluster, by the names that the policies use. A host that is missing here is never powered off."),
         key("standalone", Flag, "`false`", "Set this if spot manages a single host that is not in a cluster. spot then powers it off without a check of the quorum.").restart(),
         key("ca", PATH, "", "The cluster's certificate authority, a copy of `/etc/pve/pve-root-ca.pem`. Hosts then need no `pins`."),
         key("token", Keys(&TOKEN), REQUIRED, "The API token of PVE. `spot rights` prints the commands that create it."),
-        key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. `rehearse` is its former name."),
+        key("mode", Words(&["dry-run", "act", "rehearse"]), "`dry-run`", "In `dry-run` spot only reports what it would do, and carries out your own commands after a confirmation. In `act` it switches hosts and moves guests by itself. `rehearse` means the same as `dry-run`."),
         key("here", Either(&[Text("host"), Text("`outside`"), Keys(&HERE)]), "", "Where spot itself runs, so that it never powers off its own machine. Without this key nothing is powered off."),
         key("state", PATH, "`/var/lib/spot`", "The folder of the journal, on a local disk.").restart(),
         key("socket", PATH, "`/run/spot/spot.sock`", "The socket by which commands reach the service.").restart(),
         key("policies", Either(&[PATH, Keys(&POLICIES)]), "`/etc/spot/policies`", "The folder or the git repository with the policies."),
         key("clock", Words(&["check", "trust"]), "`check`", "With `check` nothing is powered off unless systemd says that the clock is synchronised.").restart(),
-        key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. For tests."),
+        key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. This is meant for tests with a simulated cluster."),
         key("machines", Named(&Keys(&MACHINE)), "", "Machines outside the cluster that spot switches too, such as a NAS or a backup server."),
-        key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs and URLs that switch a host on or measure it. A policy names them in `wake.by` and `watts.from`."),
+        key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs and URLs that switch a host on or measure its power draw. A policy names them in `wake.by` and `watts.from`."),
         key("page", Keys(&PAGE), "", "The web UI and the metrics. Without this key both are disabled."),
         key("doors", Named(&Keys(&DOOR)), "", "A door starts a guest or wakes a host when a client connects, and keeps it on while requests arrive."),
         key("signals", Named(&Keys(&SIGNAL)), "", "Values that spot reads from other systems, such as the state of a UPS, for `when`, `rest_when` and `cheapest` in policies."),
@@ -169,7 +169,7 @@ pub const FILE: Section = Section {
 #[rustfmt::skip]
 pub const HOST: Section = Section {
     title: "Host",
-    about: "An entry of `hosts`. spot asks each host at its own address, in the order of the file.",
+    about: "An entry of `hosts`. spot contacts the API of each host directly, and tries the hosts in the order of this file.",
     keys: &[
         key("url", Text("URL"), REQUIRED, "The address of its API, such as `https://192.168.1.11:8006`."),
         key("pins", PINS, "", "SHA-256 fingerprints of its certificate, as `pvenode cert info` shows them. Required without `ca` and `certificate_name`."),
@@ -209,7 +209,7 @@ pub const HERE: Section = Section {
 #[rustfmt::skip]
 pub const POLICIES: Section = Section {
     title: "Policy source",
-    about: "`policies` as a mapping: either `folder` or `git`. After an invalid commit the last valid one stays in force.",
+    about: "The long form of `policies`, with either `folder` or `git`. After an invalid commit the last valid one stays in force.",
     keys: &[
         key("folder", PATH, "", "A folder of policy files."),
         key("git", Text("URL or path"), "", "A git repository. The address must not contain a password."),
@@ -218,17 +218,17 @@ pub const POLICIES: Section = Section {
         key("every", Duration, "`2m`", "How often the branch is fetched; at least `10s`.").with(&["git"]),
         key("key", Either(&[PATH, Keys(&SSH_KEY)]), "", "The private SSH key for the repository.").with(&["git"]),
         key("known_hosts", PATH, "", "A file with the SSH host key of the server.").with(&["git"]),
-        key("verify", Words(&["signed", "none"]), "`none`", "With `signed` only commits signed by `signers` or `keyring` are taken.").with(&["git"]),
+        key("verify", Words(&["signed", "none"]), "`none`", "With `signed` only commits signed by `signers` or `keyring` are accepted.").with(&["git"]),
         key("signers", PATH, "", "The allowed signers, in the format of ssh-keygen(1).").with(&["git"]),
         key("keyring", PATH, "", "The allowed public keys, as `gpg --export` writes them.").with(&["git"]),
-        key("hook", SECRET, "", "The secret of the push webhook `POST /hooks/policies`; at least 16 characters. It needs `page`.").with(&["git"]),
+        key("hook", SECRET, "", "The secret of the push webhook `POST /hooks/policies`; at least 16 characters. The webhook works only if `page` is set.").with(&["git"]),
     ],
 };
 
 #[rustfmt::skip]
 pub const SSH_KEY: Section = Section {
     title: "SSH key",
-    about: "`policies.key` as a credential.",
+    about: "The form of `policies.key` to use if the SSH key is a systemd credential.",
     keys: &[key("credential", Text("name"), REQUIRED, "The credential that contains the key.")],
 };
 
@@ -245,11 +245,11 @@ pub const MACHINE: Section = Section {
         key("pbs", Text("URL"), "", "A Proxmox Backup Server, such as `https://192.168.1.20:8007`. It needs `token`, and is shut down through its API."),
         key("tcp", ADDRESS, "", "A port that takes connections while the machine is on."),
         key("url", URL, "", "A URL that answers while the machine is on."),
-        key("token", Either(&[Keys(&TOKEN), SECRET]), "", "With `pbs` its API token; otherwise a bearer token.").with(&["pbs", "tcp", "url"]),
+        key("token", Either(&[Keys(&TOKEN), SECRET]), "", "With `pbs`, the API token of the backup server; otherwise a bearer token for HTTP requests to the machine.").with(&["pbs", "tcp", "url"]),
         USER.with(&["tcp", "url"]),
         PASSWORD.with(&["tcp", "url"]),
         DEVICE_PINS,
-        key("off", Either(&[Text("URL"), Keys(&REQUEST), Keys(&PROGRAM)]), "", "How it is shut down."),
+        key("off", Either(&[Text("URL"), Keys(&REQUEST), Keys(&PROGRAM)]), "", "The HTTP request or the program that shuts the machine down."),
     ],
 };
 
@@ -274,7 +274,7 @@ pub const PROGRAM: Section = Section {
 #[rustfmt::skip]
 pub const WAY: Section = Section {
     title: "Way",
-    about: "An entry of `ways`. One of `redfish`, `ipmi`, `tasmota`, `shelly` and `on` says what it is; an entry with only `watts` just measures power.",
+    about: "An entry of `ways`: a device that switches a host on or measures its power draw. One of `redfish`, `ipmi`, `tasmota`, `shelly` and `on` says what kind of device it is; an entry with only `watts` just measures power.",
     keys: &[
         key("redfish", URL, "", "A BMC with Redfish. It needs `user` and `password`."),
         key("ipmi", Text("address"), "", "A BMC that is reached by `ipmitool`. It needs `user` and `password`."),
@@ -284,7 +284,7 @@ pub const WAY: Section = Section {
         key("outlet", Text("number"), "", "The outlet of a plug that has several. Tasmota counts from 1, Shelly from 0.").with(&["tasmota", "shelly"]),
         key("on", Either(&[Text("URL"), Keys(&REQUEST)]), "", "The request that switches the power on, or presses the power button."),
         key("off", Either(&[Text("URL"), Keys(&REQUEST)]), "", "The request that cuts the power.").with(&["on"]),
-        key("state", Either(&[Text("URL"), Keys(&METER)]), "", "The request that reads whether the power is on. It needs `off`.").with(&["on"]),
+        key("state", Either(&[Text("URL"), Keys(&METER)]), "", "The request that reads whether the power is on. `off` must be set too.").with(&["on"]),
         key("watts", Either(&[Text("URL"), Keys(&METER)]), "", "The request that reads the power draw.").with(&["on", "watts"]),
         key("token", SECRET, "", "A bearer token for its requests.").with(&["on", "watts"]),
         USER.with(&["redfish", "ipmi", "tasmota", "on", "watts"]),
@@ -298,7 +298,7 @@ pub const WAY: Section = Section {
 #[rustfmt::skip]
 pub const METER: Section = Section {
     title: "Reading",
-    about: "`state` or `watts` of a way, if it needs more than a URL.",
+    about: "The long form of `state` or `watts` in an entry of `ways`, for a request that needs more than a URL.",
     keys: &[
         REQUEST_URL, METHOD, BODY,
         key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`."),
@@ -312,11 +312,11 @@ pub const PAGE: Section = Section {
     keys: &[
         key("listen", ADDRESS, REQUIRED, "Where it listens, such as `127.0.0.1:8010`."),
         key("password", SECRET, "", "The password for its buttons; at least 8 characters. Without one the page is read-only."),
-        key("private", Flag, "`false`", "Nothing is shown before the login."),
-        key("url", Text("URL"), "", "Where browsers reach it, for links from other pages. With this key, notifications have a link that keeps a host on for another hour."),
-        key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers open it. Addresses and local names are always accepted."),
+        key("private", Flag, "`false`", "With `true`, visitors must log in before the web UI shows anything."),
+        key("url", Text("URL"), "", "The URL at which browsers reach the web UI, which spot needs for links to it. With this key, notifications have a link that keeps a host on for another hour."),
+        key("names", OneOrMore(&Text("name")), "", "Further host names under which browsers may open the web UI. IP addresses and local names are always accepted."),
         key("proxies", OneOrMore(&Text("address")), "", "Reverse proxies whose `X-Forwarded-For` is trusted."),
-        key("tokens", Named(&Keys(&API_TOKEN)), "", "The tokens of the HTTP API. Leases are recorded under the name of the token."),
+        key("tokens", Named(&Keys(&API_TOKEN)), "", "The tokens of the HTTP API. When a client keeps a host on, the status and the history show the name of its token."),
     ],
 };
 
@@ -333,20 +333,20 @@ pub const API_TOKEN: Section = Section {
 #[rustfmt::skip]
 pub const DOOR: Section = Section {
     title: "Door",
-    about: "An entry of `doors`: it starts one `guest` or `host` on demand. Requests reach it at `/door/NAME` of the page, with its `token`, at a port of its own, or at the `ports` of the guest itself.",
+    about: "An entry of `doors`: it starts one `guest` or `host` on demand. Clients trigger a door in one of three ways: they request `/door/NAME` of the web UI with the door's `token`, connect to its `listen` address, or connect to one of the `ports` at the guest's own address.",
     keys: &[
         key("guest", Text("VMID or name"), "", "The guest that it starts."),
         key("host", Text("host"), "", "The host that it wakes."),
         key("idle", Duration, "`20m`", "How long the guest or host is kept on after the last request; from `1m` to `24h`."),
-        key("token", Either(&[TEXT, SECRET]), "", "The token of its requests; at least 16 characters. Required without `listen` or `ports`."),
+        key("token", Either(&[TEXT, SECRET]), "", "The token that a request to `/door/NAME` must carry; at least 16 characters. Required without `listen` or `ports`."),
         key("listen", ADDRESS, "", "The address at which spot accepts TCP connections for this door."),
         key("to", Text("HOST:PORT"), "", "The address to which spot forwards the connections from `listen`."),
         key("answers", Text("URL, HOST:PORT or port"), "", "The guest or host counts as ready only once this URL or port responds."),
         key("ports", OneOrMore(&Text("port")), "", "While the guest or machine is off, a request to one of these ports at its own address starts it: `[8096, 27015/udp, 2456-2458/udp]`."),
         key("address", Text("IPv4 address"), "from PVE or `machines`", "Used with `ports`: the address of the guest or machine."),
         key("mac", Text("MAC address"), "from PVE or the policy", "Used with `ports`: the network card that has this address."),
-        key("gateway", Text("ignore, wakes or IPv4 address"), "`ignore`", "Used with `ports`: whether requests from the router's own address count. Give the router's address if it is not the gateway of the machine that runs `spot`."),
-        key("ignore", OneOrMore(&Either(&[Text("address, range or path"), Keys(&IGNORED_AGENT)])), "", "Requests that neither start the guest or host nor keep it on: `[192.168.1.5, 10.0.0.0/24, /health, { agent: Uptime-Kuma }]`. Paths and user agents need a `token`."),
+        key("gateway", Text("ignore, wakes or IPv4 address"), "`ignore`", "Used with `ports`: whether requests from the router's own address start the guest or machine. Give the router's address if it is not the gateway of the machine that runs `spot`."),
+        key("ignore", OneOrMore(&Either(&[Text("address, range or path"), Keys(&IGNORED_AGENT)])), "", "Requests that neither start the guest or host nor keep it on: `[192.168.1.5, 10.0.0.0/24, /health, { agent: Uptime-Kuma }]`. Paths and user agents can be ignored only at a door that has a `token`."),
     ],
 };
 
@@ -355,7 +355,7 @@ pub const IGNORED_AGENT: Section = Section {
     title: "Ignored user agent",
     about: "An entry of a door's `ignore`.",
     keys: &[
-        key("agent", TEXT, REQUIRED, "A part of the header `User-Agent`, in capital or small letters."),
+        key("agent", TEXT, REQUIRED, "The door ignores requests whose `User-Agent` header contains this text, regardless of case."),
     ],
 };
 
@@ -367,12 +367,12 @@ pub const SIGNAL: Section = Section {
         key("url", URL, "", "The address that returns the value."),
         key("json", POINTER, "the whole answer", "Where the value is in the answer, such as `/state`.").with(&["url"]),
         key("count", Text("JSONPath"), "", "The value is the number of matches of this JSONPath (RFC 9535, without `match()` and `search()`), such as `$[?@.NowPlayingItem]`.").with(&["url"]),
-        key("list", Keys(&LIST), "", "The answer is a list with times, such as hourly prices. `{date}` in `url` or `post` asks for today and tomorrow.").with(&["url"]),
+        key("list", Keys(&LIST), "", "The answer is a list with times, such as hourly prices. If `url` or `post` contains `{date}`, spot sends one request with today's date and one with tomorrow's.").with(&["url"]),
         key("post", Text("JSON"), "", "A body that is sent by POST.").with(&["url"]),
         key("token", SECRET, "", "A bearer token.").with(&["url"]),
         key("headers", Named(&Either(&[TEXT, SECRET])), "", "Further headers of the request, such as `X-Api-Key`.").with(&["url"]),
-        key("nut", Text("UPS@SERVER"), "", "A UPS at a NUT server; the port is 3493 unless another follows."),
-        key("variable", Text("name"), "`ups.status`", "The variable of the UPS. Its status is `online` or `battery`.").with(&["nut"]),
+        key("nut", Text("UPS@SERVER"), "", "A UPS at a NUT server; the port is 3493 unless you append `:PORT`."),
+        key("variable", Text("name"), "`ups.status`", "The NUT variable to read. For `ups.status`, the value of the signal is `online` or `battery`.").with(&["nut"]),
         key("port", Text("ADDRESS:PORT"), "", "A TCP port, such as `192.168.1.20:445`. The signal is `open` if it accepts connections, else `closed`."),
         key("every", Duration, "`10s`, a list `15m`", "How often it is read; from `5s` to `1h`. Some public servers are asked less often by default.").with(&["url", "nut", "port"]),
     ],
@@ -383,9 +383,9 @@ pub const LIST: Section = Section {
     title: "Timed list",
     about: "`list` of a signal: where the list is in the answer, and what its fields are called.",
     keys: &[
-        key("at", OneOrMore(&POINTER), "the whole answer", "Where the list is. Several lists are joined."),
-        key("start", Text("field"), "the entry's key", "When an entry begins, as RFC 3339 or Unix time."),
-        key("end", Text("field"), "the next start", "When it ends."),
+        key("at", OneOrMore(&POINTER), "the whole answer", "Where the list is in the answer. If you give several pointers, their lists are joined."),
+        key("start", Text("field"), "the entry's key", "The field with the time at which an entry begins, as RFC 3339 or Unix time."),
+        key("end", Text("field"), "the next start", "The field with the time at which an entry ends."),
         key("value", Text("field"), "the entry itself", "The field with the value of an entry, such as its price."),
         key("factor", Text("number"), "`1`", "Every number is multiplied by this, such as `0.001` for prices per MWh."),
     ],
@@ -394,7 +394,7 @@ pub const LIST: Section = Section {
 #[rustfmt::skip]
 pub const CHECK: Section = Section {
     title: "Check",
-    about: "An entry of `checks`, with `run` or `url`. `{host}` is replaced by the host's name. Any other result than those below counts as in use.",
+    about: "An entry of `checks`, with `run` or `url`. `{host}` is replaced by the host's name. If a check fails or gives a result that is not listed below, the host counts as in use.",
     keys: &[
         key("run", COMMAND, "", "The full path of a program, then each argument. Exit code 0 means in use, 1 not in use."),
         key("url", URL, "", "Status 200 means in use, 204 not in use."),
@@ -416,7 +416,7 @@ pub const HOOK: Section = Section {
 #[rustfmt::skip]
 pub const PRICE: Section = Section {
     title: "Price",
-    about: "`price` as a mapping.",
+    about: "The long form of `price`, with the amount and the currency as separate keys.",
     keys: &[
         key("per_kwh", Text("number or signal"), REQUIRED, "The price of a kilowatt-hour, or the signal that supplies it."),
         key("currency", TEXT, REQUIRED, "Shown after amounts, such as `EUR` or `€`."),
@@ -437,7 +437,7 @@ pub const NOTICE: Section = Section {
         USER.with(&["mail"]),
         PASSWORD.with(&["mail"]),
         key("severity", Words(&["remark", "warning", "urgent"]), "`warning`", "The lowest severity that is sent."),
-        key("only", OneOrMore(&Words(&["quorum", "hosts", "guests", "policies", "service", "holds"])), "all", "The kinds of notification that are sent."),
+        key("only", OneOrMore(&Words(&["quorum", "hosts", "guests", "policies", "service", "holds"])), "all", "The kinds of notification that are sent. `holds` stands for actions that are blocked."),
         key("quiet", Keys(&QUIET), "", "In these hours only urgent notifications are sent, and the others afterwards."),
     ],
 };
@@ -470,7 +470,7 @@ pub const HOME_ASSISTANT: Section = Section {
     keys: &[
         key("broker", Text("HOST:PORT"), REQUIRED, "The MQTT broker, such as `192.168.1.5:1883`."),
         USER, PASSWORD,
-        key("switches", Flag, "`false`", "Hosts can be switched there: on is `spot up`, off is `spot down`."),
+        key("switches", Flag, "`false`", "With `true`, hosts get a switch in Home Assistant. Turning it on acts like `spot up`, and turning it off like `spot down`."),
         key("discovery", Text("topic"), "`homeassistant`", "The prefix of MQTT discovery."),
     ],
 };
@@ -478,9 +478,9 @@ pub const HOME_ASSISTANT: Section = Section {
 #[rustfmt::skip]
 pub const DEAD_MAN: Section = Section {
     title: "Monitor",
-    about: "`dead_man`: a URL that spot calls while it works, such as a check at Healthchecks.io.",
+    about: "`dead_man`: a URL that spot calls regularly, such as a check at Healthchecks.io, which alerts you when the calls stop.",
     keys: &[
-        key("url", URL, REQUIRED, "It is called by GET."),
+        key("url", URL, REQUIRED, "spot sends GET requests to this URL."),
         key("every", Duration, "after every poll", "The shortest time between two calls."),
     ],
 };

@@ -9,7 +9,7 @@ const HEAD: &str = "# spot.yaml
 <!-- Generated from src/app/config/keys.rs: SPOT_BLESS=1 cargo test --test it reference -->
 
 `spot check spot.yaml` checks the file without reading its secrets, and `spot schema config`
-prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) takes up a change without
+prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) applies a change without
 ending leases or connections at doors; a faulty file changes nothing. A restart is needed for a new
 or changed systemd credential or environment variable, and for a change of RESTART_KEYS.
 [deploy/spot.yaml](../../deploy/spot.yaml) is a commented example.

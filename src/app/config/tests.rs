@@ -235,7 +235,7 @@ fn every_fault_has_its_line_and_its_remedy() {
         (smallest("signals: { a: { url: \"http://x\", json: state } }\n"), "must begin with `/`"),
         (smallest("signals: { a: { url: \"http://x\", every: 1s } }\n"), "between 5s and 1h"),
         (smallest("signals: { a: { url: \"http://x\", nut: a@b } }\n"), "keep one"),
-        (smallest("signals: { a: { url: \"http://x\", count: /a } }\n"), "no valid JSONPath"),
+        (smallest("signals: { a: { url: \"http://x\", count: /a } }\n"), "not a valid JSONPath"),
         (smallest("signals: { a: { url: \"http://x\", count: $.a, json: /a } }\n"), "keep one"),
         (smallest("signals: { a: { port: 445 } }\n"), "ADDRESS:PORT"),
         (smallest("signals: { a: { port: nas } }\n"), "ADDRESS:PORT"),

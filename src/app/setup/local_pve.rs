@@ -108,7 +108,7 @@ fn certificate(folder: &Path) -> anyhow::Result<Fingerprint> {
     for file in CERTIFICATES.map(|name| folder.join(name)) {
         if let Some(pem) = text_of(&file)? {
             let first = CertificateDer::from_pem_slice(pem.as_bytes())
-                .map_err(|why| anyhow::anyhow!("{} is no certificate: {why}", file.display()))?;
+                .map_err(|why| anyhow::anyhow!("{} is not a certificate: {why}", file.display()))?;
             return Ok(Fingerprint::of(&first));
         }
     }

@@ -103,7 +103,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         let (off, _) = match self.device(name)? {
             Device::Redfish(bmc) => bmc.read(false).await?,
             Device::Ipmi(bmc) => bmc.read(false).await?,
-            Device::Switch(_) => return Err(format!("{name} is no BMC")),
+            Device::Switch(_) => return Err(format!("{name} is not a BMC")),
         };
         Ok(off)
     }
@@ -123,7 +123,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         let switch = match self.device(name).map_err(refused)? {
             Device::Switch(switch) => switch,
             Device::Redfish(_) | Device::Ipmi(_) => {
-                return Err(refused(format!("{name} is no socket")));
+                return Err(refused(format!("{name} is not a smart plug")));
             }
         };
         if self.read_switch(name, switch).await.map_err(refused)?.off != Some(true) {

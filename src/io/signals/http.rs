@@ -46,7 +46,7 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     }
     let status = answer.status();
     if status.is_success() {
-        return String::from_utf8(body).map_err(|_| "the answer is no text".to_owned());
+        return String::from_utf8(body).map_err(|_| "the answer is not text".to_owned());
     }
     Err(match refusal(request, &String::from_utf8_lossy(&body)) {
         Some(why) => format!("the source answers {status}: {why}"),

@@ -163,7 +163,7 @@ fn number(written: &Value) -> Result<Option<f64>, String> {
         Value::String(text) if super::is_no_value(text) => Ok(None),
         Value::String(text) => match text.trim().parse() {
             Ok(number) => Ok(Some(number)),
-            Err(_) => Err(format!("`{}` in the list is no number", brief(text))),
+            Err(_) => Err(format!("`{}` in the list is not a number", brief(text))),
         },
         Value::Bool(_) | Value::Array(_) | Value::Object(_) => {
             Err(format!("say by `value:` which field of an entry is a number{}", named(written)))
@@ -263,7 +263,7 @@ mod tests {
             (rows, "/d", ["price", "", "price"], "`3` in the list is neither"),
             (rows, "/d", ["begin", "begin", "price"], "does not end after its start"),
             (r#"{"2027-01-04 08:00:00": 1}"#, "", ["", "", ""], "names no zone"),
-            (r#"{"1799020800": "dear"}"#, "", ["", "", ""], "`dear` in the list is no number"),
+            (r#"{"1799020800": "dear"}"#, "", ["", "", ""], "`dear` in the list is not a number"),
             (r#"{"1799020800": "inf"}"#, "", ["", "", ""], "is empty"),
             ("[]", "", ["s", "", "v"], "is empty"),
         ] {

@@ -208,8 +208,8 @@ fn missing_or_garbled_parts_are_named() {
         ("Nodes:            3", "Nodes:            2", "`Nodes` is 2, and 3 are listed"),
         ("Nodes:            3\n", "", "`Nodes`"),
         ("Total votes:      5", "Total votes:      6", "`Total votes` is 6, and 5 are listed"),
-        ("Quorum:           3  ", "Quorum:           2  ", "`Quorum` 2 is no majority of 5"),
-        ("Quorum:           3  ", "Quorum:           0  ", "no majority"),
+        ("Quorum:           3  ", "Quorum:           2  ", "`Quorum` 2 is not a majority of 5"),
+        ("Quorum:           3  ", "Quorum:           0  ", "not a majority"),
         (
             "Quorum:           3  ",
             "Quorum:           6  ",

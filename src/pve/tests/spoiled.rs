@@ -107,8 +107,8 @@ fn a_damaged_report_is_a_gap_with_host_and_cause() {
         (Spoil::Replace("0x00000001          3", "0x00000001           "), "table is garbled"),
         (Spoil::Replace("0x00000001          3", "0x00000001        256"), "more than 255"),
         (Spoil::Replace("0x00000001          3", "0x00000001         -3"), "table is garbled"),
-        (Spoil::Replace("quorum_votes: 3", "quorum_votes: 256"), "no number up to 255"),
-        (Spoil::Replace("quorum_votes: 3", "quorum_votes: three"), "no number up to 255"),
+        (Spoil::Replace("quorum_votes: 3", "quorum_votes: 256"), "not a number up to 255"),
+        (Spoil::Replace("quorum_votes: 3", "quorum_votes: three"), "not a number up to 255"),
         // Too few votes are a contradiction as well.
         (Spoil::Replace("0x00000001          3", "0x00000001          0"), "contradicts itself"),
         // The report of another host, and of one whose name starts with this one's.

@@ -124,7 +124,7 @@ fn values(
     let price = |(time, value): (&String, &Value)| Some((times.after(time).ok()?, value.as_f64()?));
     let Some(mut prices) = given.iter().map(price).collect::<Option<Vec<_>>>() else {
         let help = "write times and numbers: `{ \"Mon 22:00\": 0.30, \"Tue 01:00\": 0.10 }`";
-        reader.error(&at.place(), "this is no list of prices", help);
+        reader.error(&at.place(), "this is not a list of prices", help);
         return None;
     };
     prices.sort_by_key(|(after, _)| *after);

@@ -23,15 +23,16 @@ pub const NONE: &str = "none";
 #[derive(Clone, Debug, Default, Args)]
 pub struct AdviseAnswers {
     /// What happens to guests that keep a host on: move, replicate, restart, shutdown, move-once or
-    /// keep. Without GUESTS it applies to all for which it is possible and harmless, and the first
-    /// matching --choose wins
+    /// keep. Without GUESTS, the choice applies to every guest for which it is possible and
+    /// harmless. If several --choose match a guest, the first one counts
     #[arg(long, value_name = "[GUESTS=]CHOICE")]
     pub choose: Vec<Preference>,
-    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history or unchanged. Without HOST
-    /// it applies to all
+    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history (derived from past usage) or
+    /// unchanged. Without HOST, the hours apply to all hosts that may sleep
     #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
     pub off: Vec<(Option<HostName>, HostHours)>,
-    /// Who carries out a move-once [default: spot, if you accept that and choose none yourself]
+    /// Whether spot or you migrate the guests that move to another host for good (move-once). By
+    /// default, spot does so only for moves that it has proposed and you have accepted
     #[arg(long, value_name = "WHO", value_parser = movers())]
     pub move_by: Option<Mover>,
     /// The guest that serves an NFS, SMB or PBS storage, or none
@@ -40,7 +41,8 @@ pub struct AdviseAnswers {
     /// The guests that mount network shares of this guest in their own system, or none
     #[arg(long, value_name = "GUEST=GUESTS", value_parser = pair)]
     pub needed_by: Vec<(String, String)>,
-    /// A door that starts a guest when it is used, such as jellyfin=192.168.1.60:8096, or none
+    /// Start this guest when a client connects to these ports (a door), such as
+    /// jellyfin=192.168.1.60:8096, or none
     #[arg(long, value_name = "GUEST=[ADDRESS:]PORTS", value_parser = pair)]
     pub door: Vec<(String, String)>,
     /// What a host draws when it is idle; once for each host
@@ -49,8 +51,8 @@ pub struct AdviseAnswers {
     /// The price of a kWh, such as "0.32 EUR" [default: that of spot.yaml]
     #[arg(long, value_name = "PRICE", value_parser = price)]
     pub price: Option<Price>,
-    /// Votes to keep above the quorum while hosts sleep; 0 accepts that HA may reset a host
-    /// [default: 1 if HA manages guests]
+    /// Votes to keep above the quorum while hosts sleep. With 0, one more host going down can cost
+    /// the quorum, and HA then resets hosts [default: 1 if HA manages guests]
     #[arg(long, value_name = "VOTES")]
     pub spare: Option<u32>,
 }

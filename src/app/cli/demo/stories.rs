@@ -17,10 +17,10 @@ use crate::cli::{Exit, simulate};
 pub const HELP: &str = "\
 Play story files instead, and check what each of them expects.
 
-A story is a YAML file: a home, a policy, what happens when, and what must hold. The real \
-service plays it on a simulated cluster, a day in a fraction of a second. Of a single file the \
-whole log is shown, of several files or of a folder only what became of each expectation. The last \
-line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
+A story is a YAML file: a cluster, a policy, timed events, and the expected results. The real \
+service plays it on a simulated cluster, a day in a fraction of a second. For a single file, spot \
+shows the whole log. For several files or a folder, it shows only whether each expectation was \
+met. The last line counts the stories: `N passed, N failed`. The exit code is 1 if one failed.
 
   home: reference               # or stock, pair, equals, or the path of a bundle
   policy: { … }                 # as in a policy file

@@ -20,7 +20,7 @@ pub const LANGUAGE: &str =
     "Compute what every member of a hypothetical cluster would show, step by step (- for stdin)
 
 FILE is a corosync.conf, which is shown with all its hosts up, or YAML or JSON as below. Only
-`nodes` must be there; ids follow their order.
+`nodes` is required; the nodes get their IDs in their order.
 
   nodes: [{name: n1, votes: 3}, {name: n2}, {name: n3}]
   quorum: {wait_for_all: 0}           # keys of corosync.conf's quorum section

@@ -171,7 +171,7 @@ impl ConfigReader<'_> {
             },
         };
         let help = "write one such as `$[?@.NowPlayingItem]`, without `match()` and `search()`";
-        self.fault(at, format!("`count` of {what} is no valid JSONPath: {why}; {help}"))
+        self.fault(at, format!("`count` of {what} is not a valid JSONPath: {why}; {help}"))
     }
 
     fn timed_list(&mut self, at: &Located<'_>, what: &str) -> Option<ListFormat> {

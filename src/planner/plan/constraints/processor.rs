@@ -97,7 +97,7 @@ pub fn matters(facts: &GuestFacts) -> bool {
 }
 
 /// Why a VM that runs on `from` cannot continue on `to`, the processor of `target`, as a predicate:
-/// `has the processor of its host (cpu: host), and …`.
+/// `uses the CPU model of its host (cpu: host), and …`.
 pub fn unlike(
     facts: &GuestFacts,
     from: &CpuModel,
@@ -176,7 +176,7 @@ mod tests {
             assert_eq!(
                 why,
                 format!(
-                    "has the processor of its host (cpu: {cpu}), and host3 has another \
+                    "uses the CPU model of its host (cpu: {cpu}), and host3 has another \
                      (AMD Ryzen 7 5700G, not Intel(R) N100)"
                 )
             );

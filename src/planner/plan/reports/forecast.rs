@@ -253,10 +253,10 @@ it moves
 vm 201 has a local disk without replication (local-zfs:vm-201-disk-0): it keeps host3 on while it \
 runs
 vm 201 has a PCI device (hostpci0): it will be shut down, not migrated
-vm 201 has a rule that allows no other host: it will be shut down, not migrated
-vm 201 has a rule that allows no other host: it keeps host3 on while it runs, because \
+vm 201 may run on no other host under its rule: it will be shut down, not migrated
+vm 201 may run on no other host under its rule: it keeps host3 on while it runs, because \
 the HA manager would restart it
-vm 201 has a rule that allows no other host: it will be hibernated, not migrated
+vm 201 may run on no other host under its rule: it will be hibernated, not migrated
 vm 201 has a PCI device (hostpci0): it keeps host3 on while it runs
 vm 201 is pinned: it keeps host2 on while it runs
 ct 201 is a container, which moves only by a restart, and no rule allows that: it keeps host2 \

@@ -5,22 +5,23 @@ info:
   title: spot
   description: >-
     All routes are served at the address of the web UI (`page.listen` in spot.yaml). Those under
-    /api/v1 need a token from `page.tokens`. The history and leases show the token's name.
+    /api/v1 need a token from `page.tokens`. The history and the status show the token's name
+    as the author of a command.
     Options may be given in the query, as a form or as a JSON object. An unknown option is refused.
-    Fields may be added to the answers, but are never renamed.
+    Later versions may add fields to the responses, but never rename one.
   license: { name: MIT OR Apache-2.0, identifier: MIT OR Apache-2.0 }
 tags:
-  - { name: reading, description: The documents that the commands print with `--json`. }
-  - { name: commands, description: "The commands, with the same previews and safety check." }
+  - { name: reading, description: These routes return the same JSON that the commands print with `--json`. }
+  - { name: commands, description: "These routes act like the commands of the same name, and must pass the same safety check." }
   - { name: monitors, description: For monitors and dashboards. }
-  - { name: triggers, description: "Doors, webhooks and links; each has a secret of its own." }
+  - { name: triggers, description: "These routes need no API token, because each door, webhook and link has a secret of its own." }
   - { name: page, description: For browsers. The HTML may change with every version. }
 security: [{ token: [] }]
 paths:
   /api/v1/openapi.json:
     get:
       tags: [reading]
-      summary: This description.
+      summary: The OpenAPI description of all routes.
       security: []
       responses:
         "200":
@@ -32,7 +33,7 @@ paths:
       summary: Hosts, guests and what is under way, like `spot status`.
       responses:
         "200":
-          description: The status after the last turn.
+          description: The status after the last poll.
           content: { application/json: { schema: { $ref: "#/components/schemas/Status" } } }
         "400": &malformed { $ref: "#/components/responses/Malformed" }
         "401": &no-token { $ref: "#/components/responses/NoToken" }
@@ -42,7 +43,7 @@ paths:
       summary: What spot does next and what is blocked, like `spot plan`.
       responses:
         "200":
-          description: The plan of the last turn.
+          description: The plan of the last poll.
           content: { application/json: { schema: { $ref: "#/components/schemas/Plan" } } }
         "400": *malformed
         "401": *no-token
@@ -147,7 +148,7 @@ paths:
   /api/v1/hosts/{host}/release:
     post:
       tags: [commands]
-      summary: End the lease, pause, test wake or drain of a host that this token began.
+      summary: End an `up`, `down`, `test-wake` or `drain` that was requested with this token.
       description: >-
         If there is nothing to end, the answer is 200 all the same. Only with `yes` does it end
         what others began, or cancel leases that begin later.
@@ -162,7 +163,7 @@ paths:
   /api/v1/hosts/{host}/undrain:
     post:
       tags: [commands]
-      summary: End the drain of a host and its pause, no matter who began them.
+      summary: End the drain of a host and any `down` of it, no matter who requested them.
       parameters: *plain
       responses: *outcomes
   /api/v1/hosts/{host}/freeze:
@@ -206,7 +207,7 @@ paths:
   /api/v1/control:
     post:
       tags: [commands]
-      summary: One request of the control socket's protocol; the command line uses it with SPOT_URL.
+      summary: The route through which the `spot` command controls the service when SPOT_URL is set.
       description: >-
         A token that may only read can use `look` and `follow`. Scripts are better served by the
         other routes.
@@ -257,7 +258,7 @@ paths:
   /ok/{host}:
     get:
       tags: [monitors]
-      summary: The same for one host, or else for the guest with this number or name.
+      summary: Whether one host is as it should be. A guest's VMID or name works here too.
       security: *monitor
       parameters: [*host]
       responses:
@@ -308,7 +309,7 @@ paths:
           schema: { type: string }
       responses:
         "200": { description: "It is on, and its service answers.", content: &either { text/plain: {}, text/html: {} } }
-        "400": { description: "`wait` is no time.", content: *text }
+        "400": { description: "`wait` is not a duration.", content: *text }
         "403": { description: "There is no such door, or the token is wrong.", content: *text }
         "503": { description: "It is starting, or stays off, also because the door ignores this request; the body says why.", headers: *retry, content: *either }
     post: *door
@@ -325,7 +326,7 @@ paths:
         "421": *foreign
     post:
       tags: [triggers]
-      summary: Keep the host of the link on for another hour, or wake it. It works once.
+      summary: Keep the host of a notification on for another hour, or wake it. Each link works once.
       security: []
       responses:
         "200": { description: The host has its lease., content: *html }
@@ -336,7 +337,7 @@ paths:
   /hooks/policies:
     post:
       tags: [triggers]
-      summary: Fetch the policies now; the webhook for pushes.
+      summary: Fetch the policies from git now. Your git server calls this webhook after a push.
       description: >-
         It must be signed with `policies.hook`, in the way of GitHub, GitLab, Forgejo, Gitea or
         Gogs. The content of the push is ignored.
@@ -368,7 +369,7 @@ paths:
   /week:
     get:
       tags: [page]
-      summary: Where the hours of the past 7 days went, and the plan for the next 7.
+      summary: Why each host was on in the past 7 days, and the plan for the next 7.
       security: *visitor
       responses: *shown
   /history:
@@ -384,7 +385,7 @@ paths:
   /undertaking/{id}:
     get:
       tags: [page]
-      summary: All entries of one wake, migration or power-off.
+      summary: All history entries of one wake, migration or power-off.
       security: *visitor
       parameters: [{ name: id, in: path, required: true, description: Its number., schema: { type: integer } }, *before]
       responses: *shown
@@ -425,7 +426,7 @@ paths:
         "404": *nothing
     post:
       tags: [page]
-      summary: Carry the action out.
+      summary: Carry out the action that the confirmation page showed.
       security: *user
       responses:
         "200": { description: "Its effects have changed, and are shown again.", content: *html }
@@ -518,9 +519,9 @@ components:
       in: query
       description: "The end: 18:00 or 2026-11-24 07:30 in the zone of the policies, or an RFC 3339 instant."
       schema: { type: string }
-    from: { name: from, in: query, description: "Begin later, woken in time; written like `until`.", schema: { type: string } }
-    because: { name: because, in: query, description: "The purpose, shown beside the lease.", schema: { type: string, maxLength: 200 } }
-    alone: { name: alone, in: query, description: Leave the guests that prefer the host where they are., schema: { type: boolean } }
+    from: { name: from, in: query, description: "Have the host ready at this later time; written like `until`.", schema: { type: string } }
+    because: { name: because, in: query, description: "Why you need the host; the status shows this text.", schema: { type: string, maxLength: 200 } }
+    alone: { name: alone, in: query, description: Only switch the host on; do not move the guests that prefer it there., schema: { type: boolean } }
     "yes":
       name: "yes"
       in: query
@@ -537,11 +538,11 @@ components:
       description: The command is in the journal, and with `wait` it is done; or this is its preview.
       content: &reply { application/json: { schema: { $ref: "#/components/schemas/Reply" } } }
     NotDone:
-      description: It was refused; or with `wait` it was taken, and `commands` says what prevents it.
+      description: It was refused; or with `wait` it was accepted, and `commands` says what prevents it.
       content: *reply
     Unconfirmed: { description: Nothing was changed; repeat it with `yes`., content: *reply }
     NotYet:
-      description: The time of `wait` is over and the service carries on; or it is busy or stopping.
+      description: The command outlasted `wait` and is still running; or the service is busy or stopping.
       headers: *retry
       content:
         application/json:
