@@ -403,7 +403,9 @@ impl TurnSnapshot<'_> {
         if self.declined(one, blocked) {
             return Some((blocked, self.now));
         }
-        if blocked.code.is_lasting() && self.ledger.undertakings.is_empty() {
+        // No host is woken for its votes before it is known whether a QDevice votes.
+        let votes_may_come = blocked.code == BlockCode::VotesShort && self.ledger.device.is_none();
+        if blocked.code.is_lasting() && self.ledger.undertakings.is_empty() && !votes_may_come {
             // The user may just have removed what kept the guest there, so the verdict waits until
             // the guest's configuration has been read again.
             let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));

@@ -114,6 +114,16 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
 }
 
 #[test]
+fn a_drain_is_not_refused_for_its_votes_before_the_service_has_counted_them() {
+    let mut home = Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into() }]);
+    let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
+    home.plan.add_refusals(vec![short.host(&host3())]);
+    assert_eq!(home.one(5, HostState::On).state, CommandState::UnderWay);
+    home.ledger.device = Some((1, 0, false));
+    assert_eq!(home.one(10, HostState::On).state, CommandState::Refused);
+}
+
+#[test]
 fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     let mut home = Home::new(&[]);
     home.desired().reasons = vec![lease("anna", 0)];
@@ -199,6 +209,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
         (HostState::On, None, None, 5 * 3600, CommandState::Late, "longer than 4 h"),
     ] {
         let mut home = Home::paused();
+        home.ledger.device = Some((1, 0, false));
         home.desired().reasons.extend(reason);
         home.one(0, HostState::Unknown);
         if let Some((blocked, until)) = blocked {
