@@ -9,6 +9,7 @@ use spot_backend::Backend;
 use spot_messages::{Text, remedied, reply};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::plan::work_against_reboot;
+use spot_planner::reasons::{Facts, active};
 use tokio::sync::oneshot;
 
 use super::commands::job_holder;
@@ -67,9 +68,8 @@ impl<S: Backend> Service<S> {
             return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());
         };
         let now = self.backend.now();
-        let mut leases = ledger.host(host).leases.iter().filter(|lease| {
-            lease.origin.asked() && lease.until.is_none_or(|until| now.civil < until)
-        });
+        let facts = Facts::new(policy, seen, ledger, now.civil);
+        let mut leases = active(&facts, host).filter(|lease| lease.origin.asked());
         if let Some(lease) = leases.find(|lease| !holders.contains(&lease.by)) {
             let (_, sentence, remedy) = remedied!(REPLIES, "job/leased", host, by = lease.by);
             return (CommandReply::Refused { sentence, remedy }, BTreeSet::new());

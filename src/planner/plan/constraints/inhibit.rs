@@ -75,7 +75,7 @@ pub fn inhibitors(
     check(Inhibitor::Backups, pve, &|| backup_soon(ctx, host));
     check(Inhibitor::Tasks, pve, &|| no_foreign_task(ctx, host));
     check(Inhibitor::Replication, pve, &|| replication(ctx, host));
-    check(Inhibitor::Ceph, pve, &|| ceph(ctx, host));
+    check(Inhibitor::Ceph, pve, &|| ceph(ctx, host, hook_to_come(ctx, host)));
     check(Inhibitor::Zfs, pve, &|| zfs(ctx, host));
     check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
     check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
@@ -87,7 +87,12 @@ pub fn inhibitors(
 /// The work that a reboot of a drained host would interrupt. The host comes back, so tags and
 /// mounts do not count.
 pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
-    let found = inhibitors(ctx, host, ctx.policy.host(host)?, true);
+    let settings = ctx.policy.host(host)?;
+    let mut found = inhibitors(ctx, host, settings, true);
+    // No hook runs before a reboot, so Ceph's flag must be set already.
+    if !settings.uninhibited.contains(&Inhibitor::Ceph) && !ctx.seen.is_machine(host) {
+        found.extend(ceph(ctx, host, false).err());
+    }
     found.into_iter().find(|blocker| {
         blocker.blocked().is_none_or(|block| {
             use BlockCode::{
@@ -356,7 +361,7 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
     })
 }
 
-fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> May {
     let (question, unread) = (Question::Ceph(host.clone()), (host, "Ceph", BlockCode::Ceph));
     let serves = |known: &Answer| matches!(known, Answer::Ceph(seen) if !seen.daemons.is_empty());
     if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|known| !serves(known)) {
@@ -365,7 +370,7 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName) -> May {
     read_since_hooks(ctx, host, &question)?;
     asked(ctx, question.clone(), unread, |answer| {
         let Answer::Ceph(seen) = answer else { return Ok(()) };
-        match (&seen.needed, !seen.misses_noout() || hook_to_come(ctx, host)) {
+        match (&seen.needed, !seen.misses_noout() || hook_may_set_flag) {
             (Some((daemon, words)), _) => blocked!("ceph", host, daemon, words).lasting(),
             (None, false) => {
                 blocked!("ceph/flag", host, daemons = seen.daemons.join(", ")).lasting()

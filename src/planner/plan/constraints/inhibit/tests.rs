@@ -323,3 +323,16 @@ fn unreadable_data_counts_as_active() {
     }
     assert_eq!(unread.len(), 8);
 }
+
+#[test]
+fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
+    let (hooked, host) = (", before_off: [noout]", HostName::from("host2"));
+    let (policy, ledger, mut seen) = (policy(hooked), Ledger::default(), quiet());
+    for noout in [false, true] {
+        let ceph = ObservedCeph { daemons: vec!["osd.2".into()], noout, needed: None };
+        answer(&mut seen, Question::Ceph(host.clone()), Answer::Ceph(ceph));
+        assert_eq!(said(hooked, &seen, true), Some(vec![]));
+        let (work, _) = crate::plan::work_against_reboot(&policy, &seen, &ledger, now(), &host);
+        assert_eq!(work.is_none(), noout);
+    }
+}
