@@ -72,6 +72,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("job/extended", "spot extends the lease while {program} runs, and ends it afterwards.", ""),
+    (
+        "job/lease_ended",
+        "A lease of this program was ended, so its host may go off. See spot history.",
+        "",
+    ),
     ("job/not_run", "{program} was not run.", ""),
     ("job/cannot_run", "{program} cannot be run: {why}.", ""),
     ("job/not_extended", "spot cannot extend the lease: {why}.", ""),

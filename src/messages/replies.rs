@@ -241,11 +241,6 @@ pub const ROWS: &[Row] = &[
         "{host} is not on and drained, so spot cannot check whether it may reboot",
         "spot status shows its state",
     ),
-    (
-        "job/no_lease",
-        "the lease of this program has ended, so its host may go off",
-        "spot history shows what ended it",
-    ),
     ("long_reason", "the reason is longer than {most} characters", "give a shorter --because"),
     (
         "no_guest",

@@ -129,7 +129,7 @@ pub enum Command {
 pub enum JobStep {
     /// Takes leases that run out unless they are extended.
     Lease { hosts: Vec<HostName>, guest: Option<GuestRef>, because: Option<String>, alone: bool },
-    /// Refused if the job has no lease any more.
+    /// The reply lists the leases that the job still has, as commands to follow.
     Extend,
     /// Ends all leases of the job.
     End,

@@ -58,8 +58,11 @@ async fn run_when_ready(
 ) -> anyhow::Result<Exit> {
     let mut signals = Signals::listen()?;
     command::print_reply(&reply)?;
-    let has_lease = matches!(&reply, CommandReply::Accepted { follow, .. } if !follow.is_empty());
-    if has_lease {
+    let leases = match &reply {
+        CommandReply::Accepted { follow, .. } => follow.clone(),
+        _ => Vec::new(),
+    };
+    if !leases.is_empty() {
         output::remark(&phrase!(COMMANDS, "job/extended", program = program.name()));
     }
     let work = async {
@@ -71,7 +74,7 @@ async fn run_when_ready(
     };
     tokio::select! {
         result = work => result,
-        never = job.keep_leases(output::remark), if has_lease => match never {},
+        never = job.keep_leases(&leases), if !leases.is_empty() => match never {},
     }
 }
 
@@ -89,12 +92,14 @@ impl<'a> Job<'a> {
         command::submit(self.service, Command::Job { number: self.number, step }, confirmed).await
     }
 
-    /// Sends a step that takes effect at once. A refusal is an error.
-    async fn take_step(&self, step: JobStep) -> anyhow::Result<()> {
-        if let CommandReply::Refused { sentence, remedy } = self.submit(step, true).await? {
-            anyhow::bail!("{sentence}; {remedy}");
+    /// Sends a step that takes effect at once, and returns the ids in its reply. A refusal is an
+    /// error.
+    async fn take_step(&self, step: JobStep) -> anyhow::Result<Vec<String>> {
+        match self.submit(step, true).await? {
+            CommandReply::Accepted { follow, .. } => Ok(follow),
+            CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
+            other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
         }
-        Ok(())
     }
 
     /// Takes the leases of an `up` for this job, with the questions that `spot up` asks.
@@ -118,16 +123,20 @@ impl<'a> Job<'a> {
         Ok(exit == Exit::Success && printer.listed_commands() == follow.len())
     }
 
-    /// Extends the leases for ever. Of several failures in a row, `warn` gets the first.
-    async fn keep_leases(&self, warn: fn(&str)) -> Infallible {
+    /// Extends the leases for ever, and warns once if one of the `needed` ones is not extended.
+    async fn keep_leases(&self, needed: &[String]) -> Infallible {
         let mut has_failed = false;
         loop {
             pause(EXTEND_EVERY).await;
-            let result = self.take_step(JobStep::Extend).await;
-            if let (Err(why), false) = (&result, has_failed) {
-                warn(&phrase!(COMMANDS, "job/not_extended", why));
+            let why = match self.take_step(JobStep::Extend).await {
+                Ok(kept) if needed.iter().all(|lease| kept.contains(lease)) => None,
+                Ok(_) => Some(phrase!(COMMANDS, "job/lease_ended")),
+                Err(why) => Some(phrase!(COMMANDS, "job/not_extended", why)),
+            };
+            if let (Some(why), false) = (&why, has_failed) {
+                output::remark(why);
             }
-            has_failed = result.is_err();
+            has_failed = why.is_some();
         }
     }
 

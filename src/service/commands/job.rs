@@ -8,6 +8,7 @@ use std::time::Duration;
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::{Entry, Lease};
 
+use super::progress::up_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 use crate::{Command, JobStep};
 
@@ -39,7 +40,7 @@ impl CommandContext<'_> {
                 let up = Command::Up { hosts, guest, from, until, for_seconds, because, alone };
                 self.evaluate(&up, Requester { by: &holder, ..asker })
             }
-            JobStep::Extend => self.extend_leases(&holder),
+            JobStep::Extend => Ok(self.extend_leases(&holder)),
             JobStep::End => {
                 let leases = self.leases_of(&holder).into_iter();
                 let entries = leases.map(|(host, lease)| self.end_lease(host, &lease, &holder));
@@ -70,15 +71,13 @@ impl CommandContext<'_> {
     }
 
     /// A lease that has ended is not taken again: a person may have sent its host off.
-    fn extend_leases(&self, holder: &str) -> Result<Accepted, CommandReply> {
+    fn extend_leases(&self, holder: &str) -> Accepted {
         let (mut leases, until) = (self.leases_of(holder), self.now.civil + LEASE_LASTS);
-        if leases.is_empty() {
-            return Err(refused!("job/no_lease"));
-        }
+        let follow = leases.iter().map(|(host, lease)| up_id(host, lease.guest, holder)).collect();
         leases.retain(|(_, lease)| lease.until.is_some_and(|end| end + EXTENDED_AFTER <= until));
         let entries = leases.into_iter().map(|(host, Lease { by, guest, .. })| {
             Entry::LeaseExtended { host: host.clone(), by, guest, until }
         });
-        Ok(Accepted { entries: entries.collect(), ..Accepted::default() })
+        Accepted { entries: entries.collect(), follow, ..Accepted::default() }
     }
 }

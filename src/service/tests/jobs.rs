@@ -24,3 +24,18 @@ async fn a_lease_lasts_while_it_is_extended_and_then_runs_out_for_good() {
     home.ask(job(JobStep::Extend)).await;
     assert_eq!(home.holders(), [""; 0]);
 }
+
+#[tokio::test]
+async fn a_job_learns_that_one_of_its_leases_was_ended() {
+    let ids = |(reply, _)| match reply {
+        CommandReply::Accepted { follow, .. } => follow,
+        other => panic!("{other:?}"),
+    };
+    let mut home = Try::begun(Mode::Act).await;
+    let hosts = vec!["host2".into(), "host3".into()];
+    let lease = JobStep::Lease { hosts, guest: None, because: None, alone: false };
+    let both = ids(home.ask(job(lease)).await);
+    assert_eq!(ids(home.ask(job(JobStep::Extend)).await), both);
+    home.ask_as(down("host3"), true).await;
+    assert_eq!(ids(home.ask(job(JobStep::Extend)).await), both[..1]);
+}

@@ -50,7 +50,7 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     let exit = tokio::select! {
         exit = rolling.take_all(&hosts, &mut signals) => exit,
         // A reboot ends the lease of its host, which is worth no warning.
-        never = rolling.job.keep_leases(|_| ()) => match never {},
+        never = rolling.job.keep_leases(&[]) => match never {},
     };
     rolling.job.end().await;
     Ok(exit)
