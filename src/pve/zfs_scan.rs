@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 use spot_model::upkeep::{PoolScan, ScanKind};
 
 pub(crate) fn read(scan: &str, zone: &TimeZone) -> PoolScan {
-    let words = Vec::from_iter(scan.split_whitespace());
+    let words = Vec::from_iter(scan.split_whitespace().skip_while(|word| *word == "thorough"));
     let running = |kind, rest: &[&str]| PoolScan::Running { kind, since: date(rest, zone) };
     match words.as_slice() {
         ["scrub", "in", "progress", "since", rest @ ..] => running(ScanKind::Scrub, rest),
@@ -60,6 +60,9 @@ mod tests {
             // Since 2.2. It reads only the blocks that are known to be damaged.
             ("error scrub in progress since DATE 10.00% done", idle),
             ("scrubbed 3 error blocks in 0 days 00:00:01 on DATE", idle),
+            // After 2.4.
+            ("thorough scrub in progress since DATE FIGURES", scrub),
+            ("thorough scrub repaired 0B in 00:12:41 with 0 errors on DATE", done),
             ("none requested", idle),
             ("", idle),
             ("scrub repaired 0B in 00:12:41 with 0 errors on Sunday", idle),
