@@ -10,7 +10,6 @@ use std::collections::{BTreeMap, BTreeSet};
 use spot_messages::{advice, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
-use spot_policy::Otherwise;
 
 use super::{DoctorContext, DoctorFindings, answer, hosts_kept_on};
 
@@ -168,7 +167,7 @@ fn home(visit: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope {
         .policy
         .into_iter()
         .flat_map(|policy| policy.guest_rules())
-        .any(|rule| matches!(rule.otherwise, Otherwise::Hibernate { .. }));
+        .any(|rule| rule.otherwise.hibernates());
     // Any visible storage may be the one for the memory of hibernated guests.
     let stores: BTreeSet<&String> = visit.seen.storages.iter().map(|store| &store.name).collect();
     home.states = hibernates.then(|| stores.into_iter().cloned().collect());

@@ -90,6 +90,17 @@ impl<'a> Guest<'a> {
         self.has_schedule() && self.is_plainly_stopped()
     }
 
+    /// Whether its rule lets it hibernate or shut down when its host sleeps. Whether that happens
+    /// is decided in `plan/placement/evacuation.rs`.
+    pub fn may_sleep_with_host(self) -> bool {
+        self.rule.is_some_and(|rule| rule.otherwise.interrupts())
+    }
+
+    /// Whether its rule lets it shut down when its host sleeps.
+    pub fn may_be_shut_down(self) -> bool {
+        self.rule.is_some_and(|rule| rule.otherwise.shuts_down())
+    }
+
     pub fn pinned(self) -> bool {
         self.rule.is_some_and(|rule| rule.pinned)
     }

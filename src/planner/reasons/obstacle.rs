@@ -132,7 +132,7 @@ pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
 }
 
 fn shuts_down(guest: Guest<'_>) -> bool {
-    guest.rule.is_some_and(|rule| rule.otherwise.shuts_down())
+    guest.may_be_shut_down()
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
@@ -226,7 +226,7 @@ fn kept_by_pve(
 pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
     if runs && guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
         // A rule that stops its guest names no host to move to, and an HA guest is never stopped.
-        if guest.ha.is_some() && guest.rule.is_some_and(|rule| rule.otherwise.interrupts()) {
+        if guest.ha.is_some() && guest.may_sleep_with_host() {
             return blocked!("obstacle/no_restart_ha", guest = guest.vmid).intrinsic();
         }
         return blocked!("obstacle/no_restart", guest = guest.vmid).intrinsic();

@@ -15,7 +15,7 @@ use spot_planner::plan::{
     missed_with_voters, plan_without_journal, unknown_ways, voters_without_journal,
 };
 use spot_planner::reasons::Blocked;
-use spot_policy::{Otherwise, Policy};
+use spot_policy::Policy;
 
 /// The part of a policy that a warning concerns.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -66,10 +66,7 @@ pub fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
 
 /// The first rule that hibernates guests.
 fn hibernating(policy: &Policy) -> Option<usize> {
-    policy.guest_rules().iter().position(|rule| match rule.otherwise {
-        Otherwise::Hibernate { .. } => true,
-        Otherwise::Migrate | Otherwise::ShutDown | Otherwise::KeepAwake => false,
-    })
+    policy.guest_rules().iter().position(|rule| rule.otherwise.hibernates())
 }
 
 /// PVE's address for a host, if it could be read.

@@ -121,7 +121,7 @@ pub fn holds_disks(storage_kind: Option<&str>) -> bool {
 /// Whether a user on another host than `host` is expected to stop soon, because that host has no
 /// reason to be on either.
 fn stops_with_its_host(ctx: &PlanContext<'_>, user: Guest<'_>, host: &HostName) -> bool {
-    let may_stop = user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+    let may_stop = user.may_sleep_with_host();
     may_stop && user.host != *host && !ctx.wanted(&user.host) && !ctx.left_alone(&user.host)
 }
 

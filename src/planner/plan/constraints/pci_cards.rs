@@ -46,7 +46,7 @@ pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let reasons = ctx.reasons(&guest.host);
     let others =
         |reason: &Reason| matches!(reason.guests, GuestScope::Only(other) if other != guest.vmid);
-    let stops = guest.rule.is_some_and(|rule| rule.otherwise.shuts_down()) && !guest.has_schedule();
+    let stops = guest.may_be_shut_down() && !guest.has_schedule();
     stops && !may_be_waited_for(ctx, guest) && !reasons.is_empty() && reasons.iter().all(others)
 }
 

@@ -52,7 +52,7 @@ fn is_active(ctx: &PlanContext<'_>, user: Guest<'_>) -> bool {
     if is_running(ctx, user) {
         let goes_with_host = !ctx.wanted(host)
             && ctx.ledger.power_off_progress(host).has_begun()
-            && user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+            && user.may_sleep_with_host();
         let is_due_to_stop =
             timed::down(ctx, user).is_some() && active_users(ctx, user.vmid).next().is_none();
         return !goes_with_host && !is_due_to_stop;
@@ -90,8 +90,7 @@ fn reason_for_host(
     user: Guest<'_>,
 ) -> Option<(HostName, Reason)> {
     // A host that goes to sleep with both of them is not kept on to start one of them first.
-    let sleeps_with_it =
-        user.host == needed.host && user.rule.is_some_and(|rule| rule.otherwise.interrupts());
+    let sleeps_with_it = user.host == needed.host && user.may_sleep_with_host();
     if sleeps_with_it || why_not_woken(ctx, needed, user).is_some() {
         return None;
     }

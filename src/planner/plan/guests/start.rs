@@ -112,7 +112,7 @@ fn starts_on_its_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether a guest that stops with its host stays down, because an outage wants that host off.
 fn awaits_mains(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+    guest.may_sleep_with_host()
         && !ctx.wanted(&guest.host)
         && outage::affecting(ctx, &guest.host, None).is_some()
 }

@@ -82,7 +82,7 @@ fn dispensable_guests<'a>(
     let began = ctx.ledger.conditions.counting(outage.condition).map(|record| record.since);
     let may_stop = |guest: Guest<'_>| {
         let started = guest.record.runs().filter(|_| guest.record.started_manually);
-        guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+        guest.may_sleep_with_host()
             && guest.status.can_shut_down()
             && started.is_none_or(|run| Some(run.at) < began)
             && timed::down(ctx, guest).is_none()

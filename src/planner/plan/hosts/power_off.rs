@@ -432,7 +432,7 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
 fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let restarts = |guest: &Guest<'_>| {
         let with_host = matches!(guest.record.stopped(), Some((_, StopCause::WithHost)));
-        let stays_down = guest.rule.is_some_and(|rule| rule.otherwise.interrupts());
+        let stays_down = guest.may_sleep_with_host();
         with_host
             && guest.is_plainly_stopped()
             && !stays_down

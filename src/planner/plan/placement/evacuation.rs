@@ -164,7 +164,7 @@ pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether its rule lets it stop, as far as known.
 pub fn may_stop(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.rule.is_some_and(|rule| rule.otherwise.interrupts())
+    guest.may_sleep_with_host()
         && matches!(otherwise(ctx, guest), Ok(_) | Err(Blocker::AwaitingData))
 }
 
@@ -200,7 +200,7 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
 fn keep_needed_guests(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) -> bool {
     // While the departure of any guest is undecided, none is stopped.
     let may_stop_here = departures.iter().filter(|(guest, departure)| match departure {
-        Ok(Departure::Unassigned { .. }) => guest.rule.is_some_and(|it| it.otherwise.interrupts()),
+        Ok(Departure::Unassigned { .. }) => guest.may_sleep_with_host(),
         Ok(departure) => !departure.migrates(),
         Err(blocker) => *blocker == Blocker::AwaitingData,
     });

@@ -56,7 +56,7 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
             lasting_need(ctx, guest, &|_| false),
         ))
     })?;
-    let restarted = guest.ha.is_some() && guest.rule.is_some_and(|it| it.otherwise.shuts_down());
+    let restarted = guest.ha.is_some() && guest.may_be_shut_down();
     let (then, stops) = match fate {
         _ if !sleeps => (cause!("then/stays", host), false),
         Ok(Departure::Hibernate(_)) => (cause!("then/hibernated"), true),
