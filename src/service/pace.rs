@@ -9,7 +9,7 @@ use spot_model::request::{Move, Request};
 use spot_model::undertaking::{InFlight, Undertaking};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::detect;
-use spot_planner::ledger::HostRecord;
+use spot_planner::ledger::{AttemptKind, HostRecord};
 use spot_planner::plan::{HostState, Plan};
 
 use super::Service;
@@ -28,6 +28,8 @@ pub(super) const QUIET_INTERVAL: Duration = Duration::from_secs(30);
 const SOONEST: Duration = Duration::from_millis(500);
 /// An answer older than this is awaited when it is requested again.
 const OLD_ANSWER: Duration = Duration::from_secs(300);
+/// A dead host is woken again for days, and only this many attempts shorten the interval.
+const WATCHED_WAKES: u32 = 3;
 
 impl<S: Backend> Service<S> {
     /// Stores the questions for the next observation, and returns whether a new one is urgent.
@@ -78,8 +80,8 @@ impl<S: Backend> Service<S> {
         let boots = |(host, state): (&HostName, &HostState)| {
             state.in_transition() && confirms(ledger.host(host))
         };
-        let waking =
-            open().any(|one| matches!(one.purpose, Move::Wake(_))) || plan.states.iter().any(boots);
+        let wakes = |undertaking: &Undertaking| matches!(&undertaking.purpose, Move::Wake(host) if !seems_dead(ledger.host(host)));
+        let waking = open().any(wakes) || plan.states.iter().any(boots);
         let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
         // A question that could not be answered is not urgent.
         let grown_old = |question: &Question| match seen.answers.get(question) {
@@ -116,6 +118,12 @@ impl<S: Backend> Service<S> {
             edge.map(|left| if left.is_negative() { Duration::ZERO } else { left.unsigned_abs() });
         edge.map_or(pace, |edge| edge.min(pace)).max(SOONEST)
     }
+}
+
+/// Whether a host is off, and so many wakes have failed that the next one is not watched closely.
+fn seems_dead(record: &HostRecord) -> bool {
+    let failed = record.failure(AttemptKind::Wake).map_or(0, |failure| failure.times);
+    !record.member && failed >= WATCHED_WAKES
 }
 
 /// Whether the backend reports the end of this request's task by itself, so that the service need

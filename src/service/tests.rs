@@ -970,3 +970,15 @@ async fn a_command_without_a_preview_sees_a_right_that_was_just_granted() {
     let (reply, _) = home.ask_as(drain(), true).await;
     assert!(matches!(reply, CommandReply::Accepted { .. }), "{reply:?}");
 }
+
+#[tokio::test]
+async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask(up("host3")).await;
+    let seen = home.service.last_observation.clone().unwrap();
+    home.service.questions.clear();
+    let interval = |home: &Try| home.service.pace(&Default::default(), &seen, false);
+    assert_eq!(interval(&home), pace::BUSY_INTERVAL);
+    home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3 }]);
+    assert_eq!(interval(&home), pace::WAITING_INTERVAL);
+}
