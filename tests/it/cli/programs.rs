@@ -63,6 +63,15 @@ fn a_program_has_a_lease_of_its_own_and_gets_its_output_signals_and_exit_code() 
 }
 
 #[test]
+fn a_closed_pipe_is_no_success_of_a_program_that_did_not_run() {
+    let home = Home::new();
+    let _service = home.service();
+    let (_, unread) = std::io::pipe().expect("a pipe");
+    let ended = home.command(&["up", "host3", "--", "touch", "ran"]).stderr(unread).status();
+    assert_eq!((ended.expect("it runs").code(), home.path("ran").exists()), (Some(1), false));
+}
+
+#[test]
 fn no_program_runs_for_a_host_that_does_not_wake_or_whose_vote_is_needed() {
     let home = Home::of(WORLD, &POLICY.replace("00:03',", "00:99', boot_within: 2m,"));
     let _service = home.service();
