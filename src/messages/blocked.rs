@@ -645,6 +645,11 @@ pub const ROWS: &[Row] = &[
         "wait until the backup has finished",
     ),
     (
+        "serves_backups/restore",
+        "{host} serves storage {storage}, and a restore on {on} may use it",
+        "wait until the restore has finished",
+    ),
+    (
         "serves_backups/due",
         "{host} serves storage {storage}, and a backup to it starts soon ({job}, at {at})",
         "wait until the backup has finished",

@@ -62,6 +62,7 @@ pub const ROWS: &[Row] = &[
     ("host/on_battery", "is not woken or kept on during an outage", ""),
     ("host/switched_off", "was switched off manually", ""),
     ("needed/backup", "serves storage {storage}, to which a backup on {on} writes", ""),
+    ("needed/restore", "serves storage {storage}, which a restore on {on} may use", ""),
     ("needed/guest", "is needed by guest {user}", ""),
     ("needed/mounted", "serves storage {storage}, which {by} has mounted ({kind})", ""),
     ("needs/copy", "it needs guest {needed}, which looks like a copy of another guest", ""),
@@ -138,6 +139,7 @@ pub const ROWS: &[Row] = &[
     ("pve_refuses", "PVE does not allow its migration to {target}", ""),
     ("pve_refuses/why", "PVE does not allow its migration to {target}: {why}", ""),
     ("remedy/another_host", "wake another host for it (spot up HOST), or stop guest {vmid}", ""),
+    ("remedy/restore_ends", "wait until the restore has finished", ""),
     ("remedy/backup_ends", "wait until the backup has finished", ""),
     (
         "remedy/restrict_storage",

@@ -29,6 +29,8 @@ pub enum TaskKind {
     Migrate,
     Delete,
     Backup,
+    /// Restores a guest from a backup. PVE does not say from which storage.
+    Restore,
     /// Starts all guests of a host: at boot, or by a person.
     StartAll,
     StopAll,
@@ -134,6 +136,7 @@ pub fn shutdown_began(
         | TaskKind::Backup
         | TaskKind::StartAll
         | TaskKind::Console
+        | TaskKind::Restore
         | TaskKind::Other => false,
     };
     // A bulk shutdown from the web interface looks the same, but other tasks follow it.

@@ -118,6 +118,7 @@ fn what(kind: &str) -> TaskKind {
         "qmigrate" | "vzmigrate" | "hamigrate" => TaskKind::Migrate,
         "qmdestroy" | "vzdestroy" => TaskKind::Delete,
         "vzdump" => TaskKind::Backup,
+        "qmrestore" | "vzrestore" => TaskKind::Restore,
         "startall" => TaskKind::StartAll,
         "stopall" => TaskKind::StopAll,
         "vncshell" | "vncproxy" | "spiceshell" | "spiceproxy" => TaskKind::Console,

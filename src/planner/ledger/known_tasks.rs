@@ -90,6 +90,7 @@ impl KnownTasks {
             | TaskKind::StartAll
             | TaskKind::StopAll
             | TaskKind::Console
+            | TaskKind::Restore
             | TaskKind::Other => false,
         };
         task.starter == TaskStarter::Us

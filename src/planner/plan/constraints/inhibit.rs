@@ -474,6 +474,11 @@ fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) 
     )
 }
 
+/// The hosts on which a guest is being restored, which may read or write any storage.
+pub(super) fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a HostName> {
+    running(ctx).filter(|task| task.kind == TaskKind::Restore).map(|task| &task.host)
+}
+
 /// Services that the host provides to others, according to the policy.
 fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<May> {
     let mut verdicts = Vec::new();
@@ -487,6 +492,9 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
                     BusyWhen::Guests => guests_use(ctx, host, name, empty),
                     BusyWhen::Backups => backups_use(ctx, host, name),
                 });
+                verdicts.extend(restores(ctx).find(|on| *on != host).map(|on| {
+                    blocked!("serves_backups/restore", host, storage = name, on).lasting()
+                }));
                 verdicts.push(mounted(ctx, host, name));
             }
         }

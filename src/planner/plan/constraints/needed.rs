@@ -1,7 +1,7 @@
 //! Whether a guest may be interrupted: not while anything else depends on it.
 //!
 //! That is a guest that needs it and runs or is about to start, another host that has its storage
-//! mounted, or a running backup to its storage. A shutdown, a hibernation and a move by restart
+//! mounted, or a running backup or restore. A shutdown, a hibernation and a move by restart
 //! interrupt a guest; a live migration does not.
 
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use std::collections::BTreeSet;
 use spot_messages::cause;
 use spot_model::{HostName, Vmid};
 
-use super::inhibit::{hook_to_come, storage_user, unmounted_elsewhere};
+use super::inhibit::{hook_to_come, restores, storage_user, unmounted_elsewhere};
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
@@ -49,7 +49,7 @@ pub fn is_unneeded(
         let _renewed = disk_user(ctx, guest, std::iter::once(user));
         return needed_by(ctx, guest, user, interruption);
     }
-    no_backup_to_it(ctx, guest, interruption)?;
+    no_backup_or_restore(ctx, guest, interruption)?;
     is_unmounted(ctx, guest, interruption, goes_first)?;
     // This comes last, because it waits for the configurations of all other running guests.
     let known = BTreeSet::from_iter(ctx.dependencies.users_of(guest.vmid));
@@ -125,19 +125,22 @@ fn stops_with_its_host(ctx: &PlanContext<'_>, user: Guest<'_>, host: &HostName) 
     may_stop && user.host != *host && !ctx.wanted(&user.host) && !ctx.left_alone(&user.host)
 }
 
-fn no_backup_to_it(ctx: &PlanContext<'_>, server: Guest<'_>, interruption: Interruption) -> May {
-    for backup in ctx.ledger.backups.running.values() {
-        let storage = server.served_storages().iter().find(|name| backup.storages.contains(*name));
-        let Some(storage) = storage else { continue };
-        let why = cause!("needed/backup", storage, on = backup.host);
-        let blocked = still_needed(server, interruption, why).remedy(cause!("remedy/backup_ends"));
-        return if interruption == Interruption::Restart {
-            blocked.intrinsic()
-        } else {
-            blocked.temporary()
-        };
-    }
-    Ok(())
+fn no_backup_or_restore(
+    ctx: &PlanContext<'_>,
+    server: Guest<'_>,
+    interruption: Interruption,
+) -> May {
+    let served = server.served_storages();
+    let backups = ctx.ledger.backups.running.values().filter_map(|backup| {
+        let storage = served.iter().find(|name| backup.storages.contains(*name))?;
+        Some((cause!("needed/backup", storage, on = backup.host), cause!("remedy/backup_ends")))
+    });
+    let restores = served.iter().zip(restores(ctx)).map(|(storage, on)| {
+        (cause!("needed/restore", storage, on), cause!("remedy/restore_ends"))
+    });
+    let Some((why, remedy)) = backups.chain(restores).next() else { return Ok(()) };
+    let blocked = still_needed(server, interruption, why).remedy(remedy);
+    if interruption == Interruption::Restart { blocked.intrinsic() } else { blocked.temporary() }
 }
 
 fn is_unmounted(
