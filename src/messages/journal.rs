@@ -19,6 +19,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("lease_granted/start", "guest {guest} keeps {host} on, until {until} at the latest", ""),
     ("lease_granted/at_work", "guest {because} is in use; {host} stays on until {until}", ""),
+    ("lease_granted/again", "the automatic lease of {host} applies again, until {until}", ""),
     ("lease_granted/door", "{by} is in use and keeps {host} on{for}", ""),
     ("door_called", "{client} sent a request to {door}", ""),
     ("door_called/port", "{client} connected to port {port} at the address of {door}", ""),

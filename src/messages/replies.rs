@@ -40,6 +40,7 @@ pub const ROWS: &[Row] = &[
         "{host} has not passed a test wake; you may have to switch it on manually",
         "",
     ),
+    ("others/guests", "the leases of {guests}, which were started manually", ""),
     ("others/end", "this ends {leases}", ""),
     ("others/stand", "{host} stays on for {leases}", ""),
     ("others/drain", "this also affects {leases}", ""),

@@ -323,7 +323,16 @@ impl CommandContext<'_> {
         };
         let theirs = |lease: &Lease| lease.by != by && counts(lease.origin);
         let leases: Vec<Lease> = self.active_leases(name).into_iter().filter(theirs).collect();
-        let told: Vec<Text> = leases.iter().map(|lease| described(name, lease)).collect();
+        let (started, asked): (Vec<&Lease>, Vec<&Lease>) =
+            leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
+        let mut told = Vec::from_iter(asked.into_iter().map(|lease| described(name, lease)));
+        let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
+        if guests.len() > 1 {
+            let guests = spot_messages::list(guests.iter().map(|guest| format!("guest {guest}")));
+            told.push(reply!("others/guests", guests));
+        } else {
+            told.extend(started.first().map(|lease| described(name, lease)));
+        }
         (leases, told.join(" and "))
     }
 

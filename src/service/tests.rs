@@ -982,3 +982,26 @@ async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
     home.happened(&[Entry::WakeFailed { host: "host3".into(), attempts: 3 }]);
     assert_eq!(interval(&home), pace::WAITING_INTERVAL);
 }
+
+#[tokio::test]
+async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
+    use spot_model::{GuestKind, ObservedGuest, RunState, Vmid};
+
+    let mut home = Try::begun(Mode::Act).await;
+    home.service.backend.members.borrow_mut().insert("host3", true);
+    let web = |state| (Vmid(201), ObservedGuest::plain(GuestKind::Ct, "host3".into(), state));
+    let wiki = |state| (Vmid(202), web(state).1);
+    let (stopped, running) = (RunState::Stopped, RunState::Running);
+    for (first, second) in [(stopped, stopped), (running, running), (stopped, running)] {
+        home.service.backend.guests = vec![web(first), wiki(second)];
+        for seconds in [600, 60, 60] {
+            home.later(seconds).await;
+        }
+    }
+    let question = said(home.ask(down("host3")).await.0);
+    assert!(question.contains("guest 201 and guest 202, which were started"), "{question}");
+    home.ask_as(down("host3"), true).await;
+    home.ask(Command::Undo { host: "host3".into() }).await;
+    let guests = Vec::from_iter(home.host3().leases.iter().filter_map(|lease| lease.guest));
+    assert_eq!(guests, [Vmid(202)]);
+}

@@ -481,8 +481,8 @@ impl ProgressPrinter {
         let lines = self.progress.update(status);
         self.print(status.at, &lines)?;
         let console = self.console(status.at);
+        self.clear();
         let Some(unfulfilled) = self.progress.unfulfilled() else {
-            self.clear();
             if self.terminal {
                 // If it were longer than one line it could not be overwritten.
                 let standing =

@@ -468,10 +468,10 @@ fn lease_granted(granted: &Entry) -> String {
             entry!("lease_granted/start", guest, host, until)
         }
         (Wants::On, LeaseOrigin::Door, _) => entry!("lease_granted/door", by, host, for = with),
-        (Wants::On, origin, _) if origin.is_manual() => {
-            let guest = because.as_deref().unwrap_or_default();
-            entry!("lease_granted/at_work", because = guest, host, until)
-        }
+        (Wants::On, origin, _) if origin.is_manual() => match because {
+            Some(guest) => entry!("lease_granted/at_work", because = guest, host, until),
+            None => entry!("lease_granted/again", host, until),
+        },
         (Wants::On, _, _) => {
             let because = behind(": ", because.as_ref());
             entry!("lease_granted", by, host, until, for = with, because)

@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 use jiff::Timestamp;
 use spot_messages::{reason, reply};
 use spot_model::HostName;
-use spot_planner::ledger::{Entry, Lease, Ledger, Pause};
+use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, Pause};
 use spot_planner::reasons::paused;
 
 use super::{Accepted, CommandContext, CommandReply, Requester};
@@ -59,6 +59,14 @@ impl CommandContext<'_> {
         UndoLog([(name.clone(), taken)].into())
     }
 
+    /// Whether a person has started the guest of this lease and stopped it again. Granted anew,
+    /// the lease would count as a request to start it.
+    fn is_spent(&self, lease: &Lease) -> bool {
+        let started = lease.guest.filter(|_| lease.origin == LeaseOrigin::Start);
+        let record = started.map(|guest| self.ledger.guest(guest));
+        record.is_some_and(|record| record.runs().is_none() && !record.should_run())
+    }
+
     pub(super) fn undo(
         &self,
         host: &HostName,
@@ -80,7 +88,8 @@ impl CommandContext<'_> {
             )),
             None => granted.sentences.push(reply!("release/pause", host)),
         }
-        for lease in taken.leases.iter().filter(|lease| lasts(lease.until)) {
+        for lease in taken.leases.iter().filter(|lease| lasts(lease.until) && !self.is_spent(lease))
+        {
             granted.sentences.extend(self.despite_outage(host, lease.guest, asker.confirmed)?);
             let said = reply!("undo/lease", host, lease = super::described(host, lease));
             granted.add(Accepted::one(lease.clone().granted(host), said));
