@@ -32,6 +32,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     (
+        "sleeps/not",
+        "{host} is due to be powered off at {until}, but {why}",
+        "to let {host} sleep, shut that guest down; `spot why {host}` shows the other remedies",
+    ),
+    (
         "sleeps/use_limit",
         "guest {guest} on {host} is still in use, but spot waits for it only until {until}",
         "to keep it running, run spot up --guest {guest}; `at_most` under `in_use` sets this limit",
@@ -43,12 +48,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "found_on",
-        "{host} stays on until {until}, because {why}",
+        "{host} stays on at least until {until}, because {why}",
         "to keep it on longer, run spot up {host}; after spot freeze {host}, spot leaves it alone",
     ),
     (
         "came_back",
-        "{host} stays on until {until}, because {why}",
+        "{host} stays on at least until {until}, because {why}",
         "if it was not switched on manually, check its firmware's wake-up and power-loss settings",
     ),
     (

@@ -428,6 +428,10 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     if reason.code != ReasonCode::AtWork && rules.any(|rule| !rule.has_in_use) {
         said.1 = format!("{}; {}", said.1, phrase!(NOTICES, "sleeps/guests"));
     }
+    let mut forecasts = status.forecasts.iter().filter(|forecast| forecast.host == host.name);
+    if let Some(obstacle) = forecasts.find(|forecast| forecast.stays) {
+        said = advice!(NOTICES, "sleeps/not", host = name, until, why = obstacle.sentence);
+    }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })
 }

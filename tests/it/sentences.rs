@@ -437,3 +437,17 @@ fn a_down_that_waits_for_ha_blames_no_other_guest() {
     assert_eq!(holds, ["guest_stays", "ha"]);
     assert!(day.blocks("guest_stays")[0].remedy.contains("`otherwise: migrate`"));
 }
+
+#[test]
+fn the_notice_of_a_power_off_names_a_guest_that_will_prevent_it() {
+    let text = "home: single\nexpect: []\nbegins: Mon 10:00\nends: Mon 14:00\npolicy:\n  \
+        hosts: { host1: { tier: medium, mac: 'a8:a1:59:00:00:01', wake: { proven: true } } }\n  \
+        guests: [{ match: { vmid: [100] }, pinned: true }, \
+        { match: { any: true }, otherwise: shutdown }]\n";
+    let file = PolicyFile { name: "day.yaml".into(), text: text.into() };
+    let story = Story::read(&file, &no_bundles).story.expect("valid");
+    let lines = block_on_local(spot_story::record(&story)).lines;
+    let notice = lines.iter().find(|line| line.what.contains("be powered off at"));
+    let notice = &notice.expect("the end of the lease is announced").what;
+    assert!(notice.contains("but ct 100 is pinned"), "{notice}");
+}

@@ -163,6 +163,9 @@ pub struct ForecastView {
     pub then: String,
     /// Both in one sentence.
     pub sentence: String,
+    /// Whether it goes on running where it is. Only the service itself reads this.
+    #[serde(skip)]
+    pub stays: bool,
 }
 
 impl From<&Forecast> for ForecastView {
@@ -173,6 +176,7 @@ impl From<&Forecast> for ForecastView {
             why: forecast.why.to_string(),
             then: forecast.then.clone(),
             sentence: forecast.sentence(),
+            stays: !forecast.stops,
         }
     }
 }
