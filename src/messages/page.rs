@@ -137,7 +137,12 @@ pub const ROWS: &[Row] = &[
     ),
     ("door/late", "its guest or host was not ready within {time}; `spot status` says why", ""),
     // Logging in.
-    ("log_in", "Log in to turn hosts on and off.", ""),
+    (
+        "hour/spent",
+        "This link has been used, or is older than two hours.",
+        "Use the web UI, or the link in a newer notification.",
+    ),
+    ("log_in", "Log in to start guests, and to turn hosts on and off.", ""),
     (
         "read_only",
         "This page is read-only: it has no password.",

@@ -71,7 +71,7 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
 }
 
 fn spent() -> Response {
-    let (sentence, remedy) = advice!(REPLIES, "hour/spent");
+    let (sentence, remedy) = advice!(PAGE, "hour/spent");
     refusal(StatusCode::GONE, &sentence, &remedy)
 }
 

@@ -198,7 +198,7 @@ fn said(web: &Web, name: &str, standing: &DoorOutcome) -> (String, String) {
         }
         DoorState::Opening | DoorState::Closed => {
             let ready = about(Duration::from_secs(door.ready_in_seconds));
-            let takes = format!("{} is usually on in {ready}", plain(&what));
+            let takes = format!("Starting {} usually takes {ready}", plain(&what));
             (format!("{name} is starting"), why.unwrap_or(takes))
         }
     }
@@ -215,17 +215,19 @@ fn waiting(title: &str, more: &str, comes_back: Option<u64>, button: Option<Stri
                 @if let Some(seconds) = comes_back { meta http-equiv="refresh" content=(seconds); }
                 title { (title) }
                 style { "body{font:1.1rem system-ui,sans-serif;max-width:34rem;margin:20vh auto;padding:0 1rem}"
-                    "a{display:inline-block;padding:.7rem 1.3rem;border-radius:1.5rem;"
+                    "a{display:inline-block;padding:.8rem 1.3rem;border-radius:1.5rem;"
                     "background:#1a56ad;color:#fff;font-weight:600;text-decoration:none}" }
             }
             body {
-                h1 { (title) }
-                p { (more) "." }
-                @if let Some(address) = button {
-                    // The address of this page may contain the door's token.
-                    p { a href=(address) rel="noreferrer" { (phrase!(PAGE, "start_anyway")) } }
+                main {
+                    h1 { (title) }
+                    p { (more) "." }
+                    @if let Some(address) = button {
+                        // The address of this page may contain the door's token.
+                        p { a href=(address) rel="noreferrer" { (phrase!(PAGE, "start_anyway")) } }
+                    }
+                    @if comes_back.is_some() { p { small { "This page reloads by itself." } } }
                 }
-                @if comes_back.is_some() { p { small { "This page reloads by itself." } } }
             }
         }
     }

@@ -31,7 +31,7 @@ async fn show(State(web): State<Web>, headers: HeaderMap) -> Response {
     match (&web.0.settings.password, web.session(&headers)) {
         (None, _) => read_only(),
         (Some(_), Some(_)) => Redirect::to("/").into_response(),
-        (Some(_), None) => form(None, ""),
+        (Some(_), None) => form(None, "", ""),
     }
 }
 
@@ -67,7 +67,7 @@ async fn log_in(
                     (StatusCode::TOO_MANY_REQUESTS, why)
                 }
             };
-            let mut answer = (status, form(Some(&why), to)).into_response();
+            let mut answer = (status, form(Some(&why), to, &given.name)).into_response();
             if let LoginRefusal::Waits(wait) = kept {
                 answer.headers_mut().insert(header::RETRY_AFTER, (wait.as_secs() + 1).into());
             }
@@ -119,7 +119,7 @@ fn with_cookie(mut response: Response, cookie: &str, headers: &HeaderMap) -> Res
 }
 
 /// The login form.
-fn form(why: Option<&str>, to: &str) -> Response {
+fn form(why: Option<&str>, to: &str, name: &str) -> Response {
     let body = html! {
         section.card {
             h1 { "Log in to spot" }
@@ -128,7 +128,7 @@ fn form(why: Option<&str>, to: &str) -> Response {
                 input type="hidden" name="to" value=(to);
                 label for="name" { "Your name" }
                 input id="name" name="name" type="text" maxlength="40" autocomplete="username"
-                    aria-describedby="name-note";
+                    value=(name) aria-describedby="name-note";
                 p.small id="name-note" { "Shown in the history, next to what you do." }
                 label for="password" { "Password" }
                 input id="password" name="password" type="password" required
@@ -143,7 +143,7 @@ fn form(why: Option<&str>, to: &str) -> Response {
 
 /// The login form in place of a page that requires it.
 pub(super) fn login_required(why: Option<&str>) -> Response {
-    auth::unauthorised(form(why, ""))
+    auth::unauthorised(form(why, "", ""))
 }
 
 /// Without a password the page is read-only.

@@ -7,7 +7,7 @@ use spot_planner::status::{Problem, Severity};
 use super::page::PageContext;
 
 /// More problems than this would push the hosts off a phone's screen, so the rest is folded.
-const SHOWN: usize = 3;
+const SHOWN: usize = 2;
 
 /// Remarks and accepted problems are folded and have no colour: they ask for nothing today.
 pub(super) fn list<'p>(
