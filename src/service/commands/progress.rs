@@ -161,6 +161,8 @@ impl ProgressTracker {
                     let lasts = lasts_from <= turn.now;
                     if !lasts {
                         self.look_at(lasts_from);
+                    } else if let Some(sentence) = turn.ready_despite(&one, blocked) {
+                        return one.with_state(turn.now, CommandState::Done, sentence);
                     }
                     // If the action is retried, `until` is the time of the next attempt and not the
                     // end of the block.

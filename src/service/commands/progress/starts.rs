@@ -6,6 +6,7 @@ use spot_messages::{BlockCode, phrase};
 use spot_model::request::Move;
 use spot_model::{HostName, RunState, TaskKind, Vmid};
 use spot_planner::ledger::AttemptKind;
+use spot_planner::plan::{HostState, WakeStage};
 use spot_planner::reasons::Blocked;
 use spot_planner::status::{CommandState, CommandView, CommandWant};
 
@@ -43,6 +44,14 @@ impl TurnSnapshot<'_> {
                     .then(|| phrase!(COMMANDS, "reached/unstarted", guest)),
             });
         Vec::from_iter([sentence].into_iter().chain(unstarted)).join("; ")
+    }
+
+    /// The last sentence of a `spot up` whose host is ready, so that `block` holds only guests.
+    pub(super) fn ready_despite(&self, command: &CommandView, block: &Blocked) -> Option<String> {
+        let host = &command.host;
+        let is_for_host = (command.want, command.guest) == (CommandWant::Up, None);
+        (is_for_host && self.plan.state(host) == HostState::Waking(WakeStage::Settling))
+            .then(|| format!("{}; {}", phrase!(COMMANDS, "reached/serves", host), block.sentence))
     }
 
     /// A test wake that has passed goes on until the guests that left for it are back.

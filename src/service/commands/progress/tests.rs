@@ -4,7 +4,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
 use spot_planner::ledger::{Lease, LeaveCause};
-use spot_planner::plan::PowerOffStage;
+use spot_planner::plan::{PowerOffStage, WakeStage};
 use spot_planner::reasons::{DesiredState, blocked};
 
 use super::*;
@@ -153,6 +153,21 @@ fn up_waits_five_minutes_for_a_start_and_then_names_the_guest() {
     assert_eq!(home.one(299, HostState::On).state, CommandState::UnderWay);
     let done = home.one(300, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("guest 201"), "{done:?}");
+}
+
+#[test]
+fn a_start_that_is_planned_and_refused_does_not_fail_the_wake_of_its_host() {
+    let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    let refusal = blocked!("guest_waits", guest = Vmid(201), why = "it was refused").host(&host3());
+    let (code, host, guest) = (refusal.code.clone(), Some(host3()), refusal.guest);
+    home.happened(
+        0,
+        &[Entry::Blocked { code, host, guest, sentence: String::new(), for_seconds: None }],
+    );
+    home.plan.add_refusals(vec![refusal]);
+    let done = home.one(100, HostState::Waking(WakeStage::Settling));
+    assert!(done.state == CommandState::Done && done.sentence.contains("refused"), "{done:?}");
 }
 
 #[test]
