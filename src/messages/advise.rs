@@ -325,7 +325,7 @@ pub const ROWS: &[Row] = &[
     ("written/kept", "The file that it replaces is kept as {file}.", ""),
     (
         "written/config",
-        "{file} has been changed as shown above. The change takes effect once the service is reloaded.",
+        "Your settings are saved in {file}. They take effect once the service is reloaded.",
         "",
     ),
     (
@@ -400,7 +400,7 @@ pub const ROWS: &[Row] = &[
     ("line/upkeep/subject", "upkeep", ""),
     (
         "line/upkeep",
-        "wakes {hosts} at 00:14 for the monthly ZFS scrub, and at 00:50 if a certificate is due",
+        "spot wakes {hosts} at 00:14 for the monthly ZFS scrub, and at 00:50 to renew certificates.",
         "",
     ),
     ("line/upkeep/off", "no host is woken for a ZFS scrub or a certificate; spot only warns", ""),

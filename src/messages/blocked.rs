@@ -566,7 +566,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_missed",
-        "{host} is off when backup job {job} runs ({at}), so PVE does not back up guests {guests}",
+        "{host} is off when backup job {job} runs ({at}), so PVE does not back up {guests}",
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (

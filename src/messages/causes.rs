@@ -243,10 +243,14 @@ pub const ROWS: &[Row] = &[
         "spot would refuse a renewed one, so replace `pins` of {host} in spot.yaml by `{key}`; then {renewal}",
         "",
     ),
-    ("upkeep/off", "; with `upkeep: true` in its policy, spot wakes it for that in time", ""),
+    (
+        "upkeep/off",
+        "; with `upkeep: true` in its policy, spot wakes the host for scrubs and renewals",
+        "",
+    ),
     (
         "upkeep/missed",
-        "; quiet hours, a paused schedule or a freeze keep spot from waking it for that",
+        "; quiet hours, a paused schedule or a freeze keep spot from waking the host for upkeep",
         "",
     ),
     ("too_few_processors", "{target} has {has} processors, and it needs {needs}", ""),

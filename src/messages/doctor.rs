@@ -411,7 +411,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "upkeep",
-        "the ZFS pools and certificates of {host}, or the journal while it is off",
+        "the ZFS pools and certificates of {host}, or spot's last reading while it is off",
         "",
     ),
     (
@@ -485,7 +485,7 @@ pub const ROWS: &[Row] = &[
         "{host} has not passed a test wake, so spot does not power it off by itself",
         "spot test-wake {host}",
     ),
-    ("wake_proven", "the journal's entries about {host}", ""),
+    ("wake_proven", "the entries about {host} in spot's history", ""),
     (
         "wake_proven/vouched",
         "{host} can be woken, according to its policy (`wake: { proven: true }`)",

@@ -189,7 +189,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("wake_proven", "{host} was seen to wake, or its policy says that it does", ""),
-    ("wake_proven/how", "the wakes of {host} in the journal", ""),
+    ("wake_proven/how", "the wakes of {host} in spot's history", ""),
     // Energy.
     ("energy/estimated", "{figure} (estimated)", ""),
     ("energy/about", "about {figure}", ""),

@@ -62,7 +62,7 @@ pub const ROWS: &[Row] = &[
     ("guest/run", "the hours in which they run change", ""),
     ("guest/in_use", "while in use: {to}", ""),
     ("guest/in_use/none", "`in_use` is removed", ""),
-    ("guest/in_use/ignore", "their load no longer counts as use", ""),
+    ("guest/in_use/ignore", "the load of these guests no longer counts as use", ""),
     ("guest/pinned/true", "pinned to their host", ""),
     ("guest/pinned/false", "no longer pinned", ""),
     ("guest/restart/true", "may move by a restart", ""),
@@ -72,7 +72,11 @@ pub const ROWS: &[Row] = &[
     ("guest/apart/nothing", "no longer kept apart", ""),
     ("guest/knock/true", "started by a magic packet", ""),
     ("guest/knock/false", "no longer started by a magic packet", ""),
-    ("guest/idle", "their host may sleep {to} after they stop, not {from}", ""),
+    (
+        "guest/idle",
+        "after these guests stop, their host now waits {to} before it sleeps, instead of {from}",
+        "",
+    ),
     ("guest/preemptible/true", "preemptible", ""),
     ("guest/preemptible/false", "no longer preemptible", ""),
     // The cluster.

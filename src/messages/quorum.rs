@@ -154,12 +154,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "advice/sturdier",
-        "0 votes for {hosts} (votes {shape}): the quorum then survives the loss of any one host",
+        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives the loss of any one host",
         "",
     ),
     (
         "advice/sturdier/partly",
-        "0 votes for {hosts} (votes {shape}): the quorum then survives the loss of one more host",
+        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives the loss of one more host",
         "",
     ),
     (

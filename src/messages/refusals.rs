@@ -36,7 +36,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "clock",
-        "the clock is not synchronised, has jumped, or is behind the journal's last entry",
+        "the clock is not synchronised, has jumped, or is behind the last entry of spot's history",
         "start time synchronisation (chrony) where spot runs, then `timedatectl` shows it",
     ),
     (

@@ -326,7 +326,7 @@ pub const ROWS: &[Row] = &[
         "{by} switched {host} off until {until}",
         "[spot release {host}], or [spot up {host}]",
     ),
-    ("unwritten", "the journal cannot be written: {why}", "{remedy}"),
+    ("unwritten", "spot's journal cannot be written: {why}", "{remedy}"),
     (
         "out_of_order",
         "this conflicts with an operation in progress: {why}",

@@ -76,7 +76,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "config/cluster",
-        "its hosts belong to the cluster `{other}`, and the journal is that of `{cluster}`",
+        "the hosts in spot.yaml belong to the cluster `{other}`, but spot's data is for `{cluster}`",
         "",
     ),
     (

@@ -460,7 +460,7 @@ async fn without_a_writable_journal_no_request_is_sent() {
     home.happened(&[lease(&"host3".into(), "anna")]);
     home.service.store.journal().writable(false);
     let (asked, report) = home.ask(Command::Freeze { host: "host2".into() }).await;
-    assert!(said(asked).starts_with("refused: the journal cannot be written"));
+    assert!(said(asked).starts_with("refused: spot's journal cannot be written"));
     assert!(home.service.backend.asked.borrow().is_empty());
     let trouble = report.status().trouble.clone().unwrap();
     assert!(trouble.sentence.ends_with("spot sends no commands to any host"), "{trouble:?}");
@@ -985,14 +985,14 @@ async fn the_cluster_is_not_read_every_two_seconds_for_a_dead_host() {
 
 #[tokio::test]
 async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
-    use spot_model::{GuestKind, ObservedGuest, RunState, Vmid};
+    use spot_model::RunState::{Running, Stopped};
+    use spot_model::{GuestKind, ObservedGuest, Vmid};
 
     let mut home = Try::begun(Mode::Act).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
     let web = |state| (Vmid(201), ObservedGuest::plain(GuestKind::Ct, "host3".into(), state));
     let wiki = |state| (Vmid(202), web(state).1);
-    let (stopped, running) = (RunState::Stopped, RunState::Running);
-    for (first, second) in [(stopped, stopped), (running, running), (stopped, running)] {
+    for (first, second) in [(Stopped, Stopped), (Running, Running), (Stopped, Running)] {
         home.service.backend.guests = vec![web(first), wiki(second)];
         for seconds in [600, 60, 60] {
             home.later(seconds).await;
