@@ -76,7 +76,7 @@ pub fn inhibitors(
     check(Inhibitor::Tasks, pve, &|| no_foreign_task(ctx, host));
     check(Inhibitor::Replication, pve, &|| replication(ctx, host));
     check(Inhibitor::Ceph, pve, &|| ceph(ctx, host, hook_to_come(ctx, host)));
-    check(Inhibitor::Zfs, pve, &|| zfs(ctx, host));
+    check(Inhibitor::Zfs, pve && !must_go_off(ctx, host), &|| zfs(ctx, host));
     check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
     check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
     all.extend(settings.busy_while.iter().map(|check| busy(ctx, host, check)));
@@ -84,14 +84,27 @@ pub fn inhibitors(
     all.into_iter().filter_map(Result::err).collect()
 }
 
+/// Whether `spot down` or an outage wants the host off. Neither waits for a scrub or a resilver,
+/// because ZFS continues those after a boot.
+fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record))
+        || outage::affecting(ctx, host, None).is_some()
+}
+
 /// The work that a reboot of a drained host would interrupt. The host comes back, so tags and
 /// mounts do not count.
 pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
     let settings = ctx.policy.host(host)?;
     let mut found = inhibitors(ctx, host, settings, true);
-    // No hook runs before a reboot, so Ceph's flag must be set already.
-    if !settings.uninhibited.contains(&Inhibitor::Ceph) && !ctx.seen.is_machine(host) {
+    // No hook sets Ceph's flag before a reboot, and no `spot down` or outage makes it urgent.
+    let applies =
+        |inhibitor| !settings.uninhibited.contains(&inhibitor) && !ctx.seen.is_machine(host);
+    if applies(Inhibitor::Ceph) {
         found.extend(ceph(ctx, host, false).err());
+    }
+    if applies(Inhibitor::Zfs) {
+        found.extend(zfs(ctx, host).err());
     }
     found.into_iter().find(|blocker| {
         blocker.blocked().is_none_or(|block| {
@@ -336,15 +349,13 @@ fn replication(ctx: &PlanContext<'_>, host: &HostName) -> May {
     silent.map_or(Ok(()), |(_, why)| unread(host, what, code, why))
 }
 
-/// A running scrub or resilver. ZFS continues either after a boot, so an outage and a person's
-/// command do not wait for it.
+/// A running scrub or resilver.
 fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let (record, question) = (ctx.ledger.host(host), Question::Pools(host.clone()));
     let health = record.upkeep.health.updated_by(ctx.seen, host);
     let has_no_pools =
         health.pools.is_empty() && ctx.seen.answer(&question, WITHOUT_POOLS_FOR).is_some();
-    let is_sent_off = ctx.desired_state(host).is_some_and(|desired| desired.commanded_off(record));
-    if has_no_pools || is_sent_off || outage::affecting(ctx, host, None).is_some() {
+    if has_no_pools {
         return Ok(());
     }
     asked(ctx, question, (host, "its ZFS pools", BlockCode::Unread), |_| {

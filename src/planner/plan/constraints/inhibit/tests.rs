@@ -336,3 +336,20 @@ fn a_reboot_does_not_count_on_a_hook_to_set_noout() {
         assert_eq!(work.is_none(), noout);
     }
 }
+
+#[test]
+fn a_reboot_waits_for_a_resilver_even_after_spot_down() {
+    use spot_model::upkeep::{ObservedPools, PoolScan, ScanKind, ZfsPool};
+
+    let (host, mut ledger, mut seen) = (HostName::from("host2"), Ledger::default(), quiet());
+    let down = Entry::pause(&host, "anna", None, None);
+    crate::detect::apply(&mut ledger, now().civil, &down).unwrap();
+    let scan = PoolScan::Running { kind: ScanKind::Resilver, since: Some(now().civil) };
+    let pools = [("tank".to_owned(), ZfsPool { healthy: false, scan })].into();
+    answer(&mut seen, Question::Pools(host.clone()), Answer::Pools(ObservedPools::Listed(pools)));
+    let policy = policy("");
+    let before = PreviousTurn::default();
+    let ctx = crate::plan::build_context(&policy, &seen, &ledger, now().civil, &before);
+    assert!(inhibitors(&ctx, &host, policy.host(&host).unwrap(), true).is_empty());
+    assert_eq!(against_reboot(&ctx, &host).unwrap().blocked().unwrap().code, BlockCode::ZfsScan);
+}
