@@ -262,7 +262,8 @@ impl TurnSnapshot<'_> {
     }
 
     fn busy(&self) -> BTreeSet<HostName> {
-        self.ledger.undertakings.values().map(|one| one.purpose.host().clone()).collect()
+        let all = self.ledger.undertakings.values();
+        all.filter(|one| !self.is_stalled(one)).map(|one| one.purpose.host().clone()).collect()
     }
 
     /// The requests in flight for it.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, phrase};
 use spot_model::request::Move;
+use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, RunState, TaskKind, Vmid};
 use spot_planner::ledger::AttemptKind;
 use spot_planner::plan::{HostState, WakeStage};
@@ -72,6 +73,16 @@ impl TurnSnapshot<'_> {
             && absent.any(|(guest, _)| is_unreported || self.is_coming(*guest, host));
         let step = phrase!(COMMANDS, "step/guests", host);
         waits.then(|| test.clone().with_state(self.now, CommandState::UnderWay, step))
+    }
+
+    /// Whether this is the start of a guest that has failed or is overdue, and for which nothing is
+    /// being done. It stays open for a while, because PVE may yet report that the guest runs.
+    pub(super) fn is_stalled(&self, undertaking: &Undertaking) -> bool {
+        let Move::Place(guest, _) = &undertaking.purpose else { return false };
+        let has_failed = self.ledger.guest(*guest).failures.contains_key(&AttemptKind::Guest);
+        undertaking.in_flight.is_empty()
+            && self.plan.moves.iter().all(|planned| planned.purpose != undertaking.purpose)
+            && (has_failed || undertaking.since + STARTS_WITHIN <= self.now)
     }
 
     fn not_running(&self, host: &HostName) -> impl Iterator<Item = Vmid> {

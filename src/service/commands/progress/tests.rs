@@ -3,7 +3,7 @@
 use spot_model::request::{Migration, Request};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
-use spot_planner::ledger::{Lease, LeaveCause};
+use spot_planner::ledger::{Failure, Lease, LeaveCause};
 use spot_planner::plan::{PowerOffStage, WakeStage};
 use spot_planner::reasons::{DesiredState, blocked};
 
@@ -153,6 +153,22 @@ fn up_waits_five_minutes_for_a_start_and_then_names_the_guest() {
     assert_eq!(home.one(299, HostState::On).state, CommandState::UnderWay);
     let done = home.one(300, HostState::On);
     assert!(done.state == CommandState::Done && done.sentence.contains("guest 201"), "{done:?}");
+}
+
+#[test]
+fn up_does_not_wait_for_the_next_attempt_after_a_failed_start() {
+    let (guest, because) = (Vmid(201), String::new());
+    let start = Entry::Begun { id: 1, purpose: Move::Place(guest, host3()), because };
+    let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }, start]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    let stopped = spot_model::ObservedGuest::plain(GuestKind::Ct, host3(), RunState::Stopped);
+    home.seen.guests.insert(guest, stopped);
+    let failures = &mut home.ledger.guests.entry(guest).or_default().failures;
+    failures.insert(AttemptKind::Guest, Failure::again(None, at(5), None));
+    let waits = blocked!("guest_waits", guest, why = "its volume does not exist");
+    home.plan.blocked.push(waits.host(&host3()));
+    let done = home.one(10, HostState::On);
+    assert!(done.state == CommandState::Done && done.sentence.contains("its volume"), "{done:?}");
 }
 
 #[test]
