@@ -990,17 +990,21 @@ async fn an_undo_restores_no_lease_of_a_guest_that_its_owner_has_stopped() {
 
     let mut home = Try::begun(Mode::Act).await;
     home.service.backend.members.borrow_mut().insert("host3", true);
-    let web = |state| (Vmid(201), ObservedGuest::plain(GuestKind::Ct, "host3".into(), state));
-    let wiki = |state| (Vmid(202), web(state).1);
-    for (first, second) in [(Stopped, Stopped), (Running, Running), (Stopped, Running)] {
-        home.service.backend.guests = vec![web(first), wiki(second)];
-        for seconds in [600, 60, 60] {
-            home.later(seconds).await;
-        }
+    let guest =
+        |vmid, state| (Vmid(vmid), ObservedGuest::plain(GuestKind::Ct, "host3".into(), state));
+    home.service.backend.guests = vec![guest(201, Running), guest(202, Running)];
+    home.later(60).await;
+    for vmid in [201, 202] {
+        let mut started = lease(&"host3".into(), "root@pam");
+        let Entry::LeaseOrPause { origin, guest, .. } = &mut started else { panic!("no lease") };
+        (*origin, *guest) = (spot_planner::ledger::LeaseOrigin::Start, Some(Vmid(vmid)));
+        home.happened(&[started]);
     }
-    let question = said(home.ask(down("host3")).await.0);
+    let question = said(home.ask(Command::TestWake { host: "host3".into() }).await.0);
     assert!(question.contains("guest 201 and guest 202, which were started"), "{question}");
     home.ask_as(down("host3"), true).await;
+    home.service.backend.guests[0] = guest(201, Stopped);
+    home.later(60).await;
     home.ask(Command::Undo { host: "host3".into() }).await;
     let guests = Vec::from_iter(home.host3().leases.iter().filter_map(|lease| lease.guest));
     assert_eq!(guests, [Vmid(202)]);

@@ -63,8 +63,10 @@ impl CommandContext<'_> {
     /// the lease would count as a request to start it.
     fn is_spent(&self, lease: &Lease) -> bool {
         let started = lease.guest.filter(|_| lease.origin == LeaseOrigin::Start);
-        let record = started.map(|guest| self.ledger.guest(guest));
-        record.is_some_and(|record| record.runs().is_none() && !record.should_run())
+        started.is_some_and(|guest| {
+            let runs = self.seen.guests.get(&guest).is_some_and(|seen| seen.status.may_run());
+            !runs && !self.ledger.guest(guest).should_run()
+        })
     }
 
     pub(super) fn undo(

@@ -5,6 +5,10 @@ storages: [{ name: pbs, kind: pbs, content: backup, shared: true, served_by_gues
 guests:
   - { vmid: 140, kind: vm, name: pbs, host: host3, state: stopped, memory_mib: 2048 }
 policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   guests: [{ match: { vmid: [140] }, prefer: [host3], otherwise: shutdown, serves: pbs }]
 begins: Tue 13:50
 events:
