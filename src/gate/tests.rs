@@ -5,6 +5,11 @@
 //! each clause there are worlds, built by one change, in which it alone refuses. A clause without
 //! such a world, or one that is not needed in it, fails here.
 
+mod guests;
+mod hosts;
+mod machines;
+mod votes;
+
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
@@ -18,7 +23,7 @@ use spot_model::{
     StorageConfig, TaskKind, TaskStarter, Vmid,
 };
 
-use super::{CLAUSES, MachineUses, QnetdIn, Topic, check};
+use super::{CLAUSES, MachineUses, QnetdIn, Refusal, Topic, check};
 use crate::test_support::{NOW, World, at, evidence, home, host, power_off, wake};
 
 /// A running migration, requested by `spot` or not.
@@ -300,6 +305,14 @@ impl World {
         };
         let one = Undertaking::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
         self.under_way.push(one);
+    }
+
+    fn questions(&self) -> BTreeSet<Question> {
+        self.ruling(&|_| true).questions
+    }
+
+    fn refusal(&self) -> Refusal {
+        self.ruling(&|_| true).refusals.pop().expect("the request is refused")
     }
 
     /// The clause that refuses, or `cleared`.

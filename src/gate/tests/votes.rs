@@ -1,0 +1,148 @@
+//! Which votes count for a power-off, and what a refusal says about them.
+
+use super::*;
+
+/// The address of the QDevice's server in [`by_the_device`].
+const SERVER: &str = "10.0.0.9";
+
+/// The membership as a host reports it in the last look.
+fn membership(host2_is_up: bool, quorate: bool, config_version: u64) -> Answer {
+    let members = [(host("host1"), true), (host("host2"), host2_is_up), (host("host3"), true)];
+    let config_version = Some(config_version);
+    Answer::Membership(Membership { quorate, config_version, members: members.into() })
+}
+
+/// host2 has vanished, so host1 would remain alone with the QDevice.
+fn without_host2() -> World {
+    changed(by_the_device(), |w| {
+        w.look("host2").member = Some(false);
+        w.each_evidence(|view| {
+            view.members.remove(&host("host2"));
+            view.total = 4;
+        });
+        w.answer(Question::Membership(host("host1")), membership(false, true, 4));
+    })
+}
+
+fn by_the_file(votes_of_host1: u32, config_version: u64) -> World {
+    changed(power_off(), |w| {
+        w.bounds.evidence = EvidenceKind::Configured;
+        w.answer(Question::ConfiguredVotes, configured(votes_of_host1, config_version));
+    })
+}
+
+#[test]
+fn a_busy_host_counts_as_staying_unless_it_is_stopping_all_its_guests() {
+    let mut world = changed(power_off(), |w| w.bounds.spare = 1);
+    world.seen.tasks.push(task(TaskKind::Other, "host2", NOW - 5, None));
+    assert_eq!(world.verdict(), "cleared");
+    world.seen.tasks.push(task(TaskKind::StopAll, "host2", NOW - 60, None));
+    assert_eq!(world.verdict(), "votes");
+}
+
+#[test]
+fn an_uptime_may_lag_15_seconds_before_it_shows_a_boot_since_the_evidence() {
+    for (uptime, verdict) in [(35, "cleared"), (34, "evidence")] {
+        let mut world = changed(power_off(), |w| w.look("host2").uptime_seconds = Some(uptime));
+        let evidence = Question::Evidence(host("host1"));
+        world.seen.answers.get_mut(&evidence).unwrap().asked = at(NOW - 50);
+        assert_eq!(world.verdict(), verdict, "{uptime}");
+    }
+}
+
+#[test]
+fn an_older_corosync_conf_is_read_again_and_a_newer_one_is_refused() {
+    assert_eq!(by_the_file(3, 3).questions(), [Question::ConfiguredVotes].into());
+    let refusal = by_the_file(3, 5).refusal();
+    assert_eq!((refusal.clause, refusal.waiting), ("evidence", false));
+}
+
+#[test]
+fn half_of_the_configured_votes_is_not_enough() {
+    assert_eq!(by_the_file(0, 4).verdict(), "votes");
+    assert_eq!(by_the_file(1, 4).verdict(), "cleared");
+}
+
+#[test]
+fn a_refusal_says_how_many_votes_remain_and_how_many_are_needed() {
+    let world = changed(power_off(), |w| w.each_evidence(|view| view.quorum = 5));
+    let expected = "without host3 the cluster would have 4 votes, but it needs 5";
+    assert_eq!(world.refusal().sentence, expected);
+    let world = changed(by_the_device(), |w| w.bounds.spare = 2);
+    let expected = "without host3 the cluster would have 4 votes, but it needs 3 and 2 to spare";
+    assert_eq!(world.refusal().sentence, expected);
+}
+
+#[test]
+fn a_drained_host_does_not_count_as_staying_and_is_named_in_the_remedy() {
+    let mut world = changed(power_off(), |w| w.bounds.spare = 1);
+    world.bounds.drained.insert(host("host2"));
+    let refusal = world.refusal();
+    assert_eq!(refusal.clause, "votes");
+    assert!(refusal.remedy.contains("undrain host2"), "{refusal:?}");
+}
+
+#[test]
+fn a_dead_qdevice_is_not_blamed_if_its_votes_would_not_be_enough() {
+    let mut world = changed(by_the_device(), |w| w.bounds.spare = 2);
+    world.mute(&["host1", "host2", "host3"], "A,NV,NMW");
+    assert_eq!(world.refusal().code, "votes");
+}
+
+#[test]
+fn the_qdevice_does_not_count_if_its_server_goes_off_with_the_host() {
+    for (name, verdict) in [("host3", "votes"), ("host2", "cleared")] {
+        let mut world = by_the_device();
+        world.bounds.qnetd_on.insert(host(name));
+        assert_eq!(world.verdict(), verdict, "the policy names {name}");
+
+        let mut world = by_the_device();
+        world.each_evidence(|view| view.conf.device.as_mut().unwrap().server = Some(name.into()));
+        assert_eq!(world.verdict(), verdict, "corosync.conf names {name}");
+
+        let mut world = by_the_device();
+        world.each_evidence(|view| {
+            view.conf.addresses.insert(name.into(), vec![SERVER.into()]);
+        });
+        assert_eq!(world.verdict(), verdict, "corosync.conf gives {name} that address");
+
+        let mut world = by_the_device();
+        world.evidence(name).addresses.push(SERVER.into());
+        assert_eq!(world.verdict(), verdict, "{name} reports that address");
+    }
+}
+
+#[test]
+fn an_lms_qdevice_does_not_count_after_a_host_has_vanished() {
+    let refusal = without_host2().refusal();
+    assert_eq!(refusal.clause, "votes");
+    assert!(refusal.remedy.contains("`pvecm delnode host2`"), "{refusal:?}");
+}
+
+#[test]
+fn an_lms_qdevice_counts_only_if_no_host_is_up_outside_the_cluster() {
+    let mut world = changed(without_host2(), |w| w.bounds.known_off = [host("host2")].into());
+    let is_up = Question::Up(host("host2"));
+    assert_eq!(world.questions(), [is_up.clone()].into());
+    world.answer(is_up.clone(), Answer::Up(true));
+    assert_eq!(world.verdict(), "device_still_votes");
+    world.answer(is_up, Answer::Up(false));
+    assert_eq!(world.verdict(), "cleared");
+}
+
+#[test]
+fn the_qdevice_counts_while_a_guest_stops_that_is_known_not_to_be_its_server() {
+    let mut world = changed(by_the_device(), |w| w.bounds.qnetd_in = QnetdIn::Guest(Vmid(202)));
+    world.under_way(Move::Drain(host("host2")), shut_down().request);
+    assert_eq!(world.verdict(), "cleared");
+}
+
+#[test]
+fn the_last_look_notices_a_lost_quorum_and_a_new_corosync_conf() {
+    for (quorate, config_version) in [(false, 4), (true, 5)] {
+        let mut world = power_off();
+        let view = membership(true, quorate, config_version);
+        world.answer(Question::Membership(host("host2")), view);
+        assert_eq!(world.verdict(), "survivors_agree", "{quorate} {config_version}");
+    }
+}
