@@ -86,6 +86,11 @@ pub const ROWS: &[Row] = &[
         "`spot doctor` names the missing permission",
     ),
     (
+        "pool_hidden/unread",
+        "spot could not check which guests are in pool {pool}; nothing is moved or powered off",
+        "spot asks again; `spot doctor` checks the connection and the API token",
+    ),
+    (
         "clock_unsure",
         "the clock may be wrong; spot decides nothing until it agrees with the other machines",
         "start time synchronisation (chrony) where spot runs; `timedatectl` shows whether it works",
@@ -234,7 +239,17 @@ pub const ROWS: &[Row] = &[
     (
         "backups_unseen",
         "{host} stays on for policy {policy}, because PVE's backup jobs cannot be read ({why})",
-        "grant Sys.Audit on /; `spot doctor` shows what is missing",
+        "spot asks again; `spot doctor` checks the connection and the API token",
+    ),
+    (
+        "backups_unseen/off",
+        "policy {policy} may not wake {host} in time, because the backup jobs cannot be read: {why}",
+        "spot asks again; `spot doctor` checks the connection and the API token",
+    ),
+    (
+        "backups_unseen/untimed",
+        "{host} stays on for policy {policy}, because PVE shows no next run for backup job {id}",
+        "open {id} under Datacenter → Backup, check its schedule, and save it",
     ),
     (
         "unproven",

@@ -651,7 +651,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_jobs/unread",
         "PVE's backup jobs cannot be read, so hosts with `for_backups` stay on: {why}",
-        "give the API token Sys.Audit on /",
+        "remove that cause, and try again",
     ),
     ("backup_jobs/late", "no host listed PVE's backup jobs in time", "try again"),
     ("ha", "GET /cluster/ha/resources and GET /cluster/options", ""),

@@ -152,7 +152,7 @@ pub const ROWS: &[Row] = &[
     (
         "machine_tasks/unread",
         "{host} stays on, because its tasks cannot be read: {why}",
-        "on {host}, for the token and its user: `proxmox-backup-manager acl update /system Audit --auth-id ID`",
+        "remove that cause, and try again",
     ),
     (
         "machine_off",

@@ -347,7 +347,7 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
     if let Some((at, what)) = &ctx.ledger.other_instance {
         ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || blocked!("another_spot", what))?;
     }
-    rights::hidden_pool(ctx).map_or(Ok(()), |pool| blocked!("pool_hidden", pool).lasting())
+    rights::hidden_pool(ctx).map_or(Ok(()), Blocked::lasting)
 }
 
 /// Ends each undertaking that `may_drop` selects and that is no longer wanted, once it has no

@@ -55,3 +55,12 @@ fn a_cause_that_lasts_is_logged_once() {
     let causes = lines("a-late-film-keeps-the-voter-on", "host3 is on: it or one of its guests");
     assert_eq!(causes.len(), 1, "{causes:?}");
 }
+
+#[test]
+fn a_read_that_fails_is_not_blamed_on_a_permission() {
+    let sent = lines("the-backup-jobs-cannot-be-read", "backup jobs cannot be read");
+    assert!(!sent.is_empty());
+    for (_, line) in sent {
+        assert!(!line.contains("Sys.Audit") && !line.contains("stays on"), "{line}");
+    }
+}

@@ -54,7 +54,10 @@ pub async fn tasks(
     );
     // Without this right the list shows only the token's own tasks, and no error.
     if !sees_all? {
-        return Err(format!("the token of {name} lacks Sys.Audit on /system/tasks"));
+        return Err(format!(
+            "the token of {name} lacks Sys.Audit on /system/tasks (run this there for the token and \
+             its user: `proxmox-backup-manager acl update /system/tasks Audit --auth-id ID`)"
+        ));
     }
     let (status, tasks) = (status?, tasks?);
     let unknown = || format!("the answer of {name} is not that of a Proxmox Backup Server");

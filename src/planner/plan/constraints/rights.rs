@@ -59,9 +59,13 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
 
 /// A pool named by a rule whose members PVE does not show to the API token: its guests would match
 /// another rule.
-pub fn hidden_pool<'a>(ctx: &PlanContext<'a>) -> Option<&'a str> {
+pub fn hidden_pool(ctx: &PlanContext<'_>) -> Option<Blocked> {
     let mut named = ctx.policy.guest_rules().iter().filter_map(|rule| rule.matches.pool.as_deref());
-    named.find(|pool| !shows_pool(ctx, pool))
+    let pool = named.find(|pool| !shows_pool(ctx, pool))?;
+    Some(match ctx.seen.permissions() {
+        Some(_) => blocked!("pool_hidden", pool),
+        None => blocked!("pool_hidden/unread", pool),
+    })
 }
 
 /// Whether PVE shows the members of `pool` to the API token, judged by its rights or by a guest

@@ -413,12 +413,14 @@ fn may_go_off(
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
 fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let untimed = |job: &BackupJob| {
-        let mut wanted = ctx.policy.backups(host);
-        job.untimed() && wanted.any(|(_, wanted)| Some(&wanted.storage) == job.storage.as_ref())
+        let storage = job.storage.as_ref().filter(|_| job.untimed())?;
+        let (policy, _) =
+            ctx.policy.backups(host).find(|(_, wanted)| wanted.storage == *storage)?;
+        Some(blocked!("backups_unseen/untimed", host, policy, id = job.id))
     };
     let why = match ctx.seen.answers.get(&Question::BackupJobs).map(|read| &read.answer) {
-        Some(Ok(Answer::BackupJobs(jobs))) if jobs.iter().any(untimed) => {
-            "PVE names no next run of one"
+        Some(Ok(Answer::BackupJobs(jobs))) => {
+            return jobs.iter().find_map(untimed).map_or(Ok(()), Blocked::temporary);
         }
         Some(Ok(_)) => return Ok(()),
         Some(Err(gap)) => &gap.why,

@@ -220,7 +220,8 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
     if ctx.policy.hosts().keys().any(sleeps) {
         ctx.ask_every(Question::BackupJobs, NEW_JOB_WITHIN);
     }
-    let gap = ctx.seen.gap(&Question::BackupJobs);
+    // A cluster that does not answer at all has a block of its own.
+    let gap = ctx.seen.gap(&Question::BackupJobs).filter(|_| ctx.seen.quorate.is_some());
     let told = gap.into_iter().flat_map(|gap| {
         ctx.policy.hosts().keys().filter_map(move |host| backups_unseen(ctx, host, &gap.why))
     });
@@ -247,5 +248,9 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
 /// The block of a host that a policy keeps on for backups whose schedule is unknown.
 pub fn backups_unseen(ctx: &PlanContext<'_>, host: &HostName, why: &str) -> Option<Blocked> {
     let (policy, _) = ctx.policy.backups(host).next()?;
-    Some(blocked!("backups_unseen", host, policy, why))
+    Some(if ctx.seen.is_member(host) {
+        blocked!("backups_unseen", host, policy, why)
+    } else {
+        blocked!("backups_unseen/off", host, policy, why)
+    })
 }
