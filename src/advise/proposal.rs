@@ -6,7 +6,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_yaml::{Mapping, Value};
 use spot_messages::phrase;
 use spot_model::{BackupJob, HostName, Observation, Tier};
-use spot_planner::plan::{missed, plan_without_journal};
+use spot_planner::plan::{VoteOutlook, missed, plan_without_journal};
 use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::answers::{Answers, HostHours};
@@ -191,7 +191,9 @@ fn backups(
     for job in home.findings.backups() {
         let BackupJob { storage: Some(storage), .. } = &job else { continue };
         let jobs = std::slice::from_ref(&job);
-        let skipped = plan_without_journal(policy, seen, |ctx| missed(ctx, jobs, &BTreeMap::new()));
+        let skipped = plan_without_journal(policy, seen, |ctx| {
+            missed(ctx, &VoteOutlook::new(ctx), jobs, &BTreeMap::new())
+        });
         let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
         for (host, settings) in policy.hosts().iter().filter(|(_, it)| it.tier != Tier::Low) {
             let serves = settings.serves.contains(&served);

@@ -12,6 +12,7 @@ pub mod guests;
 pub mod hosts;
 mod main_reason;
 pub mod placement;
+mod recent_objections;
 pub mod reports;
 mod state;
 #[cfg(test)]
@@ -33,9 +34,10 @@ use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
+pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
-pub use reports::missed_backups::{is_on_at, missed, missed_with_voters, sleeps_through};
+pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
 use spot_messages::cause;
@@ -64,6 +66,7 @@ pub struct PreviousTurn {
     /// When the last reason of each host ends, as last announced.
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: PoolState,
+    pub objections: RecentObjections,
 }
 
 /// What happens next, and why the rest does not.
@@ -94,6 +97,7 @@ pub struct Plan {
     pub waits: BTreeMap<HostName, Blocked>,
     /// The first objection of the plan or the safety check to emptying or powering off each host.
     pub objections: BTreeMap<HostName, Blocked>,
+    pub recent_objections: RecentObjections,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<Forecast>,
     /// Why the guests that the drains of this plan stop are not migrated.
@@ -174,11 +178,13 @@ pub fn plan(
     // The pool also chooses the voters.
     let (pool, pooled) = pool::pool(&mut ctx, &before.pool);
     let needed = needs::start_needed(&mut ctx);
-    let mut all = questions::ask(&ctx).and(warnings::report(&ctx)).and(pooled).and(needed);
+    let vote_outlook = VoteOutlook::new(&ctx);
+    let mut all =
+        questions::ask(&ctx, &vote_outlook).and(warnings::report(&ctx)).and(pooled).and(needed);
     all.add(hooks::report(&ctx));
     let wakes = wake::wake(&mut ctx);
     all.add(wakes.output);
-    let mut plan = Plan { pool, next_packets: wakes.next, ..Plan::default() };
+    let mut plan = Plan { pool, vote_outlook, next_packets: wakes.next, ..Plan::default() };
     // Without complete data nothing is moved or switched off. What is under way continues.
     if let Err(blocker) = may_act(&ctx) {
         all.add(StageOutput::objections([&blocker]));
@@ -197,7 +203,6 @@ pub fn plan(
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
-    plan.vote_outlook = VoteOutlook::new(&ctx);
     plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(&ctx));
     plan.upkeep = reports::upkeep::windows(&ctx);
@@ -206,6 +211,7 @@ pub fn plan(
     (plan.desired, plan.ends) = (ctx.desired, ctx.ends);
     (plan.moves, plan.entries, plan.blocked) = (all.moves, all.entries, all.blocked);
     plan.not_moved = all.not_moved;
+    plan.recent_objections = before.objections.after(&plan.objections, now.civil);
     plan.refresh_states(seen, ledger, now.civil);
     plan
 }

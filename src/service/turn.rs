@@ -177,6 +177,7 @@ impl<S: Backend> Service<S> {
     ) -> Result<(), JournalError> {
         self.previous_turn.ends.clone_from(&plan.ends);
         self.previous_turn.pool.clone_from(&plan.pool);
+        self.previous_turn.objections.clone_from(&plan.recent_objections);
         let ledger = self.store.ledger();
         let declined =
             self.power_off_watch.abandon_stalled(plan, ruling, (seen, ledger), now.civil);

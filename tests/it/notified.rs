@@ -64,3 +64,15 @@ fn a_read_that_fails_is_not_blamed_on_a_permission() {
         assert!(!line.contains("Sys.Audit") && !line.contains("stays on"), "{line}");
     }
 }
+
+#[test]
+fn a_host_that_stays_on_is_reported_with_its_cause() {
+    for (story, cause) in [
+        ("a-vm-that-ignores-its-shutdown", "ignored its shutdown"),
+        ("pool-shared-and-local-disks", "local disk"),
+        ("a-host-that-cannot-sleep-takes-the-vote", "is a container"),
+    ] {
+        let sent = lines(story, "more than 6 hours");
+        assert!(sent.first().is_some_and(|(_, line)| line.contains(cause)), "{story}: {sent:?}");
+    }
+}

@@ -9,8 +9,7 @@ use spot_messages::list;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::plan::{
-    VoteOutlook, is_on_at, missed_with_voters, plan_without_journal, sleeps_through,
-    voters_without_journal,
+    VoteOutlook, is_on_at, missed, plan_without_journal, sleeps_through, voters_without_journal,
 };
 use spot_policy::{Policy, Serves};
 
@@ -157,7 +156,7 @@ fn backups(
         for job in jobs.iter().filter(|job| job.enabled) {
             let mut asleep = affected_hosts(visit, policy, job);
             asleep.retain(|host| sleeps_through(ctx, voters, host, job));
-            for missed in missed_with_voters(ctx, voters, std::slice::from_ref(job), &storages) {
+            for missed in missed(ctx, voters, std::slice::from_ref(job), &storages) {
                 collides = true;
                 asleep.retain(|host| missed.host.as_ref() != Some(*host));
                 by.add(FindingState::Warning, (missed.sentence, missed.remedy.into()));

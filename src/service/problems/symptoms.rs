@@ -84,7 +84,8 @@ impl Outcomes<'_> {
         if !is_wasted {
             return Vec::new();
         }
-        let block = self.plan.block_against_sleep(host).or(stuck).map(BlockView::from);
+        let block = self.plan.block_against_sleep(host).or(stuck);
+        let block = block.or(self.plan.recent_objections.of(host)).map(BlockView::from);
         // While the plan waits for answers it has no objection, but the last block is still shown.
         let block = block.as_ref().or(view.holds.iter().find(|hold| hold.code.keeps_on()));
         let cause = quoted(block);

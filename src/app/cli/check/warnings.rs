@@ -11,9 +11,7 @@ use spot_messages::{advice, list, phrase};
 use spot_model::rights::{ROLES, RightsScope};
 use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier};
 use spot_planner::plan::reports::checks::policies_without_job;
-use spot_planner::plan::{
-    missed_with_voters, plan_without_journal, unknown_ways, voters_without_journal,
-};
+use spot_planner::plan::{missed, plan_without_journal, unknown_ways, voters_without_journal};
 use spot_planner::reasons::Blocked;
 use spot_policy::Policy;
 
@@ -235,7 +233,7 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
         })
     };
     let voters = voters_without_journal(policy, seen, None);
-    plan_without_journal(policy, seen, |ctx| missed_with_voters(ctx, &voters, jobs, storages))
+    plan_without_journal(policy, seen, |ctx| missed(ctx, &voters, jobs, storages))
         .into_iter()
         .filter_map(doubt)
         .collect()

@@ -11,6 +11,7 @@ use crate::detect::READY_TWICE_APART;
 use crate::ledger::Presence;
 use crate::plan::constraints::rights;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
+use crate::plan::placement::pool::VoteOutlook;
 use crate::plan::placement::staying::{possible_disk_users, stuck};
 use crate::plan::reports::missed_backups::missed;
 use crate::plan::state::is_outside;
@@ -47,7 +48,7 @@ const REPORTS_AHEAD: Duration = Duration::from_secs(20);
 /// How often the report of a host is read while its network card keeps it on.
 const DOUBTFUL_CARD_AGAIN: Duration = Duration::from_secs(540);
 
-pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
+pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     votes(ctx);
     readiness(ctx);
     outside(ctx);
@@ -68,7 +69,7 @@ pub fn ask(ctx: &PlanContext<'_>) -> StageOutput {
     blocked.extend(super::ways::unknown_ways(ctx.policy, ctx.seen).into_iter().map(|(_, it)| it));
     blocked.extend(knock::unknown(ctx).map(unknown));
     blocked.extend(ctx.policy.hosts().keys().flat_map(|host| cheapest::lost(ctx, host)));
-    StageOutput { blocked, ..StageOutput::default() }.and(backups(ctx))
+    StageOutput { blocked, ..StageOutput::default() }.and(backups(ctx, voters))
 }
 
 /// The configured votes are read again only when corosync.conf has changed.
@@ -199,7 +200,7 @@ pub fn overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool 
 /// PVE's backup jobs are read often while a policy opens windows for them; otherwise occasionally,
 /// and whenever one was due. Once a job is due PVE names only its next run, so the job must have
 /// been read before; otherwise a host is drained just as its backup begins.
-fn backups(ctx: &PlanContext<'_>) -> StageOutput {
+fn backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     let by_policy = ctx.policy.rules().iter().any(|rule| rule.for_backups.is_some());
     let passed = |job: &BackupJob| {
         job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < ctx.now)
@@ -232,7 +233,7 @@ fn backups(ctx: &PlanContext<'_>) -> StageOutput {
     if let (Some(Answer::BackupJobs(jobs)), Some(Answer::Storages(storages))) =
         (ctx.seen.last_answer(&Question::BackupJobs), storages)
     {
-        let missed = missed(ctx, jobs, storages);
+        let missed = missed(ctx, voters, jobs, storages);
         // The usual voters are on at that time too, unless another host has the vote.
         let quorum = &ctx.quorum_hosts;
         let kept_on = |host: &HostName| quorum.keeps_on(host) && quorum.is_usual(host);

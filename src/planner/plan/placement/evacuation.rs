@@ -157,6 +157,18 @@ pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::OtherHostsOff)
 }
 
+/// What a drain would report of a guest that is known to keep its host on.
+pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
+    match departure(ctx, guest) {
+        Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays => block,
+        // A lock or a missing answer hides the obstacle for now.
+        Ok(_) | Err(_) => {
+            let remedy = cause!("remedy/stuck_on_voter", guest = guest.vmid);
+            keeps_host_on(guest, cause!("stuck_on_voter"), remedy)
+        }
+    }
+}
+
 /// Whether a guest can migrate, and its rule allows it another host.
 pub fn may_be_moved(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     !guest.pinned() && fallback_hosts(ctx, guest).next().is_some() && migratable(ctx, guest).is_ok()

@@ -26,7 +26,7 @@ use self::choice::PoolChoice;
 pub use self::hysteresis::NeedTimer;
 use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;
-pub use self::stay::{TURN_LASTS, may_end_early};
+pub use self::stay::{LastingObstacle, TURN_LASTS, lasting_obstacle, may_end_early};
 pub use self::voters::VoteOutlook;
 use super::capacity::{SHOWN_WITHIN, arriving};
 use super::postponement;

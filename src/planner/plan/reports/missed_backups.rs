@@ -28,18 +28,9 @@ const SIGNAL_LASTS: Duration = Duration::from_mins(30);
 /// A run that was missed is reported for this long at most.
 const TOLD_FOR: Duration = Duration::from_hours(24);
 
-/// Everything that the jobs will miss in their next run. `storages` are those that the API token
-/// may see.
+/// Everything that the jobs will miss in their next run, if the `voters` are on as foreseen.
+/// `storages` are those that the API token may see.
 pub fn missed(
-    ctx: &PlanContext<'_>,
-    jobs: &[BackupJob],
-    storages: &BTreeMap<String, StorageConfig>,
-) -> Vec<Blocked> {
-    missed_with_voters(ctx, &VoteOutlook::new(ctx), jobs, storages)
-}
-
-/// The same, if these hosts will be on for their votes.
-pub fn missed_with_voters(
     ctx: &PlanContext<'_>,
     voters: &VoteOutlook,
     jobs: &[BackupJob],
@@ -317,7 +308,7 @@ policies:
         let nas = StorageConfig { server: None, kind: "nfs".into(), disabled, hosts: None };
         let storages = BTreeMap::from([("nas".to_owned(), nas)]);
         let found = crate::plan::plan_without_journal(&policy, &seen, |it| {
-            missed(it, std::slice::from_ref(job), &storages)
+            missed(it, &VoteOutlook::new(it), std::slice::from_ref(job), &storages)
         });
         found.into_iter().map(|one| format!("{}: {}", one.code, one.sentence)).collect()
     }

@@ -9,9 +9,10 @@ use spot_model::HostName;
 use super::choice::is_kept_by_tag;
 use super::overflow::helper_rules;
 use crate::plan::context::PlanContext;
+use crate::plan::placement::evacuation::may_stop;
 use crate::plan::placement::staying::{kept_for_others, stuck};
 use crate::reasons::wake_card::is_expected_to_wake;
-use crate::reasons::{Reason, ReasonSource};
+use crate::reasons::{Guest, Reason, ReasonSource};
 
 /// A vote is handed over only for this long or more.
 pub const TURN_LASTS: Duration = Duration::from_hours(2);
@@ -85,7 +86,8 @@ impl Stay {
 /// that came up with it.
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let mut own = ctx.reasons(host).iter().filter(|reason| is_own(reason));
-    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason)) && can_never_go_off(ctx, host)
+    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
+        && lasting_obstacle(ctx, host).is_some()
 }
 
 /// How long one reason keeps its host on.
@@ -163,17 +165,32 @@ pub fn may_end_early(code: &ReasonCode) -> bool {
     matches!(code, AtWork | Door | GuestByHand | Knock | Signal)
 }
 
-/// Whether a host could not go off even without any reason.
-fn can_never_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let Some(settings) = ctx.policy.host(host) else { return false };
+/// Why a host could not go off even without any reason to be on.
+pub enum LastingObstacle<'a> {
+    /// It might not wake again.
+    DoubtfulWake,
+    StayTag,
+    /// This guest can neither move nor be stopped.
+    StuckGuest(Guest<'a>),
+    /// The policy says that something elsewhere needs one of its guests.
+    NeededGuest,
+}
+
+pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<LastingObstacle<'a>> {
+    let settings = ctx.policy.host(host)?;
+    if !is_expected_to_wake(ctx, host) {
+        return Some(LastingObstacle::DoubtfulWake);
+    } else if is_kept_by_tag(ctx, host, settings) {
+        return Some(LastingObstacle::StayTag);
+    }
+    let guest = ctx.guest(stuck(ctx, host)?)?;
     // A guest with windows of its own keeps its host on only until they close, unless another
     // one needs it.
-    !is_expected_to_wake(ctx, host)
-        || is_kept_by_tag(ctx, host, settings)
-        || stuck(ctx, host)
-            .and_then(|vmid| ctx.guest(vmid))
-            .is_some_and(|guest| !guest.has_schedule())
-        || kept_for_others(ctx, host, &|_| false).is_some()
+    if guest.has_schedule() || may_stop(ctx, guest) {
+        kept_for_others(ctx, host, &|_| false).map(|_| LastingObstacle::NeededGuest)
+    } else {
+        Some(LastingObstacle::StuckGuest(guest))
+    }
 }
 
 /// Whether an inhibitor has kept a host on for two hours.
