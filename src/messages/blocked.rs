@@ -143,7 +143,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "watchdog_reset",
-        "{host} was probably reset by its HA watchdog at {at}. Another host had gone down, which left the cluster without quorum",
+        "{host} was probably reset by its HA watchdog at {at}. Another host or the QDevice had gone down, which left the cluster without quorum",
         "check the guests of {host}, which were not shut down; `spot quorum` shows which hosts must be on before one of them reboots",
     ),
     (

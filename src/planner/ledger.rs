@@ -186,6 +186,9 @@ pub struct Ledger {
     /// The votes of the QDevice and whether it casts them, with the config_version they were read
     /// at.
     pub device: Option<(u64, u32, bool)>,
+    /// When the QDevice was last seen to stop voting.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub device_failed: Option<Timestamp>,
     /// Whether a majority is always quorate, with no option of corosync.conf that changes this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub plain_majority: Option<bool>,

@@ -76,3 +76,10 @@ fn a_host_that_stays_on_is_reported_with_its_cause() {
         assert!(sent.first().is_some_and(|(_, line)| line.contains(cause)), "{story}: {sent:?}");
     }
 }
+
+#[test]
+fn a_power_cut_that_takes_the_qdevice_is_not_called_a_reset() {
+    let reset = "reset by its HA watchdog";
+    assert_ne!(lines("a-reset-by-the-watchdog-after-the-qdevice-fails", reset), []);
+    assert_eq!(lines("a-power-cut-takes-the-qdevice-too", reset), []);
+}

@@ -1,9 +1,10 @@
 //! Whether a host was reset by the watchdog of the HA manager.
 //!
 //! The API shows such a reset just like a power cut, so it is inferred from the circumstances: the
-//! cluster has HA guests, another host went down and took the quorum with it, and this host then
-//! vanished and booted within minutes.
+//! cluster has HA guests, another host or the QDevice went down and took the quorum with it, and
+//! this host then vanished and booted within minutes.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -26,6 +27,13 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
         return false;
     }
     let down_by = off.gone.map_or(booted, |gone| gone.min(booted));
+    // A failure that is seen only after the boot proves nothing: a power cut takes the QDevice too.
+    let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_by);
+    if device_failed
+        .is_some_and(|at| booted <= at + BOOTS_WITHIN && needed_the_device(facts, at, host))
+    {
+        return true;
+    }
     departures(facts, off).any(|(other, left)| {
         other != host
             && !facts.seen.is_machine(other)
@@ -60,10 +68,22 @@ fn took_the_quorum(
     left: Timestamp,
     host: &HostName,
 ) -> bool {
-    let remaining = facts.ledger.hosts.iter().filter(|(name, record)| {
-        let was_on = record.came_up <= Some(left) && record.off.is_none_or(|off| left < off.at);
-        *name == host || (was_on && *name != departed)
-    });
-    let remaining = remaining.map(|(name, _)| name.clone()).collect();
+    let mut remaining = hosts_on_at(facts, left, host);
+    remaining.remove(departed);
     facts.ledger.vote_count(&remaining, false).is_some_and(|count| count.present < count.needed)
+}
+
+/// Whether `host` and the others that were on `at` that time had no quorum without the QDevice.
+fn needed_the_device(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> bool {
+    let Some((_, device_votes, _)) = facts.ledger.device else { return false };
+    let with_device = facts.ledger.vote_count(&hosts_on_at(facts, at, host), true);
+    with_device.is_some_and(|count| count.present < count.needed + device_votes)
+}
+
+/// `host`, and the others that were on `at` that time.
+fn hosts_on_at(facts: &Facts<'_>, at: Timestamp, host: &HostName) -> BTreeSet<HostName> {
+    let on = facts.ledger.hosts.iter().filter(|(name, record)| {
+        *name == host || (record.came_up <= Some(at) && record.off.is_none_or(|off| at < off.at))
+    });
+    on.map(|(name, _)| name.clone()).collect()
 }

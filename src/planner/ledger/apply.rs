@@ -233,6 +233,9 @@ impl Ledger {
             }
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
             Entry::DeviceSeen { version, votes, cast, plain_majority } => {
+                if matches!(self.device, Some((_, _, true))) && !cast && *votes > 0 {
+                    self.device_failed = Some(at);
+                }
                 self.device = Some((*version, *votes, *cast));
                 self.plain_majority = plain_majority.or(self.plain_majority);
             }

@@ -86,7 +86,9 @@ fn votes(ctx: &PlanContext<'_>) {
     let Some(host) = &ctx.seen.seen_from else { return };
     let link = Question::Device(host.clone());
     if let Some((_, 1.., cast)) = ctx.ledger.device {
-        let again = if cast { DEVICE_AFTER } else { DEVICE_AWAITED };
+        // Without quorum the HA watchdog may reset the host within a minute.
+        let is_in_doubt = !cast || ctx.seen.quorate == Some(false);
+        let again = if is_in_doubt { DEVICE_AWAITED } else { DEVICE_AFTER };
         ctx.ask_every(link.clone(), again);
     }
     let report = Question::Evidence(host.clone());
