@@ -363,6 +363,36 @@ pub const ROWS: &[Row] = &[
         "`spot history` shows which clients connected; add monitors and scanners to `ignore` of door {door} in spot.yaml",
     ),
     (
+        "door_without_target",
+        "door {door} wakes nothing, because guest {name} does not exist or is hidden from spot",
+        "correct `guest` of door {door} in spot.yaml, or remove the door; if the guest exists, check that the API token may see it",
+    ),
+    (
+        "door_without_target/template",
+        "door {door} wakes nothing, because guest {name} is a template",
+        "set `guest` of door {door} in spot.yaml to a guest that was made from the template",
+    ),
+    (
+        "door_without_target/ambiguous",
+        "door {door} wakes nothing, because several guests have the name {name}",
+        "set `guest` of door {door} in spot.yaml to the VMID of the right one",
+    ),
+    (
+        "door_without_target/host",
+        "door {door} wakes nothing, because no policy names {name}",
+        "add {name} under `hosts` in a policy, or correct `host` of door {door} in spot.yaml",
+    ),
+    (
+        "storage_undeclared",
+        "{host} serves storage {storage}, but its policy does not say so. spot may power it off while other hosts use that storage",
+        "add `serves: [{ storage: {storage}, busy_when: {users} }]` to {host} in its policy",
+    ),
+    (
+        "traffic_uncounted",
+        "guest {guest} has only passed-through cards, so spot cannot see its network traffic",
+        "set `in_use.when` in its rule to a signal that says when the guest is in use",
+    ),
+    (
         "needs_mismatch/startup",
         "when {host} boots, PVE does not start guest {guest} in the order that `needs` asks for",
         "on {host}: `{command}`",

@@ -592,22 +592,11 @@ pub const ROWS: &[Row] = &[
 ("door_mac_filter", "`here` and the doors of spot.yaml", ""),
 ("door_mac_filter/unknown", "if PVE's firewall is on for guest {guest}, its MAC filter blocks doors with `ports`", "set Firewall > Options > MAC filter to No for guest {guest}, in which spot runs"),
 ("guest_use", "the rules and configurations of guests with a door or with `in_use`", ""),
-("guest_use/uncounted", "guest {guest} has only passed-through cards, so PVE does not count its network traffic", "let a signal say when it is in use: `in_use.when` in its rule"),
 ("guest_use/maybe_uncounted", "if the PCI device of guest {guest} is a network card, PVE does not count its traffic", "in that case, let a signal say when it is in use: `in_use.when` in its rule"),
 ("guest_use/outside_hours", "a door starts guest {guest} outside its `run` hours too", ""),
     ("door", "door `{door}` of spot.yaml, and the cluster", ""),
     ("door/guest", "door {door} starts guest {guest}", ""),
-    (
-        "door/template",
-        "door {door} is for guest {guest}, which is a template and never runs",
-        "name a guest made from it as `guest:` of door {door} in spot.yaml",
-    ),
     ("door/unseen", "door {door} is for guest {guest}, but no guest could be seen", "spot status"),
-    (
-        "door/hidden",
-        "door {door} is for guest {guest}, which spot's API token cannot see",
-        "correct `guest:` of door {door}, or give the token VM.Audit on /vms",
-    ),
     (
         "door/nameless",
         "door {door} is for guest {guest}, but no guest that can be seen now has that name",
@@ -619,11 +608,6 @@ pub const ROWS: &[Row] = &[
         "write the number of one as `guest:` of door {door} in spot.yaml",
     ),
     ("door/host", "door {door} wakes {host}", ""),
-    (
-        "door/unmanaged",
-        "door {door} is for {host}, which no policy names",
-        "add {host} to `hosts:` of a policy",
-    ),
     ("signal", "reading signal `{signal}` of spot.yaml once", ""),
     ("signal/guest_off", "{signal} is not read now, because no guest that provides it runs", ""),
     ("signal/read", "signal {signal} is {value}", ""),
@@ -719,7 +703,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "serves",
-        "storage.cfg and the addresses in the hosts' reports, against `serves` of the policies",
+        "GET /storage and the addresses in the hosts' reports, against `serves` of the policies",
         "",
     ),
     ("needs", "the guests' configurations, against `needs` and `serves` of their rules", ""),
@@ -734,9 +718,5 @@ pub const ROWS: &[Row] = &[
     ),
     ("needs/fit", "PVE's start order and storages agree with `needs` and `serves` in the guest rules", ""),
     ("serves/named", "every storage on a host that may be off is named in its policy", ""),
-    (
-        "serves/unnamed",
-        "{host} serves storage {storage}, and its policy does not say so",
-        "add `serves: [{ storage: {storage}, busy_when: guests }]` to {host}, or spot powers it off while others use it",
-    ),
+    ("serves/unknown", "the storages of PVE could not be read", "try again"),
 ];

@@ -49,8 +49,6 @@ pub struct SurveyedCluster {
 pub struct ReportFacts {
     pub nics: Vec<Nic>,
     pub cards: Vec<WakeCard>,
-    /// The address of each storage's server, where storage.cfg names one.
-    pub servers: BTreeMap<String, String>,
     /// The hardware addresses of its guests, with the guests' numbers.
     pub guest_nics: BTreeMap<Mac, u32>,
     pub evidence: Result<Evidence, String>,
@@ -298,7 +296,6 @@ impl Survey {
         Ok(ReportFacts {
             nics: nics(&report),
             cards: crate::wake_cards::read(&report),
-            servers: servers(&report),
             guest_nics: guest_nics(&report),
             evidence: evidence::read(&report, node, host),
             equipment: crate::equipment::read(&report),
@@ -360,22 +357,6 @@ fn wake_property(line: &str) -> Option<WakeProperty> {
     let mac = first.strip_prefix("mac=").unwrap_or(first).parse().ok()?;
     let interface = parts.find_map(|part| part.strip_prefix("bind-interface="));
     Some(WakeProperty { mac, interface: interface.map(str::to_owned) })
-}
-
-/// `nfs: shared`, then `server 192.168.1.13` below it, in a report's storage.cfg.
-fn servers(report: &str) -> BTreeMap<String, String> {
-    let lines = report.lines().skip_while(|line| *line != "# cat /etc/pve/storage.cfg").skip(1);
-    let (mut found, mut storage) = (BTreeMap::new(), None);
-    for line in lines.take_while(|line| !line.starts_with("# ") && !line.starts_with("====")) {
-        if !line.starts_with(char::is_whitespace) {
-            storage = line.split_once(": ").map(|(_, name)| name.trim().to_owned());
-        } else if let (Some(name), Some(("server", server))) =
-            (&storage, line.trim().split_once(char::is_whitespace))
-        {
-            found.insert(name.clone(), server.trim().to_owned());
-        }
-    }
-    found
 }
 
 /// `net0: virtio=BC:24:11:00:00:01,bridge=vmbr0`, and `hwaddr=` in a container's.
@@ -466,14 +447,6 @@ mod tests {
         assert_eq!(behind[0].own_mac.unwrap().to_string(), "a8:a1:59:00:00:22");
         assert!(nics_behind(&nics, "192.168.1.13").is_empty());
         assert!(super::nics("nothing of the kind").is_empty());
-    }
-
-    #[test]
-    fn a_storage_is_matched_by_its_servers_address() {
-        let report = "# cat /etc/pve/storage.cfg\ndir: local\n\tpath /var/lib/vz\n\nnfs: nas\n\t\
-                      export /srv\n\tserver 192.168.1.13\n\tcontent images\n# pvesm status\n";
-        let expected = BTreeMap::from([("nas".to_owned(), "192.168.1.13".to_owned())]);
-        assert_eq!(servers(report), expected);
     }
 
     #[test]

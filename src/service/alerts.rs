@@ -580,7 +580,9 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
             (AlertKind::Hosts, Severity::Warning, AT_ONCE)
         }
         BlockCode::VotesInDisorder => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::NoBackupJob | BlockCode::NeedsMismatch => {
+        BlockCode::DoorWithoutTarget => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
+        BlockCode::StorageUndeclared => (AlertKind::Policies, Severity::Warning, MAY_PASS_WITHIN),
+        BlockCode::NoBackupJob | BlockCode::NeedsMismatch | BlockCode::TrafficUncounted => {
             (AlertKind::Policies, Severity::Remark, MAY_PASS_WITHIN)
         }
         BlockCode::DoorUnused => (AlertKind::Guests, Severity::Warning, AT_ONCE),

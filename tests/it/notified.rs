@@ -83,3 +83,9 @@ fn a_power_cut_that_takes_the_qdevice_is_not_called_a_reset() {
     assert_ne!(lines("a-reset-by-the-watchdog-after-the-qdevice-fails", reset), []);
     assert_eq!(lines("a-power-cut-takes-the-qdevice-too", reset), []);
 }
+
+#[test]
+fn traffic_that_pve_cannot_count_is_worth_one_remark() {
+    let sent = lines("a-guest-has-only-a-passed-through-card", "only passed-through cards");
+    assert_eq!(sent.len(), 1, "{sent:?}");
+}

@@ -2,11 +2,11 @@
 
 use spot_model::Door;
 use spot_planner::ledger::Ledger;
+use spot_planner::plan::reports::checks::{is_judged_by_load, uncounted_traffic};
 use spot_planner::reasons::Facts;
-use spot_planner::reasons::activity::use_settings;
 
 use super::door_addresses::{numbered, with_cards};
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) async fn guest_use(
     visit: &DoctorContext<'_>,
@@ -18,19 +18,14 @@ pub(super) async fn guest_use(
         seen.doors.insert(Door::holder(name), numbered(&config.door, &visit.seen));
     }
     let facts = Facts::new(policy, &seen, &ledger, seen.at.civil);
-    let by_load = facts
-        .guests()
-        .filter(|guest| use_settings(*guest).is_some_and(|settings| settings.when.is_none()));
-    let by_load = Vec::from_iter(by_load.map(|guest| guest.vmid));
-    let read = with_cards(visit, by_load.iter().copied()).await?;
+    let by_load = Vec::from_iter(facts.guests().filter(|guest| is_judged_by_load(*guest)));
+    let read = with_cards(visit, by_load.iter().map(|guest| guest.vmid)).await?;
     let mut by = checks.by(told!("guest_use"));
     for guest in by_load {
-        match read.guest_facts(guest).filter(|config| !config.cards.is_empty()) {
-            Some(config) if config.macs.is_empty() => {
-                by.warning(told!("guest_use/uncounted", guest))
-            }
-            Some(_) => by.unknown(told!("guest_use/maybe_uncounted", guest)),
-            None => {}
+        if let Some(finding) = uncounted_traffic(&read, guest) {
+            by.add(FindingState::Warning, (finding.sentence, finding.remedy.into()));
+        } else if read.guest_facts(guest.vmid).is_some_and(|config| !config.cards.is_empty()) {
+            by.unknown(told!("guest_use/maybe_uncounted", guest = guest.vmid));
         }
     }
     for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {

@@ -1,38 +1,36 @@
 //! Doors of `spot.yaml`: whether their guests or hosts exist.
 
-use spot_model::{DoorTarget, ObservationPart};
+use spot_model::DoorTarget;
+use spot_planner::ledger::Ledger;
+use spot_planner::plan::reports::checks::door_without_target;
+use spot_planner::reasons::Facts;
 
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    for (name, way) in &visit.config.doors {
-        let mut by = checks.by(told!("door", door = name));
-        match &way.door.behind {
-            DoorTarget::Guest(guest) => match visit.seen.guests.get(guest) {
-                Some(look) if look.template => by.fault(told!("door/template", guest, door = name)),
-                Some(_) => by.good(told!("door/guest", guest, door = name)),
-                None if !visit.seen.has_part(ObservationPart::Resources)
-                    || visit.seen.quorate.is_none() =>
-                {
-                    by.unknown(told!("door/unseen", guest, door = name))
-                }
-                None => by.fault(told!("door/hidden", guest, door = name)),
-            },
-            DoorTarget::GuestNamed(guest) => {
-                let all = visit.seen.guests.values();
-                let called: Vec<_> = all.filter(|look| look.name.as_ref() == Some(guest)).collect();
-                match called[..] {
-                    [look] if look.template => by.fault(told!("door/template", guest, door = name)),
-                    [_] => by.good(told!("door/guest", guest, door = name)),
-                    [] => by.unknown(told!("door/nameless", guest, door = name)),
-                    // The service may know from the history which of them is meant.
-                    _ => by.warning(told!("door/ambiguous", guest, door = name)),
-                }
+    let (Some(policy), seen, ledger) = (visit.policy, &visit.seen, Ledger::default()) else {
+        return;
+    };
+    let facts = Facts::new(policy, seen, &ledger, seen.at.civil);
+    let bearers =
+        |name| seen.guests.values().filter(|guest| guest.name.as_ref() == Some(name)).count();
+    for (door, config) in &visit.config.doors {
+        let (mut by, target) = (checks.by(told!("door", door)), &config.door.behind);
+        match (target, door_without_target(&facts, door, target)) {
+            // The service may know from the history which guest a name means.
+            (DoorTarget::GuestNamed(guest), _) if bearers(guest) == 0 => {
+                by.unknown(told!("door/nameless", guest, door));
             }
-            DoorTarget::Host(host) => match visit.policy.map(|policy| policy.host(host)) {
-                Some(None) => by.fault(told!("door/unmanaged", host, door = name)),
-                Some(Some(_)) | None => by.good(told!("door/host", host, door = name)),
-            },
+            (DoorTarget::GuestNamed(guest), _) if bearers(guest) > 1 => {
+                by.warning(told!("door/ambiguous", guest, door));
+            }
+            (_, Some(fault)) => by.add(FindingState::Fault, (fault.sentence, fault.remedy.into())),
+            (DoorTarget::Guest(guest), None) if !seen.guests.contains_key(guest) => {
+                by.unknown(told!("door/unseen", guest, door));
+            }
+            (DoorTarget::Guest(guest), None) => by.good(told!("door/guest", guest, door)),
+            (DoorTarget::GuestNamed(guest), None) => by.good(told!("door/guest", guest, door)),
+            (DoorTarget::Host(host), None) => by.good(told!("door/host", host, door)),
         }
     }
 }

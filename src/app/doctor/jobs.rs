@@ -8,6 +8,7 @@ use jiff::tz::TimeZone;
 use spot_messages::list;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{Answer, BackupJob, HostName, Question};
+use spot_planner::plan::reports::checks::undeclared_storages;
 use spot_planner::plan::{
     VoteOutlook, is_on_at, missed, plan_without_journal, sleeps_through, voters_without_journal,
 };
@@ -201,38 +202,22 @@ fn affected_hosts<'a>(
 /// policy must say it.
 fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("serves"));
-    let declared = |host: &HostName, name: &str| {
-        let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
-        serves.iter().any(|one| match one {
-            Serves::Storage { name: declared, .. } => declared == name,
-            Serves::Qnetd => false,
-        })
-    };
-    let mut well = true;
-    for (storage, server) in servers(visit) {
-        let Some(host) =
-            visit.may_power_off().into_iter().find(|host| is_served_by(visit, host, server))
-        else {
-            continue;
-        };
-        if !declared(host, storage) {
-            well = false;
-            by.fault(told!("serves/unnamed", host, storage));
-        }
+    if visit.seen.last_answer(&Question::Storages).is_none() {
+        return by.unknown(told!("serves/unknown"));
     }
-    if well {
+    let hosts = visit.may_power_off().into_iter();
+    let addresses = hosts.map(|host| (host.clone(), reported_addresses(visit, host))).collect();
+    let undeclared = undeclared_storages(policy, &visit.seen, &addresses);
+    if undeclared.is_empty() {
         by.good(told!("serves/named"));
     }
+    for storage in undeclared {
+        by.add(FindingState::Fault, (storage.sentence, storage.remedy.into()));
+    }
 }
 
-/// Storages and the addresses of their servers, as listed by any host.
-fn servers<'a>(visit: &'a DoctorContext<'_>) -> impl Iterator<Item = (&'a String, &'a String)> {
-    let reports = visit.reports.values().filter_map(|report| report.as_ref().ok());
-    reports.take(1).flat_map(|report| &report.servers)
-}
-
-/// Whether a server's address belongs to `host`, by its own addresses or those in corosync.conf.
-fn is_served_by(visit: &DoctorContext<'_>, host: &HostName, server: &str) -> bool {
+/// The addresses of `host` in its own report and in corosync.conf.
+fn reported_addresses(visit: &DoctorContext<'_>, host: &HostName) -> Vec<String> {
     let node = visit.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
     let reports = visit
         .reports
@@ -242,8 +227,7 @@ fn is_served_by(visit: &DoctorContext<'_>, host: &HostName, server: &str) -> boo
         let own = shown.addresses.iter().filter(move |_| name == host);
         own.chain(shown.conf.addresses.get(node).into_iter().flatten())
     });
-    let mut known = known;
-    known.any(|address| address == server)
+    known.cloned().collect()
 }
 
 #[cfg(test)]

@@ -6,10 +6,21 @@ use spot_remote::control::Query;
 use spot_service::journal::Journal;
 use spot_service::problems::remembered;
 
-use super::DoctorFindings;
+use super::{DoctorFinding, DoctorFindings, FindingState};
 use crate::cli::query::query_service;
 use crate::config::Config;
 use crate::connect;
+
+/// The codes of problems that a check reports in words of its own, each with the code of that
+/// check. It has read more than the service, so it can print the exact lines that help.
+const ALSO_CHECKED: [(&str, &str); 6] = [
+    ("clock_unsure", "clock"),
+    ("door_not_permitted", "door_capability"),
+    ("no_mac", "wake_mac"),
+    ("no_url", "names"),
+    ("right_missing", "rights"),
+    ("unknown_host", "names"),
+];
 
 /// They count as warnings, because the exit code speaks of the installation as it is now.
 pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
@@ -17,7 +28,7 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     if problems.is_empty() {
         return checks.by(told!("problems")).good(told!("problems/none"));
     }
-    problems.retain(|problem| checks.0.iter().all(|found| found.sentence != problem.sentence));
+    problems.retain(|problem| !checks.0.iter().any(|finding| reports(finding, problem)));
     let clock = LocalClock { now: crate::cli::now(), zone: jiff::tz::TimeZone::system() };
     let mut by = checks.by(told!("problems"));
     for problem in problems {
@@ -29,6 +40,15 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
             by.warning(told!("problems/open", since, sentence, remedy));
         }
     }
+}
+
+/// Whether a check has already reported this problem.
+fn reports(finding: &DoctorFinding, problem: &Problem) -> bool {
+    let (found, listed) = (&finding.sentence, &problem.sentence);
+    let is_same_fault = finding.state == FindingState::Fault
+        && ALSO_CHECKED.contains(&(problem.code.as_str(), finding.code))
+        && problem.host.as_ref().is_none_or(|host| found.contains(host.as_str()));
+    is_same_fault || found.ends_with(listed) || listed.ends_with(found)
 }
 
 /// `None` if no service has run yet. Other checks report a service or journal that cannot be read.

@@ -14,7 +14,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::{HostName, ObservedStorage, RunState};
+use spot_model::{
+    Answer, HostName, Observation, ObservedStorage, Question, RunState, StorageConfig,
+};
 use spot_policy::{BusyWhen, Serves};
 
 use super::desired::DesiredState;
@@ -52,6 +54,22 @@ pub fn served_by_guest<'a>(
     let storages = &facts.seen.storages;
     let names = server.served_storages().iter();
     names.flat_map(move |name| storages.iter().filter(move |storage| storage.name == *name))
+}
+
+/// The storages whose server in PVE is `host`: by its name, its address, or one of the `further`.
+pub fn configured_at<'a>(
+    seen: &'a Observation,
+    host: &HostName,
+    further: &[String],
+) -> Vec<(&'a String, &'a StorageConfig)> {
+    let (Some(Answer::Storages(storages)), Some(observed)) =
+        (seen.last_answer(&Question::Storages), seen.hosts.get(host))
+    else {
+        return Vec::new();
+    };
+    let addresses = further.iter().chain(&observed.address).chain([&observed.node]);
+    let is_there = |server: &String| addresses.clone().any(|address| address == server);
+    storages.iter().filter(|(_, config)| config.server.as_ref().is_some_and(is_there)).collect()
 }
 
 /// The machines that serve a storage of `host`.

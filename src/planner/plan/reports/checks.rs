@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use spot_messages::{BlockCode, list};
 use spot_model::quorum::disorder::{OpenQuestion, recognise};
-use spot_model::{Answer, Evidence, HostName, Observation, Question};
-use spot_policy::{EvidencePolicy, Policy};
+use spot_model::{Answer, Door, DoorTarget, Evidence, HostName, Observation, Question, Tier};
+use spot_policy::{EvidencePolicy, Policy, Serves};
 
 use crate::plan::context::PlanContext;
+use crate::reasons::activity::use_settings;
 use crate::reasons::dependencies::are_declared;
+use crate::reasons::identity::{guest_named, name_of};
 use crate::reasons::pve_settings::{restrict_storage, startup_changes};
-use crate::reasons::storage::{is_mounted, served_by_guest};
-use crate::reasons::{Blocked, Guest, blocked};
+use crate::reasons::storage::{configured_at, is_mounted, served_by_guest};
+use crate::reasons::{Blocked, Facts, Guest, blocked};
 
 /// How often a member's report is read while its votes are in disorder.
 const DISORDER_AGAIN: Duration = Duration::from_mins(9);
@@ -21,6 +23,11 @@ const DISORDER_AGAIN: Duration = Duration::from_mins(9);
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut found = policies_without_job(ctx.policy, ctx.seen);
     found.extend(mismatched_needs(ctx));
+    // The hosts' reports are kept only for minutes, so a finding from them would come and go.
+    found.extend(undeclared_storages(ctx.policy, ctx.seen, &BTreeMap::new()));
+    let doors = ctx.seen.doors.iter().map(|(holder, door)| (Door::name(holder), &door.behind));
+    found.extend(doors.filter_map(|(door, target)| door_without_target(ctx, door, target)));
+    found.extend(ctx.guests().filter_map(|guest| uncounted_traffic(ctx.seen, guest)));
     found
 }
 
@@ -117,4 +124,83 @@ fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked>
         }
     }
     found
+}
+
+/// Storages that other hosts lose when their server sleeps, because its policy does not name them.
+/// `addresses` are those of each host beside the one by which the cluster knows it.
+pub fn undeclared_storages(
+    policy: &Policy,
+    seen: &Observation,
+    addresses: &BTreeMap<HostName, Vec<String>>,
+) -> Vec<Blocked> {
+    let mut found = Vec::new();
+    for (host, settings) in policy.hosts() {
+        if settings.tier == Tier::Low || seen.is_machine(host) || seen.standalone.is_some() {
+            continue;
+        }
+        let further = addresses.get(host).map_or(&[][..], Vec::as_slice);
+        for (storage, config) in configured_at(seen, host, further) {
+            let has_other_users = !config.disabled
+                && config.hosts.as_ref().is_none_or(|users| users.iter().any(|user| user != host));
+            let mut served = settings.serves.iter();
+            let is_for_backups = config.kind == "pbs";
+            let is_declared = (is_for_backups && policy.is_on_for_backups(host, storage))
+                || served
+                    .any(|item| matches!(item, Serves::Storage { name, .. } if name == storage));
+            if has_other_users && !is_declared {
+                let users = if is_for_backups { "backups" } else { "guests" };
+                found.push(blocked!("storage_undeclared", host, storage, users).part(storage));
+            }
+        }
+    }
+    found
+}
+
+/// A door that can wake nothing, because its guest or host is unknown or never runs.
+pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -> Option<Blocked> {
+    let (seen, ledger) = (facts.seen, facts.ledger);
+    // Nothing is known of a standalone host that was never seen on.
+    let are_listed = seen.is_complete() && !(seen.standalone_is_off() && seen.guests.is_empty());
+    match target {
+        DoorTarget::Host(name) => {
+            let is_unknown = facts.policy.host(name).is_none();
+            is_unknown.then(|| blocked!("door_without_target/host", door, name))
+        }
+        DoorTarget::Guest(name) => match seen.guests.get(name) {
+            Some(guest) => {
+                guest.template.then(|| blocked!("door_without_target/template", door, name))
+            }
+            None => are_listed.then(|| blocked!("door_without_target", door, name)),
+        },
+        DoorTarget::GuestNamed(name) if guest_named(seen, ledger, name).is_some() => None,
+        DoorTarget::GuestNamed(name) => {
+            let names = seen
+                .guests
+                .iter()
+                .map(|(vmid, guest)| (guest, name_of(guest, ledger.guest(*vmid))));
+            // PVE shows no names for the guests of a host that is off.
+            let all_are_known =
+                are_listed && names.clone().all(|(guest, known)| known.is_some() || guest.template);
+            let bearers = Vec::from_iter(names.filter(|(_, known)| *known == Some(name.as_str())));
+            if bearers.is_empty() {
+                all_are_known.then(|| blocked!("door_without_target", door, name))
+            } else if bearers.iter().all(|(guest, _)| guest.template) {
+                Some(blocked!("door_without_target/template", door, name))
+            } else {
+                Some(blocked!("door_without_target/ambiguous", door, name))
+            }
+        }
+    }
+}
+
+/// Whether only the figures of PVE tell when a guest is in use.
+pub fn is_judged_by_load(guest: Guest<'_>) -> bool {
+    use_settings(guest).is_some_and(|settings| settings.when.is_none())
+}
+
+/// Such a guest, if its last known configuration has only passed-through network cards.
+pub fn uncounted_traffic(seen: &Observation, guest: Guest<'_>) -> Option<Blocked> {
+    let config = is_judged_by_load(guest).then(|| seen.guest_facts(guest.vmid))??;
+    let is_uncounted = config.macs.is_empty() && !config.cards.is_empty();
+    is_uncounted.then(|| blocked!("traffic_uncounted", guest = guest.vmid))
 }

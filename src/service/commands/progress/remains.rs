@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 
 use spot_messages::{list, phrase};
 use spot_model::{Answer, HostName, Question};
+use spot_planner::reasons::storage::configured_at;
 use spot_policy::Serves;
 
 use super::TurnSnapshot;
@@ -42,15 +43,7 @@ impl TurnSnapshot<'_> {
             Serves::Storage { name, .. } => Some(name),
             Serves::Qnetd => None,
         }));
-        if let Some(Answer::Storages(all)) = self.seen.last_answer(&Question::Storages)
-            && let Some(seen) = self.seen.hosts.get(host)
-        {
-            let is_host =
-                |server: &String| *server == seen.node || Some(server) == seen.address.as_ref();
-            let served =
-                all.iter().filter(|(_, storage)| storage.server.as_ref().is_some_and(is_host));
-            names.extend(served.map(|(name, _)| name));
-        }
+        names.extend(configured_at(self.seen, host, &[]).into_iter().map(|(name, _)| name));
         names
     }
 }

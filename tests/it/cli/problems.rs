@@ -1,0 +1,40 @@
+//! `spot doctor` shows the list of problems, whether or not the service runs.
+
+use serde_json::Value;
+
+use super::{Home, POLICY};
+
+/// The codes of the checks whose sentence contains `words`.
+fn checks_that_say(home: &Home, words: &str) -> Vec<String> {
+    let (_, out, err) = home.spot(&["doctor", "--json"]);
+    let report: Value = serde_json::from_str(&out).unwrap_or_else(|why| panic!("{why}: {err}"));
+    let text = |check: &Value, key: &str| check[key].as_str().expect("a text").to_owned();
+    let checks = report["checks"].as_array().expect("checks").iter();
+    let found = checks.filter(|check| text(check, "sentence").contains(words));
+    found.map(|check| text(check, "code")).collect()
+}
+
+#[test]
+fn doctor_shows_a_failed_wake_with_and_without_the_service() {
+    let policy = POLICY
+        .replace("00:02' }", "00:0f', boot_within: 1m }")
+        .replace("0 20 * * *', for: 1h", "0 4 * * *', for: 18h");
+    let home = Home::of(super::WORLD, &policy);
+    let failed_wake = "host2 did not come up after";
+    let mut service = home.service();
+    service.says(failed_wake);
+    assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
+    drop(service);
+    assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
+}
+
+#[test]
+fn doctor_reports_a_listed_fault_only_once() {
+    let home = Home::new();
+    home.configure(|config| {
+        config.split_inclusive('\n').filter(|line| !line.starts_with("  host3:")).collect()
+    });
+    let _service = home.service();
+    assert_eq!(home.json(&["status", "--json"])["problems"][0]["code"], "no_url");
+    assert_eq!(checks_that_say(&home, "so nothing is powered off"), ["names"]);
+}
