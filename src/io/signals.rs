@@ -254,6 +254,18 @@ mod tests {
     }
 
     #[test]
+    fn sessions_with_long_play_queues_are_read_up_to_the_size_limit() {
+        let too_large = Err("the answer is larger than 16 MiB".to_owned());
+        for (length, expected) in [(2 << 20, Ok("1".to_owned())), ((16 << 20) + 1, too_large)] {
+            let (start, end) = (r#"[{"NowPlayingQueue": ""#, r#""}]"#);
+            let body = [start, &"x".repeat(length - start.len() - end.len()), end].concat();
+            let answer = format!("HTTP/1.1 200 OK\r\ncontent-length: {length}\r\n\r\n{body}");
+            let sessions = |port| get(&format!("http://127.0.0.1:{port}/Sessions"), None, None);
+            assert_eq!(from(&answer, sessions).0, expected);
+        }
+    }
+
+    #[test]
     fn a_value_is_read_over_http() {
         for (status, body, json, value) in [
             ("200 OK", r#"{"total_count": 3, "jobs": []}"#, Some("/total_count"), Ok("3")),

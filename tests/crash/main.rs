@@ -49,9 +49,12 @@ const STORIES: [&str; 9] = [
     "votes-a-turn-on-a-stock-cluster",
 ];
 
-/// The events of these stories aim at the 15 s in which a smart plug is off. An earlier stop moves
-/// those seconds, so after a stop only the safety rules apply, and not the expectations.
-const TIMED_TO_THE_SECOND: [&str; 4] = [
+/// The events of these stories aim at the 15 s in which a smart plug is off, or at the first minute
+/// of a backup. An earlier stop moves those seconds, so after a stop only the safety rules apply,
+/// and not the expectations.
+const TIMED_TO_THE_SECOND: [&str; 6] = [
+    "a-backup-fails-while-the-host-of-its-storage-boots",
+    "a-backup-skips-a-host-that-is-still-booting",
     "machine-socket-comes-back-by-its-own-timer",
     "machine-socket-comes-back-despite-a-freeze",
     "machine-socket-that-comes-back-late-is-no-power-button",

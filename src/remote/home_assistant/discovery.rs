@@ -269,6 +269,28 @@ mod tests {
     }
 
     #[test]
+    fn the_sensor_of_problems_counts_the_warnings_that_are_not_accepted() {
+        let mut status = Status::blank("2026-11-23T11:00:00Z".parse().unwrap());
+        for (severity, accepted) in [("urgent", false), ("warning", true), ("remark", false)] {
+            let problem = json!({
+                "code": "stays_on", "kind": "hosts", "severity": severity, "accepted": accepted,
+                "since": status.at, "raised": status.at, "fault": false, "remedy": "",
+                "sentence": format!("{severity} since 2026-11-23T10:00:00Z"),
+            });
+            status.problems.push(serde_json::from_value(problem).unwrap());
+        }
+        let zone = jiff::tz::TimeZone::get("Europe/Berlin").unwrap();
+        let clock = LocalClock { now: status.at, zone };
+        let messages = Topics::of("home", "ha").messages(&status, &clock, false);
+        let read = |topic: &str| serde_json::from_str::<Value>(&messages[topic]).unwrap();
+        let sensor = read("ha/sensor/spot_home/problems/config");
+        assert_eq!(sensor["value_template"], "{{ value_json.problems }}");
+        let state = read(sensor["state_topic"].as_str().unwrap());
+        assert_eq!(state["problems"], 1);
+        assert_eq!(state["about_problems"]["sentences"], json!(["urgent since 11:00"]));
+    }
+
+    #[test]
     fn only_its_own_announcements_are_removed() {
         let names = Topics::of("home", "ha/discovery");
         for (topic, own) in [
