@@ -284,7 +284,7 @@ pub const ROWS: &[Row] = &[
     (
         "wake_failing",
         "{host} did not come up after {times}; spot keeps trying",
-        "check its power, its `mac:`, and Wake-on-LAN in its firmware; then [spot up {host}]",
+        "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; then [spot up {host}]",
     ),
     (
         "not_sent",
@@ -434,7 +434,7 @@ pub const ROWS: &[Row] = &[
     ("busy/leaving", "{host} is needed, but {with}", "spot continues when it is off"),
     (
         "host_missing",
-        "{host} went off unexpectedly; its guests are not started elsewhere",
+        "{host} went off unexpectedly; spot does not start its guests elsewhere",
         "check {host}; switch it on, or [spot up {host}]",
     ),
     (
@@ -623,6 +623,11 @@ pub const ROWS: &[Row] = &[
         "backup_held_off/rested",
         "backup job {job} ({time}) needs {host}, which stays off while {condition}",
         "[spot up {host}] wakes it anyway",
+    ),
+    (
+        "backup_held_off/outage",
+        "backup job {job} ({time}) needs {host}, which stays off during the outage",
+        "if the outage lasts until then, repeat the backup in PVE afterwards",
     ),
     (
         "backup_held_off/frozen",

@@ -8,6 +8,7 @@ pub const ROWS: &[Row] = &[
         "the cluster has lost its quorum, so no guest can be started or changed",
         "spot quorum shows whose votes are missing",
     ),
+    ("quorate/cause", "{sentence}; {hosts} went down just before", ""),
     (
         "refused",
         "a newer policy was refused, the last valid one stays: {why}",
@@ -20,6 +21,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("missing", "{host} went off unexpectedly", "check {host}; switch it on, or spot up {host}"),
     ("missing/always_on", "{host} went off unexpectedly", "check {host}, and switch it on"),
+    (
+        "missing/power_cut",
+        "there was a power cut, and {host} has not come back on by itself",
+        "spot tries to wake {host} if it is needed; if it stays off, switch it on",
+    ),
     ("rescue", "spot is waking {host}, because {why}", ""),
     (
         "sleeps",

@@ -10,11 +10,11 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, phrase};
+use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
-use spot_planner::reasons::in_use;
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
+use spot_planner::reasons::{Blocked, in_use};
 pub use spot_planner::status::{AlertKind, Severity};
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, Problem,
@@ -68,7 +68,7 @@ impl From<&Problem> for AlertKey {
             [Lost, NoQuorum, Rescue, Trouble, PolicyRefused, PolicyUnreached].into_iter();
         let topic = topics.find(|topic| topic.code() == problem.code.as_str());
         AlertKey {
-            topic: topic.unwrap_or_else(|| Blocked(problem.code.clone())),
+            topic: topic.unwrap_or_else(|| AlertTopic::Blocked(problem.code.clone())),
             host: problem.host.as_ref().map(ToString::to_string),
             guest: problem.guest.map(|guest| guest.to_string()),
             part: problem.part.clone(),
@@ -151,7 +151,7 @@ const AT_ONCE: Duration = Duration::ZERO;
 const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
 /// A fault that needs the owner is sent when further turns have shown it too.
 const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
-/// The reboot of a standalone host can look like its loss, so it is given this long to return.
+/// The reboot of a standalone host or a QDevice looks like its loss, so it has this long to return.
 const REBOOTS_WITHIN: Duration = Duration::from_mins(5);
 /// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
 const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
@@ -208,7 +208,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
         found.push(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast });
     };
     if status.quorate == Some(false) {
-        let said = advice!(NOTICES, "quorate");
+        let said = no_quorum(status);
         alert(
             AlertTopic::NoQuorum.of_all(),
             AlertKind::Quorum,
@@ -263,7 +263,10 @@ pub fn states(status: &Status) -> Vec<Alert> {
         // knows the difference for every host of the policy.
         let left_in_order = host.tier.is_some() && !host.holds.iter().any(missing);
         if (host.state == StateCode::Lost && !left_in_order) || just_lost {
-            let said = if host.always_on() {
+            let mut parts = host.holds.iter().filter_map(|hold| hold.part.as_deref());
+            let said = if parts.any(|part| part == Blocked::POWER_CUT) {
+                advice!(NOTICES, "missing/power_cut", host = name)
+            } else if host.always_on() {
                 advice!(NOTICES, "missing/always_on", host = name)
             } else {
                 advice!(NOTICES, "missing", host = name)
@@ -279,7 +282,8 @@ pub fn states(status: &Status) -> Vec<Alert> {
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
         // keeps its reason during a test wake, although the others have the quorum.
         let is_tested = host.testing_wake && status.quorate == Some(true);
-        let is_woken = host.wake.is_some() && !is_tested;
+        // A lost host has its own warning, and is still called when another one has replaced it.
+        let is_woken = host.wake.is_some() && !is_tested && !host.holds.iter().any(missing);
         let rescue = |reason: &&ReasonView| reason.code == ReasonCode::Rescue && is_woken;
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
@@ -290,6 +294,19 @@ pub fn states(status: &Status) -> Vec<Alert> {
     let holds = status.holds.iter().filter(|hold| !is_event(&hold.code));
     found.extend(holds.filter_map(|hold| block_alert(hold, status)));
     found
+}
+
+/// The loss of the quorum, with the hosts that have just left the cluster.
+fn no_quorum(status: &Status) -> (String, String) {
+    let (sentence, remedy) = advice!(NOTICES, "quorate");
+    let gone = status.hosts.iter().filter(|host| {
+        let is_new = host.since.is_some_and(|since| is_news(since, status));
+        host.node.is_some() && host.state == StateCode::Lost && is_new
+    });
+    match list(gone.map(|host| &host.name)) {
+        hosts if hosts.is_empty() => (sentence, remedy),
+        hosts => (phrase!(NOTICES, "quorate/cause", sentence, hosts), remedy),
+    }
 }
 
 pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
@@ -533,7 +550,7 @@ fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration
         }
         BlockCode::HaNoSpareVote => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
         BlockCode::WatchdogReset => (AlertKind::Quorum, Severity::Warning, AT_ONCE),
-        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, CONFIRMED_AFTER),
+        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, REBOOTS_WITHIN),
         BlockCode::AlwaysSends | BlockCode::DoorAddressTaken | BlockCode::DoorAddressWrong => {
             (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER)
         }

@@ -89,3 +89,28 @@ fn traffic_that_pve_cannot_count_is_worth_one_remark() {
     let sent = lines("a-guest-has-only-a-passed-through-card", "only passed-through cards");
     assert_eq!(sent.len(), 1, "{sent:?}");
 }
+
+#[test]
+fn a_silent_qdevice_is_not_declared_over_when_another_host_reports_it() {
+    let ends = lines("a-reset-by-the-watchdog-after-the-qdevice-fails", "(over)");
+    assert!(!ends.is_empty());
+    assert!(ends.iter().all(|(_, line)| !line.contains("QDevice")), "{ends:?}");
+}
+
+#[test]
+fn a_host_that_a_power_cut_left_off_is_reported_once_and_with_that_cause() {
+    let sent = lines("a-voter-stays-off-after-a-power-cut", "(urgent)");
+    let [(_, warning)] = &sent[..] else { panic!("{sent:?}") };
+    assert!(warning.contains("there was a power cut"), "{warning}");
+}
+
+#[test]
+fn a_loss_of_quorum_names_the_host_that_went_down() {
+    assert_ne!(lines("votes-the-voter-is-shut-down-manually", "went down just before"), []);
+}
+
+#[test]
+fn no_command_is_advised_that_an_outage_forbids() {
+    let sent = lines("an-outage-costs-a-backup", "(warning)");
+    assert!(sent.first().is_some_and(|(_, line)| !line.contains("spot up")), "{sent:?}");
+}

@@ -107,6 +107,8 @@ impl std::fmt::Display for Blocker {
 impl Blocked {
     /// The part of a block that has the code of an inhibitor, although that could not be read.
     pub const UNREAD: &str = "unread";
+    /// The part of the block of a lost host, if a power cut explains the loss.
+    pub const POWER_CUT: &str = "power_cut";
 
     pub fn temporary<T>(self) -> May<T> {
         Err(Blocker::Temporary(self))

@@ -13,4 +13,4 @@ policy:
 begins: Mon 17:15
 ends: Mon 17:59
 expect:
-  - { at_most: { notices: 0 }, running: [110] }
+  - { from: "Mon 17:20", at_most: { notices: 0 }, running: [110] }

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use spot_messages::{about, cause, list};
+use spot_messages::{BlockCode, about, cause, list};
 use spot_model::{HostName, RunState, Signal};
 
 use super::wake::left_to_owner;
@@ -88,6 +88,9 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(match machine {
             true => blocked!(MACHINES, "host_missing", host),
             false if ctx.seen.standalone.is_some() => blocked!("host_missing/standalone", host),
+            false if was_lost_in_power_cut(ctx, host) => {
+                blocked!("host_missing", host).part(&Blocked::POWER_CUT)
+            }
             false => blocked!("host_missing", host),
         });
     }
@@ -118,6 +121,10 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         });
     }
     blocked
+}
+
+fn was_lost_in_power_cut(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.ledger.host(host).off.is_some_and(|off| ctx.ledger.power_back >= Some(off.at))
 }
 
 /// The signals of a host that cannot be read. It is no fault if all of them fell silent as a host
@@ -252,7 +259,10 @@ fn votes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     });
     // The loss of the QDevice changes neither members nor quorum until a host leaves.
     let silent = matches!(ctx.ledger.device, Some((_, 1.., false)));
-    let silent = ctx.seen.seen_from.as_ref().filter(|_| silent);
+    // It is still the same problem when another host reports it.
+    let reported = ctx.ledger.blocked.keys().find(|key| key.code == BlockCode::DeviceSilent);
+    let first_witness = reported.and_then(|key| key.host.as_ref());
+    let silent = first_witness.or(ctx.seen.seen_from.as_ref()).filter(|_| silent);
     let silent = silent.map(|host| blocked!("device_silent", host));
     told.chain(in_vain).chain(silent).collect()
 }

@@ -103,5 +103,6 @@ fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     record.frozen().is_some()
         || record.drained().is_some()
         || paused(ctx, host).is_some_and(|pause| pause.asked())
+        || ctx.pausing_signal(host).is_some()
         || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
 }

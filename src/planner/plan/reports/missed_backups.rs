@@ -19,7 +19,7 @@ use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::{Blocked, Guest, blocked, paused};
+use crate::reasons::{Blocked, Guest, blocked, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
 const BEGINS_WITHIN: Duration = Duration::from_mins(1);
@@ -118,7 +118,11 @@ fn held_off(
     } else {
         let near = at <= ctx.now + SIGNAL_LASTS && !ctx.wanted(host);
         let (_, condition, _) = ctx.pausing_signal(host).filter(|_| near)?;
-        blocked!("backup_held_off/rested", host, job = id, time, condition)
+        if outage::suspends(ctx, host) {
+            blocked!("backup_held_off/outage", host, job = id, time)
+        } else {
+            blocked!("backup_held_off/rested", host, job = id, time, condition)
+        }
     };
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
 }
