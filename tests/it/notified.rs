@@ -114,3 +114,10 @@ fn no_command_is_advised_that_an_outage_forbids() {
     let sent = lines("an-outage-costs-a-backup", "(warning)");
     assert!(sent.first().is_some_and(|(_, line)| !line.contains("spot up")), "{sent:?}");
 }
+
+#[test]
+fn the_end_of_a_window_is_no_all_clear_for_a_host_that_was_shut_down() {
+    let sent = lines("a-manual-shutdown-outlasts-its-window", ") host2 was shut down");
+    let [(_, remark)] = &sent[..] else { panic!("{sent:?}") };
+    assert!(remark.starts_with("(remark)"), "{remark}");
+}

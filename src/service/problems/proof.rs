@@ -66,6 +66,7 @@ impl Proof {
             DoorAddressTaken | DoorNotPermitted | DoorUnusable if is_closed() => Proof::DoorListens,
             code if should_be_off && (code.keeps_on() || *code == GuestWaits) => Proof::HostOff,
             GuestWaits | HookFailed | RunsWithout | NeedsMismatch => Proof::HostSeen,
+            ShutByHand | StorageUndeclared => Proof::HostSeen,
             _ => Proof::NotFound,
         }
     }
