@@ -6,7 +6,7 @@ policy:
   timezone: Europe/Berlin
   hosts:
     host1: { tier: low }
-    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", lease: 10m, wake: { proven: true } }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [110] }, prefer: [host2], otherwise: shutdown, in_use: wait }]
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]

@@ -5,7 +5,7 @@ hosts: [{ name: host2, state: off }]
 guests:
   - { vmid: 110, kind: vm, name: films, host: host1, state: stopped, disks: [{ storage: nas }] }
   - { vmid: 111, kind: vm, name: wiki, host: host1, state: stopped, disks: [{ storage: nas }] }
-settings: { doors: { films: { guest: 110 }, wiki: { guest: wiki } } }
+settings: { doors: { films: { guest: 110, idle: 20m }, wiki: { guest: wiki, idle: 20m } } }
 policy:
   timezone: Europe/Berlin
   hosts:
