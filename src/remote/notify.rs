@@ -153,9 +153,7 @@ async fn run(
                 for offer in &mut notice.offers {
                     offer.link = links.make(offer).await;
                 }
-                if *lost > 0 {
-                    notice.text += &format!("\n\n{lost} earlier notifications could not be sent.");
-                }
+                mention_losses(&mut notice, *lost);
                 receipts.all_arrived.set(false);
                 match queue.try_send(notice) {
                     Ok(()) => *lost = 0,
@@ -169,6 +167,14 @@ async fn run(
                 }
             }
         }
+    }
+}
+
+fn mention_losses(notice: &mut Notice, lost: usize) {
+    match lost {
+        0 => {}
+        1 => notice.text += "\n\nAn earlier notification could not be sent.",
+        _ => notice.text += &format!("\n\n{lost} earlier notifications could not be sent."),
     }
 }
 
@@ -188,6 +194,8 @@ async fn deliver(
 ) {
     let name = how.name();
     let mut heard = true;
+    // After a loss no receipt is saved any more, so that a restart sends the open problems again.
+    let (mut has_lost_any, mut untold_losses) = (false, 0);
     let mut waiting: VecDeque<QueuedNotice> = VecDeque::new();
     loop {
         let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
@@ -197,7 +205,9 @@ async fn deliver(
             waiting.push_back(QueuedNotice { notice, failures: 0 });
             continue;
         };
-        let sent = match tokio::time::timeout(LIMIT, how.send(&one.notice)).await {
+        let mut notice = one.notice.clone();
+        mention_losses(&mut notice, untold_losses);
+        let sent = match tokio::time::timeout(LIMIT, how.send(&notice)).await {
             Ok(sent) => sent,
             Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
         };
@@ -210,7 +220,8 @@ async fn deliver(
                 }
                 (heard, _) = (true, told.count(name, "told"));
                 waiting.remove(place);
-                all_arrived.set(waiting.is_empty() && arriving.is_empty());
+                untold_losses = 0;
+                all_arrived.set(!has_lost_any && waiting.is_empty() && arriving.is_empty());
                 continue;
             }
             Err(SendError::Never(why)) => (why, 0, "refused"),
@@ -230,6 +241,7 @@ async fn deliver(
             None => {
                 tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
                 told.count(name, outcome);
+                (has_lost_any, untold_losses) = (true, untold_losses + 1);
                 waiting.remove(place);
             }
         }

@@ -216,7 +216,7 @@ impl Outbox {
             .map(|alert| (alert.key.clone(), alert))
             .collect();
         let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
-        let is_observed = status.quorate.is_some() && status.gaps.is_empty();
+        let is_observed = status.is_complete();
         for (key, one) in &mut self.open {
             let owed = one.alert.is_event && !one.alert.is_forecast && one.told.is_none();
             if standing.contains_key(key) || owed {

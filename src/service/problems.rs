@@ -199,7 +199,7 @@ impl ProblemList {
     }
 
     fn end_those_not_found(&mut self, status: &Status, stopped: &[GuestView]) {
-        let is_observed = status.quorate.is_some() && status.gaps.is_empty();
+        let is_observed = status.is_complete();
         // A turn in which nothing may be done does not look for most problems.
         let is_halted =
             status.trouble.is_some() || status.holds.iter().any(|hold| hold.code.blocks_all());

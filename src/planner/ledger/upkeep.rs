@@ -75,8 +75,9 @@ impl HostHealth {
     pub fn updated_by(&self, seen: &Observation, host: &HostName) -> HostHealth {
         let mut health = self.clone();
         if let Some(Answer::Pools(observed)) = seen.last_answer(&Question::Pools(host.clone())) {
-            health.pools.clear();
+            health.pools.values_mut().for_each(|pool| pool.running = None);
             if let ObservedPools::Listed(pools) = observed {
+                health.pools.clear();
                 for (name, pool) in pools {
                     let record = PoolRecord::of(pool, self.pools.get(name), seen.at.civil);
                     health.pools.insert(name.clone(), record);

@@ -163,6 +163,11 @@ pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     let unread = |condition: &Condition| {
         let signal = facts.seen.signals.get(&condition.signal)?;
         let signalled = &condition.signal;
+        if signal.last.is_none()
+            && let Some(block) = unread_before_restart(facts, host)
+        {
+            return Some(block);
+        }
         if let Some((why, since)) = &signal.fault {
             let long = *since + REPORTED_UNREAD_AFTER <= facts.now;
             return long.then(|| blocked!("signal_unread", host, signal = signalled, why));
@@ -172,4 +177,12 @@ pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         odd.then(|| blocked!("signal_unread/odd", host, signal = signalled, reading, condition))
     };
     rules.flat_map(Rule::conditions).filter_map(unread).collect()
+}
+
+/// The delay of [`unread`] begins anew with the service, so the journal's block stands meanwhile.
+fn unread_before_restart(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    let started = facts.ledger.started.filter(|at| facts.now < *at + 2 * REPORTED_UNREAD_AFTER)?;
+    let block = blocked!("signal_unread", host, signal = "", why = "");
+    let known = facts.ledger.blocked.get(&block.key()).filter(|known| known.since < started)?;
+    Some(Blocked { sentence: known.sentence.clone(), ..block })
 }

@@ -3,7 +3,7 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
-use spot_model::{HostName, Vmid};
+use spot_model::{Gap, HostName, ObservationPart, Vmid};
 
 use super::Status;
 
@@ -84,6 +84,18 @@ impl Problem {
 }
 
 impl Status {
+    /// Whether the basic poll was complete. Other gaps, such as that of one machine, do not count.
+    pub fn is_complete(&self) -> bool {
+        let is_missing = |gap: &String, part: ObservationPart| {
+            gap.starts_with(&Gap { what: part.name().into(), why: String::new() }.to_string())
+        };
+        self.quorate.is_some()
+            && !self.gaps.iter().any(|gap| {
+                is_missing(gap, ObservationPart::Resources)
+                    || is_missing(gap, ObservationPart::Tasks)
+            })
+    }
+
     /// The problems about which the owner should do something.
     pub fn warnings(&self) -> impl Iterator<Item = &Problem> {
         self.problems.iter().filter(|problem| problem.needs_attention())

@@ -218,6 +218,35 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
 }
 
 #[test]
+fn only_a_gap_in_the_poll_keeps_a_problem_from_ending() {
+    for (what, notices) in [("machine nas", 2), ("resources", 1)] {
+        let gaps = vec![spot_model::Gap { what: what.into(), why: "no answer".into() }.to_string()];
+        let mut story = every(0..300, |at| missing(at, "missing"));
+        story.extend(every(300..900, |at| Status { gaps: gaps.clone(), ..missing(at, "awake") }));
+        assert_eq!(told_of(story).len(), notices, "{what}");
+    }
+}
+
+#[test]
+fn the_certificate_of_a_retired_host_is_not_declared_renewed() {
+    let expired = [hold("certificate_ends", "host3", "it expired")];
+    let mut story = every(0..300, |at| managed(at, "resting", &expired));
+    story.extend(every(300..900, well));
+    assert_eq!(told_of(story), ["60 home: it expired"]);
+}
+
+#[test]
+fn an_accepted_problem_hides_no_lost_backup() {
+    let text = "hosts: { host1: { tier: low } }\naccept: [{ problem: wake_failing, of: host3 }]";
+    let (policy, mut list) = (spot_policy::text::must_read(text), ProblemList::default());
+    for (seconds, code, warnings) in [(0, "wake_failing", 0), (60, "backup_lost", 1)] {
+        let mut status = managed(seconds, "resting", &[hold(code, "host3", "it failed")]);
+        list.update(&mut status, Vec::new(), &[], Some(&policy));
+        assert_eq!(status.warnings().count(), warnings, "{code}");
+    }
+}
+
+#[test]
 fn a_failed_backup_is_listed_for_a_week_and_never_declared_over() {
     let mut list = ProblemList::default();
     let hours = after_one_failure("backup_failed", 200).map(|status| listed(&mut list, status));
@@ -503,6 +532,26 @@ fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
         assert_eq!(outcomes(&[404, 403, 200]).await, [("told", 1), ("tried_again", 2)]);
         let often = after(&[404; 4], &[0; 8]).await;
         assert_eq!(often, [("refused", 1), ("tried_again", 3)]);
+    });
+}
+
+#[test]
+fn a_lost_notice_is_mentioned_once_and_never_counts_as_delivered() {
+    in_time(async {
+        let (server, heard) = server(&[401, 200, 200]).await;
+        let (queue, waiting) = mpsc::channel(3);
+        for _ in 0..3 {
+            queue.send(vanished()).await.unwrap();
+        }
+        drop(queue);
+        let how =
+            Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
+        let all_arrived = Rc::new(Cell::new(false));
+        deliver(how, waiting, NoticeCounts::default(), all_arrived.clone(), &[]).await;
+        let posts = heard.await.unwrap().into_iter();
+        let mentions = posts.map(|(_, body)| body.to_string().contains("could not be sent"));
+        assert_eq!(Vec::from_iter(mentions), [false, true, false]);
+        assert!(!all_arrived.get());
     });
 }
 

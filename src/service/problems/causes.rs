@@ -34,7 +34,8 @@ pub(super) fn explains(topic: &AlertTopic, cause: &Tracked, symptom: &Problem) -
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);
-            host_is_down || (cause.guest == symptom.guest && is_same_stop)
+            // To accept that a host is down is not to accept what that costs later.
+            (host_is_down && !cause.accepted) || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {
             let keeps_on = matches!(proof, Proof::HostOff | Proof::WakeProven)
@@ -47,7 +48,8 @@ pub(super) fn explains(topic: &AlertTopic, cause: &Tracked, symptom: &Problem) -
         }
         BackupLost => {
             let same_job = same_host && cause.part == symptom.part;
-            host_is_down || (same_job && matches!(cause.code, BackupFailed | BackupMissed))
+            (host_is_down && !cause.accepted)
+                || (same_job && matches!(cause.code, BackupFailed | BackupMissed))
         }
         // The warning has quoted this remark as its cause.
         _ => {

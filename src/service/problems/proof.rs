@@ -87,6 +87,12 @@ impl Proof {
         if problem.fault && is_retried {
             return None;
         }
+        // Only hosts that may sleep are checked for these, so nothing was seen to be done.
+        let is_upkeep =
+            matches!(problem.code, BlockCode::CertificateEnds | BlockCode::ScrubOverdue);
+        if is_upkeep && !host.is_some_and(HostView::may_sleep) {
+            return Some(Ending::Dropped);
+        }
         let is_set_aside = host
             .is_some_and(|host| host.frozen || host.draining || host.tier.is_none())
             && !is_retried;
