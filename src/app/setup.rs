@@ -187,6 +187,11 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.finish().await?;
         } else {
             self.find_sleepers().await?;
+            // Until its lines are deleted, a retired host would only fail the later checks.
+            if !self.retired.is_empty() && !self.args.answers_any() {
+                self.match_rights().await?;
+                return Ok(Exit::Success);
+            }
             if self.ask.is_interactive() && !self.args.answers_any() {
                 self.revisit().await?;
             } else {

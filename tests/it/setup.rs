@@ -457,6 +457,8 @@ policies:
     for line in policy.lines().chain(["a8:a1:59:00:00:03", "host3-in-use"]) {
         assert!(saved.contains(line), "{line}: {saved}");
     }
+    let (code, said, _) = host.setup(&["--yes"]);
+    assert!(code == 0 && said.contains("old is no longer in") && !said.contains("FAULT"), "{said}");
 }
 
 #[test]
