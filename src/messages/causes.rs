@@ -174,6 +174,7 @@ pub const ROWS: &[Row] = &[
     ("remedy/rule_keys", "set {keys} in the rule of guest {vmid}", ""),
     ("remedy/rule_new", "add this rule under `guests:` in your policy: `{rule}`", ""),
     ("remedy/start", "start guest {vmid} manually to see why", ""),
+    ("remedy/startall", "wait; the task log of {host} shows how far PVE is", ""),
     ("remedy/stop_now", "shut it down yourself; [spot down {host}] tries again at once", ""),
     ("remedy/stop", "stop guest {vmid}, or give its rule `otherwise: shutdown`", ""),
     ("remedy/undrain/other", "[spot undrain {host}] when you are done with it; or {other}", ""),

@@ -380,7 +380,8 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     }
     backoff(ctx, vmid, host)?;
     if startall_runs(ctx, host) {
-        return waits(vmid, host, cause!("startall", host)).temporary();
+        let waits = waits(vmid, host, cause!("startall", host));
+        return waits.remedy(cause!("remedy/startall", host)).temporary();
     }
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
