@@ -9,7 +9,7 @@ use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Blocked, blocked};
-use spot_planner::status::{BlockView, HostView, OtherwiseCode, Status};
+use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status};
 use spot_policy::Policy;
 
 use super::counts::SymptomCounts;
@@ -138,14 +138,22 @@ pub(super) fn is_ready(host: &HostView) -> bool {
 
 /// Whether the owner has said that this host does not sleep as things are.
 pub(super) fn is_kept_on_by_policy(host: &HostView, status: &Status) -> bool {
-    let guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
-    let mut rules = guests.filter_map(|guest| guest.rule.as_ref());
+    let mut guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
     host.always_on()
-        || rules.any(|rule| rule.otherwise == OtherwiseCode::KeepAwake)
+        || guests.any(|guest| keeps_awake(guest, host, status))
         || host
             .holds
             .iter()
             .any(|hold| matches!(hold.code, BlockCode::SpotStay | BlockCode::ServesQnetd))
+}
+
+/// Whether `otherwise: keep-awake` applies to a guest, because no other host of its rule takes it.
+fn keeps_awake(guest: &GuestView, host: &HostView, status: &Status) -> bool {
+    let Some(rule) = &guest.rule else { return false };
+    let mut others = status.hosts.iter().filter(|other| other.name != host.name);
+    let can_leave = others.any(|other| is_ready(other) && rule.prefer.contains(&other.name))
+        && host.holds.iter().all(|hold| hold.guest != Some(guest.vmid));
+    rule.otherwise == OtherwiseCode::KeepAwake && !can_leave
 }
 
 /// Whether a person or the policy keeps a host off although it has a reason to be on.
