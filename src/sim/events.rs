@@ -14,7 +14,8 @@ use super::world::{QueuedEvent, TaskFault, World};
 impl World {
     /// Carries out one line of the script.
     pub fn apply_event(&mut self, event: &Event) {
-        if self.apply_beside(event) {
+        let is_deleted = |host: &HostName| self.phase(host).is_none();
+        if event.hosts().into_iter().any(is_deleted) || self.apply_beside(event) {
             return;
         }
         let now = self.now;
@@ -211,6 +212,8 @@ impl World {
                 self.host_mut(host).votes = *votes;
                 self.change(&QuorumChange::EditVotes(host.clone(), *votes));
             }
+            Event::AddNode { host, mac } => self.add_node(host, *mac),
+            Event::DeleteNode(host) => self.delete_node(host),
             Event::Partition(groups) => {
                 self.tell("network", "fell apart");
                 self.last_crash = Some(now);

@@ -79,7 +79,7 @@ pub struct Guest {
     /// That of the host on which it was made.
     pub(crate) architecture: String,
     /// That of the host on which it was started.
-    pub(crate) qemu: QemuVersion,
+    pub qemu: QemuVersion,
     pub(crate) cores: u32,
     /// The share of its processors that it uses.
     pub(crate) cpu: f64,

@@ -71,6 +71,10 @@ pub enum QuorumChange {
     EditVotes(HostName, u32),
     /// A host gets the config of the others, and its corosync restarts.
     CopyConfig(HostName),
+    /// The members read a file with a further host, which has this number and one vote.
+    AddNode(HostName, u32),
+    /// The members read a file without this host.
+    DeleteNode(HostName),
 }
 
 /// Power and membership.
@@ -161,15 +165,9 @@ struct Node {
     members: BTreeSet<HostName>,
 }
 
-impl ComputedQuorum {
-    /// Hosts with their number and votes; all start off.
-    pub fn new(
-        hosts: &[(HostName, u32, u32)],
-        device: Option<QDeviceConfig>,
-        wait_for_all: bool,
-        config_version: u64,
-    ) -> ComputedQuorum {
-        let node = |number: u32, votes: u32| Node {
+impl Node {
+    fn new(number: u32, votes: u32, config_version: u64) -> Node {
+        Node {
             number,
             votes,
             file_votes: votes,
@@ -186,8 +184,21 @@ impl ComputedQuorum {
             quorate: false,
             ring: (number, 0),
             members: BTreeSet::new(),
-        };
-        let hosts = hosts.iter().map(|(name, number, votes)| (name.clone(), node(*number, *votes)));
+        }
+    }
+}
+
+impl ComputedQuorum {
+    /// Hosts with their number and votes; all start off.
+    pub fn new(
+        hosts: &[(HostName, u32, u32)],
+        device: Option<QDeviceConfig>,
+        wait_for_all: bool,
+        config_version: u64,
+    ) -> ComputedQuorum {
+        let hosts = hosts.iter().map(|(name, number, votes)| {
+            (name.clone(), Node::new(*number, *votes, config_version))
+        });
         let (hosts, file_version) = (hosts.collect(), config_version);
         ComputedQuorum { hosts, device, wait_for_all, file_version, sequence: 4 }
     }
@@ -358,6 +369,12 @@ impl ComputedQuorum {
         running
     }
 
+    fn reload_new_file(&mut self) {
+        for host in self.new_file() {
+            self.read_file(&host);
+        }
+    }
+
     fn stop(&mut self, host: &HostName) {
         let node = self.node(host);
         node.running = false;
@@ -483,10 +500,14 @@ impl Hardware for ComputedQuorum {
                 }
             }
             QuorumChange::Heal => self.hosts.values_mut().for_each(|node| node.side = 0),
-            QuorumChange::RaiseConfig => {
-                for host in self.new_file() {
-                    self.read_file(&host);
-                }
+            QuorumChange::RaiseConfig => self.reload_new_file(),
+            QuorumChange::AddNode(host, number) => {
+                self.hosts.insert(host.clone(), Node::new(*number, 1, self.file_version + 1));
+                self.reload_new_file();
+            }
+            QuorumChange::DeleteNode(host) => {
+                self.hosts.remove(host);
+                self.reload_new_file();
             }
             QuorumChange::EditVotes(host, votes) => {
                 self.node(host).file_votes = *votes;

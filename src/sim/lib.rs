@@ -95,6 +95,7 @@ pub mod hardware;
 mod jobs;
 mod load_changes;
 mod machines;
+mod members;
 pub mod memory;
 mod needs;
 mod notations;

@@ -165,7 +165,7 @@ pub struct Host {
     pub(crate) bridges: BTreeSet<String>,
     /// Those of them that have no port and are not VLAN-aware.
     pub(crate) isolated_bridges: BTreeSet<String>,
-    pub(crate) qemu: QemuVersion,
+    pub qemu: QemuVersion,
     pub upkeep: Upkeep,
     /// The hook scripts on its own storages.
     pub(crate) snippets: BTreeSet<String>,

@@ -357,6 +357,13 @@ pub enum Event {
         host: HostName,
         votes: u32,
     },
+    /// `pvecm add` on a new host, which is on.
+    AddNode {
+        host: HostName,
+        mac: Mac,
+    },
+    /// `pvecm delnode` for a host that is off and has no guests.
+    DeleteNode(HostName),
     Partition(Vec<BTreeSet<HostName>>),
     Heal(bool),
     /// The wall clock is wrong by this much from now on, such as `-1h`; `0s` corrects it.
@@ -501,6 +508,7 @@ impl Event {
             | Event::ForgetTasks(host)
             | Event::SwitchOn(host)
             | Event::CopyConfig(host)
+            | Event::DeleteNode(host)
             | Event::Cut(host)
             | Event::MainsBack(host)
             | Event::NoBoot(host)
@@ -566,6 +574,7 @@ impl Event {
             | Event::Qdevice(_)
             | Event::ExpectedVotes(_)
             | Event::RaiseConfig(_)
+            | Event::AddNode { .. }
             | Event::Heal(_)
             | Event::ClockStep(_)
             | Event::ClockState(_)

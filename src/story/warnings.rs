@@ -127,6 +127,8 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::Relocate { .. }
             | Event::HaState { .. }
             | Event::Configure { .. }
+            | Event::AddNode { .. }
+            | Event::DeleteNode(_)
             | Event::AddBridge { .. }
             | Event::Upgrade { .. }
             | Event::Zpool { .. }

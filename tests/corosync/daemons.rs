@@ -356,6 +356,9 @@ impl Hardware for Daemons {
             QuorumChange::Heal => lab.heal().expect("cards can be plugged in again"),
             QuorumChange::RaiseConfig => self.raise_config(),
             QuorumChange::EditVotes(host, votes) => self.edit_votes(host, *votes),
+            QuorumChange::AddNode(..) | QuorumChange::DeleteNode(_) => {
+                panic!("the hosts of a lab are fixed")
+            }
             QuorumChange::CopyConfig(host) => {
                 let mut state = self.state();
                 let version = state.cluster.config_version;

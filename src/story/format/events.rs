@@ -140,6 +140,9 @@ impl StoryDraft {
             reader.error(&at.place(), fault, "write `bursts: { every: 4m, for: 20s }`");
             return None;
         }
+        if let spot_sim::Event::AddNode { host, .. } = &event {
+            self.hosts.insert(host.to_string());
+        }
         if let spot_sim::Event::CreateGuest(guest) = &event {
             self.guests.insert(guest.vmid);
         }

@@ -1,0 +1,56 @@
+//! Hosts that join the cluster, or leave it for good.
+
+use serde_json::json;
+use spot_model::{HostName, Mac};
+
+use super::file::HostFile;
+use super::hardware::QuorumChange;
+use super::power::{Host, Phase};
+use super::world::{QueuedEvent, World};
+
+impl World {
+    /// `pvecm add` on a running host, which has the software and the bridges of the first member.
+    pub(crate) fn add_node(&mut self, name: &HostName, mac: Mac) {
+        let member = self.hosts().find(|host| self.quorate(&host.name));
+        let Some(member) = member.filter(|_| !self.standalone && self.phase(name).is_none()) else {
+            self.tell("owner", format!("could not add {name} to the cluster"));
+            return;
+        };
+        let keys = json!({
+            "name": name, "mac": mac, "starts_with_power": true,
+            "version": member.version, "qemu": member.qemu, "bridges": member.bridges,
+        });
+        let file: HostFile = serde_json::from_value(keys).expect("these are keys of a host");
+        let number = self.hosts().map(|host| host.number).max().unwrap_or_default() + 1;
+        self.hosts.insert(name.clone(), Host::new(&file, number));
+        self.tell("owner", format!("added {name} to the cluster"));
+        self.hardware.turn(&QuorumChange::AddNode(name.clone(), number), self.now);
+        self.has_been_up(name);
+    }
+
+    /// `pvecm delnode` for a host that is off, and on which nothing depends.
+    pub(crate) fn delete_node(&mut self, name: &HostName) {
+        let has_guests =
+            self.guests().any(|guest| guest.host == *name || guest.replicated_to.contains(name));
+        let serves_device =
+            self.device.as_ref().is_some_and(|device| device.server_on.as_ref() == Some(name));
+        let is_quorate = self.hosts().any(|host| self.quorate(&host.name));
+        if has_guests || serves_device || !is_quorate || self.hosts[name].phase != Phase::Off {
+            self.tell("owner", format!("could not remove {name} from the cluster"));
+            return;
+        }
+        self.hosts.remove(name);
+        self.tasks.retain(|_, task| task.host != *name);
+        self.due.retain(|_, due| match due {
+            QueuedEvent::Host(host, ..) | QueuedEvent::HaFence(host) => host != name,
+            QueuedEvent::Task(task, _) | QueuedEvent::Ends(task) => self.tasks.contains_key(task),
+            _ => true,
+        });
+        for hosts in self.storages.values_mut().filter_map(|storage| storage.file.hosts.as_mut()) {
+            hosts.retain(|host| host != name);
+        }
+        self.tell("owner", format!("removed {name} from the cluster"));
+        self.hardware.turn(&QuorumChange::DeleteNode(name.clone()), self.now);
+        self.membership_changed();
+    }
+}
