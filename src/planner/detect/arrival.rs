@@ -28,6 +28,8 @@ use crate::reasons::{
 const SHORT_BREAK: Duration = Duration::from_mins(10);
 /// A host that boots this soon after a packet, or after its socket was restored, was woken by that.
 const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
+/// PVE shows the uptime of a host this soon after it has joined the cluster.
+const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
 /// For this long, an always-on host may still show that a boot or a shutdown was due to an outage.
 pub(super) const OUTAGE_REPORTED_WITHIN: Duration = Duration::from_mins(10);
 
@@ -75,12 +77,24 @@ fn witness_is_back(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
         Some(_) if watchdog::has_reset(facts, host, booted) => {
             vec![host_up(host, booted, BootCause::Watchdog, None)]
         }
+        Some(off) if off.is_unwanted() && awaits_an_uptime(facts, host) => Vec::new(),
         Some(off) if was_an_outage(facts, host, off, booted) => vec![
             Entry::PowerWasOut { from: off.at, until: booted },
             host_up(host, booted, BootCause::PowerBack, None),
         ],
         Some(_) => vec![host_up(host, booted, BootCause::Reboot, None)],
     }
+}
+
+/// Whether another member, which seems to have run on, has yet to report if it has booted too.
+fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
+    let joined = facts.ledger.host(host).since;
+    joined.is_some_and(|joined| facts.now < joined + UPTIME_REPORTED_WITHIN)
+        && facts.seen.hosts.iter().any(|(other, observed)| {
+            let record = facts.ledger.host(other);
+            let seems_to_run_on = record.member && !record.undecided();
+            seems_to_run_on && observed.uptime_seconds.is_none() && !facts.seen.is_machine(other)
+        })
 }
 
 fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Timestamp) -> bool {

@@ -42,7 +42,11 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bo
     // for that.
     if may_restart(guest, runs).is_err() {
         if guest.lock.is_none() && ctx.seen.is_member(&guest.host) {
-            ctx.ask_every(Question::Guest(guest.vmid), FACTS_OF_STAYING_GUEST_EVERY);
+            let question = Question::Guest(guest.vmid);
+            // Without an answer, the remedy would leave those obstacles out.
+            let has_failed = ctx.seen.gap(&question).is_some();
+            let every = if has_failed { FACTS_VALID_FOR } else { FACTS_OF_STAYING_GUEST_EVERY };
+            ctx.ask_every(question, every);
         }
         let unknown = GuestFacts::default();
         return migration_method(ctx.seen, guest, runs, guest.facts(ctx.seen).unwrap_or(&unknown));

@@ -56,7 +56,8 @@ pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
 fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let (mut blocked, record) = (Vec::new(), ctx.ledger.host(host));
     let machine = ctx.seen.is_machine(host);
-    if ctx.seen.quorate.is_some() && !ctx.seen.knows(host) {
+    let is_unknown = ctx.seen.quorate.is_some() && !ctx.seen.knows(host);
+    if is_unknown {
         blocked.push(blocked!("unknown_host", host));
     }
     if ctx.seen.in_maintenance.contains(host) {
@@ -99,6 +100,8 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         && now > then
         && record.since.is_some()
         && !machine
+// A host that was removed from the cluster is not meant to rejoin.
+&& !is_unknown
     {
         blocked.push(blocked!("config_rose", host, then, now));
     }
