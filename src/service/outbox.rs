@@ -192,6 +192,7 @@ impl Outbox {
     pub fn contents(&mut self, status: &Status) -> Vec<NoticeContent> {
         let now = status.at;
         self.follow(status, now);
+        self.renew(status);
         let quiet = self.quiet.is_some_and(|quiet| quiet.holds(self.zone.to_datetime(now).time()));
         let mut contents = self.ended(now, quiet);
         contents.extend(self.begun(now, quiet));
@@ -249,6 +250,17 @@ impl Outbox {
                     key,
                     OpenAlert { alert, since: now, gone: None, is_solved: false, told: None },
                 );
+            }
+        }
+    }
+
+    /// A problem that the list has raised again is sent again.
+    fn renew(&mut self, status: &Status) {
+        for problem in &status.problems {
+            if let Some(raised) = problem.raised.filter(|raised| *raised <= status.at)
+                && let Some(open) = self.open.get_mut(&problem.into())
+            {
+                open.told.take_if(|told| told.at < raised && told.sentence != problem.sentence);
             }
         }
     }

@@ -8,6 +8,7 @@ mod causes;
 mod counts;
 mod faults;
 mod proof;
+mod renewal;
 mod symptoms;
 
 use std::cmp::Reverse;
@@ -19,6 +20,7 @@ pub use faults::guest_fault;
 use faults::is_fault;
 use jiff::Timestamp;
 use proof::{Ending, Proof};
+use renewal::ToldCauses;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
@@ -51,6 +53,8 @@ struct Tracked {
     /// When it is raised, if it lasts.
     due: Timestamp,
     last_found: Timestamp,
+    #[serde(default)]
+    told: ToldCauses,
     #[serde(skip)]
     is_found: bool,
     /// When a raised warning last explained it.
@@ -96,12 +100,15 @@ pub fn remembered(journal: &Journal) -> Vec<Problem> {
 pub struct ProblemList {
     tracked: BTreeMap<AlertKey, Tracked>,
     counts: SymptomCounts,
+    /// The problems that cannot end in this turn.
+    unjudged: Vec<BlockCode>,
     /// What the journal has, as far as a change of it is worth a write.
     saved: (Vec<Revision>, SymptomCounts),
 }
 
-/// A problem, its severity, whether it is raised and accepted, and the day it was last found.
-type Revision = (AlertKey, Severity, bool, bool, i64);
+/// A problem, its severity, when it was raised, whether it is accepted, and the day it was last
+/// found.
+type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64);
 
 impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
@@ -170,7 +177,7 @@ impl ProblemList {
         });
         // A remark that turns into a warning has the delay of that warning.
         let known = known.filter(|known| known.problem.severity >= severity);
-        let problem = Problem {
+        let mut problem = Problem {
             code: key.topic.code().into(),
             host: key.host.as_deref().map(Into::into),
             guest: key.guest.as_ref().and_then(|guest| guest.parse().ok()).map(Vmid),
@@ -184,12 +191,17 @@ impl ProblemList {
             fault: false,
             accepted: known.is_some_and(|known| known.problem.accepted),
         };
+        let mut told = known.map(|known| known.told.clone()).unwrap_or_default();
+        if told.has_new_cause(&problem, status.at) {
+            problem.raised = Some(status.at);
+        }
         let explained = known.and_then(|known| known.explained);
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERS_WITHIN);
         let tracked = Tracked {
             proof: Proof::of(&key.topic, &problem, status),
             due: recovered.max(problem.since + after),
             last_found: status.at,
+            told,
             is_found: true,
             explained,
             ended: None,
@@ -204,10 +216,14 @@ impl ProblemList {
         let is_halted =
             status.trouble.is_some() || status.holds.iter().any(|hold| hold.code.blocks_all());
         self.tracked.retain(|key, tracked| {
+            if !tracked.is_found {
+                tracked.told.interrupt();
+            }
             let is_always_judged = tracked.problem.fault || tracked.problem.code.blocks_all();
             let can_end =
                 !key.topic.needs_observation() || (is_observed && (is_always_judged || !is_halted));
-            if can_end && !tracked.is_found && tracked.ended.is_none() {
+            let is_judged = !self.unjudged.contains(&tracked.problem.code);
+            if can_end && is_judged && !tracked.is_found && tracked.ended.is_none() {
                 let ending =
                     tracked.proof.ending(&tracked.problem, tracked.last_found, status, stopped);
                 tracked.ended = ending.map(|ending| (status.at, ending));
@@ -243,7 +259,7 @@ impl ProblemList {
     fn joins_its_cause(&mut self, key: &AlertKey, now: Timestamp) -> bool {
         let symptom = &self.tracked[key].problem;
         let is_explained = self.tracked.iter().any(|(cause_key, cause)| {
-            cause.is_open() && causes::explains(&cause_key.topic, cause, symptom)
+            cause.is_open() && causes::explains(&cause_key.topic, cause, symptom, now)
         });
         if let Some(symptom) = self.tracked.get_mut(key).filter(|_| is_explained) {
             symptom.explained = Some(now);
@@ -260,7 +276,7 @@ impl ProblemList {
     fn revisions(&self) -> (Vec<Revision>, SymptomCounts) {
         let revisions = self.worth_saving().map(|(key, Tracked { problem, last_found, .. })| {
             let day = last_found.as_second() / 86_400;
-            (key.clone(), problem.severity, problem.raised.is_some(), problem.accepted, day)
+            (key.clone(), problem.severity, problem.raised, problem.accepted, day)
         });
         (revisions.collect(), self.counts.completed())
     }
@@ -285,6 +301,7 @@ impl<S: Backend> Service<S> {
             let outcomes = Outcomes { status, policy, plan, seen, ledger: self.store.ledger() };
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
+        self.problems.unjudged = proof::unjudged(seen);
         self.problems.update(status, findings, stopped, policy);
         let revisions = self.problems.revisions();
         if revisions != self.problems.saved {

@@ -1,10 +1,11 @@
 //! Which warning explains which symptom, so that one fault makes one notification.
 
+use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_planner::status::{Problem, Severity};
 
-use super::Tracked;
 use super::proof::Proof;
+use super::{RECOVERS_WITHIN, Tracked};
 use crate::alerts::AlertTopic;
 
 /// The order in which problems are raised: each one after those that may explain it.
@@ -19,9 +20,14 @@ pub(super) fn rank(problem: &Problem) -> u8 {
 }
 
 /// Whether the owner, who was told of `cause`, needs no notification of `symptom`.
-pub(super) fn explains(topic: &AlertTopic, cause: &Tracked, symptom: &Problem) -> bool {
+pub(super) fn explains(
+    topic: &AlertTopic,
+    cause: &Tracked,
+    symptom: &Problem,
+    now: Timestamp,
+) -> bool {
     use BlockCode::*;
-    let Tracked { problem: cause, proof, is_found, .. } = cause;
+    let Tracked { problem: cause, proof, is_found, last_found, .. } = cause;
     if cause.severity == Severity::Remark {
         return false;
     }
@@ -38,7 +44,10 @@ pub(super) fn explains(topic: &AlertTopic, cause: &Tracked, symptom: &Problem) -
             (host_is_down && !cause.accepted) || (cause.guest == symptom.guest && is_same_stop)
         }
         StaysOn | StaysOnDaily => {
-            let keeps_on = matches!(proof, Proof::HostOff | Proof::WakeProven)
+            // A cause that was removed stays listed until the host is off, but must hide no other.
+            let is_recent = now < *last_found + RECOVERS_WITHIN;
+            let keeps_on = (is_recent && *proof == Proof::HostOff)
+                || *proof == Proof::WakeProven
                 || (*is_found
                     && matches!(
                         cause.code,

@@ -34,6 +34,8 @@ pub(super) struct SymptomCounts {
 struct LostTime {
     day: Date,
     length: Duration,
+    /// The part of it that was lost before the present delay began.
+    earlier: Duration,
     /// Set while the host is losing time.
     counted_until: Option<Timestamp>,
 }
@@ -62,10 +64,13 @@ impl SymptomCounts {
     ) -> bool {
         let lost = self.lost_today.entry(host.clone()).or_default();
         let counted_until = std::mem::replace(&mut lost.counted_until, is_losing.then_some(now));
-        let Some(counted_until) = counted_until.filter(|_| is_losing) else { return false };
+        let Some(counted_until) = counted_until.filter(|_| is_losing) else {
+            lost.earlier = lost.length;
+            return false;
+        };
         let today = zone.to_datetime(now).date();
         if lost.day != today {
-            (lost.day, lost.length) = (today, Duration::ZERO);
+            (lost.day, lost.length, lost.earlier) = (today, Duration::ZERO, Duration::ZERO);
         }
         lost.length += Duration::try_from(now.duration_since(counted_until)).unwrap_or_default();
         if lost.length <= LOST_A_DAY {
@@ -76,7 +81,8 @@ impl SymptomCounts {
             *days = if last.tomorrow().ok() == Some(today) { *days + 1 } else { 1 };
             *last = today;
         }
-        *days >= DAYS_IN_A_ROW
+        // A punctual sleep in the evening is not the time to report the hours of the morning.
+        *days >= DAYS_IN_A_ROW && lost.earlier <= LOST_A_DAY
     }
 
     /// Follows one turn, and returns the doors that have just had one unused wake too many.

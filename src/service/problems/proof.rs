@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_model::{Observation, Question};
 use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
 
 use super::host_of;
@@ -145,6 +146,23 @@ impl Proof {
         let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
         is_solved.then_some(Ending::Solved).or(dropped)
     }
+}
+
+/// The problems that this observation cannot show, because it lacks the answer that they rest on.
+pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
+    let sources = [
+        (BlockCode::RightMissing, Question::Permissions),
+        (BlockCode::BackupMissed, Question::BackupJobs),
+        (BlockCode::BackupMissed, Question::Storages),
+        (BlockCode::NoBackupJob, Question::BackupJobs),
+        (BlockCode::StorageUndeclared, Question::Storages),
+    ];
+    let unanswered = sources.into_iter().filter(|(_, question)| seen.gap(question).is_some());
+    // The storages of a standalone host that is off are not needed for its backups.
+    unanswered
+        .map(|(code, _)| code)
+        .filter(|code| *code != BlockCode::BackupMissed || !seen.standalone_is_off())
+        .collect()
 }
 
 fn guest_of<'a>(problem: &Problem, guests: &'a [GuestView]) -> Option<&'a GuestView> {

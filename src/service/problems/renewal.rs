@@ -1,0 +1,54 @@
+//! Raises the warning about a host that stays on again when it needs another remedy. An owner who
+//! has removed the first cause would otherwise believe that the host sleeps.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_messages::BlockCode;
+use spot_planner::status::Problem;
+
+/// A host whose last obstacle was removed is off within this time.
+const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
+/// Further causes are named only in the weekly message.
+const CAUSES_AT_MOST: usize = 4;
+
+/// The causes of one problem that the owner was told, each known by its remedy.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+pub(super) struct ToldCauses {
+    remedies: Vec<String>,
+    /// The remedy of the last turn, and since when it has been none of those.
+    #[serde(skip)]
+    untold: Option<(String, Timestamp)>,
+}
+
+impl ToldCauses {
+    /// Follows a problem that is found in this turn, and returns whether to raise it again.
+    pub(super) fn has_new_cause(&mut self, problem: &Problem, now: Timestamp) -> bool {
+        if !matches!(problem.code, BlockCode::StaysOn | BlockCode::StaysOnDaily) {
+            return false;
+        }
+        let remedy = problem.remedy.to_string();
+        if problem.raised.is_none() {
+            self.remedies = vec![remedy];
+            return false;
+        }
+        let untold = self.untold.take();
+        if self.remedies.contains(&remedy) || self.remedies.len() >= CAUSES_AT_MOST {
+            return false;
+        }
+        let is_steady = untold.as_ref().is_some_and(|(last, _)| *last == remedy);
+        let since = untold.map_or(now, |(_, since)| since);
+        if !is_steady || now < since + NEW_CAUSE_LASTS {
+            self.untold = Some((remedy, since));
+            return false;
+        }
+        self.remedies.push(remedy);
+        true
+    }
+
+    /// The problem was not found in this turn, so a new cause has not lasted.
+    pub(super) fn interrupt(&mut self) {
+        self.untold = None;
+    }
+}
