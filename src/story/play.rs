@@ -191,6 +191,10 @@ pub struct CompletedTurn<'t> {
     pub store: &'t JournalStore,
     /// Whether further events follow.
     pub more_to_come: bool,
+    /// Whether it changed nothing, and left nothing in progress.
+    pub is_idle: bool,
+    /// Whether it is idle, and did not come early for an answer or for work in progress.
+    pub is_quiet: bool,
 }
 
 /// Runs the future on this thread, with no other task beside it.
@@ -339,6 +343,7 @@ impl ScenarioRun {
         // Packets sent while the service was down are lost.
         drop(stage.world().take_woken_macs());
         let hours = usize::try_from(self.lasts.as_secs() / 3600 + 1).expect("some hours");
+        let mut has_rested = false;
         for _ in 0..hours * TURNS_AN_HOUR_AT_MOST {
             let at = stage.clock.now().monotonic;
             let now = stage.clock.now().civil;
@@ -433,7 +438,12 @@ impl ScenarioRun {
                 Err(oneshot::error::TryRecvError::Closed) => false,
             });
             let more_to_come = !self.events.is_empty();
-            let turn = CompletedTurn { at, report: &report, store: service.store(), more_to_come };
+            let rests = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
+            let is_idle = rests && report.entries.is_empty();
+            let is_quiet = std::mem::replace(&mut has_rested, rests) && is_idle;
+            let store = service.store();
+            let turn =
+                CompletedTurn { at, report: &report, store, more_to_come, is_idle, is_quiet };
             self.lasts = hooks.turned(stage, &turn, self.lasts);
             if at >= self.lasts {
                 return None;

@@ -10,7 +10,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_backend::{Backend, Call, Clock, Method};
+use spot_backend::{Backend, Call, Method};
 use spot_model::request::{Request, RequestResult};
 use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Door, DoorTarget, Here, Mode, Period, SignalValues, Vmid};
@@ -36,8 +36,6 @@ use crate::watch::{self, Watch};
 const QUIET_AT_THE_END: Duration = Duration::from_secs(7 * 60);
 /// The end of a state is reported within this time.
 const A_MOMENT: Duration = Duration::from_secs(60);
-/// If the service waits this long after a turn, nothing was in progress.
-const QUIET: Duration = Duration::from_secs(29);
 /// A storm whose last minutes coincide with the end of a pause is extended by this time …
 const PUT_OFF: Duration = Duration::from_secs(20 * 60);
 /// … at most this often.
@@ -341,8 +339,6 @@ struct Turns {
     /// The API calls of this turn, and of each quiet one.
     calls: usize,
     quiet_calls: Vec<usize>,
-    /// Whether the service had nothing in progress after the last turn.
-    has_rested: bool,
     count: usize,
     unrest: Vec<String>,
     status: Option<Status>,
@@ -637,8 +633,7 @@ impl Hooks for Recorder {
         let changes = changes.map(ToString::to_string);
         let asked = self.posts.borrow()[self.posted.get()..].to_vec();
         let asked: Vec<String> = changes.chain(asked).collect();
-        let rests = report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
-        if std::mem::replace(&mut turns.has_rested, rests) && rests && asked.is_empty() {
+        if turn.is_quiet {
             turns.quiet_calls.push(turns.calls);
         }
         if !asked.is_empty() {

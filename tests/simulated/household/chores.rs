@@ -128,9 +128,22 @@ pub async fn replace_nas(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "start_guest": new }));
     started_by_hand(house, host);
     house.nas.set(new);
+    if house.home.is_from_setup {
+        house.edit_policy(|policy| renumber(&mut policy["guests"], old, new));
+    }
     drop((owner, guests));
     keep_stopped(house, old, host, random).await;
     Some(())
+}
+
+/// `spot setup` names guests by their numbers.
+fn renumber(rules: &mut Value, old: Vmid, new: Vmid) {
+    match rules {
+        Value::Array(items) => items.iter_mut().for_each(|item| renumber(item, old, new)),
+        Value::Object(keys) => keys.values_mut().for_each(|value| renumber(value, old, new)),
+        number if *number == old.0 => *number = json!(new),
+        _ => {}
+    }
 }
 
 /// The owner tries a new container for some days, and writes no rule for it.
@@ -190,16 +203,9 @@ pub async fn change_hours(house: &House, random: &mut Rng) -> Option<()> {
         owner::when_warned(house, Subject::Home, house.now(), random).await;
     }
     let (host, window) = (pick(random, &house.home.sleepers), Window::draw(random));
-    let mut windows = house.diary().windows.last()?.1.clone();
-    windows.insert(host, window);
-    house.diary().windows.push((house.now(), windows));
     // A window that closes early is announced like the end of a lease.
     house.diary().by_hand.push((host, house.next(minutes(30))));
-    let hours = window.policy(host);
-    house.edit_policy(|policy| {
-        list(&mut policy["policies"]).retain(|other| other["name"] != hours["name"]);
-        list(&mut policy["policies"]).push(hours);
-    });
+    house.set_window(host, Some(window));
     Some(())
 }
 

@@ -1,21 +1,18 @@
 //! Measures what a day costs, and checks that this is little and does not grow.
 
-use std::cell::{Cell, RefCell};
+use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::fs;
 use std::path::PathBuf;
-use std::time::Duration;
 
 use serde_json::{Value, json};
-use spot_backend::{Call, Clock};
-use spot_story::play::{CompletedTurn, Simulation};
+use spot_backend::Call;
+use spot_story::play::CompletedTurn;
 
-use crate::periods::{hours, seconds};
+use crate::periods::hours;
 
 /// The requests of a quiet turn.
 const LOOK: [&str; 3] = ["/cluster/status", "/cluster/resources", "/cluster/tasks"];
-/// If the service waits this long after a turn, nothing was in progress.
-const QUIET: Duration = seconds(29);
 /// Further requests in a day while nothing is in progress: rights, backup jobs, and the
 /// configuration of each guest before its host is woken or powered off.
 const BESIDE_A_DAY_AT_MOST: u64 = 20;
@@ -38,8 +35,6 @@ pub struct Meter {
     folder: tempfile::TempDir,
     /// The paths that this turn has requested.
     paths: RefCell<Vec<String>>,
-    /// Whether this turn came early, for an answer or for work in progress.
-    is_early: Cell<bool>,
     totals: RefCell<Totals>,
 }
 
@@ -67,7 +62,6 @@ impl Meter {
             skips_turns,
             folder: folder.expect("a folder for the journal"),
             paths: RefCell::default(),
-            is_early: Cell::new(true),
             totals: RefCell::default(),
         }
     }
@@ -80,17 +74,15 @@ impl Meter {
         self.paths.borrow_mut().push(call.path.clone());
     }
 
-    pub fn count_turn(&self, stage: &Simulation, turn: &CompletedTurn<'_>) {
+    pub fn count_turn(&self, turn: &CompletedTurn<'_>) {
         let (totals, paths) = (&mut *self.totals.borrow_mut(), self.paths.take());
         totals.turns_today += 1;
         totals.requests_today += paths.len() as u64;
-        let rests = turn.report.revisit.monotonic >= stage.clock.now().monotonic + QUIET;
-        let was_early = self.is_early.replace(!rests);
-        if rests && turn.report.entries.is_empty() {
-            if !was_early {
-                totals.quiet_turns += 1;
-                totals.quiet_requests += paths.len() as u64;
-            }
+        if turn.is_quiet {
+            totals.quiet_turns += 1;
+            totals.quiet_requests += paths.len() as u64;
+        }
+        if turn.is_idle {
             for path in paths.into_iter().filter(|path| !LOOK.contains(&path.as_str())) {
                 *totals.beside_the_look.entry(path).or_default() += 1;
             }

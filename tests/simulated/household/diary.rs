@@ -41,9 +41,11 @@ pub enum Cause {
     Unreachable,
     /// A standalone host has lost power, and only a request or its next window will wake it.
     LeftOff,
-    /// A host will not wake, and nothing shows that while it is on.
+    /// A host will not wake, and `spot` had no chance to keep it on.
     HiddenWakeFault,
-    /// A host must stay on: it shows that it would not wake, or a guest cannot leave it.
+    /// A host must stay on, because its card shows that it would not wake.
+    ShownWakeFault,
+    /// A host must stay on, for safety or because a guest cannot leave it.
     CannotSleep,
     NoPolicyForBackups,
     /// The owner may be told of it, but it keeps nothing from working.
@@ -84,6 +86,8 @@ pub struct Diary {
     pub wanted: Vec<(Host, Period)>,
     /// The same after its power button or a guest's start by hand, whose end is announced.
     pub by_hand: Vec<(Host, Period)>,
+    /// The `idle` time of a door after each use.
+    pub after_use: Vec<(Host, Period)>,
     pub unwanted: Vec<(Vmid, Period)>,
     pub uses: Vec<Use>,
     pub troubles: Vec<Trouble>,

@@ -5,7 +5,7 @@ use fastrand::Rng;
 use serde_json::json;
 
 use crate::diary::{Cause, Subject, host_named};
-use crate::home::{Host, Shape, chance, pick};
+use crate::home::{Host, OFFICE, Shape, chance, pick};
 use crate::house::{House, OpenTrouble, written};
 use crate::owner::{self, OWNER, sit_down, when_free, when_warned};
 use crate::periods::{NEVER, hours, minutes, seconds};
@@ -41,6 +41,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
     let owner = sit_down(house, host).await?;
     house.happen(json!({ "task": { "host": host, "kind": "aptupdate", "for": "3m" } }));
     house.wait(minutes(4)).await;
+    install_qemu(house, host);
     let drains = random.bool();
     if drains {
         drain(house, host).await;
@@ -50,7 +51,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
         let wol = pick(random, &["disarmed", "unsupported"]);
         house.happen(json!({ "ethtool": { "host": host, "wol": wol, "for_good": true } }));
         let cause =
-            if house.home.shows_cards { Cause::CannotSleep } else { Cause::HiddenWakeFault };
+            if house.home.shows_cards { Cause::ShownWakeFault } else { Cause::HiddenWakeFault };
         house.trouble(cause, subject)
     });
     let away = absence(house, host);
@@ -71,6 +72,41 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
         after_failed_wake(house, host).await;
     }
     Some(())
+}
+
+/// An update brings the newest QEMU, of which there are three a year.
+fn install_qemu(house: &House, host: Host) {
+    let release = house.now().as_secs() / hours(24 * 122).as_secs();
+    let version = format!("{}.{}", 10 + release / 3, release % 3);
+    house.happen(json!({ "upgrade_qemu": { "host": host, "version": version } }));
+}
+
+/// A VM that was started on an updated host cannot migrate to an older one. After a warning, the
+/// owner updates that host too.
+pub async fn follow_machine_versions(house: &House) -> Option<()> {
+    let own_host = *house.diary().host_of.get(&OFFICE)?;
+    let outdated = || {
+        let world = house.world();
+        let needed = world.guest(OFFICE)?.qemu;
+        let mut hosts = ["host1", own_host].into_iter();
+        hosts.find(|name| world.host(&(*name).into()).is_some_and(|host| host.qemu < needed))
+    };
+    loop {
+        house.until(NEVER, || outdated().is_some()).await;
+        let (host, since) = (outdated()?, house.now());
+        let _trouble = if host == own_host {
+            house.trouble(Cause::Harmless, Subject::Guest(OFFICE))
+        } else {
+            house.trouble(Cause::CannotSleep, Subject::Host(own_host))
+        };
+        let is_warned = || house.diary().was_warned(Subject::Guest(OFFICE), &(since..NEVER));
+        let is_over = || outdated() != Some(host);
+        house.until(NEVER, || is_over() || is_warned()).await;
+        let _hardware = house.take(own_host);
+        if !house.until(hours(5), is_over).await {
+            install_qemu(house, host);
+        }
+    }
 }
 
 /// The owner switches a repaired host on. It stays on for safety until it has passed a test wake.
@@ -98,7 +134,7 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
     let (subject, since) = (Subject::Host(host), house.now());
     let defect = random.bool().then(|| {
         house.happen(json!({ "change_mac": { "host": host, "mac": mac } }));
-        house.trouble(Cause::CannotSleep, subject)
+        house.trouble(Cause::ShownWakeFault, subject)
     });
     owner::switch_on(house, host);
     wait_for_boot(house, host).await;
@@ -158,6 +194,10 @@ pub async fn lose_api(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let _hardware = house.take(host).filter(|_| house.is_up(host) && !house.is_taken(OWNER))?;
     let _silent = house.trouble(Cause::Unreachable, Subject::Host(host));
+    // No host may be powered off without a fresh report of every member.
+    let others = house.home.boot.keys().filter(|other| **other != host);
+    let _kept_on =
+        Vec::from_iter(others.map(|other| house.trouble(Cause::CannotSleep, Subject::Host(other))));
     house.happen(json!({ "api_down": { "host": host, "for": "9000h" } }));
     when_warned(house, Subject::Host(host), house.now(), random).await;
     house.happen(json!({ "api_down": { "host": host, "for": "1s" } }));
@@ -175,6 +215,9 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
     hosts.extend(house.world().machines().map(|machine| host_named(machine.name.as_str())));
     for host in hosts {
         let is_dead = house.suffers(host, &[Cause::Unreachable]) && !house.is_up(host);
+        if !house.home.starts_with_power(host) {
+            house.forces_off(host);
+        }
         if !is_dead {
             house.happen(json!({ "cut": host }));
             house.happen_after(length, json!({ "mains_back": host }));
@@ -191,6 +234,7 @@ pub async fn restart_spot(house: &House, random: &mut Rng) -> Option<()> {
     let _owner = house.take(OWNER)?;
     if house.home.shape != Shape::Single && chance(random, 25) {
         let _outage = house.trouble(Cause::Outage, Subject::Home);
+        install_qemu(house, "host1");
         house.happen(json!({ "reboot": "host1" }));
         house.tell_spot(json!({ "spot_loses_power": "150s" }));
         wait_for_boot(house, "host1").await;

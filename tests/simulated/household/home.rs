@@ -1,4 +1,5 @@
-//! Draws a home: its hosts, guests, doors and backups, and a policy made of the manual's recipes.
+//! Draws a home: its hosts, guests, doors and backups, and a policy made of the manual's recipes or
+//! written by `spot setup`.
 //!
 //! A [`Home`] has all that twice: as the head of a story for `spot`, and as plain facts for the
 //! judge, which reads no policy.
@@ -11,15 +12,23 @@ use serde_json::{Value, json};
 use spot_model::Vmid;
 
 use crate::periods::{Period, ZONE, hours, local, minutes, seconds};
+use crate::setup;
 
 pub type Host = &'static str;
 
 /// Every host and machine that a home can have.
 pub const HOSTS: [Host; 5] = ["host1", "host2", "host3", "host4", "vault"];
+/// The host that joins or is retired.
+pub const FOURTH_HOST: Host = "host4";
+pub const FOURTH_MAC: &str = "a8:a1:59:00:00:04";
 pub const NAS: Vmid = Vmid(110);
 /// It has no door, runs in the windows of its host, and is backed up.
 pub const PHOTOS: Vmid = Vmid(113);
 pub const BACKUP_SERVER: Vmid = Vmid(121);
+/// A VM that migrates while it runs.
+pub const OFFICE: Vmid = Vmid(130);
+/// The default of `for_backups`.
+pub const BEFORE_A_BACKUP: Duration = minutes(30);
 /// The client that every door ignores.
 pub const MONITOR: &str = "192.168.1.5";
 
@@ -69,13 +78,15 @@ pub struct App {
     pub access: Access,
     pub measure: Measure,
     pub needs_nas: bool,
+    /// How long its door, if any, is to keep it running after a use.
+    pub idle: Duration,
 }
 
 #[derive(Clone, Copy)]
 pub struct Window {
-    only_weekdays: bool,
-    from_hour: u64,
-    to_hour: u64,
+    pub only_weekdays: bool,
+    pub from_hour: u64,
+    pub to_hour: u64,
 }
 
 pub type Windows = BTreeMap<Host, Window>;
@@ -83,6 +94,8 @@ pub type Windows = BTreeMap<Host, Window>;
 /// The nightly backup of [`PHOTOS`].
 pub struct Backup {
     pub time: Duration,
+    /// How long before that its policy has the hosts on.
+    pub before: Duration,
     /// The hosts and machines that it needs.
     pub hosts: Vec<Host>,
     /// Whether the owner thought of `for_backups`.
@@ -93,9 +106,9 @@ pub struct Home {
     pub shape: Shape,
     /// A story without events.
     pub story: Value,
-    /// The hosts that may sleep. The first has the media, and the last the games.
+    /// The hosts that may sleep, but no fourth. The first has the media, and the last the games.
     pub sleepers: Vec<Host>,
-    /// The time that each of them needs to shut down, to boot, and to start its guests.
+    /// The time that each host that may sleep needs to shut down, boot, and start its guests.
     pub boot: BTreeMap<Host, Duration>,
     pub apps: Vec<App>,
     pub windows: Windows,
@@ -103,6 +116,7 @@ pub struct Home {
     /// Guests that move to host1 before a sleep, and so always run.
     pub movers: Vec<Vmid>,
     pub ha_guest: Option<Vmid>,
+    pub is_from_setup: bool,
     pub has_nas: bool,
     pub has_pools: bool,
     pub has_runner: bool,
@@ -149,7 +163,7 @@ impl Window {
         let days = if self.only_weekdays { "Mon-Fri " } else { "" };
         let from = format!("{days}{:02}:00", self.from_hour);
         let run = json!({ "from": from, "for": format!("{}h", self.to_hour - self.from_hour) });
-        json!({ "name": format!("hours-{host}"), "hosts": [host], "run": [run] })
+        json!({ "name": format!("{host}-hours"), "hosts": [host], "run": [run] })
     }
 }
 
@@ -191,7 +205,56 @@ impl Home {
         if chance(random, 35) {
             home.add_upkeep(random);
         }
+        if chance(random, 30) {
+            setup::write_policy(&mut home);
+        }
+        if shape == Shape::Reference {
+            home.boot.insert(FOURTH_HOST, minutes(8));
+        }
+        if let Some(rule) = home.rule_of_fourth_host().filter(|_| chance(random, 25)) {
+            home.add_fourth_host(rule, random);
+        }
         home
+    }
+
+    pub fn starts_with_power(&self, host: Host) -> bool {
+        let mut hosts = self.story["hosts"].as_array().into_iter().flatten();
+        hosts.any(|keys| keys["name"] == host && keys["starts_with_power"] == true)
+    }
+
+    pub fn may_sleep(&self, host: Host) -> bool {
+        self.boot.contains_key(host)
+    }
+
+    /// `None` for a home that never has one.
+    pub fn rule_of_fourth_host(&self) -> Option<Value> {
+        match self.shape {
+            Shape::Stock => Some(json!({ "tier": "low" })),
+            Shape::Reference => Some(json!({ "tier": "medium", "mac": FOURTH_MAC })),
+            Shape::Pair | Shape::Single => None,
+        }
+    }
+
+    /// An old host with one guest, which will be retired some day.
+    fn add_fourth_host(&mut self, rule: Value, random: &mut Rng) {
+        let mut hardware = self.story["hosts"][0].clone();
+        (hardware["name"], hardware["mac"]) = (json!(FOURTH_HOST), json!(FOURTH_MAC));
+        self.add("/hosts", hardware);
+        self.story["policy"]["hosts"][FOURTH_HOST] = rule;
+        if self.may_sleep(FOURTH_HOST) {
+            self.story["hosts"][0]["votes"] = json!(4);
+            self.add_window(FOURTH_HOST, random);
+        }
+        let vmid = Vmid(140);
+        let mut printer = guest(vmid, "ct", "printer", FOURTH_HOST);
+        printer["onboot"] = json!(true);
+        self.add("/guests", printer);
+        let rule = json!({
+            "match": { "vmid": [vmid] }, "prefer": [FOURTH_HOST, "host1"],
+            "restart": true, "local_disks": "move",
+        });
+        list(&mut self.story["policy"]["guests"]).insert(0, rule);
+        self.movers.push(vmid);
     }
 
     /// The hosts that sleep have a ZFS pool and an ACME certificate, and are woken for both.
@@ -231,6 +294,7 @@ impl Home {
             backup: None,
             movers: Vec::new(),
             ha_guest: None,
+            is_from_setup: false,
             has_nas: false,
             has_pools: false,
             has_runner: false,
@@ -282,10 +346,14 @@ impl Home {
         });
         self.add("/hosts", hardware);
         if chance(random, if host == "host3" { 35 } else { 80 }) {
-            let window = Window::draw(random);
-            self.windows.insert(host, window);
-            self.add("/policy/policies", window.policy(host));
+            self.add_window(host, random);
         }
+    }
+
+    fn add_window(&mut self, host: Host, random: &mut Rng) {
+        let window = Window::draw(random);
+        self.windows.insert(host, window);
+        self.add("/policy/policies", window.policy(host));
     }
 
     /// Adds a guest that is shut down with its host.
@@ -343,8 +411,8 @@ impl Home {
             guest["onboot"] = self.story["guests"][0]["onboot"].clone();
             guest["startup"] = json!({ "order": 2 });
         }
-        let idle = pick(random, &["20m", "20m", "30m"]);
-        let mut door = json!({ "guest": vmid, "idle": idle, "ignore": [MONITOR] });
+        let idle = pick(random, &[20, 20, 30]);
+        let mut door = json!({ "guest": vmid, "idle": format!("{idle}m"), "ignore": [MONITOR] });
         match access {
             Access::OwnAddress => {
                 door["address"] = json!(format!("192.168.1.{vmid}"));
@@ -359,7 +427,8 @@ impl Home {
             Access::Window => {}
         }
         self.add_guest(guest, rule, random);
-        self.apps.push(App { name, pastime, guest: vmid, host, access, measure, needs_nas });
+        let idle = minutes(if access == doorless { 0 } else { idle });
+        self.apps.push(App { name, pastime, guest: vmid, host, access, measure, needs_nas, idle });
     }
 
     fn add_movers(&mut self, random: &mut Rng) {
@@ -367,7 +436,7 @@ impl Home {
         for host in list(&mut self.story["hosts"]) {
             host["bridges"] = json!([bridge]);
         }
-        for (vmid, kind, name) in [(Vmid(130), "vm", "office"), (Vmid(131), "ct", "wiki")] {
+        for (vmid, kind, name) in [(OFFICE, "vm", "office"), (Vmid(131), "ct", "wiki")] {
             if !chance(random, 35) {
                 continue;
             }
@@ -422,14 +491,15 @@ impl Home {
         });
         self.add("/storages", storage);
         self.add("/backups", job);
+        let mut before = BEFORE_A_BACKUP;
         if has_policy {
             let mut jobs = json!({ "storage": "pbs" });
             if self.shape == Shape::Single || random.bool() {
-                jobs["before"] = json!("5m");
+                (jobs["before"], before) = (json!("5m"), minutes(5));
             }
             let policy = json!({ "name": "backups", "hosts": hosts, "for_backups": jobs });
             self.add("/policy/policies", policy);
         }
-        self.backup = Some(Backup { time: hours(hour) + minutes(30), hosts, has_policy });
+        self.backup = Some(Backup { time: hours(hour) + minutes(30), before, hosts, has_policy });
     }
 }

@@ -21,7 +21,7 @@ use spot_story::{Story, no_bundles};
 
 use crate::diary::{Cause, Diary, ProblemKey, Subject, Trouble, periods_of};
 use crate::exceptions::Exception;
-use crate::home::{Home, Host, NAS, list};
+use crate::home::{Home, Host, NAS, Window, list};
 use crate::periods::{NEVER, Period, hours, minutes};
 
 pub struct House {
@@ -39,6 +39,8 @@ pub struct House {
     pub done: RefCell<Vec<(Duration, Value)>>,
     /// The problems that `spot` lists.
     pub listed: RefCell<BTreeSet<ProblemKey>>,
+    /// The remedy of the last command that was refused.
+    pub refusal: Cell<Option<String>>,
     /// The guest that is the NAS now.
     pub nas: Cell<Vmid>,
     taken: RefCell<BTreeSet<&'static str>>,
@@ -95,6 +97,7 @@ impl House {
             for_spot: RefCell::default(),
             done: RefCell::default(),
             listed: RefCell::default(),
+            refusal: Cell::default(),
             nas: Cell::new(NAS),
             taken: RefCell::default(),
         }
@@ -178,6 +181,22 @@ impl House {
         OpenTrouble(self, troubles.len() - 1)
     }
 
+    /// A power cut switches `host` off. If `spot` has kept it on because its card
+    /// would not wake it, it now stays off.
+    pub fn forces_off(&self, host: Host) {
+        let (subject, now) = (Subject::Host(host), self.now());
+        let troubles = &mut self.diary().troubles;
+        let open = troubles.iter_mut().find(|trouble| {
+            (trouble.cause, trouble.subject, trouble.period.end)
+                == (Cause::ShownWakeFault, subject, NEVER)
+        });
+        if let Some(open) = open {
+            let period = open.period.start..now;
+            (open.cause, open.period.start) = (Cause::HiddenWakeFault, now);
+            troubles.push(Trouble { cause: Cause::ShownWakeFault, subject, period });
+        }
+    }
+
     pub fn excuse(&self, exception: &'static Exception, subject: Subject, period: Period) {
         self.diary().excused.push((exception, subject, period));
     }
@@ -195,6 +214,9 @@ impl House {
     pub fn happen_after(&self, delay: Duration, event: Value) {
         if let Some(guest) = event.get("create_guest") {
             list(&mut self.present.borrow_mut()["guests"]).push(guest.clone());
+        }
+        if let Some(node) = event.get("add_node") {
+            list(&mut self.present.borrow_mut()["hosts"]).push(json!({ "name": node["host"] }));
         }
         let read = serde_json::from_value(event.clone());
         let read = read.unwrap_or_else(|why| panic!("{event}: {why}"));
@@ -230,6 +252,19 @@ impl House {
     pub fn edit_policy(&self, edit: impl FnOnce(&mut Value)) {
         edit(&mut self.present.borrow_mut()["policy"]);
         self.tell_spot(json!({ "policy": *self.policy() }));
+    }
+
+    /// Gives `host` other hours in the policy, or none.
+    pub fn set_window(&self, host: Host, window: Option<Window>) {
+        let mut windows = self.diary().windows.last().expect("there is a first policy").1.clone();
+        windows.remove(host);
+        windows.extend(window.map(|window| (host, window)));
+        self.diary().windows.push((self.now(), windows));
+        self.edit_policy(|policy| {
+            let policies = list(&mut policy["policies"]);
+            policies.retain(|other| other["name"] != format!("{host}-hours"));
+            policies.extend(window.map(|window| window.policy(host)));
+        });
     }
 
     /// The keys with which a guest was created.

@@ -123,7 +123,7 @@ impl Judge<'_> {
                 });
             }
         };
-        for host in &self.home.sleepers {
+        for host in self.home.boot.keys() {
             expect(Subject::Host(host), *host, self.windows(host), LATE);
         }
         let host = self.home.media_host();
@@ -167,7 +167,7 @@ impl Judge<'_> {
 
     /// When anybody or anything wanted `host` to be on.
     fn wanted(&self, host: Host) -> Vec<Period> {
-        if !self.home.sleepers.contains(&host) && !self.backup_hosts().contains(&host) {
+        if !self.home.may_sleep(host) && !self.backup_hosts().contains(&host) {
             return vec![self.whole.clone()];
         }
         let mut wanted = self.windows(host);
@@ -183,10 +183,22 @@ impl Judge<'_> {
         wanted
     }
 
+    /// The times for which the owner has configured `host` to be on after a use or before a backup.
+    fn margins(&self, host: Host) -> Vec<Period> {
+        let mut margins = Vec::from_iter(periods_of(&self.diary.after_use, host));
+        if let Some(backup) =
+            self.home.backup.as_ref().filter(|backup| backup.hosts.contains(&host))
+        {
+            margins.extend(self.backup_runs().map(|run| run.start - backup.before..run.start));
+        }
+        without(margins, periods_of(&self.diary.pauses, host))
+    }
+
     /// The hours of a host, and the starts of guests on it, that nobody wanted.
     fn waste(&self, host: Host) -> Vec<Harm> {
         let (subject, wanted) = (Subject::Host(host), self.wanted(host));
         let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
+        let up = without(up, self.margins(host));
         let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
             tolerance: ON_FOR_NOTHING,
             ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")
@@ -232,7 +244,7 @@ impl Judge<'_> {
             Cause::Outage | Cause::Restart => is_own && is_loss || stands_in,
             Cause::Unreachable | Cause::HiddenWakeFault => is_own || stands_in,
             Cause::LeftOff => is_own && is_loss && !harm.is_requested,
-            Cause::CannotSleep => is_own && !is_loss,
+            Cause::CannotSleep | Cause::ShownWakeFault => is_own && !is_loss,
             Cause::NoPolicyForBackups => count == Count::BackupsLost,
             Cause::Harmless => false,
         }
@@ -326,7 +338,7 @@ impl Judge<'_> {
         defects.any(|trouble| match trouble.cause {
             Cause::Unreachable | Cause::LeftOff => !warning.guest.is_some_and(runs),
             Cause::HiddenWakeFault => !is_up,
-            Cause::CannotSleep => is_up && !self.had_other_trouble(warning),
+            Cause::CannotSleep | Cause::ShownWakeFault => is_up && !self.had_other_trouble(warning),
             Cause::NoPolicyForBackups => warning.code.contains("backup"),
             Cause::Outage | Cause::Restart | Cause::Harmless => false,
         })

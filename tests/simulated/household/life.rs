@@ -9,7 +9,7 @@ use fastrand::Rng;
 use crate::home::Pastime::{Film, Game, Music};
 use crate::house::House;
 use crate::periods::{local, seconds};
-use crate::{chores, family, hardware};
+use crate::{chores, family, hardware, members};
 
 /// An episode under way. It ends with `None` if it does not fit the home or the moment.
 pub type Running<'h> = Pin<Box<dyn Future<Output = Option<()>> + 'h>>;
@@ -61,6 +61,8 @@ const KINDS: &[Kind] = kinds! {
     15, 0..24, hardware::power_cut;
     35, 7..24, hardware::restart_spot;
     20, 0..24, hardware::balance;
+    12, 9..20, members::add_host;
+    25, 9..20, members::retire_host;
 };
 
 #[derive(Clone)]

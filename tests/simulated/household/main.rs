@@ -13,11 +13,13 @@ mod home;
 mod house;
 mod judge;
 mod life;
+mod members;
 mod owner;
 mod periods;
 #[path = "../../remedies/reading.rs"]
 mod remedies;
 mod run;
+mod setup;
 mod shrink;
 
 use std::path::Path;

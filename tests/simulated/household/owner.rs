@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use fastrand::Rng;
 use serde_json::{Value, json};
+use spot_model::Vmid;
 
 use crate::diary::{Cause, Subject, Use, Warning, host_named};
 use crate::exceptions::{COMMAND_COMES_FIRST, ON_FOR_SAFETY};
@@ -89,12 +90,22 @@ pub fn out_of_service(house: &House, host: Host, length: Duration) {
     }
 }
 
+/// If a lease is in the way, the owner ends it as the refusal says.
 pub async fn test_wake(house: &House, host: Host) {
     let length = house.home.boot[host] + minutes(25);
-    house.tell_spot(json!({ "test-wake": host, "yes": true }));
+    let ask = house.prepare(json!({ "test-wake": host, "yes": true }));
+    house.refusal.take();
+    ask();
     house.want(host, length);
     out_of_service(house, host, length);
-    house.wait(length).await;
+    house.wait(minutes(1)).await;
+    if let Some(command) =
+        house.refusal.take().and_then(|remedy| commands(&remedy).into_iter().next())
+    {
+        house.tell_spot(command);
+        ask();
+    }
+    house.wait(length - minutes(1)).await;
 }
 
 /// Carries out the first line of policy or command in the remedy, if the problem is still listed.
@@ -106,7 +117,9 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     house.wait(minutes(random.u64(60..600))).await;
     house.until(NEVER, is_repaired).await;
     let owner = when_free(house).await.filter(|_| !is_gone())?;
-    match policy_lines(&warning.remedy).into_iter().find(Value::is_object) {
+    // A whole rule is quoted as an item of a list.
+    let lines = policy_lines(&warning.remedy).into_iter();
+    match lines.map(|line| line.get(0).cloned().unwrap_or(line)).find(Value::is_object) {
         Some(line) => add_line(house, &warning, line)?,
         None => run(house, commands(&warning.remedy).into_iter().next()?).await?,
     }
@@ -130,8 +143,9 @@ fn add_line(house: &House, warning: &Warning, mut line: Value) -> Option<()> {
             let host = warning.host?;
             house.edit_policy(|policy| merge(&mut policy["hosts"][host], &line));
         }
-        "otherwise" | "restart" | "local_disks" => {
-            line["match"] = json!({ "vmid": [warning.guest?] });
+        "match" | "otherwise" | "restart" | "local_disks" => {
+            line["match"] =
+                json!({ "vmid": [warning.guest.or_else(|| guest_in(&warning.sentence))?] });
             house.edit_policy(|policy| {
                 let rules = list(&mut policy["guests"]);
                 match rules.iter_mut().find(|rule| rule["match"] == line["match"]) {
@@ -144,6 +158,12 @@ fn add_line(house: &House, warning: &Warning, mut line: Value) -> Option<()> {
         _ => return None,
     }
     Some(())
+}
+
+/// The first guest that a sentence names.
+fn guest_in(sentence: &str) -> Option<Vmid> {
+    let (_, rest) = sentence.split_once("guest ")?;
+    rest.split(|sign: char| !sign.is_ascii_digit()).next()?.parse().ok().map(Vmid)
 }
 
 /// Runs a command for a host, unless it would undo what the owner has chosen.

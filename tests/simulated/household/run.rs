@@ -27,7 +27,7 @@ use crate::house::{House, story_with};
 use crate::judge::{Finding, judge};
 use crate::life::{self, Episode, Running};
 use crate::periods::{NEVER, local};
-use crate::{chores, owner};
+use crate::{chores, hardware, owner};
 
 /// `spot` takes a quarter of an hour without a turn for its own absence.
 const STRIDE: Duration = Duration::from_mins(14);
@@ -194,6 +194,7 @@ impl Hooks for Run {
         if self.house.get().is_none() {
             self.house.get_or_init(|| Rc::new(House::new(self.home.clone(), stage.world.clone())));
             self.begin(chores::move_in);
+            self.begin(hardware::follow_machine_versions);
         }
         let (house, now) = (self.house(), stage.clock.now().monotonic);
         house.clock.set(now);
@@ -240,11 +241,12 @@ impl Hooks for Run {
 
     fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
         if let CommandReply::Refused { sentence, remedy } = reply {
+            self.house().refusal.set(Some(remedy.to_string()));
             self.log(self.house().now(), format!("refused: {sentence} → {remedy}"));
         }
     }
 
-    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         self.outcome.borrow_mut().turns += 1;
         for stored in &turn.report.entries {
             let entry = entry_view(stored);
@@ -260,7 +262,7 @@ impl Hooks for Run {
         });
         self.house().listed.replace(listed.collect());
         if let Some(meter) = &self.meter {
-            meter.count_turn(stage, turn);
+            meter.count_turn(turn);
         }
         lasts
     }
