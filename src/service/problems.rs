@@ -119,6 +119,12 @@ impl ProblemList {
         list.saved = list.revisions();
         let is_quick = alive.is_some_and(|alive| now <= alive + QUICK_RESTART);
         list.tracked.retain(|_, tracked| is_quick || tracked.is_open());
+        // These had joined a cause, which the first turns may not find yet.
+        for tracked in list.tracked.values_mut() {
+            if tracked.problem.raised.is_none() && Some(tracked.due) < alive {
+                tracked.explained = Some(now);
+            }
+        }
         list
     }
 
@@ -131,7 +137,9 @@ impl ProblemList {
         stopped: &[GuestView],
         policy: Option<&Policy>,
     ) {
-        self.tracked.values_mut().for_each(|tracked| tracked.is_found = false);
+        for tracked in self.tracked.values_mut() {
+            tracked.is_found &= symptoms::lasts_until_window(&tracked.problem, status);
+        }
         for alert in alerts::states(status).into_iter().chain(findings) {
             self.note(alert, status);
         }

@@ -104,7 +104,7 @@ impl Proof {
                 (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past)
             }
             // It counts as off once it is known to have left in order.
-            Proof::HostBack => (is_in(StateCode::On), is_set_aside || is_in(StateCode::Off)),
+            Proof::HostBack => (host.is_some_and(is_ready), is_set_aside || is_in(StateCode::Off)),
             Proof::HostReady => {
                 let may_sleep_now =
                     problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep);

@@ -9,10 +9,11 @@ use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Blocked, blocked};
-use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status};
+use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Problem, Status};
 use spot_policy::Policy;
 
 use super::counts::SymptomCounts;
+use super::host_of;
 use crate::alerts::{Alert, block_alert};
 
 /// Added to `boot_within`, so that the warning about a failed wake, which says more, comes first.
@@ -130,6 +131,19 @@ impl Outcomes<'_> {
 
 fn quoted(cause: Option<&BlockView>) -> String {
     cause.map_or_else(String::new, |cause| format!("; {}", cause.sentence))
+}
+
+/// No sleep is tried in the last half hour before a window. A host that could not sleep until then
+/// loses that time too.
+pub(super) fn lasts_until_window(problem: &Problem, status: &Status) -> bool {
+    matches!(problem.code, BlockCode::StaysOn | BlockCode::Unproven)
+        && problem.raised.is_none()
+        && host_of(problem, status).is_some_and(|host| {
+            let mut reasons = host.reasons.iter();
+            is_ready(host)
+                && !host.reasons.is_empty()
+                && reasons.all(|reason| reason.code == ReasonCode::Ahead)
+        })
 }
 
 pub(super) fn is_ready(host: &HostView) -> bool {

@@ -172,15 +172,12 @@ pub async fn pull_plug(house: &House, random: &mut Rng) -> Option<()> {
     let _hardware = house.take(host).filter(|_| house.is_up(host) && !house.is_taken(OWNER))?;
     let (subject, since) = (Subject::Host(host), house.now());
     let lost = house.trouble(Cause::Unreachable, subject);
+    let left_off =
+        (house.home.shape == Shape::Single).then(|| house.trouble(Cause::LeftOff, subject));
     house.happen(json!({ "cut": host }));
     house.wait(minutes(random.u64(4..15))).await;
     house.happen(json!({ "mains_back": host }));
-    let _lost = if house.home.shape == Shape::Single {
-        drop(lost);
-        house.trouble(Cause::LeftOff, subject)
-    } else {
-        lost
-    };
+    let _lost = left_off.is_none().then_some(lost);
     let is_warned = || house.diary().was_warned(subject, &(since..NEVER));
     house.until(NEVER, || house.is_up(host) || is_warned()).await;
     house.until(minutes(random.u64(60..600)), || house.is_up(host)).await;

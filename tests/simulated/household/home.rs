@@ -27,8 +27,6 @@ pub const PHOTOS: Vmid = Vmid(113);
 pub const BACKUP_SERVER: Vmid = Vmid(121);
 /// A VM that migrates while it runs.
 pub const OFFICE: Vmid = Vmid(130);
-/// The default of `for_backups`.
-pub const BEFORE_A_BACKUP: Duration = minutes(30);
 /// The client that every door ignores.
 pub const MONITOR: &str = "192.168.1.5";
 
@@ -94,8 +92,6 @@ pub type Windows = BTreeMap<Host, Window>;
 /// The nightly backup of [`PHOTOS`].
 pub struct Backup {
     pub time: Duration,
-    /// How long before that its policy has the hosts on.
-    pub before: Duration,
     /// The hosts and machines that it needs.
     pub hosts: Vec<Host>,
     /// Whether the owner thought of `for_backups`.
@@ -491,15 +487,14 @@ impl Home {
         });
         self.add("/storages", storage);
         self.add("/backups", job);
-        let mut before = BEFORE_A_BACKUP;
         if has_policy {
             let mut jobs = json!({ "storage": "pbs" });
             if self.shape == Shape::Single || random.bool() {
-                (jobs["before"], before) = (json!("5m"), minutes(5));
+                jobs["before"] = json!("5m");
             }
             let policy = json!({ "name": "backups", "hosts": hosts, "for_backups": jobs });
             self.add("/policy/policies", policy);
         }
-        self.backup = Some(Backup { time: hours(hour) + minutes(30), before, hosts, has_policy });
+        self.backup = Some(Backup { time: hours(hour) + minutes(30), hosts, has_policy });
     }
 }

@@ -183,22 +183,11 @@ impl Judge<'_> {
         wanted
     }
 
-    /// The times for which the owner has configured `host` to be on after a use or before a backup.
-    fn margins(&self, host: Host) -> Vec<Period> {
-        let mut margins = Vec::from_iter(periods_of(&self.diary.after_use, host));
-        if let Some(backup) =
-            self.home.backup.as_ref().filter(|backup| backup.hosts.contains(&host))
-        {
-            margins.extend(self.backup_runs().map(|run| run.start - backup.before..run.start));
-        }
-        without(margins, periods_of(&self.diary.pauses, host))
-    }
-
     /// The hours of a host, and the starts of guests on it, that nobody wanted.
     fn waste(&self, host: Host) -> Vec<Harm> {
         let (subject, wanted) = (Subject::Host(host), self.wanted(host));
         let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
-        let up = without(up, self.margins(host));
+        let up = without(up, periods_of(&self.diary.after_use, host));
         let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
             tolerance: ON_FOR_NOTHING,
             ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")

@@ -144,8 +144,10 @@ fn add_line(house: &House, warning: &Warning, mut line: Value) -> Option<()> {
             house.edit_policy(|policy| merge(&mut policy["hosts"][host], &line));
         }
         "match" | "otherwise" | "restart" | "local_disks" => {
-            line["match"] =
-                json!({ "vmid": [warning.guest.or_else(|| guest_in(&warning.sentence))?] });
+            let guest = warning.guest.or_else(|| guest_in(&warning.sentence));
+            // The household expects a guest that moves to keep running.
+            let guest = guest.filter(|guest| !house.home.movers.contains(guest))?;
+            line["match"] = json!({ "vmid": [guest] });
             house.edit_policy(|policy| {
                 let rules = list(&mut policy["guests"]);
                 match rules.iter_mut().find(|rule| rule["match"] == line["match"]) {

@@ -10,9 +10,7 @@ use spot_advise::{Setting, WholeAdvice, reading};
 use spot_policy::text::{self, PolicyFile};
 use spot_story::block_on_local;
 
-use crate::home::{
-    Access, BACKUP_SERVER, BEFORE_A_BACKUP, Home, Measure, NAS, Pastime, Shape, list,
-};
+use crate::home::{Access, BACKUP_SERVER, Home, Measure, NAS, Pastime, Shape, list};
 use crate::house::story_with;
 
 pub fn write_policy(home: &mut Home) {
@@ -40,9 +38,7 @@ fn keep_what_the_advice_cannot_write(home: &mut Home) {
     home.has_rule_for_all = home.shape == Shape::Single;
     home.windows.values_mut().for_each(|window| window.only_weekdays = false);
     home.apps.iter_mut().for_each(|app| app.measure = Measure::Default);
-    if let Some(backup) = home.backup.as_mut().filter(|backup| !backup.hosts.contains(&"vault")) {
-        (backup.has_policy, backup.before) = (true, BEFORE_A_BACKUP);
-    }
+    home.backup.iter_mut().for_each(|backup| backup.has_policy = true);
     let policy = &mut home.story["policy"];
     list(&mut policy["guests"]).retain(|rule| {
         rule["knock"] == true || home.has_rule_for_all && rule["match"]["any"] == true
