@@ -85,7 +85,7 @@ pub struct Plan {
     pub blocked: Vec<Blocked>,
     /// Problems that block no action. They appear only on the list of problems.
     pub findings: Vec<Blocked>,
-    /// What keeps the hosts on that have the vote only because they cannot go off.
+    /// What keeps the hosts on that have the vote, or carry guests, because they cannot go off.
     pub stuck_voters: Vec<Blocked>,
     /// Guests that should run and do not, each with the host that wants it.
     pub missing_guests: Vec<(Vmid, HostName)>,

@@ -37,6 +37,9 @@ use crate::journal::Journal;
 
 /// A problem that is found again within this time after its end is still the same one.
 pub(crate) const SETTLED: Duration = Duration::from_mins(2);
+/// The hours that a host loses go on counting across a reason of this length, such as the minutes
+/// in which the load of its guests is measured.
+const BRIEF_REASON: Duration = Duration::from_mins(15);
 /// Problems that would be raised within this time of each other are raised together.
 pub(crate) const TAKEN_ALONG: Duration = Duration::from_mins(10);
 /// A symptom has this long to pass after its cause has.
@@ -236,7 +239,9 @@ impl ProblemList {
                     tracked.proof.ending(&tracked.problem, tracked.last_found, status, stopped);
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
-            tracked.ended.is_none_or(|(at, _)| status.at < at + SETTLED)
+            let is_delayed = symptoms::counts_lost_hours(&tracked.problem);
+            let same_within = if is_delayed { BRIEF_REASON } else { SETTLED };
+            tracked.ended.is_none_or(|(at, _)| status.at < at + same_within)
         });
     }
 

@@ -99,7 +99,10 @@ impl QuorumHosts {
             return Reason::new(ReasonSource::Rescue, coded!(REASONS, "rescue"), since);
         }
         // A host that has the vote because it is on anyway gets no further guests for it.
-        let gets_guests = self.is_usual(host) && is_there_to_stay(facts, host, since);
+        // Nor does one whose boot is not explained yet: after a power cut it may only be the first.
+        let is_explained = facts.ledger.host(host).off.is_none();
+        let gets_guests =
+            self.is_usual(host) && is_explained && is_there_to_stay(facts, host, since);
         let guests = if gets_guests { GuestScope::All } else { GuestScope::None };
         Reason { guests, ..Reason::new(ReasonSource::Votes, coded!(REASONS, "votes"), since) }
     }

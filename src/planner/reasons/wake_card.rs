@@ -3,6 +3,7 @@
 //! Some firmware wakes a host whatever Linux shows. So a card keeps its host on only if it has
 //! changed for the worse since the last wake that `spot` saw.
 
+use spot_messages::cause;
 use spot_model::{HostName, PACKET, WakeCard, WolState};
 
 use super::facts::Facts;
@@ -18,6 +19,19 @@ pub fn reported(facts: &Facts<'_>, host: &HostName) -> Option<WakeCard> {
 /// Whether `spot` may power `host` off by itself, as far as its next wake is concerned.
 pub fn is_expected_to_wake(facts: &Facts<'_>, host: &HostName) -> bool {
     facts.proven(host) && setback(facts, host).is_none()
+}
+
+/// The block of a host that is not expected to wake.
+pub fn doubt(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    if facts.proven(host) {
+        return setback(facts, host);
+    }
+    let record = facts.ledger.host(host);
+    let changed = record.proof.is_some().then(|| cause!("wake_changed"));
+    Some(match record.unproven_because.clone().or(changed) {
+        Some(why) => blocked!("unproven/lost", host, why),
+        None => blocked!("unproven", host),
+    })
 }
 
 /// Whether a card in the state `wol` puts the next wake in doubt: it has changed for the worse, and

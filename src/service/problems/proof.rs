@@ -121,7 +121,9 @@ impl Proof {
             // Between two attempts no host is being woken, but the cluster still needs one.
             Proof::VotesSuffice => {
                 let mut reasons = host.iter().flat_map(|host| &host.reasons);
-                (reasons.all(|reason| reason.code != ReasonCode::Rescue), false)
+                let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
+                // If another host has brought the votes, there is no all-clear about this one.
+                (suffice && is_in(StateCode::On), suffice && !is_retried)
             }
             Proof::GuestRuns => {
                 let left_off = guest.and_then(|guest| guest.left_off);

@@ -133,11 +133,15 @@ fn quoted(cause: Option<&BlockView>) -> String {
     cause.map_or_else(String::new, |cause| format!("; {}", cause.sentence))
 }
 
+/// Whether a finding is to be raised once its host has stayed on for long enough.
+pub(super) fn counts_lost_hours(problem: &Problem) -> bool {
+    matches!(problem.code, BlockCode::StaysOn | BlockCode::Unproven) && problem.raised.is_none()
+}
+
 /// No sleep is tried in the last half hour before a window. A host that could not sleep until then
 /// loses that time too.
 pub(super) fn lasts_until_window(problem: &Problem, status: &Status) -> bool {
-    matches!(problem.code, BlockCode::StaysOn | BlockCode::Unproven)
-        && problem.raised.is_none()
+    counts_lost_hours(problem)
         && host_of(problem, status).is_some_and(|host| {
             let mut reasons = host.reasons.iter();
             is_ready(host)

@@ -241,7 +241,7 @@ pub async fn holiday(house: &House, random: &mut Rng) -> Option<()> {
 /// What is true of the home from its first minute.
 pub async fn move_in(house: &House) -> Option<()> {
     for host in home::HOSTS {
-        house.diary().by_hand.push((host, Duration::ZERO..owner::LEASE));
+        owner::button_lease(house, host, Duration::ZERO);
     }
     house.home.backup.as_ref().filter(|backup| !backup.has_policy)?;
     let _forgotten =

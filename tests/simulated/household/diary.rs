@@ -88,6 +88,8 @@ pub struct Diary {
     pub by_hand: Vec<(Host, Period)>,
     /// The `idle` time of a door after each use.
     pub after_use: Vec<(Host, Period)>,
+    /// When the last lease of each power button ends.
+    pub button_leases: BTreeMap<Host, Duration>,
     pub unwanted: Vec<(Vmid, Period)>,
     pub uses: Vec<Use>,
     pub troubles: Vec<Trouble>,

@@ -55,6 +55,7 @@ pub async fn update(house: &House, random: &mut Rng) -> Option<()> {
         house.trouble(cause, subject)
     });
     let away = absence(house, host);
+    owner::renew_button_lease(house, host, minutes(10));
     house.happen_after(seconds(random.u64(..30)), json!({ "reboot": host }));
     wait_for_boot(house, host).await;
     drop(away);
@@ -216,6 +217,7 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
             house.forces_off(host);
         }
         if !is_dead {
+            owner::renew_button_lease(house, host, length + minutes(10));
             house.happen(json!({ "cut": host }));
             house.happen_after(length, json!({ "mains_back": host }));
         }

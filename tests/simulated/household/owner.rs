@@ -78,7 +78,22 @@ pub async fn come_back(house: &House, host: Host) -> Taken<'_> {
 
 pub fn switch_on(house: &House, host: Host) {
     house.happen(json!({ "switch_on": host }));
-    house.diary().by_hand.push((host, house.next(LEASE + minutes(10))));
+    button_lease(house, host, minutes(10));
+}
+
+/// The lease of a host that was switched on, and will have booted within this time.
+pub fn button_lease(house: &House, host: Host, boots_within: Duration) {
+    let lease = house.next(boots_within + LEASE);
+    house.diary().button_leases.insert(host, lease.end);
+    house.diary().by_hand.push((host, lease));
+}
+
+/// The manual says that this lease starts over if the host reboots.
+pub fn renew_button_lease(house: &House, host: Host, boots_within: Duration) {
+    let is_running = house.diary().button_leases.get(host) > Some(&house.now());
+    if is_running {
+        button_lease(house, host, boots_within);
+    }
 }
 
 /// A command takes `host` out of service for this time, in which another one may have to vote.

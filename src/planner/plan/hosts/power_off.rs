@@ -384,15 +384,8 @@ fn may_go_off(
     if !commanded {
         backups_known(ctx, host)?;
     }
-    if !commanded && !ctx.proven(host) {
-        let changed = record.proof.is_some().then(|| cause!("wake_changed"));
-        return match record.unproven_because.clone().or(changed) {
-            Some(why) => blocked!("unproven/lost", host, why).lasting(),
-            None => blocked!("unproven", host).lasting(),
-        };
-    }
-    if let Some(setback) = wake_card::setback(ctx, host).filter(|_| !commanded) {
-        return setback.lasting();
+    if let Some(doubt) = wake_card::doubt(ctx, host).filter(|_| !commanded) {
+        return doubt.lasting();
     }
     let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {

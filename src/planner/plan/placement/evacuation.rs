@@ -507,7 +507,7 @@ fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -
 }
 
 /// The guest keeps its host on because of an obstacle, whose remedy is passed on.
-fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
+pub fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
     keeps_host_on(
         guest,
         obstacle,

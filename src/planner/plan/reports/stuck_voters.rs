@@ -1,13 +1,16 @@
 //! A host that cannot go off takes the vote, so that a cheaper one can sleep. Its vote must not
-//! hide why it stays on.
+//! hide why it stays on. Nor must the pool hide that a host carries a VM only for lack of an
+//! update.
 
 use spot_model::HostName;
 
 use crate::plan::VoteOutlook;
+use crate::plan::constraints::rules::fallback_hosts;
+use crate::plan::constraints::target::has_machine_version;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::evacuation::why_it_stays;
+use crate::plan::placement::evacuation::{held_by_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
-use crate::reasons::{Blocked, ReasonSource, blocked, wake_card};
+use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 
 /// What would block the sleep of each such host that has no other reason to be on.
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
@@ -16,7 +19,10 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> V
             && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
     });
     ctx.with_freshness(Freshness::CachedOnly, || {
-        idle.filter_map(|host| obstacle(ctx, host)).collect()
+        let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
+        let carried = carriers.flat_map(|host| ctx.running_on(host));
+        let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
+        idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
     })
 }
 
@@ -24,10 +30,29 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> V
 /// the guests, as it does for any other host.
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     match lasting_obstacle(ctx, host)? {
-        LastingObstacle::DoubtfulWake => {
-            wake_card::setback(ctx, host).or_else(|| Some(blocked!("unproven", host)))
-        }
+        LastingObstacle::DoubtfulWake => wake_card::doubt(ctx, host),
         LastingObstacle::StuckGuest(guest) => Some(why_it_stays(ctx, guest)),
         LastingObstacle::StayTag | LastingObstacle::NeededGuest => None,
     }
+}
+
+/// Whether a host is on only for the pool, or for a vote that a cheaper host would usually have.
+fn only_carries_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let reasons = ctx.reasons(host);
+    ctx.seen.is_member(host)
+        && !reasons.is_empty()
+        && reasons.iter().all(|reason| {
+            let has_turn =
+                matches!(reason.source, ReasonSource::Votes) && !ctx.quorum_hosts.is_usual(host);
+            has_turn || matches!(reason.source, ReasonSource::Pool)
+        })
+}
+
+/// The block of a VM whose machine version none of the always-on hosts has.
+fn awaits_update(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let facts = guest.facts(ctx.seen).filter(|_| !guest.pinned() && !may_stop(ctx, guest))?;
+    let targets = fallback_hosts(ctx, guest).filter(|(target, _)| ctx.is_always_on(target));
+    let obstacles: Option<Vec<_>> =
+        targets.map(|(target, _)| has_machine_version(ctx, guest, facts, target).err()).collect();
+    Some(held_by_obstacle(guest, obstacles?.first()?))
 }
