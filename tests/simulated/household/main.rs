@@ -25,12 +25,14 @@ mod shrink;
 use std::path::Path;
 use std::rc::Rc;
 use std::sync::Mutex;
-use std::{fs, thread};
+use std::{fs, panic, thread};
 
 use costs::Meter;
+use diary::Subject;
 use exceptions::{COUNTS, Count};
 use home::{Home, Shape};
 use house::{read_story, story_with};
+use judge::Finding;
 use libtest_mimic::{Arguments, Failed, Trial};
 use run::{Household, Outcome};
 use serde_json::{Value, json};
@@ -100,7 +102,8 @@ fn households_are_served(threads: usize) -> Result<(), Failed> {
     let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, 7);
     let (seeds, days) = (Mutex::new(seeds), days(3, 14));
     let next_seed = || seeds.lock().expect("counting does not panic").next();
-    let work = || Vec::from_iter(std::iter::from_fn(next_seed).map(|seed| play(seed, days)));
+    let work =
+        || Vec::from_iter(std::iter::from_fn(next_seed).map(|seed| play_or_fail(seed, days)));
     let outcomes: Vec<Outcome> = thread::scope(|scope| {
         let workers = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
         workers.into_iter().flat_map(|worker| worker.join().expect("no home panics")).collect()
@@ -135,6 +138,17 @@ fn figures(outcomes: &[Outcome], days: u32) -> Value {
     });
     remedies::merge(&mut figures, &others);
     figures
+}
+
+/// A panic in one home fails the test, but does not take the figures of the others with it.
+fn play_or_fail(seed: u64, days: u32) -> Outcome {
+    panic::catch_unwind(|| play(seed, days)).unwrap_or_else(|_| {
+        let what = format!("seed {seed} panicked");
+        eprintln!("{what}");
+        let (count, subject) = (Count::PromisesBroken, Subject::Home);
+        let finding = Finding { count, subject, period: Default::default(), what };
+        Outcome { findings: vec![finding], ..Outcome::default() }
+    })
 }
 
 fn play(seed: u64, days: u32) -> Outcome {

@@ -9,7 +9,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]
-begins: Mon 17:00
+begins: Mon 13:30
 events:
   - { at: "Mon 21:00", up: host2, for: 6m }
 ends: Tue 00:45

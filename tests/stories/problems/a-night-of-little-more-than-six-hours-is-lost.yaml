@@ -9,7 +9,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   policies: [{ name: day, hosts: [host2], run: [{ from: "00:25", to: "18:00" }] }]
-begins: Mon 17:00
+begins: Mon 13:30
 ends: Tue 00:40
 expect:
   - { from: "Mon 23:45", until: "Tue 00:30", warned: [stays_on], of: [host2] }

@@ -9,7 +9,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]
-begins: Mon 16:30
+begins: Mon 13:30
 events:
   - { at: "Mon 17:00", api_down: { host: host2, for: 3h } }
   - { at: "Mon 19:30", create_guest: { vmid: 140, kind: ct, name: new, host: host2, disks: [{ storage: nas }] } }

@@ -10,7 +10,7 @@ policy:
     host2: { tier: medium, mac: "a8:a1:59:00:00:02" }
     host3: { tier: high, mac: "a8:a1:59:00:00:03" }
   policies: [{ name: day, hosts: [host2], run: [{ from: "08:00", to: "18:00" }] }]
-begins: Mon 17:00
+begins: Mon 13:30
 events:
   - { at: "Tue 01:30", stop_guest: 140 }
 ends: Tue 04:00
