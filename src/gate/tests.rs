@@ -771,6 +771,7 @@ fn a_guest_list_older_than_the_last_departure_is_requested_again() {
     // A newer list is accepted.
     world.bounds.last_left.insert(host("host3"), asked - Duration::from_secs(1));
     assert_eq!(world.verdict(), "no_running_guest");
+    assert!(world.questions().is_empty());
 }
 
 #[test]
