@@ -80,7 +80,9 @@ impl<S: Backend> Service<S> {
         let boots = |(host, state): (&HostName, &HostState)| {
             state.in_transition() && confirms(ledger.host(host))
         };
-        let wakes = |undertaking: &Undertaking| matches!(&undertaking.purpose, Move::Wake(host) if !seems_dead(ledger.host(host)));
+        let wakes = |Undertaking { purpose, .. }: &Undertaking| {
+            matches!(purpose, Move::Wake(_)) && !seems_dead(ledger.host(purpose.host()))
+        };
         let waking = open().any(wakes) || plan.states.iter().any(boots);
         let in_flight = ledger.in_flight().any(|(_, _, asked)| !is_watched(asked, seen));
         // A question that could not be answered is not urgent.
