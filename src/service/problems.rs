@@ -186,6 +186,7 @@ impl ProblemList {
         let known = known.filter(|known| {
             key.topic != AlertTopic::PolicyRefused || known.problem.sentence == sentence
         });
+        let known = known.filter(|known| !renewal::fails_anew(known, status.at));
         // A remark that turns into a warning has the delay of that warning.
         let known = known.filter(|known| known.problem.severity >= severity);
         let mut problem = Problem {
@@ -260,9 +261,11 @@ impl ProblemList {
             if !self.joins_its_cause(&key, now)
                 && let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key)
             {
-                // A host that still has time to boot is no problem yet.
-                let is_taken_along = problem.code != BlockCode::HostNotReady
-                    && loudest >= problem.severity.min(Severity::Warning);
+                // A host that still has time to boot is no problem yet, nor is a read that failed
+                // while the hosts were booting.
+                let is_taken_along =
+                    !matches!(problem.code, BlockCode::HostNotReady | BlockCode::BackupsUnseen)
+                        && loudest >= problem.severity.min(Severity::Warning);
                 problem.raised = (*due <= now || is_taken_along).then_some(now);
             }
         }
