@@ -248,9 +248,12 @@ pub fn states(status: &Status) -> Vec<Alert> {
         );
     }
     let lately = |at: Timestamp| is_news(at, status);
-    // A host that stands in for a drained one is what the owner asked for.
+    // A host that stands in for a drained or tested one is what the owner asked for.
     let asked_for = status.quorate == Some(true)
-        && status.hosts.iter().any(|host| host.draining && !host.state.is_down())
+        && status
+            .hosts
+            .iter()
+            .any(|host| (host.draining || host.testing_wake) && !host.state.is_down())
         && status.hosts.iter().all(|host| host.state != StateCode::Lost);
     for host in &status.hosts {
         let name = &host.name;

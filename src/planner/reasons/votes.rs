@@ -286,10 +286,13 @@ fn take_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BT
 }
 
 /// Whether the votes of a voter can be expected. A lost host may have no power, one that does not
-/// wake is no help, and one that is shutting down is about to be missing. Each is still wanted, but
-/// the next host is woken too.
+/// wake is no help, and one that is tested or shutting down is about to be missing. Each is still
+/// wanted, but the next host is woken too.
 fn vote_is_expected(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
+    if facts.ledger.test_wakes.contains_key(host) {
+        return false;
+    }
     if record.member {
         return facts.is_always_on(host)
             || !facts.ledger.shows_shutdown(host, &facts.seen.tasks, facts.now);
