@@ -86,8 +86,8 @@ pub struct Diary {
     pub wanted: Vec<(Host, Period)>,
     /// The same after its power button or a guest's start by hand, whose end is announced.
     pub by_hand: Vec<(Host, Period)>,
-    /// The `idle` time of a door after each use.
-    pub after_use: Vec<(Host, Period)>,
+    /// The `idle` time of a door after each use, and the time of each scrub or resilver.
+    pub held_by_policy: Vec<(Host, Period)>,
     /// When the last lease of each power button ends.
     pub button_leases: BTreeMap<Host, Duration>,
     pub unwanted: Vec<(Vmid, Period)>,

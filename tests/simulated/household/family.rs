@@ -35,7 +35,7 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
     let is_served = visit.keep_trying(house.home.boot[app.host] + PATIENCE).await;
     let waited = asked..house.now();
     let cut_off = if is_served { visit.stay(random).await } else { None };
-    house.diary().after_use.push((app.host, house.next(app.idle)));
+    house.diary().held_by_policy.push((app.host, house.next(app.idle)));
     let needs = app.needs_nas.then(|| house.nas.get());
     house.diary().uses.push(Use { subject, host: app.host, needs, waited, cut_off });
     if cut_off.is_some() {

@@ -187,7 +187,7 @@ impl Judge<'_> {
     fn waste(&self, host: Host) -> Vec<Harm> {
         let (subject, wanted) = (Subject::Host(host), self.wanted(host));
         let up = self.diary.times_up(subject).map(|up| up.start..up.end.min(self.whole.end));
-        let up = without(up, periods_of(&self.diary.after_use, host));
+        let up = without(up, periods_of(&self.diary.held_by_policy, host));
         let idle = without(up, wanted.clone()).into_iter().map(|period| Harm {
             tolerance: ON_FOR_NOTHING,
             ..Harm::new(Count::HostsOnForNothing, subject, period, "was on for nothing")
@@ -319,6 +319,7 @@ impl Judge<'_> {
             .diary
             .times_up(subject)
             .any(|up| widened(&up, Duration::ZERO, RECOVERY).contains(&at));
+        let is_still_on = self.diary.times_up(subject).any(|up| up.contains(&at));
         let mut defects = self.diary.troubles.iter().filter(|trouble| {
             trouble.subject == subject
                 && trouble.period.contains(&warning.at)
@@ -327,7 +328,9 @@ impl Judge<'_> {
         defects.any(|trouble| match trouble.cause {
             Cause::Unreachable | Cause::LeftOff => !warning.guest.is_some_and(runs),
             Cause::HiddenWakeFault => !is_up,
-            Cause::CannotSleep | Cause::ShownWakeFault => is_up && !self.had_other_trouble(warning),
+            Cause::CannotSleep | Cause::ShownWakeFault => {
+                is_still_on && !self.had_other_trouble(warning)
+            }
             Cause::NoPolicyForBackups => warning.code.contains("backup"),
             Cause::Outage | Cause::Restart | Cause::Harmless => false,
         })

@@ -31,6 +31,8 @@ use crate::{chores, hardware, owner};
 
 /// `spot` takes a quarter of an hour without a turn for its own absence.
 const STRIDE: Duration = Duration::from_mins(14);
+/// The length of a scrub or resilver in the simulated cluster.
+const SCAN_TAKES: Duration = Duration::from_hours(2);
 
 /// A home, and what is to happen in it.
 #[derive(Clone)]
@@ -161,6 +163,11 @@ impl Run {
         }
         for event in world.take_story() {
             self.log(since_start(event.at), format!("({}: {})", event.who, event.what));
+            if event.what.starts_with("finished the scan of its pool") {
+                let end = since_start(event.at);
+                let scan = end.saturating_sub(SCAN_TAKES)..end;
+                diary.held_by_policy.push((host_named(&event.who), scan));
+            }
             if event.who == "promise" {
                 diary.promises_broken.push((since_start(event.at), event.what));
             }
