@@ -108,15 +108,16 @@ impl QuorumHosts {
     }
 }
 
-/// Since when the vote of `host` is needed: since it came up, or since the last cheaper host went
-/// off or was drained.
+/// Since when the vote of `host` is needed: since it came up, since the last cheaper host went off
+/// or was drained, or since the QDevice failed.
 fn needed_since(facts: &Facts<'_>, host: &HostName) -> Timestamp {
     let cheaper = by_cost(facts).into_iter().take_while(|other| *other != host);
     let departures = cheaper.filter_map(|other| {
         let record = facts.ledger.host(other);
         record.off.map(|off| off.at).max(record.drained().map(|mark| mark.since))
     });
-    facts.ledger.host(host).came_up.max(departures.max()).unwrap_or(facts.now)
+    let last_loss = departures.max().max(facts.ledger.device_failed);
+    facts.ledger.host(host).came_up.max(last_loss).unwrap_or(facts.now)
 }
 
 /// Whether a voter was called to take the vote, or has stood in for long enough.
