@@ -497,7 +497,7 @@ fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
     let later = home.until(|status| status["at"] != first_turn);
     assert_eq!(later["doors"][1]["asked"], Value::Null, "{later}");
     let why = home.look(&["why", "host3"]).to_string();
-    assert!(why.contains("192.0.2.40 opened door llm"), "{why}");
+    assert!(why.contains("192.0.2.40 used door llm"), "{why}");
 }
 
 /// All come from one address, like the visitors behind a proxy that `spot.yaml` does not name.
