@@ -43,6 +43,7 @@ fn missing(seconds: i64, state: &str) -> Status {
         "wake": null, "ahead": null
     });
     status.hosts = vec![serde_json::from_value(host).unwrap()];
+    status.hosts[0].ready = (state == "awake").then(|| at(0));
     status
 }
 
@@ -69,8 +70,7 @@ fn listed(list: &mut ProblemList, mut status: Status) -> Status {
 /// host3 may sleep, and is in this state with these blocks.
 fn managed(seconds: i64, state: &str, holds: &[BlockView]) -> Status {
     let mut status = Status { holds: holds.to_vec(), ..missing(seconds, state) };
-    let host = &mut status.hosts[0];
-    (host.tier, host.ready) = (Some(spot_model::Tier::High), (state == "awake").then(|| at(0)));
+    status.hosts[0].tier = Some(spot_model::Tier::High);
     status
 }
 
