@@ -93,7 +93,8 @@ pub fn desires(
             } else {
                 notice::announce_end(facts, host, &mut state, known)
             };
-            ends.insert(host.clone(), end);
+            let had_vote = end.had_vote || quorum_hosts.keeps_on(host);
+            ends.insert(host.clone(), AnnouncedEnd { had_vote, ..end });
         }
         desired.insert(host.clone(), state);
     }

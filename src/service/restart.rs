@@ -36,7 +36,7 @@ const ANNOUNCED_AHEAD: Duration = Duration::from_mins(36);
 struct Timers {
     /// They were saved in a dry run, whose announcements have warned nobody.
     dry_run: bool,
-    ends: BTreeMap<HostName, SavedEnd>,
+    ends: BTreeMap<HostName, AnnouncedEnd>,
     /// The last request at each door that is in use.
     doors: BTreeMap<String, Timestamp>,
     /// The signals on which a condition is about to begin or cease to count.
@@ -45,12 +45,6 @@ struct Timers {
     pool: BTreeMap<HostName, NeedTimer>,
     /// Since when each power-off has only been waiting.
     waiting: BTreeMap<HostName, Timestamp>,
-}
-
-#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
-struct SavedEnd {
-    at: Option<Timestamp>,
-    notice: Option<Timestamp>,
 }
 
 #[derive(Default)]
@@ -77,10 +71,9 @@ impl<S: Backend> Service<S> {
                 Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
             let newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
             for host in in_force.policy.hosts().keys().filter(|_| !newly_armed) {
-                let Some(SavedEnd { at, notice }) = absence.announced_end(host, &saved) else {
+                let Some(end) = absence.announced_end(host, &saved) else {
                     continue;
                 };
-                let end = AnnouncedEnd { at, notice };
                 self.previous_turn.ends.insert(host.clone(), end);
             }
             if now <= alive + QUICK_RESTART {
@@ -113,7 +106,7 @@ impl<S: Backend> Service<S> {
             // An end that follows the clock would otherwise be written in every turn.
             let passed = saved.ends.get(host).and_then(|end| end.at).filter(|at| *at <= now);
             let at = end.at.map(|at| if at <= now { passed.unwrap_or(at) } else { at });
-            (host.clone(), SavedEnd { at, notice: end.notice })
+            (host.clone(), AnnouncedEnd { at, ..*end })
         });
         let doors = ledger.in_use.doors();
         let mut signals = seen
@@ -161,13 +154,13 @@ struct Absence<'a> {
 impl Absence<'_> {
     /// The end of `host` that still counts as announced. Without one, the host gets half an hour of
     /// notice before it goes off.
-    fn announced_end(&self, host: &HostName, saved: &Timers) -> Option<SavedEnd> {
+    fn announced_end(&self, host: &HostName, saved: &Timers) -> Option<AnnouncedEnd> {
         if self.now <= self.alive + ANNOUNCED_AHEAD && saved.ends.contains_key(host) {
             return saved.ends.get(host).copied();
         }
         let needs_no_notice = self.window_has_closed(host) || self.was_emptied(host);
         (self.ledger.host(host).member && needs_no_notice)
-            .then_some(SavedEnd { at: Some(self.now), notice: None })
+            .then_some(AnnouncedEnd { at: Some(self.now), ..AnnouncedEnd::default() })
     }
 
     /// A window ends when its policy has said it would, unless a lease has lasted longer.

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
 use spot_messages::{ReasonCode, coded};
 use spot_model::{HostName, Vmid};
 
@@ -61,11 +62,14 @@ impl From<&Reason> for ReasonText {
 }
 
 /// When the last reason of a host ends, as last announced.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
 pub struct AnnouncedEnd {
     pub at: Option<Timestamp>,
     /// Since when it has been on only because its end had not been announced.
     pub notice: Option<Timestamp>,
+    /// Its last reason was its vote. A stand-in may be relieved before the journal names it.
+    pub had_vote: bool,
 }
 
 /// Reasons that a command has just ended get no half-hour notice.

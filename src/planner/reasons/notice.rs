@@ -34,10 +34,11 @@ pub(super) fn announce_end(
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
         return known;
     }
-    let vote_passed = facts.ledger.voters.passed.get(host).copied();
     let since = known.notice.unwrap_or(facts.now);
     if facts.now < since + NOTICE_BEFORE_SLEEP {
-        desired.reasons.push(notice(since, vote_passed));
+        let passed = facts.ledger.voters.passed.get(host);
+        let had_vote = known.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
+        desired.reasons.push(notice(since, had_vote));
     }
     AnnouncedEnd { notice: Some(since), ..known }
 }
@@ -60,7 +61,7 @@ pub(super) fn end_of_turn(
 }
 
 fn ends_at(at: Option<Timestamp>) -> AnnouncedEnd {
-    AnnouncedEnd { at, notice: None }
+    AnnouncedEnd { at, ..AnnouncedEnd::default() }
 }
 
 /// When the last of these reasons ends; `None` if unknown.
@@ -95,9 +96,9 @@ fn is_paused_on_purpose(desired: &DesiredState) -> bool {
         || desired.paused.as_ref().is_some_and(|pause| pause.by != PausedBy::Shutdown)
 }
 
-fn notice(since: Timestamp, vote_passed: Option<Timestamp>) -> Reason {
+fn notice(since: Timestamp, had_vote: bool) -> Reason {
     // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-    let text = match vote_passed.is_some_and(|at| since < at + NOTICE_BEFORE_SLEEP) {
+    let text = match had_vote {
         true => coded!(REASONS, "vote_passed"),
         false => coded!(REASONS, "notice"),
     };
