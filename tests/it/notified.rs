@@ -121,3 +121,10 @@ fn the_end_of_a_window_is_no_all_clear_for_a_host_that_was_shut_down() {
     let [(_, remark)] = &sent[..] else { panic!("{sent:?}") };
     assert!(remark.starts_with("(remark)"), "{remark}");
 }
+
+#[test]
+fn the_qdevice_is_not_called_back_while_one_host_lacks_its_vote() {
+    let story = "the-qdevice-daemon-stops-on-the-host-that-stays";
+    assert_eq!(lines(story, "the QDevice has 1 vote").len(), 2);
+    assert_eq!(lines(story, "(over)"), []);
+}

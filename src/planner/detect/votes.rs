@@ -1,6 +1,7 @@
 //! Changes of corosync.conf, and whether the QDevice votes.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use spot_model::quorum::Evidence;
 use spot_model::quorum::disorder::written_device_votes;
@@ -12,6 +13,9 @@ use crate::ledger::{Entry, Ledger};
 /// The flags of votequorum with which the quorum depends on more than the votes present.
 const SPECIAL_FLAGS: [&str; 5] =
     ["WaitForAll", "2Node", "LastManStanding", "AutoTieBreaker", "AllowDownscale"];
+
+/// The reports of all members for one safety check are read within this time.
+const ROUND_TAKES: Duration = Duration::from_mins(1);
 
 impl ChangeDetector<'_> {
     /// Notes the version of corosync.conf and its votes, which are used for planning.
@@ -38,7 +42,11 @@ impl ChangeDetector<'_> {
     }
 
     fn note_votes_of_device(&mut self, version: u64) {
-        let evidence = newest_evidence(self.seen);
+        // Hosts disagree while the daemon of one is stopped, so the plan follows the host whose link
+        // it watches. The gate asks them all.
+        let is_known = self.ledger.device.is_some_and(|(known, ..)| known == version);
+        let evidence =
+            if is_known { watched_evidence(self.seen) } else { newest_evidence(self.seen) };
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
         let link_is_lost = newest_device_link(self.seen).is_some_and(|(asked, link)| {
@@ -107,6 +115,15 @@ fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
         Some((read.asked, &**evidence))
     });
     reports.max_by_key(|(asked, _)| *asked)
+}
+
+/// The last report of the host from which the cluster is seen, unless it is older than another
+/// host's by more than a round of questions takes.
+fn watched_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
+    let read = seen.answers.get(&Question::Evidence(seen.seen_from.clone()?))?;
+    let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
+    let (newest, _) = newest_evidence(seen)?;
+    (newest.since(read.asked) <= ROUND_TAKES).then_some((read.asked, &**evidence))
 }
 
 /// The last report of any member on its link to the QDevice, and when it was asked for.
