@@ -12,9 +12,9 @@ policy:
   policies: [{ name: hourly, hosts: [host1], run: [{ from: "0 8-10 * * *", for: 25m }] }]
 begins: Mon 08:30
 events:
-  - { at: "Mon 08:43:57", press: host1 }
-  - { at: "Mon 09:47", press: host1 }
-  - { at: "Mon 09:47:02", freeze: host1 }
+  - { at: "Mon 09:58", press: host1 }
+  - { at: "Mon 10:02", press: host1 }
+  - { at: "Mon 10:02:02", freeze: host1 }
   - { at: "Mon 10:25:30", unfreeze: host1 }
 ends: Mon 10:35
 expect:

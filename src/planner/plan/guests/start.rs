@@ -23,7 +23,7 @@ use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, May, ReasonSource, lease, outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -125,13 +125,22 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let stopped_in_this_boot = host.off.is_none()
         && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
     match guest.record.stopped().map(|(_, how)| how) {
-        Some(StopCause::WithHost) => true,
+        Some(StopCause::WithHost) => !has_missed_its_hours(ctx, guest),
         // It may have given its PCI card to the guest for which the host is on.
         Some(StopCause::ByPolicy) => !pci_cards::left_over(ctx, guest),
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
             stopped_in_this_boot || guest.has_schedule()
         }
     }
+}
+
+/// Whether a guest that sleeps with its host has been down for long, and that host is about to go
+/// off again. This follows a power cut that outlasts a window.
+fn has_missed_its_hours(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    guest.may_sleep_with_host()
+        && !guest.has_schedule()
+        && guest.record.stopped().is_some_and(|(last, _)| last.at + SHORT_STAY < ctx.now)
+        && ctx.reasons(&guest.host).iter().all(|reason| reason.source == ReasonSource::Notice)
 }
 
 /// A guest that was stopped for a migration that failed is started again, and so keeps its host on.

@@ -1,0 +1,27 @@
+# host2 starts with its power when its window has long closed. Its guest is not started only to be stopped again.
+home: reference
+hosts:
+  - { name: host1, starts_with_power: true }
+  - { name: host2, state: off, starts_with_power: true }
+guests: [{ vmid: 120, kind: vm, name: films, host: host2, state: stopped }]
+policy:
+  timezone: Europe/Berlin
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [120] }, otherwise: shutdown }]
+  policies: [{ name: evening, hosts: [host2], run: [{ from: "15:00", to: "20:00" }] }]
+begins: Mon 14:30
+events:
+  - { at: "Mon 15:10", start_guest: 120 }
+  - { at: "Mon 19:50", cut: host1 }
+  - { at: "Mon 19:50", cut: host2 }
+  - { at: "Mon 19:50", spot_loses_power: 72m }
+  - { at: "Mon 21:00", mains_back: host1 }
+  - { at: "Mon 21:00", mains_back: host2 }
+ends: Tue 15:15
+expect:
+  - { from: "Mon 21:00", until: "Tue 14:45", stopped: [120] }
+  - { at: "Mon 22:00", off: [host2] }
+  - { at: "Tue 15:10", running: { 120: host2 } }
