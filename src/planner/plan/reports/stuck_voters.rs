@@ -1,6 +1,6 @@
-//! A host that cannot go off takes the vote, so that a cheaper one can sleep. Its vote must not
-//! hide why it stays on. Nor must the pool hide that a host carries a VM only for lack of an
-//! update.
+//! A host that cannot go off takes the vote or keeps it, so that another one can sleep. Its vote
+//! must not hide why it stays on. Nor must the pool hide that a host carries a VM only for lack of
+//! an update.
 
 use spot_model::HostName;
 
@@ -14,7 +14,7 @@ use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 
 /// What would block the sleep of each such host that has no other reason to be on.
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
-    let idle = outlook.stuck_voters().filter(|host| {
+    let idle = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx.policy)).filter(|host| {
         ctx.seen.is_member(host)
             && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
     });

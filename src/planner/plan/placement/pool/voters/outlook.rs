@@ -78,6 +78,19 @@ impl VoteOutlook {
         self.candidates.iter().filter(|voter| voter.stays_on).map(|voter| &voter.host)
     }
 
+    /// The usual voters that have the vote, although it is the turn of another host.
+    pub fn unrelieved_voters(&self, policy: &Policy) -> Vec<&HostName> {
+        if !self.turns_allowed {
+            return Vec::new();
+        }
+        // The last hours of a turn would be too short to begin one.
+        let stages = self.stages(policy, self.now - TURN_LASTS);
+        let present = stages.take_while(|stage| stage.from <= self.now).last();
+        let due = present.map(|stage| stage.voters).unwrap_or_default();
+        let usual = self.candidates.iter().filter(|voter| voter.is_usual && voter.is_voter_now);
+        usual.map(|voter| &voter.host).filter(|host| !due.contains(host)).collect()
+    }
+
     pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
         let quorum = &ctx.quorum_hosts;
         let named = ctx.policy.quorum().voters.iter().filter(|host| quorum.keeps_on(host));
