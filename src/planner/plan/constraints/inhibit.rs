@@ -61,6 +61,24 @@ pub fn inhibitors(
     settings: &Host,
     empty: bool,
 ) -> Vec<Blocker> {
+    inhibitors_of(Absence::Sleep, ctx, host, settings, empty)
+}
+
+#[derive(PartialEq, Eq)]
+enum Absence {
+    Sleep,
+    /// No hook sets Ceph's flag before it, and no `spot down` or outage makes it urgent.
+    Reboot,
+}
+
+fn inhibitors_of(
+    absence: Absence,
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    empty: bool,
+) -> Vec<Blocker> {
+    let is_sleep = absence == Absence::Sleep;
     let machine = ctx.seen.machines.get(host);
     let mut all: Vec<May> = Vec::new();
     let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> May| {
@@ -75,8 +93,8 @@ pub fn inhibitors(
     check(Inhibitor::Backups, pve, &|| backup_soon(ctx, host));
     check(Inhibitor::Tasks, pve, &|| no_foreign_task(ctx, host));
     check(Inhibitor::Replication, pve, &|| replication(ctx, host));
-    check(Inhibitor::Ceph, pve, &|| ceph(ctx, host, hook_to_come(ctx, host)));
-    check(Inhibitor::Zfs, pve && !must_go_off(ctx, host), &|| zfs(ctx, host));
+    check(Inhibitor::Ceph, pve, &|| ceph(ctx, host, is_sleep && hook_to_come(ctx, host)));
+    check(Inhibitor::Zfs, pve && !(is_sleep && must_go_off(ctx, host)), &|| zfs(ctx, host));
     check(Inhibitor::Ha, pve, &|| ha(ctx, host, empty));
     check(Inhibitor::Locks, pve, &|| no_lock(ctx, host));
     all.extend(settings.busy_while.iter().map(|check| busy(ctx, host, check)));
@@ -96,17 +114,7 @@ fn must_go_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// mounts do not count.
 pub(in crate::plan) fn against_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocker> {
     let settings = ctx.policy.host(host)?;
-    let mut found = inhibitors(ctx, host, settings, true);
-    // No hook sets Ceph's flag before a reboot, and no `spot down` or outage makes it urgent.
-    let applies =
-        |inhibitor| !settings.uninhibited.contains(&inhibitor) && !ctx.seen.is_machine(host);
-    if applies(Inhibitor::Ceph) {
-        found.extend(ceph(ctx, host, false).err());
-    }
-    if applies(Inhibitor::Zfs) {
-        found.extend(zfs(ctx, host).err());
-    }
-    found.into_iter().find(|blocker| {
+    inhibitors_of(Absence::Reboot, ctx, host, settings, true).into_iter().find(|blocker| {
         blocker.blocked().is_none_or(|block| {
             use BlockCode::{
                 BusyWhile, Ceph, ReplicationRunning, ServesBackups, ServesGuests, ZfsScan,
