@@ -134,6 +134,14 @@ const MEASURED_WITHIN: Duration = Duration::from_secs(60);
 
 /// The [`Facts`], whose fields and methods it offers as its own, and what the stages have found so
 /// far.
+///
+/// A result that only the next stages use is their argument. Those here are read by the constraints
+/// that all stages share. Only a stage that takes `&mut PlanContext` writes them, in this order:
+///
+/// 1. `pool`: `sleep_watches`, `on_for_guests`, `waited_for`, `use_limits`, and further reasons.
+/// 2. `start_needed`: the guests to start in `needs`, and further reasons.
+/// 3. `wake`: `being_woken`.
+/// 4. `stop_and_move`: `stopping`, the joint sleeps in `needs`, and the states of the hosts.
 pub struct PlanContext<'a> {
     facts: Facts<'a>,
     pub desired: BTreeMap<HostName, DesiredState>,
