@@ -203,6 +203,7 @@ pub fn plan(
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
+    plan.findings.extend(crate::reasons::wake_card::new_doubts(&ctx));
     plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(&ctx));
     plan.upkeep = reports::upkeep::windows(&ctx);
@@ -409,6 +410,9 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         let lead = if ctx.ledger.host(host).member { SHORTEST_SLEEP } else { ctx.lead(host) };
         for opens in schedule::openings(ctx, host) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
+        }
+        for backups in ctx.next(host).iter().filter(|window| window.for_backups) {
+            edges.extend(backups.opening.opens.checked_sub(schedule::lead_of_servers(ctx, host)));
         }
         edges.extend(ctx.open(host).iter().filter_map(|window| window.opening.closes));
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));

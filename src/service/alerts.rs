@@ -11,6 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
+use spot_model::HostName;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
@@ -321,11 +322,19 @@ pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     // After a day would be too late for a host that costs power: a daily window resets the time.
     let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
     let after = if stays_on { after.min(WASTES_POWER_FOR) } else { after };
+    // Its owner has probably just updated or opened the host, and still knows what has changed.
+    let has_bad_card = status.hosts.iter().any(|host| is_bad_card(&hold.code, &hold.host, host));
+    let after = if has_bad_card { MAY_PASS_WITHIN } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
     let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.clone());
     let is_forecast = hold.code == BlockCode::BackupHeldOff;
     let is_event = is_event(&hold.code);
     Some(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast })
+}
+
+/// Whether a problem says that the card of `host`, which used to wake it, has got worse.
+fn is_bad_card(code: &BlockCode, about: &Option<HostName>, host: &HostView) -> bool {
+    *code == BlockCode::Unproven && about.as_ref() == Some(&host.name) && host.proven
 }
 
 /// An event that is sent once.
@@ -386,6 +395,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && host.state == StateCode::On
         && host.switchable()
         && host.proven
+        && !status.problems.iter().any(|problem| is_bad_card(&problem.code, &problem.host, host))
         && !host.draining;
     let soon =
         |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;
@@ -430,6 +440,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         guests().filter(|guest| is_stopped(guest)).filter(|guest| match reason.code {
             // Whoever asked for the lease was told its end, so it matters only to a guest in use.
             ReasonCode::LeaseAwake => guest.in_use.is_some(),
+            ReasonCode::Knock => guest.in_use.is_some() || may_be_used_unseen(guest, host),
             _ => !ceased(reason) || is_busy(guest),
         });
     let interrupted: Vec<&GuestView> = interrupted.collect();
@@ -454,6 +465,12 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })
+}
+
+/// Whether a lease of `host` may be for this guest, and no rule watches its use.
+fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
+    host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
+        && guest.rule.as_ref().is_none_or(|rule| !rule.has_in_use)
 }
 
 /// Whether the end of a lease is due to be announced. One of less than an hour is announced when

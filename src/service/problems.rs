@@ -240,7 +240,8 @@ impl ProblemList {
                     tracked.proof.ending(&tracked.problem, tracked.last_found, status, stopped);
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
-            let is_delayed = symptoms::counts_lost_hours(&tracked.problem);
+            let is_delayed = symptoms::counts_lost_hours(&tracked.problem)
+                && host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down());
             let same_within = if is_delayed { BRIEF_REASON } else { SETTLED };
             tracked.ended.is_none_or(|(at, _)| status.at < at + same_within)
         });

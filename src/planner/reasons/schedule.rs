@@ -8,6 +8,7 @@ use spot_model::{HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{Host, Rule, ScheduledWindow};
 
+use super::backup_needs;
 use super::facts::Facts;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
@@ -17,6 +18,8 @@ const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
 /// The assumed duration of a shutdown and of a boot until they have been measured.
 const STOP_TAKES: u64 = 120;
 const BOOT_TAKES: u64 = 180;
+/// On a host that is on already, a backup server gets at least this long to start.
+const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 
 /// A pause: the schedule of a host does not apply now.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -41,7 +44,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let all = facts.open(host).iter().chain(coming);
     let reasons = |one: &ScheduledWindow<'_>| {
         let guests =
-            if one.for_backups { serving(facts, host, one.policy) } else { vec![GuestScope::All] };
+            if one.for_backups { serving(facts, host, one) } else { vec![GuestScope::All] };
         let window = window(facts, one.policy, one.opening);
         guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
     };
@@ -93,9 +96,17 @@ fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     signalled(facts, host).filter_map(since).max()
 }
 
-/// The guests that are started for a policy's backups.
-fn serving(facts: &Facts<'_>, host: &HostName, policy: &str) -> Vec<GuestScope> {
-    let mut servers = super::backup_needs::servers_on(facts, host, policy);
+/// How long before a window for backups the guests that serve them are started.
+pub fn lead_of_servers(facts: &Facts<'_>, host: &HostName) -> Duration {
+    (facts.lead(host) + backup_needs::time_for_starts(facts, host)).max(SERVERS_START_AHEAD)
+}
+
+/// The guests that are started for the backups of this window by now.
+fn serving(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> Vec<GuestScope> {
+    if facts.now + lead_of_servers(facts, host) < window.opening.opens {
+        return vec![GuestScope::None];
+    }
+    let mut servers = backup_needs::servers_on(facts, host, window.policy);
     servers.retain(|server| super::timed::should_run(facts, *server));
     let guests = Vec::from_iter(servers.iter().map(|server| GuestScope::Only(server.vmid)));
     if guests.is_empty() { vec![GuestScope::None] } else { guests }

@@ -26,12 +26,7 @@ pub fn doubt(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     if facts.proven(host) {
         return setback(facts, host);
     }
-    let record = facts.ledger.host(host);
-    let changed = record.proof.is_some().then(|| cause!("wake_changed"));
-    Some(match record.unproven_because.clone().or(changed) {
-        Some(why) => blocked!("unproven/lost", host, why),
-        None => blocked!("unproven", host),
-    })
+    lost_proof(facts, host).or_else(|| Some(blocked!("unproven", host)))
 }
 
 /// Whether a card in the state `wol` puts the next wake in doubt: it has changed for the worse, and
@@ -51,10 +46,33 @@ pub fn endangers_wake<'a>(
 /// The block of a host that stays on because of its card. On battery it goes off all the same,
 /// because it would otherwise lose its power with its guests running.
 pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    worsened_card(facts, host)
+        .filter(|_| !outage::mains_fail(facts.policy, facts.ledger, facts.seen, host))
+}
+
+/// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
+pub fn new_doubts(facts: &Facts<'_>) -> Vec<Blocked> {
+    let hosts = facts.policy.hosts().keys().filter(|host| {
+        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).frozen().is_none();
+        is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
+    });
+    let doubts = hosts.filter_map(|host| match facts.proven(host) {
+        true => worsened_card(facts, host),
+        false => lost_proof(facts, host),
+    });
+    doubts.collect()
+}
+
+fn lost_proof(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+    let record = facts.ledger.host(host);
+    let changed = record.proof.is_some().then(|| cause!("wake_changed"));
+    let why = record.unproven_because.clone().or(changed)?;
+    Some(blocked!("unproven/lost", host, why))
+}
+
+fn worsened_card(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     let record = facts.ledger.hosts.get(host)?;
-    if !endangers_wake(record, record.card.wol, usable(facts, host))
-        || outage::mains_fail(facts.policy, facts.ledger, facts.seen, host)
-    {
+    if !endangers_wake(record, record.card.wol, usable(facts, host)) {
         return None;
     }
     let card = &record.card.name;

@@ -47,7 +47,7 @@ pub(super) fn explains(
             // A cause that was removed stays listed until the host is off, but must hide no other.
             let is_recent = now < *last_found + RECOVERS_WITHIN;
             let keeps_on = (is_recent && *proof == Proof::HostOff)
-                || *proof == Proof::WakeProven
+                || cause.code == Unproven
                 || (*is_found
                     && matches!(
                         cause.code,

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_messages::{BlockCode, ModeCode, ReasonCode, StateCode};
 use spot_model::{Observation, Question};
 use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
 
@@ -27,6 +27,7 @@ pub(super) enum Proof {
     HostReady,
     HostOff,
     WakeProven,
+    CardWorks,
     VotesSuffice,
     GuestRuns,
     DoorListens,
@@ -63,6 +64,7 @@ impl Proof {
             BackupFailed | BackupLost | DoorUnused | HostFenced | SleepUndone | StaysOnDaily
             | WatchdogReset => Proof::QuietWeek,
             Unproven if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
+            Unproven => Proof::CardWorks,
             GuestWaits | NeededNotReady | GuestOff | GuestLeftPaused if !runs() => Proof::GuestRuns,
             DoorAddressTaken | DoorNotPermitted | DoorUnusable if is_closed() => Proof::DoorListens,
             code if should_be_off && (code.keeps_on() || *code == GuestWaits) => Proof::HostOff,
@@ -118,6 +120,13 @@ impl Proof {
                 host.is_some_and(|host| host.proven),
                 is_set_aside || host.is_some_and(HostView::always_on),
             ),
+            // Only the cards of hosts that are on and may sleep are judged.
+            Proof::CardWorks => {
+                let is_judged = host.is_some_and(|host| host.may_sleep() && !host.frozen)
+                    && status.mode == ModeCode::Act;
+                let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
+                (is_judged && is_up, !is_judged)
+            }
             // Between two attempts no host is being woken, but the cluster still needs one.
             Proof::VotesSuffice => {
                 let mut reasons = host.iter().flat_map(|host| &host.reasons);

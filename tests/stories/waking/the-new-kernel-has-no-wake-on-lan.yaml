@@ -15,4 +15,6 @@ events:
 ends: Wed 09:00
 expect:
   - { from: "Tue 09:10", until: "Wed 08:30", on: [host2] }
+  - { from: "Tue 09:10", until: "Tue 12:30", warned_of: [host2] }
+  - { not_over: [host2] }
   - { warned: [unproven], of: [host2] }
