@@ -231,6 +231,7 @@ fn next_step(
     }
     let mut inhibitors = inhibitors(ctx, host, settings, ctx.runs_no_guest(host));
     inhibitors.extend(starts_have_ended(ctx, host).err());
+    inhibitors.extend(backup_jobs_are_read(ctx, host).err());
     let output = StageOutput::objections(&inhibitors);
     if !output.blocked.is_empty() {
         let passes = !inhibitors.iter().any(Blocker::is_lasting);
@@ -403,6 +404,13 @@ fn may_go_off(
     })
 }
 
+/// A service that has just started does not know the jobs yet. That must not call off a drain.
+fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let is_unread = !ctx.seen.answers.contains_key(&Question::BackupJobs);
+    let waits = is_unread && ctx.policy.backups(host).next().is_some();
+    if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
+}
+
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
 fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let untimed = |job: &BackupJob| {
@@ -415,9 +423,8 @@ fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
         Some(Ok(Answer::BackupJobs(jobs))) => {
             return jobs.iter().find_map(untimed).map_or(Ok(()), Blocked::temporary);
         }
-        Some(Ok(_)) => return Ok(()),
+        Some(Ok(_)) | None => return Ok(()),
         Some(Err(gap)) => &gap.why,
-        None => "spot is reading them",
     };
     backups_unseen(ctx, host, why).map_or(Ok(()), Blocked::temporary)
 }
