@@ -11,7 +11,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
-use spot_model::HostName;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
@@ -322,9 +321,6 @@ pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     // After a day would be too late for a host that costs power: a daily window resets the time.
     let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
     let after = if stays_on { after.min(WASTES_POWER_FOR) } else { after };
-    // Its owner has probably just updated or opened the host, and still knows what has changed.
-    let has_bad_card = status.hosts.iter().any(|host| is_bad_card(&hold.code, &hold.host, host));
-    let after = if has_bad_card { MAY_PASS_WITHIN } else { after };
     let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
     let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.clone());
     let is_forecast = hold.code == BlockCode::BackupHeldOff;
@@ -332,9 +328,12 @@ pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
     Some(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast })
 }
 
-/// Whether a problem says that the card of `host`, which used to wake it, has got worse.
-fn is_bad_card(code: &BlockCode, about: &Option<HostName>, host: &HostView) -> bool {
-    *code == BlockCode::Unproven && about.as_ref() == Some(&host.name) && host.proven
+/// The alert for a problem that blocks nothing yet. A new doubt about a wake is told soon, because
+/// the owner has probably just updated or opened that host, and still knows what has changed.
+pub(crate) fn finding_alert(finding: &Blocked, status: &Status) -> Option<Alert> {
+    let alert = block_alert(&finding.into(), status)?;
+    let after = if finding.code == BlockCode::Unproven { MAY_PASS_WITHIN } else { alert.after };
+    Some(Alert { after, ..alert })
 }
 
 /// An event that is sent once.
@@ -391,11 +390,14 @@ fn event_alerts(
 /// Announces that a host will be powered off within half an hour, other than at the end of a
 /// window. That is a warning only if it may interrupt somebody's work.
 fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
+    let has_bad_card = status.problems.iter().any(|problem| {
+        problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
+    });
     let goes_off = status.mode == ModeCode::Act
         && host.state == StateCode::On
         && host.switchable()
         && host.proven
-        && !status.problems.iter().any(|problem| is_bad_card(&problem.code, &problem.host, host))
+        && !has_bad_card
         && !host.draining;
     let soon =
         |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;

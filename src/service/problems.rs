@@ -40,6 +40,8 @@ pub(crate) const SETTLED: Duration = Duration::from_mins(2);
 /// The hours that a host loses go on counting across a reason of this length, such as the minutes
 /// in which the load of its guests is measured.
 const BRIEF_REASON: Duration = Duration::from_mins(15);
+/// A longer reason, such as a backup, only pauses that count, unless it lasts as long as this.
+const LONG_REASON: Duration = Duration::from_hours(2);
 /// Problems that would be raised within this time of each other are raised together.
 pub(crate) const TAKEN_ALONG: Duration = Duration::from_mins(10);
 /// A symptom has this long to pass after its cause has.
@@ -56,6 +58,9 @@ struct Tracked {
     /// When it is raised, if it lasts.
     due: Timestamp,
     last_found: Timestamp,
+    /// The part of the time since it began that does not count towards its delay.
+    #[serde(default)]
+    paused: Duration,
     #[serde(default)]
     told: ToldCauses,
     #[serde(skip)]
@@ -70,6 +75,12 @@ struct Tracked {
 impl Tracked {
     fn is_open(&self) -> bool {
         self.problem.raised.is_some() && self.ended.is_none()
+    }
+
+    /// Its pauses, if it is found again `now`.
+    fn paused_by(&self, now: Timestamp) -> Duration {
+        let pause = self.ended.map(|(at, _)| now.duration_since(at).unsigned_abs());
+        self.paused + pause.filter(|pause| *pause > BRIEF_REASON).unwrap_or_default()
     }
 
     fn is_due_by(&self, time: Timestamp) -> bool {
@@ -209,9 +220,11 @@ impl ProblemList {
         }
         let explained = known.and_then(|known| known.explained);
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERS_WITHIN);
+        let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
         let tracked = Tracked {
             proof: Proof::of(&key.topic, &problem, status),
-            due: recovered.max(problem.since + after),
+            due: recovered.max(problem.since + paused + after),
+            paused,
             last_found: status.at,
             told,
             is_found: true,
@@ -242,7 +255,7 @@ impl ProblemList {
             }
             let is_delayed = symptoms::counts_lost_hours(&tracked.problem)
                 && host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down());
-            let same_within = if is_delayed { BRIEF_REASON } else { SETTLED };
+            let same_within = if is_delayed { LONG_REASON } else { SETTLED };
             tracked.ended.is_none_or(|(at, _)| status.at < at + same_within)
         });
     }
@@ -313,7 +326,7 @@ impl<S: Backend> Service<S> {
         let found = found
             .filter(|found| status.mode == ModeCode::Act || found.code != BlockCode::BackupLost);
         let mut findings =
-            Vec::from_iter(found.filter_map(|found| alerts::block_alert(&(&found).into(), status)));
+            Vec::from_iter(found.filter_map(|found| alerts::finding_alert(&found, status)));
         if let Some(policy) = policy.filter(|_| status.mode == ModeCode::Act) {
             let outcomes = Outcomes { status, policy, plan, seen, ledger: self.store.ledger() };
             findings.extend(outcomes.symptoms(&mut self.problems.counts));

@@ -58,6 +58,7 @@ pub fn new_doubts(facts: &Facts<'_>) -> Vec<Blocked> {
     });
     let doubts = hosts.filter_map(|host| match facts.proven(host) {
         true => worsened_card(facts, host),
+        false if facts.ledger.test_wakes.contains_key(host) => None,
         false => lost_proof(facts, host),
     });
     doubts.collect()
