@@ -163,7 +163,9 @@ impl ChangeDetector<'_> {
     fn unobserved_since(&self, cause: LeaveCause, back: Option<Timestamp>) -> Option<Timestamp> {
         // A service that has seen nothing yet knows only when the previous one last wrote.
         let blind_since = self.ledger.unseen_since().filter(|_| cause == LeaveCause::Vanished);
-        let has_seen_nothing = self.is_first_look_at(blind_since.unwrap_or(self.at));
+        // PVE may report a boot from before the service's start only after its first minute.
+        let has_seen_nothing = self.is_first_look_at(blind_since.unwrap_or(self.at))
+            || back.is_some_and(|back| self.is_first_look_at(back));
         let previous_service = self.ledger.noted_before.filter(|_| has_seen_nothing);
         if cause != LeaveCause::Vanished {
             return back.map(|back| previous_service.map_or(back, |last| last.min(back)));
