@@ -203,7 +203,7 @@ pub fn plan(
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
-    plan.findings.extend(crate::reasons::wake_card::new_doubts(&ctx));
+    plan.findings.extend(crate::reasons::wake_card::doubts_about_tested_hosts(&ctx));
     plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(&ctx));
     plan.upkeep = reports::upkeep::windows(&ctx);
@@ -412,7 +412,8 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
             edges.extend([opens].into_iter().chain(opens.checked_sub(lead)));
         }
         for backups in ctx.next(host).iter().filter(|window| window.for_backups) {
-            edges.extend(backups.opening.opens.checked_sub(schedule::lead_of_servers(ctx, host)));
+            let lead = schedule::lead_of_servers(ctx, host, backups.policy);
+            edges.extend(backups.opening.opens.checked_sub(lead));
         }
         edges.extend(ctx.open(host).iter().filter_map(|window| window.opening.closes));
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));

@@ -93,7 +93,8 @@ pub fn desires(
             } else {
                 notice::announce_end(facts, host, &mut state, known)
             };
-            let had_vote = end.had_vote || quorum_hosts.keeps_on(host);
+            let had_vote =
+                (end.had_vote || quorum_hosts.keeps_on(host)) && facts.ledger.host(host).member;
             ends.insert(host.clone(), AnnouncedEnd { had_vote, ..end });
         }
         desired.insert(host.clone(), state);

@@ -393,11 +393,12 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let has_bad_card = status.problems.iter().any(|problem| {
         problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
     });
+    let is_sent_off = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
     let goes_off = status.mode == ModeCode::Act
         && host.state == StateCode::On
         && host.switchable()
         && host.proven
-        && !has_bad_card
+        && (is_sent_off || !has_bad_card)
         && !host.draining;
     let soon =
         |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;

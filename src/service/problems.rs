@@ -120,9 +120,9 @@ pub struct ProblemList {
     saved: (Vec<Revision>, SymptomCounts),
 }
 
-/// A problem, its severity, when it was raised, whether it is accepted, and the day it was last
-/// found.
-type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64);
+/// A problem, its severity, when it was raised, whether it is accepted, the day it was last found,
+/// and its pauses.
+type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64, Duration);
 
 impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
@@ -154,6 +154,7 @@ impl ProblemList {
         for tracked in self.tracked.values_mut() {
             tracked.is_found &= symptoms::lasts_until_window(&tracked.problem, status);
         }
+        // Of two alerts with the same key, the later one sets the delay.
         for alert in alerts::states(status).into_iter().chain(findings) {
             self.note(alert, status);
         }
@@ -254,6 +255,7 @@ impl ProblemList {
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
             let is_delayed = symptoms::counts_lost_hours(&tracked.problem)
+                && tracked.proof != Proof::CardWorks
                 && host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down());
             let same_within = if is_delayed { LONG_REASON } else { SETTLED };
             tracked.ended.is_none_or(|(at, _)| status.at < at + same_within)
@@ -304,10 +306,11 @@ impl ProblemList {
     }
 
     fn revisions(&self) -> (Vec<Revision>, SymptomCounts) {
-        let revisions = self.worth_saving().map(|(key, Tracked { problem, last_found, .. })| {
-            let day = last_found.as_second() / 86_400;
-            (key.clone(), problem.severity, problem.raised, problem.accepted, day)
-        });
+        let revisions =
+            self.worth_saving().map(|(key, Tracked { problem, last_found, paused, .. })| {
+                let day = last_found.as_second() / 86_400;
+                (key.clone(), problem.severity, problem.raised, problem.accepted, day, *paused)
+            });
         (revisions.collect(), self.counts.completed())
     }
 }

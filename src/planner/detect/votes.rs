@@ -49,7 +49,7 @@ impl ChangeDetector<'_> {
             if is_known { watched_evidence(self.seen) } else { newest_evidence(self.seen) };
         // The loss of the QDevice's server changes neither members nor quorum, but each host's own
         // daemon notices it.
-        let link_is_lost = newest_device_link(self.seen).is_some_and(|(asked, link)| {
+        let link_is_lost = watched_device_link(self.seen).is_some_and(|(asked, link)| {
             *link != DeviceLink::Connected && evidence.is_none_or(|(at, _)| at < asked)
         });
         if link_is_lost {
@@ -126,11 +126,9 @@ fn watched_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
     (newest.since(read.asked) <= ROUND_TAKES).then_some((read.asked, &**evidence))
 }
 
-/// The last report of any member on its link to the QDevice, and when it was asked for.
-fn newest_device_link(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
-    let reports = seen.answers.values().filter_map(|read| {
-        let Ok(Answer::Device(link)) = &read.answer else { return None };
-        Some((read.asked, link))
-    });
-    reports.max_by_key(|(asked, _)| *asked)
+/// The last report of that host on its link to the QDevice, and when it was asked for.
+fn watched_device_link(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
+    let read = seen.answers.get(&Question::Device(seen.seen_from.clone()?))?;
+    let Ok(Answer::Device(link)) = &read.answer else { return None };
+    Some((read.asked, link))
 }

@@ -58,20 +58,33 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
         let mut windows = facts.next(host).iter();
         let window = windows.find(|window| window.for_backups && window.policy == policy)?;
         let later = window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
-        let starts = starts_take(facts, &servers_on(facts, host, policy));
+        let mut guests = guests_to_start(facts, host, policy);
+        guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
+        let starts = starts_take(facts, &guests);
         Some(starts.saturating_sub(later + backups.before))
     });
     times.max().unwrap_or_default()
 }
 
-/// How long it takes to start these servers and the guests that they need, one after the other.
-fn starts_take(facts: &Facts<'_>, servers: &[Guest<'_>]) -> Duration {
+/// How long the servers of one policy take if none of the guests that they need runs yet. It does
+/// not shrink while those are being started.
+pub fn all_starts_take(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
+    starts_take(facts, &guests_to_start(facts, host, policy))
+}
+
+/// The servers of a policy that are to be started, and the guests that they need.
+fn guests_to_start(facts: &Facts<'_>, host: &HostName, policy: &str) -> BTreeSet<Vmid> {
+    let servers = servers_on(facts, host, policy);
     let mut guests: BTreeSet<Vmid> = BTreeSet::new();
     for server in servers.iter().filter(|server| server.record.should_run()) {
         guests.insert(server.vmid);
         guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
     }
-    guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
+    guests
+}
+
+/// How long it takes to start these guests, one after the other.
+fn starts_take(facts: &Facts<'_>, guests: &BTreeSet<Vmid>) -> Duration {
     let delays = guests.iter().map(|vmid| facts.seen.guest_facts(*vmid)?.startup_seconds);
     delays.map(|delay| Duration::from_secs(delay.unwrap_or(0).into()).max(GUEST_STARTS_IN)).sum()
 }

@@ -97,13 +97,14 @@ fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
 }
 
 /// How long before a window for backups the guests that serve them are started.
-pub fn lead_of_servers(facts: &Facts<'_>, host: &HostName) -> Duration {
-    (facts.lead(host) + backup_needs::time_for_starts(facts, host)).max(SERVERS_START_AHEAD)
+pub fn lead_of_servers(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
+    let starts = backup_needs::all_starts_take(facts, host, policy);
+    facts.lead(host).max(starts).max(SERVERS_START_AHEAD)
 }
 
 /// The guests that are started for the backups of this window by now.
 fn serving(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> Vec<GuestScope> {
-    if facts.now + lead_of_servers(facts, host) < window.opening.opens {
+    if facts.now + lead_of_servers(facts, host, window.policy) < window.opening.opens {
         return vec![GuestScope::None];
     }
     let mut servers = backup_needs::servers_on(facts, host, window.policy);

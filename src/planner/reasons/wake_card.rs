@@ -51,9 +51,9 @@ pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 }
 
 /// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
-pub fn new_doubts(facts: &Facts<'_>) -> Vec<Blocked> {
+pub fn doubts_about_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
     let hosts = facts.policy.hosts().keys().filter(|host| {
-        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).frozen().is_none();
+        let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).mark.is_none();
         is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
     });
     let doubts = hosts.filter_map(|host| match facts.proven(host) {

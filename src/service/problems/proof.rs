@@ -122,10 +122,10 @@ impl Proof {
             ),
             // Only the cards of hosts that are on and may sleep are judged.
             Proof::CardWorks => {
-                let is_judged = host.is_some_and(|host| host.may_sleep() && !host.frozen)
+                let is_judged = host.is_some_and(|host| host.switchable() && !host.draining)
                     && status.mode == ModeCode::Act;
                 let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
-                (is_judged && is_up, !is_judged)
+                (is_judged && is_up, !is_judged && !host.is_some_and(|host| host.draining))
             }
             // Between two attempts no host is being woken, but the cluster still needs one.
             Proof::VotesSuffice => {

@@ -22,6 +22,7 @@ use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
+use crate::plan::placement::pool::belongs_elsewhere;
 use crate::reasons::{
     Blocked, Blocker, DesiredState, Guest, GuestScope, May, ReasonSource, lease, outage, timed,
 };
@@ -38,6 +39,8 @@ const STARTS_AT_ONCE: usize = 4;
 /// After the power button a hibernated guest waits for this long: the owner may only be changing a
 /// disk, and a shutdown of the host would lose what the guest had saved.
 const HIBERNATED_WAITS: Duration = Duration::from_mins(20);
+/// A host that has come up unneeded is off again within this time, or something keeps it on.
+const OFF_AGAIN_WITHIN: Duration = Duration::from_mins(45);
 
 /// A stopped guest that should run.
 pub struct PendingStart<'a> {
@@ -139,8 +142,17 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 fn has_missed_its_hours(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.may_sleep_with_host()
         && !guest.has_schedule()
+        && !belongs_elsewhere(ctx, guest)
         && guest.record.stopped().is_some_and(|(last, _)| last.at + SHORT_STAY < ctx.now)
-        && ctx.reasons(&guest.host).iter().all(|reason| reason.source == ReasonSource::Notice)
+        && ctx
+            .reasons(&guest.host)
+            .iter()
+            .all(|reason| matches!(reason.source, ReasonSource::Notice | ReasonSource::Fetch))
+        && ctx
+            .ledger
+            .host(&guest.host)
+            .since
+            .is_some_and(|up| ctx.waits_until(up + OFF_AGAIN_WITHIN))
 }
 
 /// A guest that was stopped for a migration that failed is started again, and so keeps its host on.

@@ -14,7 +14,7 @@ use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 
 /// What would block the sleep of each such host that has no other reason to be on.
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> Vec<Blocked> {
-    let idle = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx.policy)).filter(|host| {
+    let idle = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx)).filter(|host| {
         ctx.seen.is_member(host)
             && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
     });

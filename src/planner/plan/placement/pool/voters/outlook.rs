@@ -78,15 +78,18 @@ impl VoteOutlook {
         self.candidates.iter().filter(|voter| voter.stays_on).map(|voter| &voter.host)
     }
 
-    /// The usual voters that have the vote, although it is the turn of another host.
-    pub fn unrelieved_voters(&self, policy: &Policy) -> Vec<&HostName> {
+    /// The usual voters that have the vote, although it is the turn of another host that is on.
+    pub fn unrelieved_voters(&self, ctx: &PlanContext<'_>) -> Vec<&HostName> {
         if !self.turns_allowed {
             return Vec::new();
         }
         // The last hours of a turn would be too short to begin one.
-        let stages = self.stages(policy, self.now - TURN_LASTS);
+        let stages = self.stages(ctx.policy, self.now - TURN_LASTS);
         let present = stages.take_while(|stage| stage.from <= self.now).last();
         let due = present.map(|stage| stage.voters).unwrap_or_default();
+        if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
+            return Vec::new();
+        }
         let usual = self.candidates.iter().filter(|voter| voter.is_usual && voter.is_voter_now);
         usual.map(|voter| &voter.host).filter(|host| !due.contains(host)).collect()
     }
