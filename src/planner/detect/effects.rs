@@ -23,6 +23,8 @@ use crate::ledger::{
 const SAME_OUTAGE_WITHIN: Duration = Duration::from_secs(600);
 /// A service that ran for less has observed almost nothing.
 const WATCHES_AFTER: Duration = Duration::from_secs(60);
+/// PVE's result for a task whose process ended without one, as in a power cut.
+const TASK_DIED: &str = "unexpected status";
 
 pub(super) fn in_same_outage(one: Timestamp, other: Timestamp) -> bool {
     one.duration_since(other).unsigned_abs() <= SAME_OUTAGE_WITHIN
@@ -332,7 +334,9 @@ fn effects_of_outcome(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Opt
         Request::Hibernate { .. } => (Some(AttemptKind::Hibernate), None, true),
         Request::ShutDownGuest { timeout_seconds, .. } => {
             let ignored = at >= asked.requested_at + Duration::from_secs((*timeout_seconds).into());
-            (Some(AttemptKind::Stop), None, ignored)
+            let died =
+                matches!(outcome, Outcome::Failed { sentence } if sentence.contains(TASK_DIED));
+            (Some(AttemptKind::Stop), None, ignored && !died)
         }
         Request::Migrate { to, how: Migration::Restart, .. } => {
             let refused = matches!(asked.result, Some(RequestResult::Refused { .. }));

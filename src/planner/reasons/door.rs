@@ -4,6 +4,8 @@
 //! end there. It ends when there was no request for the door's `idle`, or when its guest has been
 //! shut down for that long.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
 use spot_messages::{about, coded};
 use spot_model::door::Caller;
@@ -13,10 +15,13 @@ use super::facts::Facts;
 use super::outage;
 use crate::ledger::{Entry, Lease};
 
+/// A service takes its doors over within this time after its start.
+const RESUMED_WITHIN: Duration = Duration::from_secs(2);
+
 /// When a door's lease ends if there are no further requests.
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
     let Some(door) = facts.seen.doors.get(&lease.by) else { return lease.since };
-    let quiet = door.in_use_until().unwrap_or(lease.since);
+    let quiet = in_use_until(facts, &lease.by, door).unwrap_or(lease.since);
     let shut = lease.guest.and_then(|guest| facts.ledger.guest(guest).shut_since(lease.since));
     shut.map_or(quiet, |shut| quiet.min(shut + door.idle))
 }
@@ -49,7 +54,7 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
             })
         };
         let door = facts.seen.doors.get(name).filter(leads);
-        let until = door.and_then(Door::in_use_until);
+        let until = door.and_then(|door| in_use_until(facts, name, door));
         let battery = held.is_some_and(|(host, lease)| {
             let guest = lease.guest.and_then(|guest| facts.guest(guest));
             outage::affecting(facts, host, guest).is_some()
@@ -66,10 +71,20 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
     facts.ledger.in_use.doors().filter_map(over).collect()
 }
 
+/// A new service counts each door that was in use as just asked. But nobody has used one whose host
+/// had been lost for its whole `idle` by then.
+fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestamp> {
+    let off = facts.ledger.door_lease(holder).and_then(|(host, _)| facts.ledger.host(host).off);
+    let is_stale = off.zip(facts.ledger.started).is_some_and(|(off, started)| {
+        off.is_unwanted()
+            && off.at + door.idle < started
+            && door.asked < Some(started + RESUMED_WITHIN)
+    });
+    door.in_use_until().filter(|_| !is_stale)
+}
+
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use spot_model::{Moment, Observation, Vmid};
     use spot_policy::text::{PolicyFile, read};
 
