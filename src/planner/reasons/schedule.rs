@@ -14,7 +14,7 @@ use super::reason::{GuestScope, Reason, ReasonSource};
 use crate::ledger::{PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
 
 /// A host that was shut down manually stays off for at most this long.
-const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
+pub const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
 /// The assumed duration of a shutdown and of a boot until they have been measured.
 const STOP_TAKES: u64 = 120;
 const BOOT_TAKES: u64 = 180;

@@ -137,22 +137,19 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     }
 }
 
-/// Whether a guest that sleeps with its host has been down for long, and that host is about to go
-/// off again. This follows a power cut that outlasts a window.
+/// Whether a guest that sleeps with its host has been down for long, and that host is on only for
+/// an errand or is about to go off again. This follows a power cut or a manual shutdown.
 fn has_missed_its_hours(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    use ReasonSource::{Fetch, Notice, Upkeep};
+    let host = &guest.host;
+    let mut reasons = ctx.reasons(host).iter();
+    let came_up = ctx.ledger.host(host).since;
     guest.may_sleep_with_host()
         && !guest.has_schedule()
         && !belongs_elsewhere(ctx, guest)
         && guest.record.stopped().is_some_and(|(last, _)| last.at + SHORT_STAY < ctx.now)
-        && ctx
-            .reasons(&guest.host)
-            .iter()
-            .all(|reason| matches!(reason.source, ReasonSource::Notice | ReasonSource::Fetch))
-        && ctx
-            .ledger
-            .host(&guest.host)
-            .since
-            .is_some_and(|up| ctx.waits_until(up + OFF_AGAIN_WITHIN))
+        && reasons.all(|it| matches!(it.source, Fetch | Notice | Upkeep) || it.for_backups())
+        && (ctx.wanted(host) || came_up.is_some_and(|at| ctx.waits_until(at + OFF_AGAIN_WITHIN)))
 }
 
 /// A guest that was stopped for a migration that failed is started again, and so keeps its host on.
