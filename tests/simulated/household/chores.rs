@@ -57,6 +57,8 @@ pub async fn stop_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "stop_guest": guest }));
     house.wait(minutes(random.u64(30..600))).await;
     let _owner = come_back(house, host).await;
+    // PVE refuses to start a guest that is being backed up.
+    house.until(hours(1), || house.world().guest(guest).is_none_or(|it| it.lock.is_none())).await;
     let first = if guest == house.nas.get() { home::NAS } else { guest };
     let last_run = house.diary().times_up(subject).find(|run| run.start > stopped);
     if let Some(run) = last_run.filter(|_| house.keys_of(first)["onboot"] == true) {
