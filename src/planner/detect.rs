@@ -37,7 +37,7 @@ pub use self::effects::apply;
 pub use self::hosts::READY_TWICE_APART;
 use self::outcome::{PendingRequest, outcome};
 pub use self::proofs::{SILENT_FOR, wake_failed};
-pub use self::standalone::complete_standalone;
+pub use self::standalone::{LOST_AFTER, complete_standalone};
 pub use self::votes::ledger_of_votes;
 pub(crate) use self::votes::ledger_with_votes;
 use crate::ledger::{Entry, Ledger, known_tasks};

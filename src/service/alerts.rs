@@ -11,6 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
+use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
@@ -279,7 +280,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
                 AlertKind::Hosts,
                 Severity::Urgent,
                 said,
-                if status.standalone { REBOOTS_WITHIN } else { CONFIRMED_AFTER },
+                if status.standalone { REBOOTS_WITHIN - LOST_AFTER } else { CONFIRMED_AFTER },
             );
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter

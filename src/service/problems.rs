@@ -83,6 +83,17 @@ impl Tracked {
         self.paused + pause.filter(|pause| *pause > BRIEF_REASON).unwrap_or_default()
     }
 
+    /// How soon after its end it must be found again to be the same problem.
+    fn same_within(&self, status: &Status) -> Duration {
+        if !symptoms::counts_lost_hours(&self.problem) || self.proof == Proof::CardWorks {
+            SETTLED
+        } else if host_of(&self.problem, status).is_none_or(|host| host.state.is_down()) {
+            Duration::ZERO
+        } else {
+            LONG_REASON
+        }
+    }
+
     fn is_due_by(&self, time: Timestamp) -> bool {
         self.is_found && self.problem.raised.is_none() && self.due <= time
     }
@@ -159,6 +170,7 @@ impl ProblemList {
             self.note(alert, status);
         }
         self.end_those_not_found(status, stopped);
+        self.drop_forecasts_that_came_true(status.at);
         self.raise(status.at);
         let (mut listed, mut solved) = (Vec::new(), Vec::new());
         for Tracked { problem, is_found, ended, .. } in self.tracked.values_mut() {
@@ -254,12 +266,21 @@ impl ProblemList {
                     tracked.proof.ending(&tracked.problem, tracked.last_found, status, stopped);
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
-            let is_delayed = symptoms::counts_lost_hours(&tracked.problem)
-                && tracked.proof != Proof::CardWorks
-                && host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down());
-            let same_within = if is_delayed { LONG_REASON } else { SETTLED };
-            tracked.ended.is_none_or(|(at, _)| status.at < at + same_within)
+            tracked.ended.is_none_or(|(at, _)| status.at < at + tracked.same_within(status))
         });
+    }
+
+    /// The forecast of a missed backup also ends when that backup is lost, which is no all-clear.
+    fn drop_forecasts_that_came_true(&mut self, now: Timestamp) {
+        let lost = self.tracked.values().map(|tracked| &tracked.problem).filter(|problem| {
+            problem.code == BlockCode::BackupLost && now < problem.since + RECOVERS_WITHIN
+        });
+        let jobs = Vec::from_iter(lost.map(|problem| problem.part.clone()));
+        for Tracked { problem, ended, .. } in self.tracked.values_mut().filter(|it| !it.is_found) {
+            if problem.code == BlockCode::BackupMissed && jobs.contains(&problem.part) {
+                *ended = Some((ended.map_or(now, |(at, _)| at), Ending::Dropped));
+            }
+        }
     }
 
     /// Raises what is due, causes before their symptoms.

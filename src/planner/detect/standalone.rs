@@ -19,7 +19,7 @@ use crate::ledger::{Entry, Inventory, Ledger, ListedGuest, ListedStorage, Presen
 
 /// A host that falls silent without a known cause counts as lost after this time. Until then its
 /// API may only be restarting, which is a gap.
-const LOST_AFTER: Duration = Duration::from_secs(60);
+pub const LOST_AFTER: Duration = Duration::from_secs(60);
 /// The lock of a hibernated guest.
 const SUSPENDED: &str = "suspended";
 

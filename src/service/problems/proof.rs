@@ -15,6 +15,8 @@ use crate::alerts::AlertTopic;
 
 /// A count or a single job stays on the list for this long after it last occurred.
 const FORGOTTEN_AFTER: Duration = Duration::from_hours(7 * 24);
+/// If the forecast of a missed backup has ended because it came true, that is known by this time.
+const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(4);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -101,6 +103,9 @@ impl Proof {
             && !is_retried;
         let is_long_past = last_found + FORGOTTEN_AFTER <= status.at;
         let (is_solved, is_dropped) = match self {
+            Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
+                (last_found + LOSS_SHOWS_WITHIN <= status.at, false)
+            }
             Proof::NotFound => (true, false),
             Proof::HostSeen => {
                 (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past)

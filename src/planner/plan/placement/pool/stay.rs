@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
-use spot_model::HostName;
+use spot_model::{HostName, Question};
 
 use super::choice::is_kept_by_tag;
 use super::overflow::helper_rules;
@@ -196,6 +196,11 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
 /// Whether an inhibitor has kept a host on for two hours.
 fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     use BlockCode::{Busy, GuestCannotCome, GuestStays, RestInVain, VotesShort, ZfsScan};
+    // A host whose API fails only seems inhibited, and a vote would hide that fault.
+    let own_reads = [Question::Ceph(host.clone()), Question::Pools(host.clone())];
+    if own_reads.iter().all(|question| ctx.seen.gap(question).is_some()) {
+        return false;
+    }
     ctx.ledger.blocked.iter().any(|(key, block)| {
         let is_no_inhibitor = matches!(
             key.code,
