@@ -47,8 +47,8 @@ fn fault<T>(message: impl Into<String>, help: impl Into<String>) -> Result<T, Cr
     Err(CronError { message: message.into(), help: help.into() })
 }
 
-const FORMS: &str = "write days and a time, such as `Mon-Fri 08:00`, or the five fields of cron, \
-                     such as `0 8 * * Mon-Fri`, or six with the seconds first";
+const FORMS: &str = "write five fields, `minute hour day-of-month month day-of-week`, such as \
+                     `0 8 * * Mon-Fri`, or six with the seconds first";
 
 impl FromStr for Crontab {
     type Err = CronError;
@@ -655,7 +655,6 @@ mod tests {
             ("December 31st, 2026 8 pm", "write `2026-12-31 20:00`"),
             ("weekly", "write `0 0 * * Mon`"),
             ("58 11", "five fields"),
-            ("Mon-Fri 8am", "`Mon-Fri 08:00`"),
             ("0 8 * * Mo-Fr", "write `Mon`"),
             ("+5 8 * * *", "`+5` does not fit the field for the minute"),
             ("0 8 L * *", "`L` does not fit the field for the day of the month"),
