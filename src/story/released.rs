@@ -193,6 +193,47 @@ fn what_version_0_3_0_left_in_force_is_in_force_again() {
     assert!(host("host4").hooks.prepared.is_some(), "the hook after its wake is still owed");
 }
 
+#[test]
+fn what_version_0_4_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-5");
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host3 awake for ben (job 26902832) until 2030-01-07T07:58:56.47191322Z: sh",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:03:23.884478316Z, guest 208: games",
+        "host17 is awake: at_work",
+        "host18 is resting: nothing",
+        "host19 is awake: guest_by_hand",
+        "guest 218 will be started again: shut_down",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for"];
+    let same =
+        IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+
+    let host = |name: &str| ledger.host(&name.into());
+    let [later] = &host("host13").bookings[..] else { panic!("host13 has one later lease") };
+    assert_eq!(later.until, "2030-07-01T12:00:00Z".parse().ok());
+    for (name, watt_hours) in [("filer", 42), ("host1", 18), ("host16", 46), ("host7", 20)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&74), Some(&126)));
+    assert!(host("host4").hooks.prepared.is_some(), "the hook after its wake is still owed");
+    assert!(host("host20").unproven_because.is_some(), "its wake has failed");
+
+    for (code, since, accepted) in [
+        ("certificate_ends", "2030-01-07T04:45:36.977185541Z", false),
+        ("scrub_overdue", "2030-01-07T04:45:36.977185541Z", true),
+        ("wake_failing", "2030-01-07T04:25:02.637982535Z", false),
+    ] {
+        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
+        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
+        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
+    }
+}
+
 fn word(value: &impl Serialize) -> String {
     serde_json::to_value(value).unwrap().as_str().unwrap_or_default().to_owned()
 }
