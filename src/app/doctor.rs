@@ -36,12 +36,14 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 use std::time::Duration;
 
+use problems::ProblemPattern;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 pub use sleepers::hosts_kept_on;
 use spot_backend::RealClock;
 use spot_messages::phrase;
 use spot_model::{Answer, HostName, Observation, Question, Tier};
+use spot_planner::reasons::Blocked;
 use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
 use spot_remote::control::{ControlClient, ControlError, Upkeep};
@@ -73,6 +75,9 @@ struct DoctorFinding {
     sentence: String,
     how: String,
     remedy: Option<String>,
+    /// The problems of the service's list that it reports, so that these are not shown twice.
+    #[serde(skip)]
+    covers: Vec<ProblemPattern>,
 }
 
 #[derive(Serialize)]
@@ -132,7 +137,28 @@ impl CheckRecorder<'_> {
     fn add(&mut self, state: FindingState, (sentence, remedy): (String, String)) {
         let (code, how) = (self.code, self.how.clone());
         let remedy = (!remedy.is_empty()).then_some(remedy);
-        self.checks.0.push(DoctorFinding { code, state, sentence, how, remedy });
+        self.checks.0.push(DoctorFinding {
+            code,
+            state,
+            sentence,
+            how,
+            remedy,
+            covers: Vec::new(),
+        });
+    }
+
+    /// Adds a finding that the service makes too, in the same words.
+    fn add_block(&mut self, state: FindingState, block: Blocked) {
+        let pattern = ProblemPattern::from(&block);
+        self.add(state, (block.sentence, block.remedy.into()));
+        self.covers(pattern);
+    }
+
+    /// Notes that the last finding reports these problems of the service's list.
+    fn covers(&mut self, problems: impl Into<ProblemPattern>) {
+        if let Some(finding) = self.checks.0.last_mut() {
+            finding.covers.push(problems.into());
+        }
     }
 }
 

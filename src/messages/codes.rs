@@ -67,8 +67,9 @@ macro_rules! codes {
 }
 
 codes! {
-    /// Why something is blocked: the rows of the tables `blocked` and `refusals`.
+    /// Why something is blocked, or what is wrong. [`BlockCode::definition`] says what follows.
     BlockCode {
+        AlwaysSends "always_sends"
         AnotherSpot "another_spot"
         BackupFailed "backup_failed"
         BackupHeldOff "backup_held_off"
@@ -84,7 +85,6 @@ codes! {
         ClockUnsure "clock_unsure"
         ConfigRose "config_rose"
         DeviceSilent "device_silent"
-        AlwaysSends "always_sends"
         Door "door"
         DoorAddressTaken "door_address_taken"
         DoorAddressWrong "door_address_wrong"
@@ -95,11 +95,13 @@ codes! {
         DoorWithoutTarget "door_without_target"
         DrainedLong "drained_long"
         Evidence "evidence"
+        FrozenUnknown "frozen_unknown"
         GuestCannotCome "guest_cannot_come"
+        GuestCopy "guest_copy"
         GuestInUse "guest_in_use"
         GuestLeftPaused "guest_left_paused"
+        GuestLocked "guest_locked"
         GuestNeeded "guest_needed"
-        GuestCopy "guest_copy"
         GuestOff "guest_off"
         GuestRunsOn "guest_runs_on"
         GuestStays "guest_stays"
@@ -109,12 +111,15 @@ codes! {
         HookFailed "hook_failed"
         HostFenced "host_fenced"
         HostFrozen "host_frozen"
+        HostLost "host_lost"
         HostMissing "host_missing"
         HostNotReady "host_not_ready"
         HoursLost "hours_lost"
         KnockDeaf "knock_deaf"
+        KnockUnread "knock_unread"
         LeaseSuspended "lease_suspended"
         LowAbsent "low_absent"
+        Maintenance "maintenance"
         MinOff "min_off"
         MinOn "min_on"
         NeededNotReady "needed_not_ready"
@@ -124,19 +129,27 @@ codes! {
         NeverTogether "never_together"
         NoBackupJob "no_backup_job"
         NoMac "no_mac"
+        NoOff "no_off"
         NoPrices "no_prices"
+        NoQuorum "no_quorum"
         NoUrl "no_url"
         NotListening "not_listening"
         NotReady "not_ready"
         NotSent "not_sent"
         NotSilentYet "not_silent_yet"
+        Obstacle "obstacle"
         OffOnBattery "off_on_battery"
         OffWhileEmptied "off_while_emptied"
         OutageHeld "outage_held"
         Outside "outside"
+        PolicyRefused "policy_refused"
+        PolicyUnreached "policy_unreached"
+        PoolExchange "pool_exchange"
         PoolHidden "pool_hidden"
+        PowerOffsAnHour "power_offs_an_hour"
         Quiet "quiet"
         ReplicationRunning "replication_running"
+        Rescue "rescue"
         RescueImpossible "rescue_impossible"
         RescueTold "rescue_told"
         RestInVain "rest_in_vain"
@@ -162,100 +175,18 @@ codes! {
         StorageUndeclared "storage_undeclared"
         TaskRunning "task_running"
         TrafficUncounted "traffic_uncounted"
+        Trouble "trouble"
+        UnknownHost "unknown_host"
         Unproven "unproven"
         Unread "unread"
         Unseen "unseen"
+        Unwatched "unwatched"
         VotesInDisorder "votes_in_disorder"
         VotesShort "votes_short"
         WakeFailing "wake_failing"
         WatchdogReset "watchdog_reset"
+        WayUnknown "way_unknown"
         ZfsScan "zfs_scan"
-    }
-}
-
-impl BlockCode {
-    /// Whether the block keeps a host on, which costs its owner money.
-    pub fn keeps_on(&self) -> bool {
-        use BlockCode::*;
-        matches!(
-            self,
-            BackupRunning
-                | BackupSoon
-                | ReplicationRunning
-                | TaskRunning
-                | ServesGuests
-                | ServesBackups
-                | ServesQnetd
-                | StorageMounted
-                | Ceph
-                | ZfsScan
-                | Ha
-                | SpotStay
-                | BusyWhile
-                | HookFailed
-                | Unread
-                | GuestStays
-                | GuestNeeded
-                | GuestCannotCome
-                | Unproven
-                | VotesShort
-                | Busy
-                | RestInVain
-                | SleepUndone
-        )
-    }
-
-    /// Whether it concerns the whole cluster; hosts have no blocks of their own then.
-    pub fn blocks_all(&self) -> bool {
-        matches!(
-            self,
-            BlockCode::Unseen
-                | BlockCode::PoolHidden
-                | BlockCode::ClockUnsure
-                | BlockCode::AnotherSpot
-        )
-    }
-
-    /// Whether no host at all can be powered off, whichever one the block names.
-    pub fn stops_all_power_offs(&self) -> bool {
-        matches!(self, BlockCode::NoUrl | BlockCode::VotesInDisorder)
-    }
-
-    /// Whether it names a limit of the cluster, and nothing that waits or has gone wrong.
-    pub fn is_limit(&self) -> bool {
-        *self == BlockCode::NeverTogether
-    }
-
-    /// Whether a guest goes on running because others need it, which is what the policy asks for.
-    pub fn is_need(&self) -> bool {
-        matches!(self, BlockCode::GuestNeeded | BlockCode::StillNeeded)
-    }
-
-    /// Whether it follows a failure: `until` is then the time of the next try.
-    pub fn tried_again(&self) -> bool {
-        matches!(self, BlockCode::StopFailing | BlockCode::RestInVain | BlockCode::WakeFailing)
-    }
-
-    /// Whether it does not end by waiting while nothing is in progress.
-    pub fn is_lasting(&self) -> bool {
-        use BlockCode::*;
-        matches!(
-            self,
-            VotesShort
-                | SleepUndone
-                | GuestStays
-                | GuestNeeded
-                | NoMac
-                | SpotStay
-                | ServesQnetd
-                | StorageMounted
-        )
-    }
-
-    /// Whether the sentence changes with every look although the cause is the same: during an
-    /// outage, each host fails to answer in different ways.
-    pub fn is_reported_once(&self) -> bool {
-        matches!(self, BlockCode::Unseen | BlockCode::DrainedLong | BlockCode::SignalUnread)
     }
 }
 

@@ -20,6 +20,7 @@ mod machines;
 mod notices;
 mod page;
 mod policies;
+pub mod problems;
 mod purposes;
 mod quorum;
 mod reasons;
@@ -93,10 +94,9 @@ pub const TABLES: [(&str, &[Row]); 22] = [
 
 /// Whether a problem can have this code.
 pub fn is_problem_code(code: &str) -> bool {
-    const WITHOUT_BLOCK: [&str; 6] =
-        ["host_lost", "no_quorum", "rescue", "trouble", "policy_refused", "policy_unreached"];
     let mut rows = [BLOCKED, REFUSALS, MACHINES, QUORUM].into_iter().flatten();
-    WITHOUT_BLOCK.contains(&code) || rows.any(|(name, ..)| name.split('/').next() == Some(code))
+    BlockCode::KNOWN.contains(&code.into())
+        || rows.any(|(name, ..)| name.split('/').next() == Some(code))
 }
 
 /// What ends that reason for a host to be as it is, by its code; mostly a command.

@@ -289,8 +289,8 @@ impl Status {
     }
 
     /// Whether a problem with this code is listed, so that it need not be shown elsewhere.
-    pub fn has_problem(&self, code: &str) -> bool {
-        self.problems.iter().any(|problem| problem.code.as_str() == code)
+    pub fn has_problem(&self, code: BlockCode) -> bool {
+        self.problems.iter().any(|problem| problem.code == code)
     }
 
     /// The blocks that are news: neither a limit that never changes, nor listed as a problem.

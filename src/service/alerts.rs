@@ -10,6 +10,9 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_messages::problems::{
+    AT_ONCE, AlertRule, Flag, MAY_PASS_WITHIN, REBOOTS_WITHIN, WASTES_POWER_FOR,
+};
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
 use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
@@ -50,6 +53,27 @@ pub struct Alert {
     pub is_event: bool,
     /// The event is still to come, so it is not sent once it is no longer expected.
     pub is_forecast: bool,
+    /// The block that its sentence names as the cause.
+    pub cause: Option<AlertKey>,
+}
+
+impl Alert {
+    /// The alert as its code defines it; `None` if that code is never sent.
+    fn defined(key: AlertKey, (sentence, remedy): (String, impl Into<Text>)) -> Option<Alert> {
+        let code = BlockCode::from(key.topic.code());
+        let AlertRule { kind, severity, after } = code.definition().alert?;
+        Some(Alert {
+            key,
+            kind,
+            severity,
+            sentence,
+            remedy: remedy.into(),
+            after,
+            is_event: code.has(Flag::Event),
+            is_forecast: code.has(Flag::Forecast),
+            cause: None,
+        })
+    }
 }
 
 /// What an alert is about. An alert is sent once for each key.
@@ -77,12 +101,35 @@ impl From<&Problem> for AlertKey {
     }
 }
 
+impl From<&BlockView> for AlertKey {
+    fn from(block: &BlockView) -> AlertKey {
+        // A guest that was left off is the same news on whichever host it lies.
+        let host = block.host.as_ref().filter(|_| block.code != BlockCode::GuestOff);
+        AlertKey {
+            topic: AlertTopic::Blocked(block.code.clone()),
+            host: host.map(ToString::to_string),
+            guest: block.guest.map(|guest| guest.to_string()),
+            part: block.part.clone(),
+        }
+    }
+}
+
 /// The list has already waited for as long as the problem might have passed.
 impl From<&Problem> for Alert {
     fn from(problem: &Problem) -> Alert {
         let Problem { kind, severity, sentence, remedy, .. } = problem.clone();
         let (key, is_event, is_forecast) = (problem.into(), false, false);
-        Alert { key, kind, severity, sentence, remedy, after: AT_ONCE, is_event, is_forecast }
+        Alert {
+            key,
+            kind,
+            severity,
+            sentence,
+            remedy,
+            after: AT_ONCE,
+            is_event,
+            is_forecast,
+            cause: None,
+        }
     }
 }
 
@@ -137,35 +184,10 @@ impl AlertTopic {
 
     /// Whether only an observation of the cluster can show that it is over.
     pub fn needs_observation(&self) -> bool {
-        !matches!(
-            self,
-            AlertTopic::Trouble
-                | AlertTopic::PolicyRefused
-                | AlertTopic::PolicyUnreached
-                | AlertTopic::Blocked(BlockCode::NotListening)
-        )
+        !BlockCode::from(self.code()).has(Flag::Local)
     }
 }
 
-const AT_ONCE: Duration = Duration::ZERO;
-/// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
-const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
-/// A fault that needs the owner is sent when further turns have shown it too.
-const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
-/// The reboot of a standalone host or a QDevice looks like its loss, so it has this long to return.
-const REBOOTS_WITHIN: Duration = Duration::from_mins(5);
-/// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
-const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
-/// A guest that should run has waited this long before the owner is told.
-const GUEST_WAITS_FOR: Duration = Duration::from_mins(30);
-/// The forecast of a missed backup changes with the voters, so it must stand for a while.
-const FORECAST_STANDS_FOR: Duration = Duration::from_hours(1);
-/// A host that should be off is reported after this time on.
-const WASTES_POWER_FOR: Duration = Duration::from_hours(6);
-/// The last policy stays in force, so its source may be away for long.
-const POLICY_UNREACHED_FOR: Duration = Duration::from_hours(6);
-/// Any other block is worth a remark after this time.
-const MINOR_BLOCK_LASTS: Duration = Duration::from_hours(24);
 /// A new service has found every reason of a host after this time.
 const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
 /// The power-off after a use is announced this far ahead …
@@ -182,7 +204,7 @@ const NEWS_FOR: Duration = Duration::from_mins(10);
 /// The events in this status. `began` is the first turn of the running service.
 pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
     let lately = |at: Timestamp| is_news(at, status);
-    let holds = status.holds.iter().filter(|hold| is_event(&hold.code));
+    let holds = status.holds.iter().filter(|hold| hold.code.has(Flag::Event));
     let mut found = Vec::from_iter(holds.filter_map(|hold| block_alert(hold, status)));
     found.extend(status.hosts.iter().flat_map(|host| event_alerts(host, began, &lately)));
     found.extend(status.hosts.iter().filter_map(|host| power_off_alert(host, status)));
@@ -195,58 +217,23 @@ fn is_news(at: Timestamp, status: &Status) -> bool {
     status.at.duration_since(at).unsigned_abs() < NEWS_FOR
 }
 
-/// What was missed stays missed when its block ends, so no notice calls it over.
-fn is_event(code: &BlockCode) -> bool {
-    matches!(code, BlockCode::BackupHeldOff | BlockCode::HoursLost)
-}
-
 /// What this status shows to be wrong now, as far as its cause is known.
 pub fn states(status: &Status) -> Vec<Alert> {
     let mut found = Vec::new();
-    let mut alert = |key, kind, severity, (sentence, remedy): (String, String), after| {
-        let remedy = remedy.into();
-        let (is_event, is_forecast) = (false, false);
-        found.push(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast });
-    };
     if status.quorate == Some(false) {
-        let said = no_quorum(status);
-        alert(
-            AlertTopic::NoQuorum.of_all(),
-            AlertKind::Quorum,
-            Severity::Urgent,
-            said,
-            NEW_RING_WITHIN,
-        );
+        found.extend(Alert::defined(AlertTopic::NoQuorum.of_all(), no_quorum(status)));
     }
     if let Some(trouble) = &status.trouble {
         let said = (trouble.sentence.clone(), trouble.remedy.clone());
-        alert(
-            AlertTopic::Trouble.of_all(),
-            AlertKind::Service,
-            Severity::Urgent,
-            said,
-            CONFIRMED_AFTER,
-        );
+        found.extend(Alert::defined(AlertTopic::Trouble.of_all(), said));
     }
     if let Some(why) = &status.policy.refused {
         let said = advice!(NOTICES, "refused", why);
-        alert(
-            AlertTopic::PolicyRefused.of_all(),
-            AlertKind::Policies,
-            Severity::Warning,
-            said,
-            CONFIRMED_AFTER,
-        );
+        found.extend(Alert::defined(AlertTopic::PolicyRefused.of_all(), said));
     }
     if let Some(why) = &status.policy.unreached {
         let said = advice!(NOTICES, "unreached", why);
-        alert(
-            AlertTopic::PolicyUnreached.of_all(),
-            AlertKind::Policies,
-            Severity::Warning,
-            said,
-            POLICY_UNREACHED_FOR,
-        );
+        found.extend(Alert::defined(AlertTopic::PolicyUnreached.of_all(), said));
     }
     let lately = |at: Timestamp| is_news(at, status);
     // A host that stands in for a drained or tested one is what the owner asked for.
@@ -275,13 +262,10 @@ pub fn states(status: &Status) -> Vec<Alert> {
             } else {
                 advice!(NOTICES, "missing", host = name)
             };
-            alert(
-                AlertTopic::Lost.of(host),
-                AlertKind::Hosts,
-                Severity::Urgent,
-                said,
-                if status.standalone { REBOOTS_WITHIN - LOST_AFTER } else { CONFIRMED_AFTER },
-            );
+            found.extend(Alert::defined(AlertTopic::Lost.of(host), said).map(|alert| Alert {
+                after: if status.standalone { REBOOTS_WITHIN - LOST_AFTER } else { alert.after },
+                ..alert
+            }));
         }
         // Only a host that `spot` wakes: another one may be frozen, or have no MAC address. A voter
         // keeps its reason during a test wake, although the others have the quorum.
@@ -291,11 +275,13 @@ pub fn states(status: &Status) -> Vec<Alert> {
         let rescue = |reason: &&ReasonView| reason.code == ReasonCode::Rescue && is_woken;
         for reason in host.reasons.iter().filter(rescue) {
             let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
-            let severity = if asked_for { Severity::Remark } else { Severity::Warning };
-            alert(AlertTopic::Rescue.of(host), AlertKind::Quorum, severity, said, NEW_RING_WITHIN);
+            found.extend(Alert::defined(AlertTopic::Rescue.of(host), said).map(|alert| Alert {
+                severity: if asked_for { Severity::Remark } else { alert.severity },
+                ..alert
+            }));
         }
     }
-    let holds = status.holds.iter().filter(|hold| !is_event(&hold.code));
+    let holds = status.holds.iter().filter(|hold| !hold.code.has(Flag::Event));
     found.extend(holds.filter_map(|hold| block_alert(hold, status)));
     found
 }
@@ -314,19 +300,22 @@ fn no_quorum(status: &Status) -> (String, String) {
 }
 
 pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
-    let (key, kind, severity, after) = classify(hold)?;
+    let mut alert = Alert::defined(hold.into(), (hold.sentence.clone(), hold.remedy.clone()))?;
     // The reminder of a long drain stands for all of its guests.
     if waits_for_undrain(hold) && !is_interrupted(hold, status) {
         return None;
     }
     // After a day would be too late for a host that costs power: a daily window resets the time.
-    let stays_on = concerns_unneeded_host(hold, status, &StateCode::On);
-    let after = if stays_on { after.min(WASTES_POWER_FOR) } else { after };
-    let severity = if is_intended(hold, status) { Severity::Remark } else { severity };
-    let (sentence, remedy) = (hold.sentence.clone(), hold.remedy.clone());
-    let is_forecast = hold.code == BlockCode::BackupHeldOff;
-    let is_event = is_event(&hold.code);
-    Some(Alert { key, kind, severity, sentence, remedy, after, is_event, is_forecast })
+    if concerns_unneeded_host(hold, status, &StateCode::On) {
+        alert.after = alert.after.min(WASTES_POWER_FOR);
+    }
+    // No host causes it: a hook script may enable the job's storage, which the API does not always
+    // show. PVE itself reports a job that fails.
+    let is_uncertain = hold.code == BlockCode::BackupMissed && hold.host.is_none();
+    if is_uncertain || is_intended(hold, status) {
+        alert.severity = Severity::Remark;
+    }
+    Some(alert)
 }
 
 /// The alert for a problem that blocks nothing yet. A new doubt about a wake is told soon, because
@@ -349,6 +338,7 @@ fn happened(key: AlertKey, kind: AlertKind, severity: Severity, said: (String, S
         after: AT_ONCE,
         is_event: true,
         is_forecast: false,
+        cause: None,
     }
 }
 
@@ -547,112 +537,4 @@ fn is_interrupted(hold: &BlockView, status: &Status) -> bool {
         let how = guest.put_away.as_ref().map(|stopped| stopped.how);
         hold.guest == Some(guest.vmid) && matches!(how, Some(StopCause::WithHost | StopCause::Died))
     })
-}
-
-/// The alert for a blocked action; `None` if the block is intended.
-fn classify(hold: &BlockView) -> Option<(AlertKey, AlertKind, Severity, Duration)> {
-    // A guest that was left off is the same news on whichever host it lies.
-    let host = hold.host.as_ref().filter(|_| hold.code != BlockCode::GuestOff);
-    let host = host.map(ToString::to_string);
-    let guest = hold.guest.map(|guest| guest.to_string());
-    let (kind, severity, after) = match &hold.code {
-        // These end by themselves or are intended; `host_missing` is sent as a lost host.
-        BlockCode::Quiet
-        | BlockCode::MinOff
-        | BlockCode::NotSilentYet
-        | BlockCode::MinOn
-        | BlockCode::ZfsScan
-        | BlockCode::HostFrozen
-        | BlockCode::Busy
-        | BlockCode::HostMissing
-        | BlockCode::OffWhileEmptied => return None,
-        BlockCode::SignalAsleep => (AlertKind::Service, Severity::Remark, MINOR_BLOCK_LASTS),
-        BlockCode::ShutByHand => (AlertKind::Hosts, Severity::Remark, MAY_PASS_WITHIN),
-        BlockCode::Unproven => (AlertKind::Holds, Severity::Warning, WASTES_POWER_FOR),
-        BlockCode::RescueImpossible | BlockCode::RescueTold => {
-            (AlertKind::Quorum, Severity::Urgent, AT_ONCE)
-        }
-        BlockCode::HaNoSpareVote => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::WatchdogReset => (AlertKind::Quorum, Severity::Warning, AT_ONCE),
-        BlockCode::DeviceSilent => (AlertKind::Quorum, Severity::Warning, REBOOTS_WITHIN),
-        BlockCode::AlwaysSends | BlockCode::DoorAddressTaken | BlockCode::DoorAddressWrong => {
-            (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER)
-        }
-        BlockCode::DoorNotPermitted | BlockCode::DoorUnusable => {
-            (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
-        }
-        BlockCode::DoorInVain => (AlertKind::Guests, Severity::Remark, AT_ONCE),
-        BlockCode::SocketOff => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
-        BlockCode::ConfigRose => (AlertKind::Hosts, Severity::Urgent, AT_ONCE),
-        BlockCode::WakeFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::StopFailing => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::NotSent | BlockCode::HookFailed => {
-            (AlertKind::Hosts, Severity::Warning, CONFIRMED_AFTER)
-        }
-        BlockCode::LowAbsent | BlockCode::NotReady | BlockCode::SlowStop | BlockCode::Outside => {
-            (AlertKind::Hosts, Severity::Warning, MAY_PASS_WITHIN)
-        }
-        BlockCode::GuestLeftPaused => (AlertKind::Guests, Severity::Urgent, AT_ONCE),
-        BlockCode::LeaseSuspended | BlockCode::HoursLost => {
-            (AlertKind::Hosts, Severity::Warning, AT_ONCE)
-        }
-        BlockCode::OutageHeld => (AlertKind::Hosts, Severity::Urgent, CONFIRMED_AFTER),
-        BlockCode::GuestCopy => return None,
-        BlockCode::HostFenced => (AlertKind::Guests, Severity::Warning, AT_ONCE),
-        BlockCode::NeededNotReady => (AlertKind::Guests, Severity::Warning, AT_ONCE),
-        BlockCode::NeedsCircle | BlockCode::NeedsUnknown | BlockCode::RunsWithout => {
-            (AlertKind::Guests, Severity::Warning, MAY_PASS_WITHIN)
-        }
-        BlockCode::GuestRunsOn => (AlertKind::Guests, Severity::Warning, CONFIRMED_AFTER),
-        BlockCode::DrainedLong => (AlertKind::Hosts, Severity::Warning, AT_ONCE),
-        BlockCode::GuestOff => (AlertKind::Guests, Severity::Remark, MAY_PASS_WITHIN),
-        BlockCode::GuestWaits => (AlertKind::Guests, Severity::Warning, GUEST_WAITS_FOR),
-        // No host causes it: a hook script may enable the job's storage, which the API does not
-        // always show. PVE itself reports a job that fails.
-        BlockCode::BackupMissed if host.is_none() => {
-            (AlertKind::Service, Severity::Remark, FORECAST_STANDS_FOR)
-        }
-        BlockCode::BackupMissed => (AlertKind::Service, Severity::Warning, FORECAST_STANDS_FOR),
-        BlockCode::BackupHeldOff => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::BackupFailed => (AlertKind::Service, Severity::Warning, AT_ONCE),
-        BlockCode::BackupLost => (AlertKind::Service, Severity::Warning, AT_ONCE),
-        BlockCode::StaysOn => (AlertKind::Hosts, Severity::Warning, WASTES_POWER_FOR),
-        BlockCode::HostNotReady | BlockCode::StaysOnDaily | BlockCode::SleepUndone => {
-            (AlertKind::Hosts, Severity::Warning, AT_ONCE)
-        }
-        BlockCode::VotesInDisorder => (AlertKind::Quorum, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::DoorWithoutTarget => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::StorageUndeclared => (AlertKind::Policies, Severity::Warning, MAY_PASS_WITHIN),
-        BlockCode::NoBackupJob | BlockCode::NeedsMismatch | BlockCode::TrafficUncounted => {
-            (AlertKind::Policies, Severity::Remark, MAY_PASS_WITHIN)
-        }
-        BlockCode::DoorUnused => (AlertKind::Guests, Severity::Warning, AT_ONCE),
-        BlockCode::NotListening | BlockCode::KnockDeaf => {
-            (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN)
-        }
-        BlockCode::ScrubOverdue | BlockCode::CertificateEnds => {
-            (AlertKind::Hosts, Severity::Warning, CONFIRMED_AFTER)
-        }
-        BlockCode::AnotherSpot => (AlertKind::Service, Severity::Urgent, AT_ONCE),
-        BlockCode::Unseen
-        | BlockCode::PoolHidden
-        | BlockCode::ClockUnsure
-        | BlockCode::RightMissing
-        | BlockCode::BackupsUnseen
-        | BlockCode::SignalUnread
-        | BlockCode::NoPrices
-        | BlockCode::NoUrl => (AlertKind::Service, Severity::Warning, MAY_PASS_WITHIN),
-        _ => (AlertKind::Holds, Severity::Remark, MINOR_BLOCK_LASTS),
-    };
-    Some((
-        AlertKey {
-            topic: AlertTopic::Blocked(hold.code.clone()),
-            host,
-            guest,
-            part: hold.part.clone(),
-        },
-        kind,
-        severity,
-        after,
-    ))
 }

@@ -173,6 +173,7 @@ impl Outbox {
                 after,
                 is_event,
                 is_forecast,
+                cause: None,
             };
             self.open.insert(
                 key,

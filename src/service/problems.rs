@@ -19,11 +19,12 @@ use counts::SymptomCounts;
 pub use faults::guest_fault;
 use faults::is_fault;
 use jiff::Timestamp;
-use proof::{Ending, Proof};
+use proof::Ending;
 use renewal::ToldCauses;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
+use spot_messages::problems::{Flag, Proof};
 use spot_model::{Observation, Vmid};
 use spot_planner::ledger::QUICK_RESTART;
 use spot_planner::plan::Plan;
@@ -55,6 +56,9 @@ const PROBLEMS_AT_MOST: usize = 500;
 struct Tracked {
     problem: Problem,
     proof: Proof,
+    /// The block that its sentence names as the cause.
+    #[serde(default)]
+    cause: Option<AlertKey>,
     /// When it is raised, if it lasts.
     due: Timestamp,
     last_found: Timestamp,
@@ -196,7 +200,7 @@ impl ProblemList {
     }
 
     fn note(&mut self, alert: Alert, status: &Status) {
-        let Alert { key, kind, severity, sentence, remedy, after, .. } = alert;
+        let Alert { key, kind, severity, sentence, remedy, after, cause, .. } = alert;
         let places =
             if severity == Severity::Remark { PROBLEMS_AT_MOST / 2 } else { PROBLEMS_AT_MOST };
         let known = self.tracked.get(&key);
@@ -235,7 +239,8 @@ impl ProblemList {
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERS_WITHIN);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
         let tracked = Tracked {
-            proof: Proof::of(&key.topic, &problem, status),
+            proof: proof::required(&problem, status),
+            cause,
             due: recovered.max(problem.since + paused + after),
             paused,
             last_found: status.at,
@@ -262,8 +267,13 @@ impl ProblemList {
                 !key.topic.needs_observation() || (is_observed && (is_always_judged || !is_halted));
             let is_judged = !self.unjudged.contains(&tracked.problem.code);
             if can_end && is_judged && !tracked.is_found && tracked.ended.is_none() {
-                let ending =
-                    tracked.proof.ending(&tracked.problem, tracked.last_found, status, stopped);
+                let ending = proof::ending(
+                    tracked.proof,
+                    &tracked.problem,
+                    tracked.last_found,
+                    status,
+                    stopped,
+                );
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
             tracked.ended.is_none_or(|(at, _)| status.at < at + tracked.same_within(status))
@@ -298,11 +308,8 @@ impl ProblemList {
             if !self.joins_its_cause(&key, now)
                 && let Some(Tracked { problem, due, .. }) = self.tracked.get_mut(&key)
             {
-                // A host that still has time to boot is no problem yet, nor is a read that failed
-                // while the hosts were booting.
-                let is_taken_along =
-                    !matches!(problem.code, BlockCode::HostNotReady | BlockCode::BackupsUnseen)
-                        && loudest >= problem.severity.min(Severity::Warning);
+                let is_taken_along = !problem.code.has(Flag::FullDelay)
+                    && loudest >= problem.severity.min(Severity::Warning);
                 problem.raised = (*due <= now || is_taken_along).then_some(now);
             }
         }
@@ -311,9 +318,10 @@ impl ProblemList {
     /// Whether an open warning explains this finding. If so, that is noted.
     fn joins_its_cause(&mut self, key: &AlertKey, now: Timestamp) -> bool {
         let symptom = &self.tracked[key].problem;
-        let is_explained = self.tracked.iter().any(|(cause_key, cause)| {
-            cause.is_open() && causes::explains(&cause_key.topic, cause, symptom, now)
-        });
+        let is_explained = self
+            .tracked
+            .values()
+            .any(|cause| cause.is_open() && causes::explains(cause, symptom, now));
         if let Some(symptom) = self.tracked.get_mut(key).filter(|_| is_explained) {
             symptom.explained = Some(now);
         }

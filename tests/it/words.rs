@@ -61,8 +61,12 @@ fn each_sentence_has_a_unique_name_and_is_short() {
 fn every_code_has_a_message() {
     let has =
         |rows: &[Row], code: &str| rows.iter().any(|row| row.0.split('/').next() == Some(code));
-    let all = [BLOCKED, REFUSALS].concat();
-    let blocks = BlockCode::KNOWN.iter().map(BlockCode::as_str).filter(|code| !has(&all, code));
+    let all = [BLOCKED, REFUSALS, spot_messages::MACHINES].concat();
+    // The service words these itself.
+    use BlockCode::{HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble};
+    let without_row = [HostLost, NoQuorum, PolicyRefused, PolicyUnreached, Rescue, Trouble];
+    let blocks = BlockCode::KNOWN.iter().filter(|code| !without_row.contains(code));
+    let blocks = blocks.map(BlockCode::as_str).filter(|code| !has(&all, code));
     let reasons =
         ReasonCode::KNOWN.iter().map(ReasonCode::as_str).filter(|code| !has(REASONS, code));
     assert_eq!(blocks.chain(reasons).collect::<Vec<_>>(), Vec::<&str>::new());

@@ -49,6 +49,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
 /// Here a new enum variant must force a decision, so wildcard arms are forbidden.
 const DECISIONS: &[&str] = &[
     "src/gate",
+    "src/messages/problems.rs",
     "src/model/undertaking.rs",
     "src/planner/detect",
     "src/planner/ledger",

@@ -1,7 +1,7 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-use spot_messages::{ReasonCode, Text, advice, phrase};
+use spot_messages::{BlockCode, ReasonCode, Text, advice, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
@@ -84,18 +84,18 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
     }
     // A status that was made without the service, or by an older one, lists no problems.
     if let Some(refused) = &status.policy.refused
-        && !status.has_problem("policy_refused")
+        && !status.has_problem(BlockCode::PolicyRefused)
     {
         let text = phrase!(NOTICES, "refused", why = plain(refused));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
     if let Some(unreached) = &status.policy.unreached
-        && !status.has_problem("policy_unreached")
+        && !status.has_problem(BlockCode::PolicyUnreached)
     {
         let text = phrase!(NOTICES, "unreached", why = plain(unreached));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
-    let unlisted = status.trouble.iter().filter(|_| !status.has_problem("trouble"));
+    let unlisted = status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble));
     for trouble in unlisted.chain(&status.config_change) {
         let remedy = adapt_commands(&plain(&trouble.remedy));
         out += &format!("{}\n", console.wrapped("! ", "  ", &plain(&trouble.sentence)));

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{about, list};
+use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, Question};
 use spot_planner::reasons::blocked;
 use spot_pve::Trust;
@@ -47,7 +47,7 @@ async fn door(
     let why = match answer(&visit.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if absent => {
             let outside = blocked!("outside", host);
-            return by.add(FindingState::Fault, (outside.sentence, outside.remedy.into()));
+            return by.add_block(FindingState::Fault, outside);
         }
         Some(Ok(_)) => return by.good(told!("endpoint/valid", host, url)),
         Some(Err(why)) if absent => return by.unknown(told!("endpoint/off", why, host)),
@@ -221,6 +221,7 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
         if !seen.knows(name) {
             agree = false;
             by.fault(told!("names/policy", host = name, known = list(&there)));
+            by.covers((BlockCode::UnknownHost, name));
         }
     }
     for (name, _) in &visit.config.hosts {
@@ -238,6 +239,7 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
             let pin = found.and_then(|one| one.fingerprint);
             let pin = pin.map_or("SHA256".into(), |pin| pin.to_string());
             by.fault(told!("names/no_address", host = name, address, pin));
+            by.covers((BlockCode::NoUrl, name));
         }
     }
     for name in there.iter().filter(|_| visit.policy.is_some()) {

@@ -1,6 +1,7 @@
 //! Whether policies that wait for PVE's backup jobs will ever open: a job must write to their
 //! storage, and the token must be allowed to see it.
 
+use spot_messages::BlockCode;
 use spot_model::{Answer, Question};
 
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
@@ -21,6 +22,7 @@ pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             }
             for one in without {
                 by.add(FindingState::Warning, (one.sentence, one.remedy));
+                by.covers(BlockCode::NoBackupJob);
             }
         }
         Some(Err(why)) => by.fault(told!("backup_jobs/unread", why)),

@@ -81,6 +81,7 @@ fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
     let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
     if has_block(BlockCode::DoorNotPermitted) {
         by.fault(told!("door_capability/missing"));
+        by.covers(BlockCode::DoorNotPermitted);
     } else if !has_block(BlockCode::DoorUnusable) {
         by.good(told!("door_capability/granted"));
     }
@@ -126,5 +127,5 @@ async fn network(
 
 /// In the words of the status.
 fn fault(by: &mut CheckRecorder<'_>, blocked: Blocked) {
-    by.add(FindingState::Fault, (blocked.sentence, blocked.remedy.to_string()));
+    by.add_block(FindingState::Fault, blocked);
 }

@@ -23,7 +23,7 @@ pub(super) async fn guest_use(
     let mut by = checks.by(told!("guest_use"));
     for guest in by_load {
         if let Some(finding) = uncounted_traffic(&read, guest) {
-            by.add(FindingState::Warning, (finding.sentence, finding.remedy.into()));
+            by.add_block(FindingState::Warning, finding);
         } else if read.guest_facts(guest.vmid).is_some_and(|config| !config.cards.is_empty()) {
             by.unknown(told!("guest_use/maybe_uncounted", guest = guest.vmid));
         }

@@ -24,7 +24,7 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
             (DoorTarget::GuestNamed(guest), _) if bearers(guest) > 1 => {
                 by.warning(told!("door/ambiguous", guest, door));
             }
-            (_, Some(fault)) => by.add(FindingState::Fault, (fault.sentence, fault.remedy.into())),
+            (_, Some(fault)) => by.add_block(FindingState::Fault, fault),
             (DoorTarget::Guest(guest), None) if !seen.guests.contains_key(guest) => {
                 by.unknown(told!("door/unseen", guest, door));
             }

@@ -2,7 +2,7 @@
 
 use spot_backend::RealClock;
 use spot_io::policy_source::PolicyOrigin;
-use spot_messages::about;
+use spot_messages::{BlockCode, about};
 use spot_model::{ClockState, Mode};
 use spot_planner::status::{ServiceTrouble, Status};
 use spot_policy::{Policy, zones};
@@ -149,6 +149,7 @@ async fn check_service(
     let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(strange)?;
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
         by.fault(told!("service/trouble", why = plain(&sentence), remedy));
+        by.covers(BlockCode::Trouble);
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
     // reported.
@@ -192,8 +193,9 @@ async fn clock(config: &Config, checks: &mut DoctorFindings) {
     }
     let mut by = checks.by(told!("clock"));
     match RealClock::new(false).ask_state().await {
-        ClockState::Synchronised | ClockState::Vouched => by.good(told!("clock/right")),
+        ClockState::Synchronised | ClockState::Vouched => return by.good(told!("clock/right")),
         ClockState::Unsynchronised => by.fault(told!("clock/unsynchronised")),
         ClockState::Unknown => by.fault(told!("clock/unknown")),
     }
+    by.covers(BlockCode::ClockUnsure);
 }

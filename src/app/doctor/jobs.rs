@@ -160,7 +160,7 @@ fn backups(
             for missed in missed(ctx, voters, std::slice::from_ref(job), &storages) {
                 collides = true;
                 asleep.retain(|host| missed.host.as_ref() != Some(*host));
-                by.add(FindingState::Warning, (missed.sentence, missed.remedy.into()));
+                by.add_block(FindingState::Warning, missed);
             }
             let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
             let (schedule, storage) = (&job.schedule, job.storage.as_deref().unwrap_or("STORAGE"));
@@ -212,7 +212,7 @@ fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindin
         by.good(told!("serves/named"));
     }
     for storage in undeclared {
-        by.add(FindingState::Fault, (storage.sentence, storage.remedy.into()));
+        by.add_block(FindingState::Fault, storage);
     }
 }
 

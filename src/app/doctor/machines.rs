@@ -7,7 +7,7 @@ use std::path::Path;
 use nix::unistd::{Uid, User};
 use spot_io::address::host_of;
 use spot_io::machines::{self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod};
-use spot_messages::{list, remedied, row};
+use spot_messages::{BlockCode, list, remedied, row};
 use spot_model::{HostName, PowerDeviceKind};
 use spot_planner::plan::unknown_ways;
 use spot_service::journal::Journal;
@@ -138,9 +138,7 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
 fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
     for (_, unknown) in unknown_ways(policy, &visit.seen) {
-        checks
-            .by(row!(MACHINES, "way_unknown/how"))
-            .add(FindingState::Fault, (unknown.sentence, unknown.remedy.into()));
+        checks.by(row!(MACHINES, "way_unknown/how")).add_block(FindingState::Fault, unknown);
     }
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
@@ -158,7 +156,10 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             continue;
         }
         match &record.proof {
-            _ if !settings.can_wake() => by.fault(row!(BLOCKED, "no_mac", host)),
+            _ if !settings.can_wake() => {
+                by.fault(row!(BLOCKED, "no_mac", host));
+                by.covers((BlockCode::NoMac, host));
+            }
             Some(print) if *print == settings.wake_fingerprint() => {
                 by.good(row!(MACHINES, "wake_proven", host))
             }
@@ -168,6 +169,7 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             Some(_) | None => {
                 let (code, sentence, remedy) = remedied!(BLOCKED, "unproven", host);
                 by.warning((code, sentence, remedy.into()));
+                by.covers((BlockCode::Unproven, host));
             }
         }
     }

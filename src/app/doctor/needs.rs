@@ -29,7 +29,7 @@ pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
         let mut by = checks.by(told!("needs"));
         report_faults(ctx, &mut by);
         for finding in mismatched_needs(ctx) {
-            by.add(FindingState::Warning, (finding.sentence, finding.remedy.into()));
+            by.add_block(FindingState::Warning, finding);
         }
     });
     if checks.0.len() == findings_before {
@@ -52,10 +52,11 @@ fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
             continue;
         }
         let state = if is_certain { FindingState::Fault } else { FindingState::Unknown };
-        let finding = (fault.sentence, fault.remedy.into());
+        let finding = (fault.sentence.clone(), fault.remedy.to_string());
         if !reported.contains(&finding) {
             by.add(state, finding.clone());
             reported.push(finding);
         }
+        by.covers(&fault);
     }
 }

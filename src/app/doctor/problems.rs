@@ -1,26 +1,55 @@
 //! The list of problems, from the service or else from its journal. It has what shows only over
 //! time, which a single look at the cluster cannot find.
 
+use spot_messages::BlockCode;
+use spot_model::{HostName, Vmid};
+use spot_planner::reasons::Blocked;
 use spot_planner::status::{LocalClock, Problem, Status};
 use spot_remote::control::Query;
 use spot_service::journal::Journal;
 use spot_service::problems::remembered;
 
-use super::{DoctorFinding, DoctorFindings, FindingState};
+use super::DoctorFindings;
 use crate::cli::query::query_service;
 use crate::config::Config;
 use crate::connect;
 
-/// The codes of problems that a check reports in words of its own, each with the code of that
-/// check. It has read more than the service, so it can print the exact lines that help.
-const ALSO_CHECKED: [(&str, &str); 6] = [
-    ("clock_unsure", "clock"),
-    ("door_not_permitted", "door_capability"),
-    ("no_mac", "wake_mac"),
-    ("no_url", "names"),
-    ("right_missing", "rights"),
-    ("unknown_host", "names"),
-];
+/// Selects problems by their code and subject. A subject that is `None` matches every one.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ProblemPattern {
+    code: BlockCode,
+    host: Option<HostName>,
+    guest: Option<Vmid>,
+    part: Option<String>,
+}
+
+impl ProblemPattern {
+    fn matches(&self, problem: &Problem) -> bool {
+        self.code == problem.code
+            && (self.host.is_none() || self.host == problem.host)
+            && (self.guest.is_none() || self.guest == problem.guest)
+            && (self.part.is_none() || self.part == problem.part)
+    }
+}
+
+impl From<BlockCode> for ProblemPattern {
+    fn from(code: BlockCode) -> Self {
+        ProblemPattern { code, ..Self::default() }
+    }
+}
+
+impl From<(BlockCode, &HostName)> for ProblemPattern {
+    fn from((code, host): (BlockCode, &HostName)) -> Self {
+        ProblemPattern { code, host: Some(host.clone()), ..Self::default() }
+    }
+}
+
+impl From<&Blocked> for ProblemPattern {
+    fn from(block: &Blocked) -> Self {
+        let Blocked { code, host, guest, part, .. } = block.clone();
+        ProblemPattern { code, host, guest, part: part.map(Into::into) }
+    }
+}
 
 /// They count as warnings, because the exit code speaks of the installation as it is now.
 pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
@@ -28,7 +57,9 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     if problems.is_empty() {
         return checks.by(told!("problems")).good(told!("problems/none"));
     }
-    problems.retain(|problem| !checks.0.iter().any(|finding| reports(finding, problem)));
+    // A check has read more than the service, so it can print the exact lines that help.
+    let reported = || checks.0.iter().flat_map(|finding| &finding.covers);
+    problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
     let clock = LocalClock { now: crate::cli::now(), zone: jiff::tz::TimeZone::system() };
     let mut by = checks.by(told!("problems"));
     for problem in problems {
@@ -40,15 +71,6 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
             by.warning(told!("problems/open", since, sentence, remedy));
         }
     }
-}
-
-/// Whether a check has already reported this problem.
-fn reports(finding: &DoctorFinding, problem: &Problem) -> bool {
-    let (found, listed) = (&finding.sentence, &problem.sentence);
-    let is_same_fault = finding.state == FindingState::Fault
-        && ALSO_CHECKED.contains(&(problem.code.as_str(), finding.code))
-        && problem.host.as_ref().is_none_or(|host| found.contains(host.as_str()));
-    is_same_fault || found.ends_with(listed) || listed.ends_with(found)
 }
 
 /// `None` if no service has run yet. Other checks report a service or journal that cannot be read.

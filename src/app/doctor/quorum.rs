@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::list;
+use spot_messages::{BlockCode, list};
 use spot_model::quorum::disorder::{OpenQuestion, recognise, written_device_votes};
 use spot_model::quorum::not_taken_over;
 use spot_model::{Answer, Evidence, Here, HostName, Question};
@@ -78,6 +78,10 @@ fn members(
             OpenQuestion::Remark => FindingState::Warning,
         };
         by.add(state, (one.to_string(), one.remedy()));
+        by.covers(BlockCode::from(one.code()));
+        if matches!(one.about(), OpenQuestion::File | OpenQuestion::Return) {
+            by.covers(BlockCode::VotesInDisorder);
+        }
     }
     let waits = evidence.values().any(|one| one.flags.contains("WaitForAll"));
     if waits && matches!(visit.config.here, Here::Guest(_)) {
@@ -143,6 +147,7 @@ fn votes(
             by.good(told!("votes/shared", why = one.sentence()));
         } else {
             by.warning(told!("votes/short", why = one.sentence()));
+            by.covers(BlockCode::NeverTogether);
         }
     }
 }

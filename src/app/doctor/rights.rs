@@ -7,7 +7,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::{advice, list, row};
+use spot_messages::{BlockCode, advice, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
 
@@ -133,6 +133,7 @@ async fn missing(
             hosts = home.sleepers.join(" "),
             lines = account.lines(role, &path, &names)
         ));
+        by.covers(BlockCode::RightMissing);
     }
 }
 

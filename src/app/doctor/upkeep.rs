@@ -42,7 +42,7 @@ pub(super) async fn upkeep(
             by.good(told!("upkeep/good", host, pools = list(record.health.pools.keys())));
         }
         for warning in overdue {
-            by.add(FindingState::Warning, (warning.sentence, warning.remedy.into()));
+            by.add_block(FindingState::Warning, warning);
         }
     }
     Ok(())

@@ -5,7 +5,7 @@
 //! is shown unless the host was seen to wake.
 
 use spot_io::wol;
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, list, phrase};
 use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
 use spot_planner::reasons::wake_card::endangers_wake;
@@ -74,7 +74,8 @@ async fn address(
         return;
     }
     if host.macs.is_empty() {
-        return by.fault(told!("wake_mac/none", host = name));
+        by.fault(told!("wake_mac/none", host = name));
+        return by.covers((BlockCode::NoMac, name));
     }
     let Some(node) = visit.awake.get(name) else {
         let macs = list(&host.macs);

@@ -2,50 +2,11 @@
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+pub use spot_messages::problems::{AlertKind, Severity};
 use spot_messages::{BlockCode, Text};
 use spot_model::{Gap, HostName, ObservationPart, Vmid};
 
 use super::Status;
-
-/// The kind of an alert, as named in `only:`.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum AlertKind {
-    /// Quorum lost, or a host woken to restore it.
-    Quorum,
-    /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
-    Hosts,
-    /// Guests that wait to be started again or migrated.
-    Guests,
-    /// Refused policies, and the changes of a commit.
-    Policies,
-    /// Faults of the service itself: its disk, clock or rights, or a second `spot`.
-    Service,
-    /// What has been blocked for a day.
-    Holds,
-}
-
-/// How soon a person should react.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum Severity {
-    /// When there is time.
-    Remark,
-    /// Today.
-    Warning,
-    /// Now.
-    Urgent,
-}
-
-impl Severity {
-    pub fn word(self) -> &'static str {
-        match self {
-            Severity::Remark => "remark",
-            Severity::Warning => "warning",
-            Severity::Urgent => "urgent",
-        }
-    }
-}
 
 /// Something that is not as the policy says, until it is seen to work again.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

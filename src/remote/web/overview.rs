@@ -7,7 +7,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::{
     Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
     WindowView, about, plain,
@@ -77,7 +77,7 @@ fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
             @if status.quorate == Some(false) {
                 p.note.bad role="alert" { (phrase!(PAGE, "no_quorum")) }
             }
-            @for trouble in status.trouble.iter().filter(|_| !status.has_problem("trouble")).chain(unread) {
+            @for trouble in status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble)).chain(unread) {
                 p.note.bad role="alert" {
                     strong { (ctx.words(&trouble.sentence)) ". " } (ctx.words(&trouble.remedy))
                 }
@@ -91,13 +91,13 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     html! {
         div.notes id="notes" data-live {
-            @if let Some(refused) = &status.policy.refused && !status.has_problem("policy_refused") {
+            @if let Some(refused) = &status.policy.refused && !status.has_problem(BlockCode::PolicyRefused) {
                 p.note.bad {
                     strong { (phrase!(PAGE, "refused")) " " }
                     (ctx.words(refused))
                 }
             }
-            @if let Some(unreached) = &status.policy.unreached && !status.has_problem("policy_unreached") {
+            @if let Some(unreached) = &status.policy.unreached && !status.has_problem(BlockCode::PolicyUnreached) {
                 p.note.warn {
                     strong { (phrase!(PAGE, "unreached")) " " }
                     (ctx.words(unreached))

@@ -2,11 +2,11 @@
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
+use spot_messages::problems::Proof;
 use spot_planner::status::{Problem, Severity};
 
-use super::proof::Proof;
 use super::{RECOVERS_WITHIN, Tracked};
-use crate::alerts::AlertTopic;
+use crate::alerts::AlertKey;
 
 /// The order in which problems are raised: each one after those that may explain it.
 pub(super) fn rank(problem: &Problem) -> u8 {
@@ -20,19 +20,13 @@ pub(super) fn rank(problem: &Problem) -> u8 {
 }
 
 /// Whether the owner, who was told of `cause`, needs no notification of `symptom`.
-pub(super) fn explains(
-    topic: &AlertTopic,
-    cause: &Tracked,
-    symptom: &Problem,
-    now: Timestamp,
-) -> bool {
+pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bool {
     use BlockCode::*;
-    let Tracked { problem: cause, proof, is_found, last_found, .. } = cause;
+    let Tracked { problem: cause, cause: quoted, proof, is_found, last_found, .. } = cause;
     if cause.severity == Severity::Remark {
         return false;
     }
-    let stops_everything =
-        cause.code.blocks_all() || matches!(topic, AlertTopic::NoQuorum | AlertTopic::Trouble);
+    let stops_everything = cause.code.blocks_all() || matches!(cause.code, NoQuorum | Trouble);
     let same_host = cause.host.is_some() && cause.host == symptom.host;
     let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
     match &symptom.code {
@@ -60,11 +54,10 @@ pub(super) fn explains(
             (host_is_down && !cause.accepted)
                 || (same_job && matches!(cause.code, BackupFailed | BackupMissed))
         }
-        // The warning has quoted this remark as its cause.
-        _ => {
-            symptom.severity == Severity::Remark
-                && same_host
-                && cause.sentence.ends_with(&*symptom.sentence)
+        code => {
+            let is_quoted = *quoted == Some(AlertKey::from(symptom))
+                || (cause.code == OutageHeld && (code.keeps_on() || code.is_lasting()));
+            symptom.severity == Severity::Remark && same_host && is_quoted
         }
     }
 }

@@ -1,11 +1,12 @@
 //! What makes a monitor raise an alarm: fewer things than lead to a warning, but without delay.
 
+use spot_messages::problems::Fault;
 use spot_messages::{BlockCode, StateCode, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{AlertKind, GuestView, ModeCode, Problem, RunCode, Severity, Status};
 
 use super::symptoms;
-use crate::alerts::{self, AlertKey, AlertTopic};
+use crate::alerts;
 
 /// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
 pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
@@ -42,17 +43,10 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
 
 /// Whether a host has failed, or `spot` cannot do its job as a whole.
 pub(super) fn is_fault(problem: &Problem, status: &Status) -> bool {
-    use AlertTopic::{Lost, NoQuorum, PolicyRefused, Trouble};
-    use BlockCode::*;
-    match problem.code {
-        // A dry run may have a read-only token.
-        RightMissing => status.mode == ModeCode::Act,
-        // A single answer that is missing is no fault.
-        Unseen => problem.raised.is_some(),
-        WakeFailing | StopFailing | SlowStop | NotSent | NotReady | LowAbsent | Outside => true,
-        ConfigRose | RescueImpossible | RescueTold | DeviceSilent | GuestLeftPaused => true,
-        AnotherSpot | ClockUnsure | SocketOff | HookFailed | NoUrl | PoolHidden => true,
-        _ if problem.code.stops_all_power_offs() => problem.raised.is_some(),
-        _ => matches!(AlertKey::from(problem).topic, Lost | NoQuorum | PolicyRefused | Trouble),
+    match problem.code.definition().fault {
+        Fault::Never => false,
+        Fault::Always => true,
+        Fault::OnceRaised => problem.raised.is_some(),
+        Fault::WhenArmed => status.mode == ModeCode::Act,
     }
 }

@@ -4,37 +4,18 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use serde::{Deserialize, Serialize};
+use spot_messages::problems::Proof;
 use spot_messages::{BlockCode, ModeCode, ReasonCode, StateCode};
 use spot_model::{Observation, Question};
 use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
 
 use super::host_of;
 use super::symptoms::{is_kept_on_by_policy, is_ready};
-use crate::alerts::AlertTopic;
 
 /// A count or a single job stays on the list for this long after it last occurred.
 const FORGOTTEN_AFTER: Duration = Duration::from_hours(7 * 24);
 /// If the forecast of a missed backup has ended because it came true, that is known by this time.
 const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(4);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub(super) enum Proof {
-    /// Every complete observation would show the problem.
-    NotFound,
-    /// Only an observation of its host would.
-    HostSeen,
-    HostBack,
-    HostReady,
-    HostOff,
-    WakeProven,
-    CardWorks,
-    VotesSuffice,
-    GuestRuns,
-    DoorListens,
-    QuietWeek,
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {
@@ -45,123 +26,106 @@ pub(super) enum Ending {
     Dropped,
 }
 
-impl Proof {
-    /// The proof for a problem that is found in this status.
-    pub(super) fn of(topic: &AlertTopic, problem: &Problem, status: &Status) -> Proof {
-        use BlockCode::*;
-        let host = host_of(problem, status);
-        let should_be_off = host.is_some_and(HostView::should_be_off);
-        let runs = || {
-            guest_of(problem, &status.guests).is_some_and(|guest| guest.status == RunCode::Running)
-        };
-        let is_closed =
-            || door_of(problem, status).is_some_and(|door| door.state != DoorState::Open);
-        match &problem.code {
-            _ if *topic == AlertTopic::Lost => Proof::HostBack,
-            _ if *topic == AlertTopic::Rescue => Proof::VotesSuffice,
-            WakeFailing | NotSent | LowAbsent | NotReady | Outside | HostNotReady => {
-                Proof::HostReady
-            }
-            StopFailing | SlowStop | StaysOn => Proof::HostOff,
-            BackupFailed | BackupLost | DoorUnused | HostFenced | SleepUndone | StaysOnDaily
-            | WatchdogReset => Proof::QuietWeek,
-            Unproven if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
-            Unproven => Proof::CardWorks,
-            GuestWaits | NeededNotReady | GuestOff | GuestLeftPaused if !runs() => Proof::GuestRuns,
-            DoorAddressTaken | DoorNotPermitted | DoorUnusable if is_closed() => Proof::DoorListens,
-            code if should_be_off && (code.keeps_on() || *code == GuestWaits) => Proof::HostOff,
-            GuestWaits | HookFailed | RunsWithout | NeedsMismatch => Proof::HostSeen,
-            ShutByHand | StorageUndeclared => Proof::HostSeen,
-            _ => Proof::NotFound,
-        }
+/// The proof for a problem that is found in this status.
+pub(super) fn required(problem: &Problem, status: &Status) -> Proof {
+    let host = host_of(problem, status);
+    let should_be_off = host.is_some_and(HostView::should_be_off);
+    let runs =
+        || guest_of(problem, &status.guests).is_some_and(|guest| guest.status == RunCode::Running);
+    let is_closed = || door_of(problem, status).is_some_and(|door| door.state != DoorState::Open);
+    let guest_waits = problem.code == BlockCode::GuestWaits;
+    let proof = match problem.code.definition().proof {
+        Proof::CardWorks if host.is_some_and(|host| !host.proven) => Proof::WakeProven,
+        // What is the case already cannot show that the problem is over.
+        Proof::GuestRuns if runs() && guest_waits => Proof::HostSeen,
+        Proof::GuestRuns if runs() => Proof::NotFound,
+        Proof::DoorListens if !is_closed() => Proof::NotFound,
+        proof => proof,
+    };
+    let delays_sleep = should_be_off && (problem.code.keeps_on() || guest_waits);
+    match proof {
+        Proof::NotFound | Proof::HostSeen if delays_sleep => Proof::HostOff,
+        proof => proof,
     }
+}
 
-    /// How a problem ends that a complete observation no longer shows; `None` while it stays.
-    pub(super) fn ending(
-        self,
-        problem: &Problem,
-        last_found: Timestamp,
-        status: &Status,
-        stopped: &[GuestView],
-    ) -> Option<Ending> {
-        let host = host_of(problem, status);
-        let guest = guest_of(problem, &status.guests).or_else(|| guest_of(problem, stopped));
-        let door = door_of(problem, status);
-        let is_in = |state| host.is_some_and(|host| host.state == state);
-        let is_retried = host.is_some_and(|host| host.state.is_in_transition());
-        if problem.fault && is_retried {
-            return None;
-        }
-        // Only hosts that may sleep are checked for these, so nothing was seen to be done.
-        let is_upkeep =
-            matches!(problem.code, BlockCode::CertificateEnds | BlockCode::ScrubOverdue);
-        if is_upkeep && !host.is_some_and(HostView::may_sleep) {
-            return Some(Ending::Dropped);
-        }
-        let is_set_aside = host
-            .is_some_and(|host| host.frozen || host.draining || host.tier.is_none())
-            && !is_retried;
-        let is_long_past = last_found + FORGOTTEN_AFTER <= status.at;
-        let (is_solved, is_dropped) = match self {
-            Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
-                (last_found + LOSS_SHOWS_WITHIN <= status.at, false)
-            }
-            Proof::NotFound => (true, false),
-            Proof::HostSeen => {
-                (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past)
-            }
-            // It counts as off once it is known to have left in order.
-            Proof::HostBack => (host.is_some_and(is_ready), is_set_aside || is_in(StateCode::Off)),
-            Proof::HostReady => {
-                let may_sleep_now =
-                    problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep);
-                (host.is_some_and(is_ready), is_set_aside || may_sleep_now)
-            }
-            Proof::HostOff => {
-                let is_chosen = host.is_some_and(|host| is_kept_on_by_policy(host, status));
-                (is_in(StateCode::Off), is_set_aside || is_chosen || is_long_past)
-            }
-            Proof::WakeProven => (
-                host.is_some_and(|host| host.proven),
-                is_set_aside || host.is_some_and(HostView::always_on),
-            ),
-            // Only the cards of hosts that are on and may sleep are judged.
-            Proof::CardWorks => {
-                let is_judged = host.is_some_and(|host| host.switchable() && !host.draining)
-                    && status.mode == ModeCode::Act;
-                let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
-                (is_judged && is_up, !is_judged && !host.is_some_and(|host| host.draining))
-            }
-            // Between two attempts no host is being woken, but the cluster still needs one.
-            Proof::VotesSuffice => {
-                let mut reasons = host.iter().flat_map(|host| &host.reasons);
-                let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
-                // If another host has brought the votes, there is no all-clear about this one.
-                (suffice && is_in(StateCode::On), suffice && !is_retried)
-            }
-            Proof::GuestRuns => {
-                let left_off = guest.and_then(|guest| guest.left_off);
-                let is_chosen =
-                    left_off > Some(problem.since) || problem.code == BlockCode::GuestOff;
-                (
-                    guest.is_some_and(|guest| guest.status == RunCode::Running),
-                    is_set_aside || is_chosen,
-                )
-            }
-            Proof::DoorListens => {
-                let address = door.and_then(|door| door.own_address.as_ref());
-                (address.is_some_and(|address| address.standing_in), address.is_none())
-            }
-            Proof::QuietWeek => {
-                (false, is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()))
-            }
-        };
-        let is_removed = (problem.host.is_some() && host.is_none())
-            || (problem.guest.is_some() && guest.is_none());
-        let was_never_raised = problem.raised.is_none();
-        let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
-        is_solved.then_some(Ending::Solved).or(dropped)
+/// How a problem ends that a complete observation no longer shows; `None` while it stays.
+pub(super) fn ending(
+    proof: Proof,
+    problem: &Problem,
+    last_found: Timestamp,
+    status: &Status,
+    stopped: &[GuestView],
+) -> Option<Ending> {
+    let host = host_of(problem, status);
+    let guest = guest_of(problem, &status.guests).or_else(|| guest_of(problem, stopped));
+    let door = door_of(problem, status);
+    let is_in = |state| host.is_some_and(|host| host.state == state);
+    let is_retried = host.is_some_and(|host| host.state.is_in_transition());
+    if problem.fault && is_retried {
+        return None;
     }
+    // Only hosts that may sleep are checked for these, so nothing was seen to be done.
+    let is_upkeep = matches!(problem.code, BlockCode::CertificateEnds | BlockCode::ScrubOverdue);
+    if is_upkeep && !host.is_some_and(HostView::may_sleep) {
+        return Some(Ending::Dropped);
+    }
+    let is_set_aside =
+        host.is_some_and(|host| host.frozen || host.draining || host.tier.is_none()) && !is_retried;
+    let is_long_past = last_found + FORGOTTEN_AFTER <= status.at;
+    let (is_solved, is_dropped) = match proof {
+        Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
+            (last_found + LOSS_SHOWS_WITHIN <= status.at, false)
+        }
+        Proof::NotFound => (true, false),
+        Proof::HostSeen => (host.is_none() || is_in(StateCode::On), is_set_aside || is_long_past),
+        // It counts as off once it is known to have left in order.
+        Proof::HostBack => (host.is_some_and(is_ready), is_set_aside || is_in(StateCode::Off)),
+        Proof::HostReady => {
+            let may_sleep_now =
+                problem.code == BlockCode::LowAbsent && host.is_some_and(HostView::may_sleep);
+            (host.is_some_and(is_ready), is_set_aside || may_sleep_now)
+        }
+        Proof::HostOff => {
+            let is_chosen = host.is_some_and(|host| is_kept_on_by_policy(host, status));
+            (is_in(StateCode::Off), is_set_aside || is_chosen || is_long_past)
+        }
+        Proof::WakeProven => (
+            host.is_some_and(|host| host.proven),
+            is_set_aside || host.is_some_and(HostView::always_on),
+        ),
+        // Only the cards of hosts that are on and may sleep are judged.
+        Proof::CardWorks => {
+            let is_judged = host.is_some_and(|host| host.switchable() && !host.draining)
+                && status.mode == ModeCode::Act;
+            let is_up = is_in(StateCode::On) || is_in(StateCode::ShuttingDown);
+            (is_judged && is_up, !is_judged && !host.is_some_and(|host| host.draining))
+        }
+        // Between two attempts no host is being woken, but the cluster still needs one.
+        Proof::VotesSuffice => {
+            let mut reasons = host.iter().flat_map(|host| &host.reasons);
+            let suffice = reasons.all(|reason| reason.code != ReasonCode::Rescue);
+            // If another host has brought the votes, there is no all-clear about this one.
+            (suffice && is_in(StateCode::On), suffice && !is_retried)
+        }
+        Proof::GuestRuns => {
+            let left_off = guest.and_then(|guest| guest.left_off);
+            let is_chosen = left_off > Some(problem.since) || problem.code == BlockCode::GuestOff;
+            (guest.is_some_and(|guest| guest.status == RunCode::Running), is_set_aside || is_chosen)
+        }
+        Proof::DoorListens => {
+            let address = door.and_then(|door| door.own_address.as_ref());
+            (address.is_some_and(|address| address.standing_in), address.is_none())
+        }
+        Proof::QuietWeek => {
+            (false, is_long_past || (problem.code == BlockCode::DoorUnused && door.is_none()))
+        }
+    };
+    let is_removed =
+        (problem.host.is_some() && host.is_none()) || (problem.guest.is_some() && guest.is_none());
+    let was_never_raised = problem.raised.is_none();
+    let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
+    is_solved.then_some(Ending::Solved).or(dropped)
 }
 
 /// The problems that this observation cannot show, because it lacks the answer that they rest on.

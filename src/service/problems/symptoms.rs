@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use jiff::tz::TimeZone;
+use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, ReasonCode, StageCode, StateCode};
 use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
@@ -97,18 +98,11 @@ impl Outcomes<'_> {
 
     /// Whether the owner wants a host to wait for this.
     fn is_chosen(&self, hold: &BlockView) -> bool {
-        use BlockCode::*;
         if hold.part.as_deref() == Some(Blocked::UNREAD) {
             return false;
         }
-        match hold.code {
-            MinOn | VotesShort | BusyWhile | GuestInUse | GuestNeeded | ServesGuests
-            | BackupSoon | ZfsScan => true,
-            BackupRunning | ServesBackups | ReplicationRunning | TaskRunning => {
-                !self.has_hanging_task()
-            }
-            _ => false,
-        }
+        hold.code.has(Flag::IntendedWait)
+            || (hold.code.has(Flag::AwaitsTask) && !self.has_hanging_task())
     }
 
     fn has_hanging_task(&self) -> bool {
@@ -125,7 +119,8 @@ impl Outcomes<'_> {
             Some(cause) => symptom.remedy(cause.remedy.clone()),
             None => symptom,
         };
-        block_alert(&(&symptom).into(), self.status)
+        let alert = block_alert(&(&symptom).into(), self.status)?;
+        Some(Alert { cause: cause.map(Into::into), ..alert })
     }
 }
 
@@ -159,10 +154,7 @@ pub(super) fn is_kept_on_by_policy(host: &HostView, status: &Status) -> bool {
     let mut guests = status.guests.iter().filter(|guest| host.guests.contains(&guest.vmid));
     host.always_on()
         || guests.any(|guest| keeps_awake(guest, host, status))
-        || host
-            .holds
-            .iter()
-            .any(|hold| matches!(hold.code, BlockCode::SpotStay | BlockCode::ServesQnetd))
+        || host.holds.iter().any(|hold| hold.code.has(Flag::IntendedOn))
 }
 
 /// Whether `otherwise: keep-awake` applies to a guest, because no other host of its rule takes it.
@@ -176,11 +168,7 @@ fn keeps_awake(guest: &GuestView, host: &HostView, status: &Status) -> bool {
 
 /// Whether a person or the policy keeps a host off although it has a reason to be on.
 fn is_off_by_choice(host: &HostView) -> bool {
-    use BlockCode::*;
-    let is_chosen = |hold: &BlockView| {
-        matches!(hold.code, Quiet | MinOff | NotSilentYet | OffOnBattery | ShutByHand | StartsADay)
-    };
     host.draining
-        || host.holds.iter().any(is_chosen)
+        || host.holds.iter().any(|hold| hold.code.has(Flag::IntendedOff))
         || host.reasons.iter().any(|reason| reason.code == ReasonCode::ShutByHand)
 }

@@ -1,0 +1,351 @@
+//! The definition of each block and problem: whether and when the owner is told, whether monitors
+//! raise an alarm, and what must be seen before it is over.
+
+use std::time::Duration;
+
+use serde::{Deserialize, Serialize};
+
+use crate::BlockCode;
+
+pub const AT_ONCE: Duration = Duration::ZERO;
+/// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
+const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
+/// A fault that needs the owner is sent when further turns have shown it too.
+const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
+/// The reboot of a standalone host or a QDevice looks like its loss, so it has this long to return.
+pub const REBOOTS_WITHIN: Duration = Duration::from_mins(5);
+/// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
+pub const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
+/// A guest that should run has waited this long before the owner is told.
+const GUEST_WAITS_FOR: Duration = Duration::from_mins(30);
+/// The forecast of a missed backup changes with the voters, so it must stand for a while.
+const FORECAST_STANDS_FOR: Duration = Duration::from_hours(1);
+/// A host that should be off is reported after this time on.
+pub const WASTES_POWER_FOR: Duration = Duration::from_hours(6);
+/// The last policy stays in force, so its source may be away for long.
+const POLICY_UNREACHED_FOR: Duration = Duration::from_hours(6);
+/// Any other block is worth a remark after this time.
+const MINOR_BLOCK_LASTS: Duration = Duration::from_hours(24);
+
+impl BlockCode {
+    /// Everything that follows from this code alone.
+    pub fn definition(&self) -> Definition {
+        use AlertKind::*;
+        use BlockCode::*;
+        use Fault::*;
+        use Flag::*;
+        use Proof::*;
+        match self {
+            // The quorum.
+            NoQuorum => urgent(Quorum, NEW_RING_WITHIN).fault(Always),
+            RescueImpossible | RescueTold => urgent(Quorum, AT_ONCE).fault(Always),
+            DeviceSilent => warning(Quorum, REBOOTS_WITHIN).fault(Always),
+            HaNoSpareVote => warning(Quorum, MAY_PASS_WITHIN),
+            Rescue => warning(Quorum, NEW_RING_WITHIN).until(VotesSuffice),
+            VotesInDisorder => {
+                warning(Quorum, MAY_PASS_WITHIN).fault(OnceRaised).with(&[StopsAllPowerOffs])
+            }
+            WatchdogReset => warning(Quorum, AT_ONCE).until(QuietWeek),
+
+            // Hosts.
+            ConfigRose | SocketOff => urgent(Hosts, AT_ONCE).fault(Always),
+            HostLost => urgent(Hosts, CONFIRMED_AFTER).until(HostBack).fault(Always),
+            OutageHeld => urgent(Hosts, CONFIRMED_AFTER),
+            CertificateEnds | ScrubOverdue => warning(Hosts, CONFIRMED_AFTER),
+            DrainedLong => warning(Hosts, AT_ONCE).with(&[LoggedOnce]),
+            HookFailed => {
+                warning(Hosts, CONFIRMED_AFTER).until(HostSeen).fault(Always).with(&[KeepsOn])
+            }
+            HostNotReady => warning(Hosts, AT_ONCE).until(HostReady).with(&[FullDelay]),
+            HoursLost => warning(Hosts, AT_ONCE).with(&[Event]),
+            LeaseSuspended => warning(Hosts, AT_ONCE),
+            LowAbsent | NotReady | Outside => {
+                warning(Hosts, MAY_PASS_WITHIN).until(HostReady).fault(Always)
+            }
+            NotSent => warning(Hosts, CONFIRMED_AFTER).until(HostReady).fault(Always),
+            SleepUndone => warning(Hosts, AT_ONCE).until(QuietWeek).with(&[KeepsOn, Lasting]),
+            SlowStop => warning(Hosts, MAY_PASS_WITHIN).until(HostOff).fault(Always),
+            StaysOn => warning(Hosts, WASTES_POWER_FOR).until(HostOff),
+            StaysOnDaily => warning(Hosts, AT_ONCE).until(QuietWeek),
+            StopFailing => warning(Hosts, AT_ONCE).until(HostOff).fault(Always).with(&[Retried]),
+            WakeFailing => warning(Hosts, AT_ONCE).until(HostReady).fault(Always).with(&[Retried]),
+            ShutByHand => remark(Hosts, MAY_PASS_WITHIN).until(HostSeen).with(&[IntendedOff]),
+
+            // Guests.
+            GuestLeftPaused => urgent(Guests, AT_ONCE).until(GuestRuns).fault(Always),
+            AlwaysSends | DoorAddressWrong | GuestRunsOn => warning(Guests, CONFIRMED_AFTER),
+            DoorAddressTaken => warning(Guests, CONFIRMED_AFTER).until(DoorListens),
+            DoorUnused | HostFenced => warning(Guests, AT_ONCE).until(QuietWeek),
+            GuestWaits => warning(Guests, GUEST_WAITS_FOR).until(GuestRuns),
+            NeededNotReady => warning(Guests, AT_ONCE).until(GuestRuns),
+            NeedsCircle | NeedsUnknown => warning(Guests, MAY_PASS_WITHIN),
+            RunsWithout => warning(Guests, MAY_PASS_WITHIN).until(HostSeen),
+            DoorInVain => remark(Guests, AT_ONCE),
+            GuestOff => remark(Guests, MAY_PASS_WITHIN).until(GuestRuns),
+
+            // Policies.
+            PolicyRefused => warning(Policies, CONFIRMED_AFTER).fault(Always).with(&[Local]),
+            PolicyUnreached => warning(Policies, POLICY_UNREACHED_FOR).with(&[Local]),
+            StorageUndeclared => warning(Policies, MAY_PASS_WITHIN).until(HostSeen),
+            NeedsMismatch => remark(Policies, MAY_PASS_WITHIN).until(HostSeen),
+            NoBackupJob | TrafficUncounted => remark(Policies, MAY_PASS_WITHIN),
+
+            // The service itself, and backups.
+            AnotherSpot => urgent(Service, AT_ONCE).fault(Always).with(&[BlocksAll]),
+            Trouble => urgent(Service, CONFIRMED_AFTER).fault(Always).with(&[Local]),
+            BackupFailed | BackupLost => warning(Service, AT_ONCE).until(QuietWeek),
+            BackupHeldOff => warning(Service, MAY_PASS_WITHIN).with(&[Event, Forecast]),
+            BackupMissed => warning(Service, FORECAST_STANDS_FOR),
+            BackupsUnseen => warning(Service, MAY_PASS_WITHIN).with(&[FullDelay]),
+            ClockUnsure | PoolHidden => {
+                warning(Service, MAY_PASS_WITHIN).fault(Always).with(&[BlocksAll])
+            }
+            DoorNotPermitted | DoorUnusable => warning(Service, MAY_PASS_WITHIN).until(DoorListens),
+            DoorWithoutTarget | KnockDeaf | NoPrices => warning(Service, MAY_PASS_WITHIN),
+            NoUrl => warning(Service, MAY_PASS_WITHIN).fault(Always).with(&[StopsAllPowerOffs]),
+            NotListening => warning(Service, MAY_PASS_WITHIN).with(&[Local]),
+            RightMissing => warning(Service, MAY_PASS_WITHIN).fault(WhenArmed),
+            SignalUnread => warning(Service, MAY_PASS_WITHIN).with(&[LoggedOnce]),
+            Unseen => {
+                warning(Service, MAY_PASS_WITHIN).fault(OnceRaised).with(&[BlocksAll, LoggedOnce])
+            }
+            SignalAsleep => remark(Service, MINOR_BLOCK_LASTS),
+
+            // Blocks that matter only if they last.
+            Unproven => warning(Holds, WASTES_POWER_FOR).until(CardWorks).with(&[KeepsOn]),
+            BackupRunning | ReplicationRunning | ServesBackups | TaskRunning => {
+                MINOR.with(&[KeepsOn, AwaitsTask])
+            }
+            BackupSoon | BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, IntendedWait]),
+            Ceph | GuestCannotCome | Ha | Unread => MINOR.with(&[KeepsOn]),
+            Door | Evidence | FrozenUnknown | GuestLocked | KnockUnread | Maintenance | NoOff
+            | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost | Unwatched | WayUnknown => {
+                MINOR
+            }
+            GuestInUse => MINOR.with(&[IntendedWait]),
+            GuestNeeded => MINOR.with(&[KeepsOn, Need, Lasting, IntendedWait]),
+            GuestStays | StorageMounted => MINOR.with(&[KeepsOn, Lasting]),
+            NeverTogether => MINOR.with(&[Limit]),
+            NoMac => MINOR.with(&[Lasting]),
+            OffOnBattery | StartsADay => MINOR.with(&[IntendedOff]),
+            RestInVain => MINOR.with(&[KeepsOn, Retried]),
+            ServesQnetd | SpotStay => MINOR.with(&[KeepsOn, Lasting, IntendedOn]),
+            StillNeeded => MINOR.with(&[Need]),
+            VotesShort => MINOR.with(&[KeepsOn, Lasting, IntendedWait]),
+
+            // These end by themselves or are intended. `HostMissing` is sent as `HostLost`.
+            Busy => SILENT.with(&[KeepsOn]),
+            GuestCopy | HostFrozen | HostMissing | OffWhileEmptied => SILENT,
+            MinOff | NotSilentYet | Quiet => SILENT.with(&[IntendedOff]),
+            MinOn => SILENT.with(&[IntendedWait]),
+            ZfsScan => SILENT.with(&[KeepsOn, IntendedWait]),
+
+            // A refusal of the safety check, or a code from another version of `spot`.
+            Other(_) => MINOR,
+        }
+    }
+
+    pub fn has(&self, flag: Flag) -> bool {
+        self.definition().flags.contains(&flag)
+    }
+
+    pub fn keeps_on(&self) -> bool {
+        self.has(Flag::KeepsOn)
+    }
+
+    pub fn blocks_all(&self) -> bool {
+        self.has(Flag::BlocksAll)
+    }
+
+    pub fn stops_all_power_offs(&self) -> bool {
+        self.has(Flag::StopsAllPowerOffs)
+    }
+
+    pub fn is_limit(&self) -> bool {
+        self.has(Flag::Limit)
+    }
+
+    pub fn is_need(&self) -> bool {
+        self.has(Flag::Need)
+    }
+
+    pub fn tried_again(&self) -> bool {
+        self.has(Flag::Retried)
+    }
+
+    pub fn is_lasting(&self) -> bool {
+        self.has(Flag::Lasting)
+    }
+
+    pub fn is_reported_once(&self) -> bool {
+        self.has(Flag::LoggedOnce)
+    }
+}
+
+/// How a block or problem is treated.
+#[derive(Clone, Copy, Debug)]
+pub struct Definition {
+    /// `None` if it never becomes a problem.
+    pub alert: Option<AlertRule>,
+    pub fault: Fault,
+    pub proof: Proof,
+    flags: &'static [Flag],
+}
+
+/// How the owner is told of a problem.
+#[derive(Clone, Copy, Debug)]
+pub struct AlertRule {
+    pub kind: AlertKind,
+    pub severity: Severity,
+    /// The problem is raised once it has lasted for this long.
+    pub after: Duration,
+}
+
+const SILENT: Definition =
+    Definition { alert: None, fault: Fault::Never, proof: Proof::NotFound, flags: &[] };
+const MINOR: Definition = remark(AlertKind::Holds, MINOR_BLOCK_LASTS);
+
+const fn remark(kind: AlertKind, after: Duration) -> Definition {
+    Definition { alert: Some(AlertRule { kind, severity: Severity::Remark, after }), ..SILENT }
+}
+
+const fn warning(kind: AlertKind, after: Duration) -> Definition {
+    Definition { alert: Some(AlertRule { kind, severity: Severity::Warning, after }), ..SILENT }
+}
+
+const fn urgent(kind: AlertKind, after: Duration) -> Definition {
+    Definition { alert: Some(AlertRule { kind, severity: Severity::Urgent, after }), ..SILENT }
+}
+
+impl Definition {
+    fn until(self, proof: Proof) -> Definition {
+        Definition { proof, ..self }
+    }
+
+    fn fault(self, fault: Fault) -> Definition {
+        Definition { fault, ..self }
+    }
+
+    fn with(self, flags: &'static [Flag]) -> Definition {
+        Definition { flags, ..self }
+    }
+}
+
+/// The kind of an alert, as named in `only:`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum AlertKind {
+    /// Quorum lost, or a host woken to restore it.
+    Quorum,
+    /// Lost hosts, failed wakes and shutdowns, a host that would be removed from the cluster.
+    Hosts,
+    /// Guests that wait to be started again or migrated.
+    Guests,
+    /// Refused policies, and the changes of a commit.
+    Policies,
+    /// Faults of the service itself: its disk, clock or rights, or a second `spot`.
+    Service,
+    /// What has been blocked for a day.
+    Holds,
+}
+
+/// How soon a person should react.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Severity {
+    /// When there is time.
+    Remark,
+    /// Today.
+    Warning,
+    /// Now.
+    Urgent,
+}
+
+impl Severity {
+    pub fn word(self) -> &'static str {
+        match self {
+            Severity::Remark => "remark",
+            Severity::Warning => "warning",
+            Severity::Urgent => "urgent",
+        }
+    }
+}
+
+/// When `/ok` answers 503 because of a problem.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Fault {
+    Never,
+    Always,
+    /// Only after its delay, because a single missing answer is no fault.
+    OnceRaised,
+    /// Not in a dry run, which may have a read-only token.
+    WhenArmed,
+}
+
+/// What must be seen before a problem is over.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Proof {
+    /// Every complete observation would show the problem.
+    NotFound,
+    /// Only an observation of its host would.
+    HostSeen,
+    HostBack,
+    HostReady,
+    HostOff,
+    WakeProven,
+    CardWorks,
+    VotesSuffice,
+    GuestRuns,
+    DoorListens,
+    QuietWeek,
+}
+
+/// A property of a block or problem on which a decision depends.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Flag {
+    /// It keeps a host on, which costs its owner money.
+    KeepsOn,
+    /// It concerns the whole cluster; hosts have no blocks of their own then.
+    BlocksAll,
+    /// No host at all can be powered off, whichever one it names.
+    StopsAllPowerOffs,
+    /// It names a limit of the cluster, and nothing that waits or has gone wrong.
+    Limit,
+    /// A guest goes on running because others need it, which is what the policy asks for.
+    Need,
+    /// It follows a failure, and its `until` is the time of the next try.
+    Retried,
+    /// It does not end by waiting while nothing is in progress.
+    Lasting,
+    /// It is logged only once, because its sentence changes although the cause is the same.
+    LoggedOnce,
+    /// What was missed stays missed, so it is sent once and never declared over.
+    Event,
+    /// The event is still to come, so it is not sent once it is no longer expected.
+    Forecast,
+    /// It lies in the service, so it can end while the cluster cannot be observed.
+    Local,
+    /// It is normal while hosts boot, so it is never raised early along with other problems.
+    FullDelay,
+    /// The owner wants a sleep to wait for it, so that time does not count as wasted.
+    IntendedWait,
+    /// The same, unless the task that it waits for hangs.
+    AwaitsTask,
+    /// The owner has chosen that the host does not sleep.
+    IntendedOn,
+    /// A person or the policy keeps the host off although it has a reason to be on.
+    IntendedOff,
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn every_block_has_a_definition_of_its_own() {
+        let names = crate::BLOCKED.iter().filter_map(|(name, ..)| name.split('/').next());
+        let undefined = names.filter(|name| matches!(BlockCode::from(*name), BlockCode::Other(_)));
+        assert_eq!(Vec::from_iter(undefined), [""; 0], "add these to `BlockCode`");
+    }
+}
