@@ -31,7 +31,7 @@ pub(super) const ENOUGH_HISTORY: Duration = Duration::from_hours(7 * 24 - 6);
 pub const STOP_TAG: &str = "spot-stop";
 pub const MOVE_TAG: &str = "spot-move";
 
-/// What `spot.yaml`, the journal and this machine say.
+/// What the advice needs to know besides the cluster and the policy.
 pub struct Setting {
     pub here: Here,
     pub doors: BTreeMap<String, Door>,

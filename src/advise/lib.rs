@@ -24,6 +24,7 @@ pub mod roles;
 mod rules;
 pub mod savings;
 pub mod summary;
+pub mod time_zone;
 pub mod trial;
 pub mod upkeep;
 mod usage;

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures_util::future::join_all;
+use jiff::tz::TimeZone;
 use spot_messages::phrase;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
 use spot_policy::Policy;
@@ -15,6 +16,7 @@ use spot_story::copy;
 use spot_story::play::Simulation;
 
 use super::hosts::{ServedStorage, served, wake_addresses_with_report};
+use super::time_zone;
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
 const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
@@ -25,6 +27,8 @@ const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
 pub struct Findings {
     pub seen: Observation,
     pub(super) cluster: SurveyedCluster,
+    /// The time zone of the hosts.
+    pub zone: Option<TimeZone>,
     /// From the report of a member; a standalone host has none.
     evidence: Option<Evidence>,
     pub(super) histories: BTreeMap<Vmid, Vec<LoadSample>>,
@@ -97,6 +101,7 @@ pub async fn read(
     let mut gaps: Vec<String> =
         seen.gaps.iter().chain(unanswered).map(ToString::to_string).collect();
     let cluster = or_gap(survey.cluster(&asked).await, &mut gaps);
+    let zone = time_zone::of_hosts(survey, &asked, &cluster).await;
     let served = served(survey, &asked, &cluster).await;
     let remote_storages = remote_storages(survey, &asked, &cluster).await;
     let replications = or_gap(survey.replications(&asked).await, &mut gaps);
@@ -137,6 +142,7 @@ pub async fn read(
     Ok(Findings {
         seen,
         cluster,
+        zone,
         evidence,
         histories,
         replications,

@@ -24,6 +24,7 @@ mod machines;
 mod moves;
 mod needs;
 mod own_checks;
+mod policy_zone;
 mod problems;
 mod quorum;
 mod rights;
@@ -213,6 +214,7 @@ async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostNam
     apis::apis(&visit, &mut checks).await;
     installation::blind(blind, visit.seen.quorate.is_some(), &mut checks);
     apis::names(&visit, &mut checks).await;
+    policy_zone::policy_zone(&visit, &mut checks).await;
     here::here(&visit, &mut checks);
     rights::rights(&visit, &mut checks).await;
     quorum::quorum(&visit, &mut checks);

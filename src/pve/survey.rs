@@ -211,6 +211,12 @@ impl Survey {
         number(&found, "time").ok_or_else(|| format!("{to} does not say its time"))
     }
 
+    /// The name of the host's time zone, such as `Europe/Berlin`.
+    pub async fn time_zone(&self, to: &HostName, node: &str) -> SurveyResult<String> {
+        let found = self.data(to, format!("/nodes/{node}/time")).await?;
+        text(&found, "timezone").ok_or_else(|| format!("{node} does not report its time zone"))
+    }
+
     /// Running services of the host.
     pub async fn services(&self, to: &HostName, node: &str) -> SurveyResult<BTreeSet<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/services")).await?;

@@ -424,6 +424,27 @@ const POLICY_FILE: &str = "etc/policies/home.yaml";
 const UNTESTED: [&str; 2] = ["--yes", "--test-wake=no"];
 
 #[test]
+fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
+    const ZONE: &str = "timezone: America/Los_Angeles";
+    let host = Host::of(&format!("\n{ZONE}{WORLD}"));
+    let mut init = vec!["init", "--yes", "--token-file=secret", "--here=host1", &host.fingerprint];
+    init.extend(host.options.iter().map(String::as_str));
+    let (_, said) = host.spot(&init);
+    assert!(host.text(POLICY_FILE).contains(ZONE) && said.contains("Los_Angeles"), "{said}");
+
+    fs::remove_file(host.path(POLICY_FILE)).expect("removed");
+    let (_, said, _) = host.setup(&["--yes", "--off=01:00-07:00", "--test-wake=no", "--arm=no"]);
+    assert!(said.contains("is America/Los_Angeles, as on your hosts"), "{said}");
+    let policy = host.text(POLICY_FILE);
+    assert!(policy.contains(ZONE) && policy.contains("07:00"), "{policy}");
+    assert!(!host.spot(&["doctor"]).1.contains(ZONE));
+
+    fs::write(host.path(POLICY_FILE), policy.replace(ZONE, "timezone: Etc/UTC")).expect("written");
+    let (_, said) = host.spot(&["doctor"]);
+    assert!(said.contains("the policy are in UTC") && said.contains(ZONE), "{said}");
+}
+
+#[test]
 fn a_host_that_has_joined_is_added_and_one_that_has_left_is_named() {
     let host = Host::of(WORLD_WITH_GUESTS);
     host.setup(&["--connect=yes", "--accept=no"]);

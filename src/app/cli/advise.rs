@@ -20,7 +20,6 @@ pub use agreement::{AcceptedAdvice, Agreement};
 use anyhow::anyhow;
 use asking::{Interview, ScreenReply};
 use clap::Args;
-use jiff::tz::TimeZone;
 pub use options::AdviseAnswers;
 use report::{NextStep, PolicyPart, Report};
 use review::Review;
@@ -28,7 +27,7 @@ use saving::ConfigAdditions;
 use screen::AdviceScreen;
 use spot_advise::answers::Answers;
 use spot_advise::reading::{self, ReadingStep};
-use spot_advise::{Home, Setting, WholeAdvice};
+use spot_advise::{Home, Setting, WholeAdvice, time_zone};
 use spot_backend::RealClock;
 use spot_io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
 use spot_messages::{advice, phrase};
@@ -209,9 +208,7 @@ async fn read_home(
         here: config.here.clone(),
         ledger: journal.and_then(|journal| journal.replay()).unwrap_or_default(),
         doors: config.doors.iter().map(|(name, it)| (name.clone(), it.door.clone())).collect(),
-        zone: Some(TimeZone::system())
-            .filter(|it| it.iana_name().is_some())
-            .unwrap_or(TimeZone::UTC),
+        zone: findings.zone.clone().unwrap_or_else(time_zone::of_this_machine),
     };
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
     let is_in_force = file == usual_file(&config.policies, &revision).ok();

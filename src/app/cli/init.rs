@@ -20,8 +20,8 @@ pub use access::{AccessFiles, FoundAccess};
 use anyhow::Context;
 use clap::Args;
 use discovery::{DiscoveredCluster, SpotLocation};
-use jiff::tz::TimeZone;
 pub use joined::KnownCluster;
+use spot_advise::time_zone;
 use spot_backend::RealClock;
 use spot_messages::{advice, list, phrase};
 use spot_model::{ClockState, Mac, Tier};
@@ -93,7 +93,7 @@ pub struct InitArgs {
     /// Whether spot may power off hosts that were switched on manually
     #[arg(long, value_name = "yes|no")]
     pub rest_now: Option<String>,
-    /// The time zone of the first policy [this machine's]
+    /// The time zone of the first policy [that of the hosts]
     #[arg(long, value_name = "ZONE")]
     pub timezone: Option<String>,
     /// Overwrite an existing spot.yaml, token and first policy; the old files are kept beside them
@@ -153,7 +153,10 @@ pub async fn init(cli: &Cli, args: &InitArgs) -> anyhow::Result<Exit> {
     // A cluster of one whose host stays on may get further hosts.
     draft.standalone &=
         found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low);
-    draft.timezone = timezone(args)?;
+    draft.timezone = timezone(args, &found).await?;
+    if !keep_policies {
+        say(&format!("The hours of the first policy are in the time zone {}.", draft.timezone));
+    }
     for line in places.write(&draft, &secret, keep_policies)? {
         say(&line);
     }
@@ -593,7 +596,7 @@ async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<b
     }
 }
 
-fn timezone(args: &InitArgs) -> anyhow::Result<String> {
+async fn timezone(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<String> {
     match &args.timezone {
         Some(name) => {
             let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
@@ -603,8 +606,8 @@ fn timezone(args: &InitArgs) -> anyhow::Result<String> {
             })
         }
         None => {
-            let own = TimeZone::system().iana_name().map(str::to_owned);
-            Ok(own.filter(|name| zones::zone(name).is_some()).unwrap_or_else(|| "UTC".into()))
+            let zone = found.time_zone().await.unwrap_or_else(time_zone::of_this_machine);
+            Ok(time_zone::name(&zone).to_owned())
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use spot_advise::savings::Tariff;
 use spot_advise::trial::PlayedHost;
-use spot_advise::{Home, votes};
+use spot_advise::{Home, time_zone, votes};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 
@@ -86,6 +86,7 @@ impl AdviceScreen {
             };
             rows.push((Some(ScreenLine::Upkeep), phrase!(ADVISE, "line/upkeep/subject"), sentence));
         }
+        rows.push((None, "time zone".into(), describe_zone(home)));
         let sleepers = summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name);
         let without_mac =
             list(sleepers.filter(|host| {
@@ -117,6 +118,18 @@ impl AdviceScreen {
             + "\n"
             + &text(console, "  ", &self.result)
             + &items(console, &self.remarks)
+    }
+}
+
+/// The time zone of all hours on the screen, compared with that of the hosts.
+fn describe_zone(home: &Home) -> String {
+    let zone = time_zone::name(&home.zone);
+    match home.findings.zone.as_ref().map(time_zone::name) {
+        Some(of_hosts) if of_hosts == zone => format!("is {zone}, as on your hosts"),
+        Some(of_hosts) => {
+            format!("is {zone}, as `timezone` in your policy says; your hosts are in {of_hosts}")
+        }
+        None => format!("is {zone}; the time zone of your hosts could not be read"),
     }
 }
 

@@ -10,7 +10,9 @@ use std::net::{IpAddr, SocketAddr};
 use std::path::Path;
 
 use anyhow::Context;
+use jiff::tz::TimeZone;
 use spot_advise::hosts::{self, ServedStorage};
+use spot_advise::time_zone;
 use spot_io::address::Address;
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, Mac, Tier};
@@ -173,6 +175,10 @@ impl DiscoveredCluster {
             names.extend(name.map(|name| (node.node.clone(), name)));
         }
         names
+    }
+
+    pub(super) async fn time_zone(&self) -> Option<TimeZone> {
+        time_zone::of_hosts(&self.survey, &self.first, &self.cluster).await
     }
 
     pub(super) async fn has_qdevice(&self) -> bool {
