@@ -5,26 +5,15 @@
 //! once, with its causes. So scripts can distinguish "the cluster says no" (1) from "could not ask"
 //! (2). A closed output pipe counts as success, because its reader has read enough.
 
-pub(crate) mod advise;
 mod agenda;
 mod bundle;
-pub(crate) mod check;
-pub(crate) mod command;
+mod change;
 mod completions;
-mod config_path;
 mod demo;
-pub(crate) mod files;
-pub(crate) mod hints;
-pub(crate) mod init;
 mod job;
 mod manual;
 mod narrow;
-pub(crate) mod notify;
-pub(crate) mod output;
-pub(crate) mod parse;
-pub(crate) mod query;
-pub(crate) mod questions;
-mod quorum;
+mod query;
 mod reference;
 mod reload;
 mod removal;
@@ -32,7 +21,6 @@ mod rights;
 mod schema;
 mod show;
 mod simulate;
-mod target;
 mod up_drain;
 mod watch;
 mod week;
@@ -45,16 +33,16 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, FromArgMatches, Parser, Subcommand};
-use config_path::ConfigPath;
-use jiff::Timestamp;
-use output::OutputError;
 pub use reference::reference;
 use spot_messages::advice;
 use spot_model::HostName;
 use spot_service::{Command, GuestRef};
-use target::{Remote, Target};
 
-use crate::{connect, daemon, doctor, setup};
+use crate::client::target::{Remote, Target};
+use crate::config_path::ConfigPath;
+use crate::terminal::output::{self, OutputError};
+use crate::terminal::{Exit, OutputArgs, hints, parse};
+use crate::{advise, check, connect, daemon, doctor, init, notify, quorum, setup};
 
 /// Switches the hosts of a Proxmox VE cluster on when they are needed, and off when they are not
 #[derive(Debug, Parser)]
@@ -81,7 +69,7 @@ pub enum CliCommand {
     /// Show the upcoming scheduled windows of every host
     Agenda(AgendaArgs),
     /// Check policy files or spot.yaml for mistakes
-    Check(CheckArgs),
+    Check(check::CheckArgs),
     /// Set everything up, from the API token to a working policy
     Setup(Box<setup::SetupArgs>),
     /// Create spot.yaml and a first policy
@@ -154,25 +142,18 @@ pub enum ClusterCommand {
     /// Show what happened, when and why
     History(HistoryArgs),
     /// Show the votes, and which hosts may be off together
-    Quorum(QuorumArgs),
+    Quorum(quorum::QuorumArgs),
     /// Check the installation, and say how to fix what is wrong
-    Doctor(DoctorArgs),
+    Doctor(doctor::DoctorArgs),
     /// Propose a policy from PVE's history, and show what it saves
     Advise(advise::AdviseArgs),
     /// Send a test notification to every channel
     Notify,
     /// Run the service
-    Run(RunArgs),
+    Run(daemon::RunArgs),
     /// Have the service read spot.yaml and the policies again
     // It takes the options of `run`, because systemd's unit passes the same ones to both.
-    Reload(RunArgs),
-}
-
-#[derive(Debug, Args)]
-pub struct RunArgs {
-    /// Start the clock at START and run it SPEED times as fast: for simulated clusters only
-    #[arg(long, hide = true, value_name = "START@SPEED", value_parser = parse::clock)]
-    pub clock: Option<parse::FastClock>,
+    Reload(daemon::RunArgs),
 }
 
 #[derive(Debug, Args)]
@@ -264,22 +245,6 @@ pub struct HostWaitArgs {
     pub no_wait: bool,
 }
 
-#[derive(Clone, Copy, Debug, Default, Args)]
-pub struct OutputArgs {
-    /// Print JSON
-    #[arg(long)]
-    pub json: bool,
-}
-
-#[derive(Clone, Copy, Debug, Args)]
-pub struct DoctorArgs {
-    /// Also list the checks that passed or are not possible now
-    #[arg(long, short)]
-    pub verbose: bool,
-    #[command(flatten)]
-    pub look: OutputArgs,
-}
-
 #[derive(Debug, Args)]
 pub struct StatusArgs {
     /// Show only this host and its guests
@@ -315,42 +280,6 @@ pub struct AgendaArgs {
     pub days: u16,
     #[command(flatten)]
     pub look: OutputArgs,
-}
-
-#[derive(Debug, Args)]
-pub struct QuorumArgs {
-    /// Check whether the cluster keeps its quorum with these hosts off; exit code 1 if not
-    #[arg(long, value_name = "HOST,…", value_delimiter = ',', value_parser = parse::host)]
-    pub off: Vec<HostName>,
-    /// Compute the votes of the cluster described in FILE, step by step (- for stdin)
-    #[arg(long, value_name = "FILE", conflicts_with = "off", long_help = quorum::WHAT_IF)]
-    pub what_if: Option<PathBuf>,
-    /// Suggest votes for corosync.conf that let hosts sleep as the policies want; spot changes
-    /// nothing itself. With --what-if, the advice is for the cluster in that file
-    #[arg(long, conflicts_with = "off")]
-    pub advise: bool,
-    /// Advise for these policies instead of those in spot.yaml
-    #[arg(long, value_name = "DIR", requires = "advise")]
-    pub policies: Option<PathBuf>,
-    #[command(flatten)]
-    pub look: OutputArgs,
-}
-
-#[derive(Debug, Args)]
-pub struct CheckArgs {
-    /// A policy file, a folder of them, or a spot.yaml [default: the policies that spot.yaml
-    /// names, or ./policies]
-    #[arg(value_name = "PATH")]
-    pub path: Option<PathBuf>,
-    /// The form of the output
-    #[arg(long, value_enum, default_value = "human")]
-    pub format: check::CheckFormat,
-    /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
-    #[arg(long)]
-    pub live: bool,
-    /// Also print what these policies change, compared with this git revision
-    #[arg(long, value_name = "REV")]
-    pub against: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -445,17 +374,6 @@ pub struct SimulateArgs {
     pub requests: Option<PathBuf>,
 }
 
-/// The result of a command that could do its work.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Exit {
-    Success,
-    /// A fault, a refusal, an exceeded limit or a failed expectation; the command itself has
-    /// reported it.
-    Failure,
-    /// The exit code of the program that the command has run.
-    OfProgram(u8),
-}
-
 /// For usage errors, and for anything that prevents a command from doing its work.
 const EXIT_ERROR: u8 = 2;
 
@@ -490,20 +408,14 @@ pub fn main() -> ExitCode {
     }
 }
 
-/// The wall clock, for commands that end at once. Longer ones take their time from a backend.
-#[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
-pub(crate) fn now() -> Timestamp {
-    Timestamp::now()
-}
-
 fn dispatch(cli: &Cli) -> anyhow::Result<Exit> {
     match &cli.command {
         CliCommand::Check(args) => block_on(check::check(&cli.place, args)),
         CliCommand::Agenda(args) => block_on(agenda::agenda(&cli.place, args)),
         CliCommand::Demo(args) => block_on(demo::demo(args, cli.yes)),
         CliCommand::Simulate(args) => block_on(simulate::simulate(args)),
-        CliCommand::Setup(args) => block_on(setup::setup(cli, args)),
-        CliCommand::Init(args) => block_on(init::init(cli, args)),
+        CliCommand::Setup(args) => block_on(setup::setup(&cli.place, args, cli.yes)),
+        CliCommand::Init(args) => block_on(init::init(&cli.place.path, args, cli.yes)),
         CliCommand::Completions { shell } => {
             completions::completions(&mut manual::grammar(), *shell)
         }
@@ -570,7 +482,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
     };
     service.zone().into_iter().for_each(output::set_time_zone);
     let config = || service.config().ok_or_else(local_only);
-    let ask = |ask, wait| command::execute(cli, service, ask, wait);
+    let ask = |ask, wait| change::execute(cli, service, ask, wait);
     match command {
         ClusterCommand::Status(args) => query::status(service, args).await,
         ClusterCommand::Plan(args) => query::plan(service, *args).await,
@@ -580,7 +492,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         }
         ClusterCommand::History(args) => query::history(service, args).await,
         ClusterCommand::Up(args) => up_drain::up(cli, service, args).await,
-        ClusterCommand::Down(args) => ask(command::down(service, args)?, !args.no_wait).await,
+        ClusterCommand::Down(args) => ask(change::down(service, args)?, !args.no_wait).await,
         ClusterCommand::Undo(HostArgs { host }) => {
             ask(Command::Undo { host: host.clone() }, false).await
         }

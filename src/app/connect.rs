@@ -14,10 +14,10 @@ use spot_planner::detect;
 use spot_planner::ledger::Presence;
 use spot_policy::Policy;
 use spot_pve::{CallCounts, CountingTransport, PveBackend, TlsTransport};
-use spot_service::journal::Journal;
+use spot_service::journal::{Journal, JournalError};
 
-use crate::cli::output;
 use crate::config::Config;
+use crate::terminal::output;
 
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
@@ -119,4 +119,9 @@ pub fn counted_backend<C: Clock>(
     let waker = NetworkWaker::new(config.wake_only.clone(), passwords);
     let backend = PveBackend::new(transport, waker, clock, config.endpoints(&nodes));
     Ok((backend.standalone(config.standalone), calls))
+}
+
+/// The error with its remedy.
+pub fn journal_error(fault: JournalError) -> anyhow::Error {
+    anyhow::anyhow!("{}; {}", fault.sentence(), fault.remedy())
 }

@@ -41,9 +41,16 @@ use spot_service::{InboxReceivers, Service, ServiceSettings};
 use spot_sim::ScaledClock;
 use tokio::sync::{Notify, mpsc, watch};
 
-use crate::cli::{Exit, RunArgs, check, output, query};
 use crate::config::Config;
-use crate::{connect, local_machine};
+use crate::terminal::{Exit, output, parse};
+use crate::{check, connect, local_machine};
+
+#[derive(Debug, clap::Args)]
+pub struct RunArgs {
+    /// Start the clock at START and run it SPEED times as fast: for simulated clusters only
+    #[arg(long, hide = true, value_name = "START@SPEED", value_parser = parse::clock)]
+    pub clock: Option<parse::FastClock>,
+}
 
 /// The number of commands that wait for the next turn; further ones are refused and must be
 /// repeated.
@@ -138,7 +145,7 @@ async fn serve(
     // The socket opens before the first observation, which may take a while. So early clients wait
     // for a reply and do not get an error.
     if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
-        return Err(query::journal_error(held));
+        return Err(connect::journal_error(held));
     }
     let ear_clock = clock.clone();
     let start = async {
@@ -268,7 +275,7 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
             journal.display()
         );
     }
-    let store = Journal::open(&journal, cluster, &holder).map_err(query::journal_error)?;
+    let store = Journal::open(&journal, cluster, &holder).map_err(connect::journal_error)?;
     hand_over(&config.state);
     Ok(store)
 }

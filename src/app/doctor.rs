@@ -49,10 +49,19 @@ use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
 use spot_remote::control::{ControlClient, ControlError, Upkeep};
 
-use crate::cli::output::{Console, Style, plain};
-use crate::cli::{DoctorArgs, Exit, hints, output};
 use crate::config::Config;
 use crate::connect;
+use crate::terminal::output::{Console, Style, plain};
+use crate::terminal::{Exit, OutputArgs, hints, output};
+
+#[derive(Clone, Copy, Debug, clap::Args)]
+pub struct DoctorArgs {
+    /// Also list the checks that passed or are not possible now
+    #[arg(long, short)]
+    pub verbose: bool,
+    #[command(flatten)]
+    pub look: OutputArgs,
+}
 
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
@@ -169,7 +178,7 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
     if args.look.json {
         output::json(&DoctorReport { version: 1, checks: &checks.0 })?
     } else {
-        output::raw(draw(&Console::stdout(crate::cli::now()), &checks.0, args.verbose).as_bytes())?
+        output::raw(draw(&Console::stdout(crate::now()), &checks.0, args.verbose).as_bytes())?
     }
     Ok(if checks.any(FindingState::Fault) { Exit::Failure } else { Exit::Success })
 }
@@ -179,7 +188,7 @@ pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
     let (DoctorFindings(checks), _) = examine(config).await?;
     let faults =
         Vec::from_iter(checks.iter().filter(|one| one.state == FindingState::Fault).cloned());
-    let listed = draw_findings(&Console::stdout(crate::cli::now()), &faults, false);
+    let listed = draw_findings(&Console::stdout(crate::now()), &faults, false);
     output::raw(with_counts(listed, &checks, false).as_bytes())?;
     Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
 }
@@ -202,7 +211,7 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
     };
     let shown = checks.0.into_iter().filter(is_shown);
     let shown = Vec::from_iter(shown.map(|one| DoctorFinding { how: String::new(), ..one }));
-    let text = draw_findings(&Console::stdout(crate::cli::now()), &shown, true);
+    let text = draw_findings(&Console::stdout(crate::now()), &shown, true);
     Ok(SetupFindings { text, has_faults, disarmed })
 }
 

@@ -30,14 +30,15 @@ use spot_model::{HostName, Mode, Tier};
 use spot_pve::Secret;
 pub use system::{LocalSystem, ShownCommand};
 
-use crate::cli::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, agree};
-use crate::cli::files::is_starter_policy;
-use crate::cli::init::AccessArgs;
-use crate::cli::output::{self, Console, Style};
-use crate::cli::questions::{self, Prompter};
-use crate::cli::{Cli, Exit, check, hints};
+use crate::advise::{AcceptedAdvice, AdviceScope, AdviseAnswers, Agreement, agree};
 use crate::config::Config;
-use crate::{connect, doctor};
+use crate::config_path::ConfigPath;
+use crate::files::is_starter_policy;
+use crate::init::AccessArgs;
+use crate::terminal::output::{self, Console, Style};
+use crate::terminal::questions::{self, Prompter};
+use crate::terminal::{Exit, hints};
+use crate::{check, connect, doctor};
 
 #[derive(Debug, Default, Args)]
 pub struct SetupArgs {
@@ -128,11 +129,11 @@ struct Setup<'a, S> {
     advice: Option<AcceptedAdvice>,
 }
 
-pub async fn setup(cli: &Cli, args: &SetupArgs) -> anyhow::Result<Exit> {
-    let file = &cli.place.path;
-    cli.place.print_if_unusual();
+pub async fn setup(place: &ConfigPath, args: &SetupArgs, yes: bool) -> anyhow::Result<Exit> {
+    let file = &place.path;
+    place.print_if_unusual();
     on_interrupt(|| output::remark(&phrase!(SETUP, "interrupted")))?;
-    run(&system::RealSystem::new(file, args), file, args, cli.yes).await
+    run(&system::RealSystem::new(file, args), file, args, yes).await
 }
 
 /// The setup on this machine, or on the simulated one of the demo.
@@ -370,10 +371,7 @@ fn has_unseen_policy(config: &Config) -> bool {
 
 fn heading(number: u8, title: &str) -> anyhow::Result<()> {
     let text = phrase!(SETUP, "step", number, title);
-    Ok(output::line(&format!(
-        "\n{}",
-        Console::stdout(crate::cli::now()).style(Style::Bold, &text)
-    ))?)
+    Ok(output::line(&format!("\n{}", Console::stdout(crate::now()).style(Style::Bold, &text)))?)
 }
 
 /// Prints sentences. Lines that begin with four spaces are commands, and stay whole.

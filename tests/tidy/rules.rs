@@ -60,7 +60,6 @@ const DECISIONS: &[&str] = &[
 /// Files that import each other in a circle, by folder. There are none in the modules that decide;
 /// the others may only become fewer.
 const CIRCLES: &[(&str, &[&str])] = &[
-    ("app/cli", &["command", "query", "watch", "without_service"]),
     (
         "policy",
         &[
@@ -342,6 +341,8 @@ fn assert_none(broken: Vec<String>, rule: &str) {
 fn files_of_a_folder_have_no_circular_imports() {
     let sources = sources("src");
     let mut folders: BTreeSet<String> = sources.iter().map(Source::module).collect();
+    // `cli` imports every command, so this also keeps `daemon`, `doctor` and `setup` from it.
+    folders.insert("app".into());
     let groups = ["constraints", "guests", "hosts", "placement", "reports"];
     folders.extend(groups.map(|group| format!("planner/plan/{group}")));
     let mut broken = Vec::new();

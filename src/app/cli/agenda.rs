@@ -19,11 +19,12 @@ use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
 use spot_remote::control::Query;
 
-use super::config_path::ConfigPath;
-use super::output::{Console, Style, plain, table};
-use super::target::{Remote, Target};
-use super::{AgendaArgs, Exit, check, output, query};
-use crate::connect;
+use super::AgendaArgs;
+use crate::client::target::{Remote, Target};
+use crate::config_path::ConfigPath;
+use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::{Exit, output};
+use crate::{check, client, connect};
 
 /// If there are more days than this, they are listed without a chart.
 const DRAWN_DAYS: u32 = 31;
@@ -66,7 +67,7 @@ fn read(policy: Policy, args: &AgendaArgs) -> (Agenda, Option<TimeZone>) {
         ));
     }
     let zone = policy.zone().cloned();
-    let from = begins(args, zone.as_ref()).unwrap_or_else(super::now);
+    let from = begins(args, zone.as_ref()).unwrap_or_else(crate::now);
     let agenda = Agenda::of(&policy, &[], None, from, u32::from(args.days));
     (agenda, zone)
 }
@@ -93,7 +94,7 @@ async fn of_service(
 ) -> anyhow::Result<Option<(Agenda, Option<TimeZone>)>> {
     let zone = service.zone();
     let ask = Query::Agenda { days: u32::from(args.days), from: begins(args, zone.as_ref()) };
-    let agenda: Option<Agenda> = query::query_service(service, ask).await?;
+    let agenda: Option<Agenda> = client::query_service(service, ask).await?;
     Ok(agenda.map(|agenda| (agenda, zone)))
 }
 

@@ -44,10 +44,10 @@ use spot_service::journal::{HistoryFilter, Journal, StoredEntry};
 use spot_story::BundledHome;
 use spot_story::copy::{self, NameKind};
 
-use super::output::plain;
-use super::{Exit, output, query};
 use crate::config::Config;
-use crate::connect;
+use crate::terminal::output::plain;
+use crate::terminal::{Exit, output};
+use crate::{client, connect};
 
 const VERSION: u32 = 1;
 /// The number of newest journal entries; a few weeks for an ordinary home.
@@ -155,12 +155,12 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     connect::complete_standalone(config, &mut seen);
     config.beside.describe(&mut seen);
     let status: Option<Status> =
-        query::query_service(config, spot_remote::control::Query::Status).await?;
+        client::query_service(config, spot_remote::control::Query::Status).await?;
     let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {
         Ok(journal) => {
             let newest = HistoryFilter { limit: Some(ENTRIES), ..HistoryFilter::default() };
-            let entries = journal.history(&newest).map_err(query::journal_error)?;
-            (journal.replay().map_err(query::journal_error)?, entries)
+            let entries = journal.history(&newest).map_err(connect::journal_error)?;
+            (journal.replay().map_err(connect::journal_error)?, entries)
         }
         Err(fault) => {
             output::remark(&format!("Without a journal: {}.", fault.sentence()));

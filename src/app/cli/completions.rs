@@ -13,8 +13,9 @@ use clap_complete::Shell;
 use spot_planner::status::Status;
 use spot_remote::control::Query;
 
-use super::{Exit, check, output, query};
 use crate::config::Config;
+use crate::terminal::{Exit, output};
+use crate::{check, client};
 
 /// A completion that takes longer is no help.
 const LIMIT: Duration = Duration::from_millis(500);
@@ -148,7 +149,7 @@ fn fish(mut text: String, host_commands: &[HostCommand]) -> String {
 pub async fn host_names(place: &Path) -> anyhow::Result<Exit> {
     let Ok(config) = Config::read_without_secrets(place) else { return Ok(Exit::Success) };
     let told =
-        tokio::time::timeout(LIMIT, query::query_service::<Status>(&config, Query::Status)).await;
+        tokio::time::timeout(LIMIT, client::query_service::<Status>(&config, Query::Status)).await;
     let mut names: BTreeSet<String> = match told {
         Ok(Ok(Some(status))) => status.hosts.iter().map(|host| host.name.to_string()).collect(),
         Ok(Ok(None) | Err(_)) | Err(_) => BTreeSet::new(),

@@ -41,8 +41,10 @@ use summary::DemoSummary;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 use super::bundle::Bundle;
-use super::output::{self, Console, Style};
-use super::{DemoArgs, Exit, check, simulate};
+use super::{DemoArgs, simulate};
+use crate::check;
+use crate::terminal::Exit;
+use crate::terminal::output::{self, Console, Style};
 
 /// The defaults without `--policies` and `--world`: three hosts with equal votes on a working day.
 const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
@@ -131,10 +133,10 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         Some(folder) => Journal::open(&folder.journal(), &cluster, "spot demo"),
         None => Journal::in_memory(&cluster, "spot demo"),
     };
-    let mut store = store.map_err(super::query::journal_error)?;
+    let mut store = store.map_err(crate::connect::journal_error)?;
     if let Some(bundle) = &bundle {
         let standing = bundle.entries(&policy);
-        store.record(backend.now(), &standing).map_err(super::query::journal_error)?;
+        store.record(backend.now(), &standing).map_err(crate::connect::journal_error)?;
     }
     let settings = ServiceSettings {
         cluster,

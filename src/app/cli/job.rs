@@ -18,9 +18,11 @@ use spot_messages::phrase;
 use spot_model::HostName;
 use spot_service::{Command, CommandReply, JobStep};
 
-use super::command::{self, ProgressPrinter};
-use super::target::Target;
-use super::{Cli, Exit, UpArgs, output, query};
+use super::{Cli, UpArgs};
+use crate::client;
+use crate::client::command::{self, ProgressPrinter};
+use crate::client::target::Target;
+use crate::terminal::{Exit, output};
 
 /// How often the service is told that the job still runs.
 const EXTEND_EVERY: Duration = Duration::from_secs(30);
@@ -80,7 +82,7 @@ async fn run_when_ready(
 
 impl<'a> Job<'a> {
     async fn new(service: Target<'a>) -> anyhow::Result<Job<'a>> {
-        query::connect_service(service)
+        client::connect_service(service)
             .await?
             .with_context(|| phrase!(COMMANDS, "job/no_service"))?;
         let random =

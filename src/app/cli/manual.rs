@@ -8,7 +8,8 @@ use clap::error::{ContextKind, ContextValue};
 use clap::{Command, CommandFactory};
 use spot_yaml::reader::nearest;
 
-use super::{Cli, Exit, output};
+use super::Cli;
+use crate::terminal::{Exit, output};
 
 /// The commands by task, in the order of `--help` and of the reference.
 const GROUPS: [(&str, &[&str]); 6] = [

@@ -3,7 +3,6 @@
 
 use std::time::Duration;
 
-use serde::de::DeserializeOwned;
 use spot_model::{GuestKind, HostName, Moment, Observation, RunState, Vmid};
 use spot_planner::ledger::{GuestRecord, Ledger};
 use spot_planner::plan::{HostState, Plan};
@@ -15,42 +14,16 @@ use spot_planner::status::{
     Status, StoppedBySpotView, UndertakingView, Usage, VotesView, WhyView, about, guest_names,
 };
 use spot_policy::Policy;
-use spot_remote::control::{ControlClient, ControlError, HistoryDocument, Query};
+use spot_remote::control::{HistoryDocument, Query};
 use spot_service::entry_view;
-use spot_service::journal::{self, HistoryFilter, Journal, JournalError};
+use spot_service::journal::{HistoryFilter, Journal};
 
-use super::output::{self, Console, plain};
-use super::target::Target;
-pub use super::target::with_remedy;
-use super::{Exit, HistoryArgs, OutputArgs, StatusArgs, WhyArgs, narrow, show, watch};
-use crate::connect;
-
-/// Connects to the service; `None` if there is no socket, which is no error for commands that work
-/// without a service.
-pub async fn connect_service(
-    service: impl Into<Target<'_>>,
-) -> anyhow::Result<Option<ControlClient>> {
-    match service.into().connect().await {
-        Ok(client) => Ok(Some(client)),
-        Err(ControlError::NotRunning { .. }) => Ok(None),
-        Err(error) => Err(with_remedy(error)),
-    }
-}
-
-/// The error and its remedy if a process has the journal open but does not answer at the socket.
-pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(String, &'static str)> {
-    let config = service.into().config()?;
-    let JournalError::Locked { by, .. } = journal::held(&connect::journal_path(config))? else {
-        return None;
-    };
-    let by = by.map(|by| format!(" (process {by})")).unwrap_or_default();
-    let socket = config.socket.display();
-    Some((
-        format!("spot runs{by} but does not answer at {socket}"),
-        "a service opens its socket again within a minute, and `up` without a service ends by itself; \
-         if neither happens: systemctl restart spot",
-    ))
-}
+use super::{HistoryArgs, StatusArgs, WhyArgs, narrow, show, watch};
+use crate::client::target::Target;
+use crate::client::{query_service, unresponsive_service};
+use crate::connect::{self, journal_error};
+use crate::terminal::output::{self, Console, plain};
+use crate::terminal::{Exit, OutputArgs};
 
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
@@ -137,7 +110,7 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
     if args.look.json {
         output::json(&HistoryDocument::from(history))?
     } else {
-        let console = Console::stdout(super::now()).with_guest_names(names(service).await);
+        let console = Console::stdout(crate::now()).with_guest_names(names(service).await);
         let line = |one: &EntryView| {
             // Times in a sentence are shown relative to its entry.
             let then = console.clone().at(one.at);
@@ -179,18 +152,6 @@ async fn names(service: Target<'_>) -> GuestNames {
     )
 }
 
-/// One document from the service; `None` if none runs.
-pub async fn query_service<D: DeserializeOwned>(
-    service: impl Into<Target<'_>>,
-    look: Query,
-) -> anyhow::Result<Option<D>> {
-    let Some(mut client) = connect_service(service).await? else { return Ok(None) };
-    let document = client.query(look).await.map_err(with_remedy)?;
-    Ok(Some(serde_json::from_value(document).map_err(|error| {
-        anyhow::anyhow!("the service is of another version ({error}); restart it")
-    })?))
-}
-
 /// The content of the journal while no service runs.
 struct OfflineState {
     journal: Journal,
@@ -213,7 +174,7 @@ fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
         anyhow::anyhow!("{unasked}, and {}; {}", fault.sentence(), fault.remedy())
     })?;
     let ledger = journal.replay().map_err(journal_error)?;
-    let age = ledger.noted_at.map(|at| super::now().duration_since(at));
+    let age = ledger.noted_at.map(|at| crate::now().duration_since(at));
     let age = match age.map(Duration::try_from) {
         Some(Ok(age)) => format!("its last entry is {} old", about(age)),
         Some(Err(_)) => "its last entry is in the future".into(),
@@ -233,20 +194,16 @@ fn remembered(service: Target<'_>) -> anyhow::Result<OfflineState> {
     })
 }
 
-pub fn journal_error(fault: spot_service::journal::JournalError) -> anyhow::Error {
-    anyhow::anyhow!("{}; {}", fault.sentence(), fault.remedy())
-}
-
 impl OfflineState {
     /// Only the recorded state: without an observation there are no reasons and no votes.
     fn status(&self) -> Status {
-        let now = Moment { civil: super::now(), monotonic: Duration::ZERO };
+        let now = Moment { civil: crate::now(), monotonic: Duration::ZERO };
         let unseen = Observation::blank(now);
         let facts = Facts::new(&self.policy, &unseen, &self.ledger, now.civil);
         Status {
             version: spot_planner::status::VERSION,
             cluster: self.journal.cluster().map(str::to_owned),
-            at: self.ledger.noted_at.unwrap_or_else(super::now),
+            at: self.ledger.noted_at.unwrap_or_else(crate::now),
             mode: self.mode.clone(),
             booked: spot_planner::status::booked(&self.ledger),
             policy: PolicyView::remembered(&self.ledger),

@@ -5,11 +5,12 @@ use spot_messages::{advice, phrase};
 use spot_planner::status::ServiceTrouble;
 use spot_remote::control::{ControlError, Upkeep};
 
-use super::{Exit, hints, output, query};
+use crate::client;
 use crate::config::Config;
+use crate::terminal::{Exit, hints, output};
 
 pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
-    let Some(mut client) = query::connect_service(config).await? else {
+    let Some(mut client) = client::connect_service(config).await? else {
         let (sentence, remedy) = advice!(SERVICE, "config/not_running");
         anyhow::bail!("{sentence}; {remedy}");
     };
@@ -19,7 +20,7 @@ pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
             (Exit::Success, reloaded.chain(warnings.iter().map(with_its_remedy)).collect())
         }
         Err(ControlError::Refused(refused)) => (Exit::Failure, vec![with_its_remedy(&refused)]),
-        Err(error) => return Err(query::with_remedy(error)),
+        Err(error) => return Err(client::with_remedy(error)),
     };
     for line in said {
         output::line(&output::plain(&line))?;

@@ -6,8 +6,8 @@ use spot_messages::{list, phrase};
 use spot_planner::ledger::Presence;
 use spot_service::journal::Journal;
 
-use super::{Exit, check, output};
-use crate::connect;
+use crate::terminal::{Exit, output};
+use crate::{check, connect};
 
 /// Reads the journal, because the service may have been stopped already.
 pub fn hosts_off(config_file: &Path) -> anyhow::Result<Exit> {

@@ -10,7 +10,8 @@ use spot_io::process;
 use spot_messages::phrase;
 use spot_model::HostName;
 
-use super::{Exit, block_on, output, parse};
+use super::block_on;
+use crate::terminal::{Exit, output, parse};
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
 /// The script only prints, so this is reached only on a machine that hangs.

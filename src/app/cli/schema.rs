@@ -1,7 +1,7 @@
 //! `spot schema`: the JSON Schemas with which an editor completes and checks policy files and
 //! `spot.yaml`.
 
-use super::{Exit, output};
+use crate::terminal::{Exit, output};
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
 pub enum FileKind {

@@ -9,8 +9,8 @@ use spot_planner::status::{
     Savings, StateCode, Status, UndertakingView, VoterView, VotesView, WhyView, WindowView,
 };
 
-use super::hints::adapt_commands;
-use super::output::{Console, Style, plain, table};
+use crate::terminal::hints::adapt_commands;
+use crate::terminal::output::{Console, Style, plain, table};
 
 /// The whole cluster on one page.
 pub fn status(console: &Console, status: &Status) -> String {
@@ -684,7 +684,7 @@ mod tests {
 
     #[test]
     fn the_width_counts_columns_and_no_colour_codes() {
-        assert_eq!(crate::cli::output::display_width("映画 cafe\u{301}"), 9);
+        assert_eq!(crate::terminal::output::display_width("映画 cafe\u{301}"), 9);
         let console = Console::stdout("2026-11-23T18:00:00Z".parse().unwrap());
         assert_eq!(styled(&console, Style::Yellow, "! one\n  two").lines().count(), 2);
         assert_eq!(console.style(Style::Yellow, "one\ntwo").lines().count(), 1);

@@ -16,7 +16,8 @@ use spot_sim::{
 };
 use spot_yaml::text::{HELP, decoded};
 
-use super::{Exit, SimulateArgs, output};
+use super::SimulateArgs;
+use crate::terminal::{Exit, output};
 
 /// No handwritten world or script is larger than this.
 const LARGEST_FILE_BYTES: u64 = 4 << 20;

@@ -9,9 +9,11 @@ use spot_planner::status::Status;
 use spot_remote::control::Query;
 use spot_service::Command;
 
-use super::command::{self, execute};
-use super::target::Target;
-use super::{Cli, DrainArgs, Exit, UpArgs, check, job, output, parse, query};
+use super::change::{self, execute};
+use super::{Cli, DrainArgs, UpArgs, job};
+use crate::client::target::Target;
+use crate::terminal::{Exit, output, parse};
+use crate::{check, client};
 
 pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result<Exit> {
     let (hosts, program) = if args.all {
@@ -28,7 +30,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         output::line(&phrase!(COMMANDS, "all/on"))?;
         return Ok(Exit::Success);
     }
-    let up = command::up(service, args, hosts)?;
+    let up = change::up(service, args, hosts)?;
     execute(cli, service, up, !args.no_wait).await
 }
 
@@ -67,7 +69,7 @@ fn hosts_and_program<'a>(
 
 /// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.
 async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> {
-    let Some(status) = query::query_service::<Status>(service, Query::Status).await? else {
+    let Some(status) = client::query_service::<Status>(service, Query::Status).await? else {
         let config = service.config().with_context(|| phrase!(COMMANDS, "stopped/long"))?;
         let policy = check::current_policy(config)?;
         let hosts = config.hosts.iter().map(|(host, _)| host.clone());

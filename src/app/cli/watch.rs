@@ -15,9 +15,11 @@ use spot_remote::control::FeedEvent;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::Notify;
 
-use super::output::{self, Console};
-use super::target::Target;
-use super::{Exit, OutputArgs, narrow, query, show};
+use super::{narrow, show};
+use crate::client;
+use crate::client::target::Target;
+use crate::terminal::output::{self, Console};
+use crate::terminal::{Exit, OutputArgs};
 
 /// Switches to the alternate screen without a cursor; and back.
 const OPEN: &[u8] = b"\x1b[?1049h\x1b[?25l\x1b[2J";
@@ -78,15 +80,15 @@ pub async fn watch(
     host: Option<&HostName>,
     form: OutputArgs,
 ) -> anyhow::Result<Exit> {
-    let Some(client) = query::connect_service(target).await? else {
-        if let Some((sentence, remedy)) = query::unresponsive_service(target) {
+    let Some(client) = client::connect_service(target).await? else {
+        if let Some((sentence, remedy)) = client::unresponsive_service(target) {
             anyhow::bail!("{sentence}; {remedy}");
         }
         anyhow::bail!(
             "no service runs, so there is nothing to watch; start it: systemctl start spot"
         );
     };
-    let mut news = client.follow().await.map_err(query::with_remedy)?;
+    let mut news = client.follow().await.map_err(client::with_remedy)?;
     let mut resized = signal(SignalKind::window_change())?;
     let mut stop = std::pin::pin!(spot_service::terminated());
     let screen = if output::terminal() && !form.json { Some(Screen::open()?) } else { None };
@@ -95,7 +97,7 @@ pub async fn watch(
     let mut said = String::new();
     loop {
         let heard = tokio::select! {
-            heard = news.next() => heard.map_err(query::with_remedy)?,
+            heard = news.next() => heard.map_err(client::with_remedy)?,
             _ = resized.recv() => {
                 if let (Some(status), Some(_)) = (&shown, &screen) {
                     draw(status)?;

@@ -5,7 +5,7 @@ use spot_messages::phrase;
 use spot_planner::ledger::OnKind;
 use spot_planner::status::week::{HostWeek, Week, days, kind_name};
 
-use super::output::{Console, Style, plain, table};
+use crate::terminal::output::{Console, Style, plain, table};
 
 /// A day of the calendar has a letter for each half hour.
 const CELLS: i32 = 48;

@@ -8,9 +8,10 @@ use spot_planner::status::{
     BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, RunCode, Status, UndertakingView,
 };
 
-use super::hints::adapt_commands;
-use super::output::{self, Console, plain};
-use super::{Exit, OutputArgs, narrow, show};
+use super::{narrow, show};
+use crate::terminal::hints::adapt_commands;
+use crate::terminal::output::{self, Console, plain};
+use crate::terminal::{Exit, OutputArgs};
 
 /// What the status says about one guest.
 #[derive(Serialize)]

@@ -13,9 +13,10 @@ use spot_service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submissi
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::{mpsc, oneshot};
 
-use super::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
-use super::{Cli, Exit, output};
+use super::Cli;
+use crate::client::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
 use crate::config::Config;
+use crate::terminal::{Exit, output};
 use crate::{connect, daemon};
 
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";

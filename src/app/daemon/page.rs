@@ -10,9 +10,9 @@ use spot_remote::web;
 use tokio::sync::Notify;
 use tokio::task::JoinSet;
 
-use crate::cli::parse;
 use crate::config::{Config, PageConfig};
 use crate::connect;
+use crate::terminal::parse;
 
 /// The addresses that are served. Connections do not belong to it, and outlast it.
 pub struct ServedPage {

@@ -7,7 +7,7 @@ use spot_policy::text::Diagnostic;
 use spot_service::PolicyUpdate;
 use tokio::sync::{Notify, mpsc, watch};
 
-use crate::cli::output;
+use crate::terminal::output;
 
 /// The channels between a source of policies and the service.
 #[derive(Clone)]

@@ -23,11 +23,10 @@ use tokio::sync::{Notify, mpsc};
 
 use super::parts::Parts;
 use super::{Equipped, NAMELESS, trials};
-use crate::cli::{hints, output};
 use crate::config::Config;
 use crate::config::changes::ConfigChanges;
-use crate::connect;
-use crate::local_machine;
+use crate::terminal::{hints, output};
+use crate::{connect, local_machine};
 
 /// How often new hosts are asked for the name of their cluster.
 const OBSERVATIONS: usize = 3;

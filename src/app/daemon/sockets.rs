@@ -5,9 +5,9 @@ use spot_planner::ledger::Entry;
 use spot_planner::reasons::blocked;
 use spot_service::journal::Journal;
 
-use crate::cli::output;
 use crate::config::Config;
 use crate::connect;
+use crate::terminal::output;
 
 /// Switches on every socket that the journal, which is only read, shows as left off.
 pub(super) async fn restore(config: &Config) {

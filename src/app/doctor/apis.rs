@@ -85,7 +85,7 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
         cluster.nodes.into_iter().find(|one| one.node == node).and_then(|one| one.fingerprint)
     });
     // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
-    if let Some((_, ended)) = shown.holds.filter(|(_, ends)| *ends < crate::cli::now())
+    if let Some((_, ended)) = shown.holds.filter(|(_, ends)| *ends < crate::now())
         && known.is_none_or(|known| known == new)
         && !matches!(door.trust, Trust::Pins(_))
     {
@@ -111,7 +111,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
     let Some((_, until)) = shown.holds else {
         return by.unknown(told!("certificate/undated", host));
     };
-    let days = (until.as_second() - crate::cli::now().as_second()).div_euclid(86_400);
+    let days = (until.as_second() - crate::now().as_second()).div_euclid(86_400);
     let date = until.strftime("%Y-%m-%d");
     let pinned = match &door.trust {
         Trust::Pins(pins) => {
@@ -169,10 +169,10 @@ async fn clock(
     checks: &mut DoctorFindings,
 ) {
     let mut by = checks.by(told!("host_clock", node));
-    let before = crate::cli::now();
+    let before = crate::now();
     match visit.survey.clock_seconds(host, node).await {
         Ok(seconds) => {
-            let middle = middle(before, crate::cli::now());
+            let middle = middle(before, crate::now());
             let apart = i64::try_from(seconds).unwrap_or(i64::MAX).saturating_sub(middle);
             if apart.abs() <= CLOCKS_APART_SECONDS {
                 by.good(told!("host_clock/right", host))

@@ -5,7 +5,7 @@ use spot_messages::BlockCode;
 use spot_model::{Answer, Question};
 
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
-use crate::cli::check::warnings;
+use crate::check::warnings;
 
 pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };

@@ -15,8 +15,7 @@ use spot_remote::control::Query;
 use spot_service::journal::Journal;
 
 use super::{ANSWERS_WITHIN, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
-use crate::cli::query;
-use crate::connect;
+use crate::{client, connect};
 
 pub(super) async fn door_addresses(
     visit: &DoctorContext<'_>,
@@ -30,7 +29,7 @@ pub(super) async fn door_addresses(
     seen.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
-    let status = query::query_service(visit.config, Query::Status).await.ok().flatten();
+    let status = client::query_service(visit.config, Query::Status).await.ok().flatten();
     capability(status.as_ref(), checks);
     if let Here::Guest(guest) = visit.config.here {
         checks.by(told!("door_mac_filter")).unknown(told!("door_mac_filter/unknown", guest));

@@ -10,11 +10,9 @@ use spot_remote::control::{ControlClient, ControlError, Query};
 use spot_service::journal::Journal;
 
 use super::{CheckRecorder, DoctorFindings, FindingState};
-use crate::cli::check;
-use crate::cli::output::plain;
-use crate::cli::query;
 use crate::config::Config;
-use crate::connect;
+use crate::terminal::output::plain;
+use crate::{check, client, connect};
 
 /// Runs the same check as the packaged service's user, who gets the token's secret only from
 /// systemd.
@@ -91,12 +89,12 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
         by.fault(told!("repository/key", key = plain(&key.display().to_string())));
     }
-    let asked: Option<Status> = query::query_service(config, Query::Status).await.ok().flatten();
+    let asked: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         by.warning(told!("repository/service", why = plain(&unreached), command = AS_SERVICE));
     } else if let Some(reached) = policy.reached {
-        let age = crate::cli::now().duration_since(reached).unsigned_abs();
+        let age = crate::now().duration_since(reached).unsigned_abs();
         by.good(told!("repository/fetched", age = about(age)));
     }
     if let Some(refused) = policy.refused {
@@ -107,7 +105,7 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
 /// The time zone rules in use, and whether those of this machine differ.
 fn zones(config: &Config, checks: &mut DoctorFindings) {
     let marks = config.policies.in_force(&config.state).read().marks;
-    let differences = check::zones::differences(&marks, crate::cli::now());
+    let differences = check::zones::differences(&marks, crate::now());
     let mut by = checks.by(told!("zones"));
     if differences.is_empty() {
         by.good(told!("zones/same", edition = zones::zone_rules()));
@@ -119,7 +117,7 @@ fn zones(config: &Config, checks: &mut DoctorFindings) {
 
 async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String> {
     let mut by = checks.by(told!("service", socket = config.socket.display()));
-    match query::connect_service(config).await {
+    match client::connect_service(config).await {
         Ok(Some(client)) => {
             by.good(told!("service/runs"));
             match check_service(client, &mut by).await {
@@ -127,7 +125,7 @@ async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String>
                 Err(error) => by.add(FindingState::Fault, (format!("{error:#}"), error.remedy())),
             }
         }
-        Ok(None) => match query::unresponsive_service(config) {
+        Ok(None) => match client::unresponsive_service(config) {
             Some((why, remedy)) => by.add(FindingState::Fault, (why, remedy.to_owned())),
             None => by.warning(told!("service/off")),
         },

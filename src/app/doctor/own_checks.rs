@@ -9,7 +9,7 @@ use spot_model::HostName;
 use spot_remote::control::{ControlError, Upkeep};
 
 use super::{DoctorContext, DoctorFindings};
-use crate::cli::hints;
+use crate::terminal::hints;
 
 pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let machines = visit.seen.machines.keys().filter(|name| visit.sleeps(name));

@@ -10,7 +10,7 @@ use spot_service::journal::Journal;
 use spot_service::problems::remembered;
 
 use super::DoctorFindings;
-use crate::cli::query::query_service;
+use crate::client::query_service;
 use crate::config::Config;
 use crate::connect;
 
@@ -60,7 +60,7 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     // A check has read more than the service, so it can print the exact lines that help.
     let reported = || checks.0.iter().flat_map(|finding| &finding.covers);
     problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
-    let clock = LocalClock { now: crate::cli::now(), zone: jiff::tz::TimeZone::system() };
+    let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
     let mut by = checks.by(told!("problems"));
     for problem in problems {
         let (since, sentence) = (clock.when(problem.since), clock.localised(&problem.sentence));

@@ -137,7 +137,7 @@ fn votes(
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as
     // for the service and `spot check --live`.
     let votes = Votes { hosts: file.hosts.clone(), device: of_device(evidence) };
-    let found = never_off(policy, &votes, crate::cli::now());
+    let found = never_off(policy, &votes, crate::now());
     if found.is_empty() {
         by.good(told!("votes/enough"));
     }

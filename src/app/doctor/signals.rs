@@ -7,8 +7,8 @@ use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
 use super::{DoctorContext, DoctorFindings, FindingState};
-use crate::cli::check::signals::{doubt, no_list};
-use crate::cli::output::Console;
+use crate::check::signals::{doubt, no_list};
+use crate::terminal::output::Console;
 
 pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let now = visit.seen.at.civil;

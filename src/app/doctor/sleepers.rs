@@ -10,7 +10,7 @@ use spot_advise::answers::Mover;
 use spot_advise::summary::AdviceSummary;
 use spot_model::HostName;
 
-use crate::cli::advise::present_home;
+use crate::advise::present_home;
 use crate::config::Config;
 
 /// The hosts that cannot sleep under the policy in force, whatever their tier. A host that is off

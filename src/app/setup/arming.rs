@@ -13,8 +13,8 @@ use spot_pve::Secret;
 use super::interrupt::whole_change;
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, heading, say, show};
-use crate::cli::{files, notify};
 use crate::config::{Config, edit};
+use crate::{files, notify};
 
 pub const PASSWORD_CREDENTIAL: &str = "page-password";
 /// Whoever knows a topic can read it, and everybody can read `spot.yaml`.

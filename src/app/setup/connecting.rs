@@ -9,8 +9,8 @@ use spot_pve::Fingerprint;
 use super::interrupt::whole_change;
 use super::service::ServiceAction;
 use super::{LocalPve, LocalSystem, PveAccounts, Setup, Unfinished, say, show, token};
-use crate::cli::Exit;
-use crate::cli::init::{AccessFiles, FoundAccess};
+use crate::init::{AccessFiles, FoundAccess};
+use crate::terminal::Exit;
 
 impl<S: LocalSystem> Setup<'_, S> {
     /// Fails without any change on a host that `spot` could never power off.
@@ -89,7 +89,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         show(&commands)?;
         self.ask_to_connect(&phrase!(SETUP, "token/ask"))?;
         let _whole = whole_change().await;
-        let _progress = crate::cli::questions::Progress::start(&phrase!(SETUP, "token/creating"));
+        let _progress =
+            crate::terminal::questions::Progress::start(&phrase!(SETUP, "token/creating"));
         for command in &commands {
             // PVE shows the secret only once.
             if let Some(secret) = token::secret_in(command, &self.execute(command).await?)? {

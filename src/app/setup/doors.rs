@@ -7,8 +7,8 @@ use spot_messages::{list, phrase};
 use super::interrupt::whole_change;
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, ShownCommand, say, show};
-use crate::cli::files;
 use crate::config::Config;
+use crate::files;
 
 /// `deploy/debian/postrm` removes the drop-ins whose names begin like this one.
 const DROP_IN: &str = "spot-setup-raw-frames.conf";

@@ -12,9 +12,9 @@ use spot_pve::SurveyedNode;
 
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, has_policy, say};
-use crate::cli::init::KnownCluster;
-use crate::cli::{check, files};
 use crate::config::{Config, edit};
+use crate::init::KnownCluster;
+use crate::{check, files};
 
 impl<S: LocalSystem> Setup<'_, S> {
     /// Returns whether the advice is to add a host or a MAC address to the policy.

@@ -6,9 +6,9 @@ use spot_model::Mode;
 use super::arming::{self, ConfigEdit};
 use super::waking::Tested;
 use super::{LocalSystem, Setup};
-use crate::cli::advise::AdviceScope;
-use crate::cli::questions::Prompt;
+use crate::advise::AdviceScope;
 use crate::config::{Config, address};
+use crate::terminal::questions::Prompt;
 
 #[derive(Clone, Copy)]
 enum Choice {

@@ -7,8 +7,8 @@ use spot_planner::status::{ServiceTrouble, Status};
 use spot_remote::control::Query;
 
 use super::{LocalSystem, Setup, ShownCommand, Unfinished, say, show};
-use crate::cli::query::query_service;
-use crate::cli::questions::Progress;
+use crate::client::query_service;
+use crate::terminal::questions::Progress;
 
 const POLL_EVERY: Duration = Duration::from_millis(250);
 /// Two minutes: a first observation of a cluster that is partly off may take long.

@@ -8,11 +8,11 @@ use spot_remote::control::Query;
 
 use super::arming::PASSWORD_CREDENTIAL;
 use super::{LocalSystem, Setup, say, token};
-use crate::cli::advise::AcceptedAdvice;
-use crate::cli::hints;
-use crate::cli::output::{self, Console, Style};
-use crate::cli::query::query_service;
+use crate::advise::AcceptedAdvice;
+use crate::client::query_service;
 use crate::config::Config;
+use crate::terminal::hints;
+use crate::terminal::output::{self, Console, Style};
 
 /// Every weekly window opens within these days.
 const AGENDA_DAYS: u32 = 8;

@@ -11,7 +11,7 @@ use spot_model::HostName;
 
 use super::SetupArgs;
 use super::local_pve::{self, LocalPve};
-use crate::cli::hints;
+use crate::terminal::hints;
 
 /// Longer than systemd waits for the service to stop and to start.
 const COMMAND_LIMIT: Duration = Duration::from_secs(300);

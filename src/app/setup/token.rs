@@ -13,8 +13,7 @@ use spot_pve::Secret;
 
 use super::interrupt::whole_change;
 use super::{LocalPve, LocalSystem, PveAccounts, Setup, ShownCommand, Unfinished, say, show};
-use crate::cli::check;
-use crate::connect;
+use crate::{check, connect};
 
 pub const USER: &str = "spot@pve";
 /// The role for `/vms` as long as the token may only read, and its privilege.

@@ -8,11 +8,11 @@ use spot_planner::status::OutcomeCode;
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
-use crate::cli::command::{self, ProgressPrinter, TestWakePreview};
-use crate::cli::query::{connect_service, with_remedy};
-use crate::cli::{Exit, output};
+use crate::client::command::{self, ProgressPrinter, TestWakePreview};
+use crate::client::{connect_service, with_remedy};
 use crate::config::Config;
 use crate::doctor;
+use crate::terminal::{Exit, output};
 
 /// What to do about hosts that have passed a test wake.
 #[derive(Clone, Copy, PartialEq, Eq)]

@@ -4,8 +4,8 @@
 use spot_messages::phrase;
 
 use super::{LocalSystem, Setup, ShownCommand, say, show};
-use crate::cli::check;
-use crate::cli::init::KnownCluster;
+use crate::check;
+use crate::init::KnownCluster;
 
 impl<S: LocalSystem> Setup<'_, S> {
     /// `spot` works without it, so neither a no nor a failure ends the setup.

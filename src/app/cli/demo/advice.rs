@@ -8,8 +8,10 @@ use spot_io::policy_source::read_folder;
 use spot_messages::phrase;
 use spot_model::{Here, Mode};
 
-use crate::cli::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
-use crate::cli::{DemoArgs, Exit, OutputArgs, check, output, simulate};
+use crate::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
+use crate::check;
+use crate::cli::{DemoArgs, simulate};
+use crate::terminal::{Exit, OutputArgs, output};
 
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");

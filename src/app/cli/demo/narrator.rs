@@ -20,7 +20,7 @@ use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self};
 
 use crate::cli::bundle::Bundle;
-use crate::cli::output::{self, Console, Style, plain};
+use crate::terminal::output::{self, Console, Style, plain};
 
 /// After this time without news, by the clock of the person who watches, a line says how far it is;
 /// the next one comes after twice that time.

@@ -24,7 +24,7 @@ use spot_service::{Service, Submission};
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::{broadcast, mpsc};
 
-use super::super::{output, parse};
+use crate::terminal::{output, parse};
 
 const PASSWORD: &str = "demo";
 /// The interval of turns while something is in progress …

@@ -19,10 +19,10 @@ use spot_sim::{Event, ScaledClock, Scripted, SharedWorld, World, serve};
 
 use super::LOOPBACK;
 use super::page::JournalFolder;
-use crate::cli::init::AccessArgs;
-use crate::cli::questions::{Interrupted, Prompter};
-use crate::cli::{Exit, output};
+use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
+use crate::terminal::questions::{Interrupted, Prompter};
+use crate::terminal::{Exit, output};
 
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
@@ -86,7 +86,7 @@ async fn play_in(
     leftovers: Arc<Mutex<Leftovers>>,
     yes: bool,
 ) -> anyhow::Result<Exit> {
-    let now = crate::cli::now();
+    let now = crate::now();
     let zone = jiff::tz::TimeZone::system();
     let world =
         format!("start: {now:.0}\ntimezone: {}\n{WORLD}", zone.iana_name().unwrap_or("UTC"));

@@ -11,8 +11,9 @@ use spot_story::{Recording, Story, Verdict};
 use super::narrator::{DemoEvent, EventPrinter};
 use super::summary::DemoSummary;
 use crate::cli::bundle::Bundle;
-use crate::cli::output::{self, Console, Style, plain};
-use crate::cli::{Exit, simulate};
+use crate::cli::simulate;
+use crate::terminal::Exit;
+use crate::terminal::output::{self, Console, Style, plain};
 
 pub const HELP: &str = "\
 Play story files instead, and check what each of them expects.

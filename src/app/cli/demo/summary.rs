@@ -10,7 +10,7 @@ use serde::Serialize;
 use spot_model::HostName;
 use spot_sim::Tally;
 
-use crate::cli::output::{self, Console, Style, plain};
+use crate::terminal::output::{self, Console, Style, plain};
 
 #[derive(Debug, Serialize)]
 pub struct DemoSummary {

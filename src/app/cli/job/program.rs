@@ -11,7 +11,7 @@ use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::signals::{Signals, comes_from_terminal};
-use crate::cli::{hints, output};
+use crate::terminal::{hints, output};
 
 /// The exit codes that shells use; the number of the signal is added to the last one.
 const NOT_EXECUTABLE: u8 = 126;

@@ -16,8 +16,10 @@ use spot_remote::control::Query;
 use spot_service::{Command, CommandReply, JobStep};
 
 use super::{Job, Program, Signals, pause};
-use crate::cli::target::Target;
-use crate::cli::{Cli, DrainArgs, Exit, command, output, query};
+use crate::cli::{Cli, DrainArgs};
+use crate::client::target::Target;
+use crate::client::{self, command};
+use crate::terminal::{Exit, output};
 
 /// A program may return before its reboot begins, so its host must be ready for this long.
 const READY_FOR: Duration = Duration::from_mins(2);
@@ -200,7 +202,7 @@ impl RollingDrain<'_> {
     }
 
     async fn status(&self) -> anyhow::Result<Status> {
-        let status = query::query_service(self.job.service, Query::Status).await?;
+        let status = client::query_service(self.job.service, Query::Status).await?;
         status.with_context(|| phrase!(COMMANDS, "job/no_service"))
     }
 }
@@ -243,7 +245,7 @@ fn drain_of(host: &HostName) -> Command {
 
 /// Prints a sentence with its times in the local zone.
 fn remark(sentence: &str) {
-    output::remark(&output::Console::stdout(crate::cli::now()).localised(&output::plain(sentence)));
+    output::remark(&output::Console::stdout(crate::now()).localised(&output::plain(sentence)));
 }
 
 #[cfg(test)]

@@ -1,0 +1,429 @@
+//! `spot advise`: its options, and the order of its parts.
+//!
+//! At a terminal the proposal is one screen, whose lines can be changed until it is accepted.
+//! Without a terminal, and with `--yes` or `--json`, nothing is asked.
+
+mod agreement;
+mod asking;
+mod drawing;
+mod options;
+mod report;
+mod review;
+mod saving;
+mod screen;
+mod spare;
+
+use std::cell::RefCell;
+use std::path::{Path, PathBuf};
+
+pub use agreement::{AcceptedAdvice, Agreement};
+use anyhow::anyhow;
+use asking::{Interview, ScreenReply};
+use clap::Args;
+pub use options::AdviseAnswers;
+use report::{NextStep, PolicyPart, Report};
+use review::Review;
+use saving::ConfigAdditions;
+use screen::AdviceScreen;
+use spot_advise::answers::Answers;
+use spot_advise::reading::{self, ReadingStep};
+use spot_advise::{Home, Setting, WholeAdvice, time_zone};
+use spot_backend::RealClock;
+use spot_io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
+use spot_messages::{advice, phrase};
+use spot_model::Mode;
+use spot_planner::status::Price;
+use spot_pve::{Survey, TlsTransport};
+use spot_service::journal::Journal;
+
+use crate::config::Config;
+use crate::terminal::output::{self, Console};
+use crate::terminal::questions::{Progress, Prompter};
+use crate::terminal::{Exit, OutputArgs};
+use crate::{check, connect, files};
+
+#[derive(Debug, Default, Args)]
+pub struct AdviseArgs {
+    /// Evaluate this policy file or folder instead of proposing one
+    #[arg(long, value_name = "PATH")]
+    #[arg(conflicts_with_all = ["choose", "off", "move_by", "serves", "needed_by", "door", "write"])]
+    #[arg(conflicts_with = "spare")]
+    pub policy: Option<PathBuf>,
+    #[command(flatten)]
+    pub answers: AdviseAnswers,
+    /// Save the policy, and keep a copy of the file that it replaces; a price and doors go into
+    /// spot.yaml [default: the present policy file]
+    #[arg(long, value_name = "FILE")]
+    pub write: Option<Option<PathBuf>>,
+    #[command(flatten)]
+    pub look: OutputArgs,
+}
+
+/// What the advice for a real cluster and that for the demo's differ in.
+pub struct Occasion {
+    /// That of `spot.yaml`.
+    pub price: Option<Price>,
+    /// Then a price that the owner types is not saved.
+    pub price_follows_signal: bool,
+    pub mode: Mode,
+    /// Where the policy would be written.
+    pub file: Option<PathBuf>,
+    /// `spot.yaml`, unless the policy is written for another place.
+    pub config_file: Option<PathBuf>,
+    /// The present policy is the guess of `spot init`, so nothing in it is a choice of the owner.
+    pub is_starter: bool,
+    /// The proposal is taken without a question.
+    pub yes: bool,
+}
+
+/// How much of the present policy the advice of `spot setup` may change unasked.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum AdviceScope {
+    /// There is none, or only the guess of `spot init`.
+    Everything,
+    /// Hours stay, and guests that nobody has decided get a proposal.
+    OpenChoices,
+    /// Only hosts and MAC addresses that it lacks are added.
+    NewHosts,
+}
+
+/// An advice as the owner has left it.
+struct Consultation {
+    answers: Answers,
+    review: Review,
+    /// `None` if nobody was asked.
+    is_accepted: Option<bool>,
+}
+
+/// What was saved.
+struct SavedAdvice {
+    kept: Option<PathBuf>,
+    changed_config: bool,
+    /// What the owner must write into `spot.yaml` by hand.
+    left_to_do: Option<NextStep>,
+}
+
+pub async fn advise(
+    config: &Config,
+    config_file: &Path,
+    args: &AdviseArgs,
+    yes: bool,
+) -> anyhow::Result<Exit> {
+    let (home, occasion) = read_home(config, config_file, args, yes).await?;
+    give(home, args, occasion).await
+}
+
+/// The advice as a step of another command: one screen, and the policy is saved once it is
+/// accepted, which `yes` does in advance.
+pub async fn agree(
+    config: &Config,
+    config_file: &Path,
+    answers: &AdviseAnswers,
+    scope: AdviceScope,
+    yes: bool,
+) -> anyhow::Result<Agreement> {
+    let args = AdviseArgs { answers: answers.clone(), write: Some(None), ..AdviseArgs::default() };
+    let (mut home, occasion) = read_home(config, config_file, &args, yes).await?;
+    match scope {
+        AdviceScope::Everything => {}
+        AdviceScope::OpenChoices => home.keep_hours(),
+        AdviceScope::NewHosts => home.advise_only_new_hosts(),
+    }
+    home.complete_hosts().map_err(anyhow::Error::msg)?;
+    if scope != AdviceScope::NewHosts {
+        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+    }
+    // A script does not change the quorum of a policy that is in use, unless it says so.
+    if scope == AdviceScope::Everything || !yes || answers.spare.is_some() {
+        spare::choose(&mut home, &args, &occasion)?;
+    }
+    let console = Console::stdout(home.now()).in_zone(home.zone.clone());
+    show(drawing::gaps(&console, &home.findings.gaps))?;
+    let Consultation { mut answers, review, is_accepted } =
+        consult(&console, &home, &args, &occasion).await?;
+    if is_accepted.is_none() {
+        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
+    }
+    if answers.takes_proposal && !review.lets_a_host_sleep() {
+        return Ok(Agreement::NoHostCanSleep);
+    }
+    let Some(file) = occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(yes)) else {
+        return Ok(Agreement::Declined);
+    };
+    if scope == AdviceScope::Everything {
+        // The assumed price was accepted with the screen, and the service counts the saving by it.
+        answers.tariff.price = Some(answers.tariff.price());
+    }
+    let saved = save(&home, &review, &answers, &occasion, file)?;
+    show(drawing::written(&console, file, &saved, &occasion))?;
+    show(drawing::next_steps(&console, saved.left_to_do.as_slice()))?;
+    Ok(Agreement::Accepted(AcceptedAdvice::of(
+        &home,
+        &review,
+        answers.mover,
+        file,
+        saved.changed_config,
+    )))
+}
+
+/// The home with the policy that is in force.
+pub async fn present_home(config: &Config) -> anyhow::Result<Home> {
+    // Nothing is saved, so the place of `spot.yaml` does not matter.
+    Ok(read_home(config, Path::new(""), &AdviseArgs::default(), false).await?.0)
+}
+
+/// Reads the cluster, and the policy that is to be replaced or judged.
+async fn read_home(
+    config: &Config,
+    config_file: &Path,
+    args: &AdviseArgs,
+    yes: bool,
+) -> anyhow::Result<(Home, Occasion)> {
+    let (revision, policy) = match &args.policy {
+        Some(path) => (read_folder(path), Some(check::load_policy(path)?)),
+        None => {
+            let revision = config.policies.in_force(&config.state);
+            // A repository that was never fetched may well hold a policy.
+            let exists =
+                matches!(config.policies, PolicyOrigin::Branch(_)) || !revision.names().is_empty();
+            (revision, exists.then(|| check::current_policy(config)).transpose()?)
+        }
+    };
+    let file = match &args.write {
+        Some(Some(file)) => Some(named_file(file, &revision)?),
+        Some(None) => Some(usual_file(&config.policies, &revision)?),
+        None => usual_file(&config.policies, &revision).ok(),
+    };
+    let mut backend =
+        connect::backend(config, policy.as_ref(), RealClock::new(true))?.only_reading();
+    let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
+    let survey = Survey::new(transport, config.access.token.clone());
+    let findings =
+        reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading()).await;
+    let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
+    config.beside.describe(&mut findings.seen);
+    // It knows the boot times, and where guests belong; the advice works without it.
+    let journal = Journal::read_only(&connect::journal_path(config));
+    let setting = Setting {
+        here: config.here.clone(),
+        ledger: journal.and_then(|journal| journal.replay()).unwrap_or_default(),
+        doors: config.doors.iter().map(|(name, it)| (name.clone(), it.door.clone())).collect(),
+        zone: findings.zone.clone().unwrap_or_else(time_zone::of_this_machine),
+    };
+    let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
+    let is_in_force = file == usual_file(&config.policies, &revision).ok();
+    let occasion = Occasion {
+        // A price that follows a signal has no figure here.
+        price: config.price.clone().filter(|_| config.price_signal.is_none()),
+        price_follows_signal: config.price_signal.is_some(),
+        mode: config.mode,
+        file,
+        is_starter: revision.files.iter().any(|file| crate::files::is_starter_policy(&file.text)),
+        config_file: is_in_force.then(|| config_file.to_owned()),
+        yes,
+    };
+    Ok((home, occasion))
+}
+
+/// Shows each step of the reading, until it is dropped.
+pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
+    let shown: RefCell<Option<Progress>> = RefCell::default();
+    move |step| match step {
+        ReadingStep::Sentence(sentence) => {
+            drop(shown.take());
+            shown.replace(Some(Progress::start(sentence)));
+        }
+        ReadingStep::Histories { done, all } => {
+            if done == 1 {
+                drop(shown.take());
+                shown.replace(Some(Progress::of_steps(
+                    &phrase!(ADVISE, "reads/history", all),
+                    all as u64,
+                )));
+            }
+            shown.borrow().iter().for_each(Progress::advance);
+        }
+    }
+}
+
+/// `file`, unless it would stand beside the present policy and define every host twice.
+fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
+    let folder = |path: &Path| std::path::absolute(path).ok()?.parent()?.canonicalize().ok();
+    let is_beside = |other: &Path| {
+        other.file_name() != file.file_name()
+            && folder(other).is_some()
+            && folder(other) == folder(file)
+    };
+    if let Some(other) = revision.files.iter().find(|it| is_beside(Path::new(&it.name))) {
+        let (why, remedy) =
+            advice!(ADVISE, "write/beside", file = file.display(), other = other.name);
+        anyhow::bail!("{why}; {remedy}");
+    }
+    Ok(file.to_owned())
+}
+
+/// The one file of the present policy, or a first one.
+fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
+    let (why, remedy) = match (origin, revision.files.as_slice()) {
+        (PolicyOrigin::Branch(_), _) => advice!(ADVISE, "write/git"),
+        (PolicyOrigin::Folder(_), [one]) => return Ok(one.name.clone().into()),
+        (PolicyOrigin::Folder(path), []) => {
+            let is_file = path.extension().is_some_and(|end| end == "yaml" || end == "yml");
+            return Ok(if is_file { path.clone() } else { path.join(files::FIRST_POLICY) });
+        }
+        (PolicyOrigin::Folder(_), many) => advice!(ADVISE, "write/several", count = many.len()),
+    };
+    Err(anyhow!("{why}; {remedy}"))
+}
+
+fn show(text: String) -> anyhow::Result<()> {
+    Ok(output::raw(text.as_bytes())?)
+}
+
+/// Gives the advice for a home that has been read.
+pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyhow::Result<Exit> {
+    if args.policy.is_none() {
+        home = home.with_rules_for_tags().map_err(anyhow::Error::msg)?;
+        spare::choose(&mut home, args, &occasion)?;
+    }
+    let console = Console::stdout(home.now()).in_zone(home.zone.clone());
+    let show = |text: String| if args.look.json { Ok(()) } else { show(text) };
+    show(drawing::gaps(&console, &home.findings.gaps))?;
+    let Consultation { answers, review, is_accepted } =
+        consult(&console, &home, args, &occasion).await?;
+    if is_accepted.is_none() {
+        show(drawing::details(&console, &home, &review))?;
+        show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
+    }
+    let (mut policy, mut next_steps) = (None, Vec::new());
+    if let Some(proposal) = &review.advice.proposal {
+        let (text, notes) = (proposal.text.clone(), proposal.notes.clone());
+        let part = policy.insert(PolicyPart { text, notes, written: None, kept: None });
+        match occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(args.write.is_some())) {
+            Some(file) => {
+                let saved = save(&home, &review, &answers, &occasion, file)?;
+                show(drawing::written(&console, file, &saved, &occasion))?;
+                (part.written, part.kept) = (Some(file.clone()), saved.kept);
+                next_steps.extend(saved.left_to_do);
+            }
+            None if review.advice.votes.may_sleep.is_empty() => {}
+            None => next_steps.push(step_that_saves(&answers, &occasion)),
+        }
+        if !answers.takes_proposal && review.advice.has_open_guests() {
+            let sentence = phrase!(ADVISE, "next/proposal");
+            next_steps.insert(0, NextStep { sentence, commands: vec!["spot advise --yes".into()] });
+        }
+        if is_accepted != Some(false) {
+            next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
+        }
+    }
+    show(drawing::next_steps(&console, &next_steps))?;
+    if args.look.json {
+        let Review { advice, summary, groups, savings, assumed } = review;
+        output::json(&Report {
+            version: 1,
+            cluster: home.findings.seen.cluster.clone(),
+            at: home.now(),
+            timezone: home.zone.iana_name().map(str::to_owned),
+            summary,
+            hosts: advice.needs,
+            votes: advice.votes,
+            guests: groups,
+            policy,
+            savings,
+            assumed,
+            next_steps,
+            gaps: home.findings.gaps.clone(),
+        })?;
+    }
+    Ok(Exit::Success)
+}
+
+fn step_that_saves(answers: &Answers, occasion: &Occasion) -> NextStep {
+    let file = if occasion.file.is_none() { " FILE" } else { "" };
+    let command = format!("spot advise{} --write{file}", options::as_options(answers));
+    NextStep { sentence: phrase!(ADVISE, "next/write"), commands: vec![command] }
+}
+
+/// Makes the advice. At a terminal it is shown and changed until the owner accepts it or gives up.
+async fn consult(
+    console: &Console,
+    home: &Home,
+    args: &AdviseArgs,
+    occasion: &Occasion,
+) -> anyhow::Result<Consultation> {
+    let mut ask = Prompter::new(occasion.yes || args.look.json);
+    let asks = ask.is_interactive() && args.policy.is_none();
+    let mut answers = args.answers.resolve(home, asks || occasion.yes, occasion.price.as_ref())?;
+    if asks {
+        Interview { ask: &mut ask, home, answers: &mut answers }.before_the_proposal()?;
+    }
+    let advice = match args.policy {
+        None => WholeAdvice::proposing(home, &answers).map_err(anyhow::Error::msg)?,
+        Some(_) => WholeAdvice::judging(home),
+    };
+    let mut review = Review::of(home, &answers, advice).await?;
+    if !asks {
+        return Ok(Consultation { answers, review, is_accepted: None });
+    }
+    loop {
+        let screen = AdviceScreen::of(console, home, &review, &answers.tariff);
+        show(screen.drawn(console, true))?;
+        let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
+        let question = match occasion.file.as_ref().filter(|_| may_save) {
+            Some(file) => phrase!(ADVISE, "ask/line/save", file = file.display()),
+            None => phrase!(ADVISE, "ask/line/end"),
+        };
+        let mut changed = answers.clone();
+        let mut interview = Interview { ask: &mut ask, home, answers: &mut changed };
+        match interview.reply(&format!("\n{question}"), &screen.lines())? {
+            ScreenReply::Accept => {
+                return Ok(Consultation { answers, review, is_accepted: Some(may_save) });
+            }
+            ScreenReply::Quit => {
+                return Ok(Consultation { answers, review, is_accepted: Some(false) });
+            }
+            ScreenReply::Details => show(drawing::details(console, home, &review))?,
+            ScreenReply::Change(line) => {
+                interview.change(&line, &review)?;
+                match WholeAdvice::proposing(home, &changed) {
+                    Ok(advice) => {
+                        (review, answers) = (Review::of(home, &changed, advice).await?, changed)
+                    }
+                    Err(why) => output::remark(&phrase!(ADVISE, "ask/line/refused", why)),
+                }
+            }
+        }
+    }
+}
+
+fn save(
+    home: &Home,
+    review: &Review,
+    answers: &Answers,
+    occasion: &Occasion,
+    file: &Path,
+) -> anyhow::Result<SavedAdvice> {
+    home.may_save().map_err(anyhow::Error::msg)?;
+    let proposal = review.advice.proposal.as_ref().expect("only a proposal is saved");
+    let kept = saving::write_policy(file, &proposal.text)?;
+    let has_new_price = answers.tariff.price != occasion.price && !occasion.price_follows_signal;
+    let price = has_new_price.then(|| answers.tariff.price_text());
+    let additions = ConfigAdditions { price, doors: &review.advice.doors };
+    let commands = additions.lines();
+    let sentence = match occasion.config_file.as_ref() {
+        _ if commands.is_empty() => {
+            return Ok(SavedAdvice { kept, changed_config: false, left_to_do: None });
+        }
+        Some(config_file) => match additions.write(config_file) {
+            Ok(()) => return Ok(SavedAdvice { kept, changed_config: true, left_to_do: None }),
+            Err(why) => phrase!(ADVISE, "next/config/failed", why = format!("{why:#}")),
+        },
+        None => phrase!(ADVISE, "next/config"),
+    };
+    Ok(SavedAdvice {
+        kept,
+        changed_config: false,
+        left_to_do: Some(NextStep { sentence, commands }),
+    })
+}

@@ -1,0 +1,188 @@
+//! The questions of `spot advise` at a terminal: the few that come before the proposal, and those
+//! that change one of its lines.
+
+use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use spot_advise::choices::{Care, StuckGuest};
+use spot_advise::dependencies::{self, DeclaredNeeds};
+use spot_advise::roles::EssentialRole;
+use spot_advise::{Home, doors, needs, prices, votes};
+use spot_messages::{list, phrase};
+use spot_model::{HostName, Vmid};
+
+use super::options::{self, NONE, or_none};
+use super::review::Review;
+use super::screen::ScreenLine;
+use crate::terminal::output;
+use crate::terminal::questions::{Prompt, Prompter};
+
+/// What the owner says to the screen.
+pub enum ScreenReply {
+    Accept,
+    Change(ScreenLine),
+    Details,
+    Quit,
+}
+
+/// The questions about one home, whose answers go to `answers`.
+pub struct Interview<'a> {
+    pub ask: &'a mut Prompter,
+    pub home: &'a Home,
+    pub answers: &'a mut Answers,
+}
+
+impl Interview<'_> {
+    /// Asks for what the cluster cannot tell: hours without a history, and the server of a storage.
+    pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
+        let (home, may_sleep) = (self.home, votes::of(self.home).may_sleep);
+        let all = needs::of(home, self.answers, &Default::default()).into_iter();
+        let unknown =
+            all.filter(|it| !it.enough_history && may_sleep.contains(&it.name)).map(|it| it.name);
+        let unknown = unknown.filter(|host| !self.answers.hours.contains_key(host));
+        let hosts = Vec::from_iter(unknown.filter(|host| !needs::has_own_hours(home, host)));
+        if !hosts.is_empty() {
+            let text = phrase!(ADVISE, "ask/hours/unknown", hosts = list(&hosts));
+            let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
+            self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
+        }
+        for storage in dependencies::storages(home).into_iter().filter(|_| !home.was_advised) {
+            let is_known = self.answers.servers.contains_key(&storage.name)
+                || dependencies::certain_server(home, storage).is_some();
+            if !is_known && !may_sleep.is_empty() {
+                self.change_server(&storage.name)?;
+            }
+        }
+        Ok(())
+    }
+
+    /// `question` says what Enter does.
+    pub fn reply(&mut self, question: &str, lines: &[ScreenLine]) -> anyhow::Result<ScreenReply> {
+        let reply = self.ask.optional(question, |text| match text.to_lowercase().as_str() {
+            "y" | "yes" => Ok(ScreenReply::Accept),
+            "d" | "details" => Ok(ScreenReply::Details),
+            "q" | "quit" | "n" | "no" => Ok(ScreenReply::Quit),
+            number => {
+                let line =
+                    number.parse::<usize>().ok().and_then(|it| lines.get(it.checked_sub(1)?));
+                line.cloned()
+                    .map(ScreenReply::Change)
+                    .ok_or_else(|| phrase!(ADVISE, "ask/line/odd", last = lines.len()))
+            }
+        });
+        Ok(reply?.unwrap_or(ScreenReply::Accept))
+    }
+
+    pub fn change(&mut self, line: &ScreenLine, review: &Review) -> anyhow::Result<()> {
+        match line {
+            ScreenLine::Host(host) => self.change_host(host, review),
+            ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
+            ScreenLine::Storage(name) => self.change_server(name),
+            ScreenLine::Upkeep => {
+                self.answers.upkeep = self.ask.accept("", &phrase!(ADVISE, "ask/upkeep"))?;
+                Ok(())
+            }
+            ScreenLine::Price => {
+                let present = self.answers.tariff.price_text();
+                let price = self
+                    .ask
+                    .optional(&phrase!(ADVISE, "ask/price", price = present), options::price)?;
+                price.into_iter().for_each(|price| self.answers.tariff.set_price(price));
+                Ok(())
+            }
+        }
+    }
+
+    fn text<T>(
+        &mut self,
+        text: &str,
+        proposal: &str,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<T> {
+        let question = Prompt { flag: "", text, given: None, proposal: Some(proposal) };
+        Ok(self.ask.text(question, read)?.expect("a terminal gives an answer"))
+    }
+
+    fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
+        let present = review.advice.needs.iter().find(|it| it.name == *host).map(|it| it.hours);
+        let present = present.unwrap_or(HostHours::History).to_string();
+        let hours = self.text(&phrase!(ADVISE, "ask/hours", host), &present, str::parse)?;
+        self.answers.hours.insert(host.clone(), hours);
+        let assumed = self.answers.tariff.saved_watts(&self.home.policy, host);
+        let watts = self
+            .ask
+            .optional(&phrase!(ADVISE, "ask/watts", host, watts = assumed), options::watts)?;
+        self.answers.tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
+        Ok(())
+    }
+
+    fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
+        let home = self.home;
+        let server = dependencies::storages(home).into_iter().find(|it| it.name == storage);
+        let server = server.map(|it| it.server.as_str()).unwrap_or_default();
+        let present = DeclaredNeeds::of(home, self.answers).server_of(storage);
+        let text = phrase!(ADVISE, "ask/server", storage, server);
+        let present = or_none(present.map(|vmid| home.short_name(vmid)));
+        let guest = self.text(&text, &present, |text| options::guest_or_none(home, text))?;
+        self.answers.servers.insert(storage.into(), guest);
+        Ok(())
+    }
+
+    fn change_guest(&mut self, vmid: Vmid, review: &Review) -> anyhow::Result<()> {
+        let Some(guest) = review.advice.guests.iter().find(|it| it.vmid == vmid) else {
+            return Ok(());
+        };
+        let group = prices::groups(
+            self.home,
+            &review.advice.needs,
+            &self.answers.tariff,
+            std::slice::from_ref(guest),
+        )
+        .remove(0);
+        let (label, host) = (self.home.label(vmid), &guest.host);
+        let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
+        output::remark(&output::plain(&format!("{about} {}", group.usage)));
+        let items = Vec::from_iter(
+            group.choices.iter().map(|it| format!("{:<10} {}", it.kind.to_string(), it.sentence)),
+        );
+        let present =
+            group.choices.iter().position(|it| it.kind == guest.chosen).unwrap_or_default();
+        let choice =
+            group.choices[self.ask.menu(&phrase!(ADVISE, "ask/choice"), &items, present)?].kind;
+        self.answers.choices.insert(vmid, choice);
+        match choice {
+            ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
+            ChoiceKind::Stop => self.details_of_a_stop(guest, review),
+            _ => Ok(()),
+        }
+    }
+
+    fn choose_mover(&mut self) -> anyhow::Result<()> {
+        let by_spot = self.ask.accept("--move-by", &phrase!(ADVISE, "ask/mover"))? == Some(true);
+        self.answers.mover = if by_spot { Mover::Spot } else { Mover::Hand };
+        Ok(())
+    }
+
+    /// Asks who uses a NAS, and for the door of a guest with irregular hours.
+    fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
+        let (home, vmid) = (self.home, guest.vmid);
+        if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
+            let stopped = spot_advise::WholeAdvice::proposing(home, self.answers)
+                .map_err(anyhow::Error::msg)?;
+            let users =
+                stopped.dependencies.named_users(vmid).into_iter().map(|it| home.short_name(it));
+            let text = phrase!(ADVISE, "ask/users", guest = home.label(vmid));
+            let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
+            self.answers.users.insert(vmid, users);
+        }
+        if review.advice.needs.iter().any(|host| host.irregular.contains(&vmid))
+            && !doors::has_door_or_knock(home, vmid)
+        {
+            let present = doors::possible(home, self.answers, vmid);
+            let present =
+                present.map_or(NONE.into(), |it| format!("{}:{}", it.address, it.ports.join(",")));
+            let text = phrase!(ADVISE, "ask/door", guest = home.label(vmid));
+            let door = self.text(&text, &present, options::door)?;
+            self.answers.doors.insert(vmid, door);
+        }
+        Ok(())
+    }
+}

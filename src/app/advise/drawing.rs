@@ -1,0 +1,205 @@
+//! The details of `spot advise` as a person reads them.
+
+use std::path::Path;
+
+use spot_advise::Home;
+use spot_advise::needs::{HostNeeds, WindowText};
+use spot_advise::prices::GuestGroup;
+use spot_advise::trial::{OnFor, PlayedHost};
+use spot_advise::votes::VoteAdvice;
+use spot_messages::{about, list, phrase};
+
+use super::report::NextStep;
+use super::review::{Review, SavingsPart};
+use super::{Occasion, SavedAdvice};
+use crate::terminal::hints::adapt_commands;
+use crate::terminal::output::{Console, Style, plain, table};
+
+/// The hours above the picture of a week, with two signs for each.
+const HOURS: &str = "0     3     6     9     12    15    18    21    24";
+
+pub(super) fn title(console: &Console, text: &str) -> String {
+    format!("\n{}\n", console.style(Style::Bold, &text.to_uppercase()))
+}
+
+/// A paragraph; `lead` stands before its first line.
+pub(super) fn text(console: &Console, lead: &str, text: &str) -> String {
+    let indent = " ".repeat(lead.chars().count());
+    console.wrapped(lead, &indent, &plain(&adapt_commands(text))) + "\n"
+}
+
+pub(super) fn items(console: &Console, items: &[String]) -> String {
+    items.iter().map(|item| text(console, "  - ", item)).collect()
+}
+
+pub(super) fn gaps(console: &Console, gaps: &[String]) -> String {
+    if gaps.is_empty() {
+        return String::new();
+    }
+    text(console, "", &phrase!(ADVISE, "gap")) + &items(console, gaps)
+}
+
+/// All that stands behind the one screen.
+pub(super) fn details(console: &Console, home: &Home, review: &Review) -> String {
+    let advice = &review.advice;
+    let mut out = needs(console, &advice.needs) + &votes(console, &advice.votes);
+    if !advice.votes.may_sleep.is_empty() {
+        out += &guests(console, &review.groups);
+    }
+    out.extend(advice.proposal.as_ref().map(|proposal| policy(console, &proposal.text)));
+    out + &savings(console, home, &review.savings, &review.assumed)
+}
+
+fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
+    if hosts.is_empty() {
+        return String::new();
+    }
+    let mut out = title(console, &phrase!(ADVISE, "title/needs"));
+    out += &format!("  {}\n", console.style(Style::Dim, &phrase!(ADVISE, "legend")));
+    for needs in hosts {
+        let (host, days) = (&needs.name, needs.history_days);
+        out += &format!(
+            "\n  {}\n",
+            console.style(Style::Bold, &phrase!(ADVISE, "history", host, days))
+        );
+        out += &format!("       {}\n", console.style(Style::Dim, HOURS));
+        for day in &needs.week {
+            out += &format!("  {}  {}\n", day.day, day.half_hours);
+        }
+        if !needs.windows.is_empty() {
+            let window =
+                |WindowText { from, length }: &WindowText| phrase!(ADVISE, "window", from, length);
+            let (hours, windows) = (needs.hours_a_week, list(needs.windows.iter().map(window)));
+            out += &text(console, "  ", &phrase!(ADVISE, "windows", hours, windows));
+        } else if needs.renewed {
+            out += &text(console, "  ", &phrase!(ADVISE, "windows/none", host));
+        }
+        out += &items(console, &needs.notes);
+    }
+    out
+}
+
+fn votes(console: &Console, votes: &VoteAdvice) -> String {
+    let (first, more) = votes.sentences.split_first().expect("something is always said");
+    title(console, &phrase!(ADVISE, "title/votes"))
+        + &text(console, "  ", first)
+        + &items(console, more)
+}
+
+/// Every group with what was chosen.
+fn guests(console: &Console, groups: &[GuestGroup]) -> String {
+    if groups.is_empty() {
+        return title(console, &phrase!(ADVISE, "title/guests"))
+            + &text(console, "  ", &phrase!(ADVISE, "guests/none"));
+    }
+    let mut out = title(console, &phrase!(ADVISE, "title/guests"))
+        + &text(console, "  ", &phrase!(ADVISE, "guests/calculated"));
+    for one in groups {
+        out += &group(console, one);
+        out += &text(console, "  ", &phrase!(ADVISE, "chosen", choice = one.chosen));
+    }
+    out
+}
+
+fn group(console: &Console, group: &GuestGroup) -> String {
+    let mut out = "\n".to_owned();
+    for one in &group.guests {
+        out += &text(
+            console,
+            "  ",
+            &phrase!(ADVISE, "guest", guest = one.label, host = group.host, why = one.why),
+        );
+    }
+    let count = group.guests.len();
+    let together = (count > 1).then(|| phrase!(ADVISE, "group/together", count));
+    out += &text(console, "  ", &format!("{} {}", group.usage, together.unwrap_or_default()));
+    let rows = group.choices.iter().map(|choice| {
+        let commands = choice.commands.iter().map(|command| format!(" `{command}`"));
+        let word = format!("    {}", console.style(Style::Bold, &choice.kind.to_string()));
+        vec![word, plain(&(choice.sentence.clone() + &commands.collect::<String>()))]
+    });
+    out + &table(console, &rows.collect::<Vec<_>>())
+}
+
+fn policy(console: &Console, policy: &str) -> String {
+    let lines =
+        policy.lines().map(|line| format!("  {}", plain(line)).trim_end().to_owned() + "\n");
+    title(console, &phrase!(ADVISE, "title/policy")) + &lines.collect::<String>()
+}
+
+fn on_for(host: &PlayedHost) -> String {
+    let said = |(cause, hours): (&OnFor, &f64)| {
+        let cause = match cause {
+            OnFor::Windows => phrase!(ADVISE, "on_for/windows"),
+            OnFor::Use => phrase!(ADVISE, "on_for/use"),
+            OnFor::Vote => phrase!(ADVISE, "on_for/vote"),
+            OnFor::Room => phrase!(ADVISE, "on_for/room"),
+            OnFor::Blocked => phrase!(ADVISE, "on_for/blocked"),
+            OnFor::Changes => phrase!(ADVISE, "on_for/changes"),
+        };
+        format!("{cause} {hours:.0} h")
+    };
+    Vec::from_iter(host.hours_on_for.iter().filter(|(_, hours)| **hours > 0.5).map(said)).join(", ")
+}
+
+fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
+    let week = &savings.week;
+    let mut out = title(console, &phrase!(ADVISE, "title/savings"));
+    let titles =
+        ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"].map(|it| console.style(Style::Dim, it));
+    let row = |host: &PlayedHost| {
+        let (name, saved) = (plain(host.name.as_str()), &savings.a_year_by_host[&host.name]);
+        vec![
+            format!("  {name}"),
+            format!("{:.0} h", host.hours_off),
+            plain(&saved.to_string()),
+            on_for(host),
+        ]
+    };
+    let rows = Vec::from_iter([titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)));
+    out += &table(console, &rows);
+    let (moves, stops) = (week.moves_a_day, week.interruptions_a_day);
+    out += &format!("\n{}\n", text(console, "  ", &phrase!(ADVISE, "saves/guests", moves, stops)));
+    let missed = week.missed.iter().map(|it| {
+        let length = about(it.until.duration_since(it.from).unsigned_abs());
+        format!(
+            "{}: {} for {length}",
+            home.label(it.guest),
+            console.local(it.from).strftime("%a %d %b %H:%M")
+        )
+    });
+    out += &match missed.collect::<Vec<_>>().as_slice() {
+        [] => text(console, "  ", &phrase!(ADVISE, "missed/none")),
+        some => text(console, "  ", &phrase!(ADVISE, "missed")) + &items(console, some),
+    };
+    out + "\n" + &text(console, "  ", &phrase!(ADVISE, "assumed")) + &items(console, assumed)
+}
+
+pub(super) fn written(
+    console: &Console,
+    file: &Path,
+    saved: &SavedAdvice,
+    occasion: &Occasion,
+) -> String {
+    let mut sentences = vec![phrase!(ADVISE, "written", file = file.display())];
+    sentences.extend(
+        saved.kept.iter().map(|file| phrase!(ADVISE, "written/kept", file = file.display())),
+    );
+    let config_file = occasion.config_file.iter().filter(|_| saved.changed_config);
+    sentences
+        .extend(config_file.map(|file| phrase!(ADVISE, "written/config", file = file.display())));
+    format!("\n{}", text(console, "", &sentences.join(" ")))
+}
+
+pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
+    if steps.is_empty() {
+        return String::new();
+    }
+    // A command stands on a line of its own, so that it can be pasted.
+    let numbered = steps.iter().zip(1..).map(|(step, at)| {
+        let commands =
+            step.commands.iter().map(|it| format!("       {}\n", plain(&adapt_commands(it))));
+        text(console, &format!("  {at}. "), &step.sentence) + &commands.collect::<String>()
+    });
+    title(console, &phrase!(ADVISE, "title/next")) + &numbered.collect::<String>()
+}

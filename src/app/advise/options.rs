@@ -1,0 +1,291 @@
+//! The options that answer the questions of `spot advise`, and how each answer is read.
+
+use std::collections::BTreeSet;
+use std::str::FromStr;
+
+use anyhow::anyhow;
+use clap::Args;
+use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
+use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover};
+use spot_advise::savings::Tariff;
+use spot_advise::{Home, dependencies};
+use spot_messages::{advice, list, phrase};
+use spot_model::{HostName, Vmid};
+use spot_planner::status::Price;
+use spot_policy::scalars;
+
+use crate::config::LONGEST_CURRENCY;
+use crate::terminal::{hints, parse};
+
+/// The answer that there is no such guest, or no door.
+pub const NONE: &str = "none";
+
+#[derive(Clone, Debug, Default, Args)]
+pub struct AdviseAnswers {
+    /// What happens to guests that keep a host on: move, replicate, restart, shutdown, move-once or
+    /// keep. Without GUESTS, the choice applies to every guest for which it is possible and
+    /// harmless. If several --choose match a guest, the first one counts
+    #[arg(long, value_name = "[GUESTS=]CHOICE")]
+    pub choose: Vec<Preference>,
+    /// When hosts are off: 01:00-07:00, "Mon-Fri 18:00-08:00", history (derived from past usage) or
+    /// unchanged. Without HOST, the hours apply to all hosts that may sleep
+    #[arg(long, value_name = "[HOST=]HOURS", value_parser = host_hours)]
+    pub off: Vec<(Option<HostName>, HostHours)>,
+    /// Whether spot or you migrate the guests that move to another host for good (move-once). By
+    /// default, spot does so only for moves that it has proposed and you have accepted
+    #[arg(long, value_name = "WHO", value_parser = movers())]
+    pub move_by: Option<Mover>,
+    /// The guest that serves an NFS, SMB or PBS storage, or none
+    #[arg(long, value_name = "STORAGE=GUEST", value_parser = pair)]
+    pub serves: Vec<(String, String)>,
+    /// The guests that mount network shares of this guest in their own system, or none
+    #[arg(long, value_name = "GUEST=GUESTS", value_parser = pair)]
+    pub needed_by: Vec<(String, String)>,
+    /// Start this guest when a client connects to these ports (a door), such as
+    /// jellyfin=192.168.1.60:8096, or none
+    #[arg(long, value_name = "GUEST=[ADDRESS:]PORTS", value_parser = pair)]
+    pub door: Vec<(String, String)>,
+    /// What a host draws when it is idle; once for each host
+    #[arg(long, value_name = "HOST=WATTS", value_parser = host_watts)]
+    pub watts: Vec<(HostName, f64)>,
+    /// The price of a kWh, such as "0.32 EUR" [default: that of spot.yaml]
+    #[arg(long, value_name = "PRICE", value_parser = price)]
+    pub price: Option<Price>,
+    /// Votes to keep above the quorum while hosts sleep. With 0, one more host going down can cost
+    /// the quorum, and HA then resets hosts [default: 1 if HA manages guests]
+    #[arg(long, value_name = "VOTES")]
+    pub spare: Option<u32>,
+}
+
+/// One `--choose`.
+#[derive(Clone, Debug)]
+pub struct Preference {
+    /// By number or name; none means all.
+    guests: Vec<String>,
+    choice: ChoiceKind,
+}
+
+impl FromStr for Preference {
+    type Err = String;
+
+    fn from_str(text: &str) -> Result<Preference, String> {
+        let (guests, choice) = text.rsplit_once('=').map_or((None, text), |(a, b)| (Some(a), b));
+        let guests = guests.into_iter().flat_map(|it| it.split(',')).map(|it| it.trim().to_owned());
+        Ok(Preference { guests: guests.collect(), choice: choice.trim().parse()? })
+    }
+}
+
+impl AdviseAnswers {
+    /// The answers for this home. `price` is that of `spot.yaml`.
+    pub fn resolve(
+        &self,
+        home: &Home,
+        takes_proposal: bool,
+        price: Option<&Price>,
+    ) -> anyhow::Result<Answers> {
+        // Whoever names a move-once in a script also runs its command, unless they say otherwise.
+        let names_a_move = self.choose.iter().any(|it| it.choice == ChoiceKind::MoveOnce);
+        let usual_mover = if takes_proposal && !names_a_move { Mover::Spot } else { Mover::Hand };
+        let mut answers = Answers {
+            takes_proposal,
+            spare: self.spare,
+            mover: self.move_by.unwrap_or(usual_mover),
+            ..Answers::default()
+        };
+        for Preference { guests: names, choice } in &self.choose {
+            answers.choices_for_all.extend(names.is_empty().then_some(*choice));
+            let named = guests(home, &names.join(",")).map_err(about("--choose"))?;
+            answers.choices.extend(named.into_iter().map(|vmid| (vmid, *choice)));
+        }
+        for (_, hours) in self.off.iter().filter(|(host, _)| host.is_none()) {
+            answers.hours.extend(home.sleepers().into_iter().map(|host| (host.clone(), *hours)));
+        }
+        for (host, hours) in
+            self.off.iter().filter_map(|(host, hours)| Some((host.as_ref()?, hours)))
+        {
+            answers.hours.insert(sleeper(home, "--off", host)?, *hours);
+        }
+        let storages = Vec::from_iter(dependencies::storages(home).into_iter().map(|it| &it.name));
+        for (storage, server) in &self.serves {
+            anyhow::ensure!(
+                storages.contains(&storage),
+                phrase!(ADVISE, "serves/unknown", storage)
+            );
+            answers
+                .servers
+                .insert(storage.clone(), guest_or_none(home, server).map_err(about("--serves"))?);
+        }
+        for (server, users) in &self.needed_by {
+            let found = guest(home, server).and_then(|server| Ok((server, guests(home, users)?)));
+            answers.users.extend([found.map_err(about("--needed-by"))?]);
+        }
+        for (name, text) in &self.door {
+            let found = guest(home, name).and_then(|vmid| Ok((vmid, door(text)?)));
+            answers.doors.extend([found.map_err(about("--door"))?]);
+        }
+        let watts =
+            self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
+        let watts = watts.collect::<anyhow::Result<_>>()?;
+        answers.tariff = Tariff { watts, price: price.cloned() };
+        self.price.iter().for_each(|price| answers.tariff.set_price(price.clone()));
+        Ok(answers)
+    }
+}
+
+/// The options that give these answers again.
+pub fn as_options(answers: &Answers) -> String {
+    let mut options = Vec::from_iter(answers.takes_proposal.then(|| "--yes".to_owned()));
+    options
+        .extend(answers.choices.iter().map(|(vmid, choice)| format!("--choose {vmid}={choice}")));
+    options.extend(answers.choices_for_all.iter().map(|choice| format!("--choose {choice}")));
+    options.extend(
+        answers
+            .hours
+            .iter()
+            .map(|(host, hours)| format!("--off {host}={}", hints::quoted(&hours.to_string()))),
+    );
+    match answers.mover {
+        Mover::Spot => options.push("--move-by spot".into()),
+        Mover::Hand => options.extend(answers.takes_proposal.then(|| "--move-by hand".into())),
+    }
+    options.extend(
+        answers.servers.iter().map(|(storage, it)| format!("--serves {storage}={}", or_none(it))),
+    );
+    options.extend(
+        answers.users.iter().map(|(vmid, users)| format!("--needed-by {vmid}={}", or_none(users))),
+    );
+    options.extend(
+        answers.doors.iter().map(|(vmid, door)| format!("--door {vmid}={}", or_none(door))),
+    );
+    options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
+    let tariff = &answers.tariff;
+    options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
+    options.extend(tariff.price.iter().map(|_| format!("--price '{}'", tariff.price_text())));
+    options.iter().map(|option| format!(" {option}")).collect()
+}
+
+/// The items with commas between them, or `none`.
+pub fn or_none(items: impl IntoIterator<Item = impl ToString>) -> String {
+    let items = Vec::from_iter(items.into_iter().map(|item| item.to_string()));
+    if items.is_empty() { NONE.into() } else { items.join(",") }
+}
+
+fn about(option: &str) -> impl Fn(String) -> anyhow::Error {
+    move |why| anyhow!("{option}: {why}")
+}
+
+fn sleeper(home: &Home, option: &str, host: &HostName) -> anyhow::Result<HostName> {
+    let known = home.sleepers();
+    anyhow::ensure!(
+        known.contains(&host),
+        phrase!(ADVISE, "option/no_sleeper", option, host, known = list(&known))
+    );
+    Ok(host.clone())
+}
+
+/// Guests by their numbers or names, or none.
+pub fn guests(home: &Home, text: &str) -> Result<BTreeSet<Vmid>, String> {
+    let mut found = BTreeSet::new();
+    for guest in text.split([',', ' ']).filter(|name| !name.is_empty() && *name != NONE) {
+        let called = home.guests_called(guest);
+        if called.is_empty() {
+            let (why, remedy) = advice!(ADVISE, "option/no_guest", guest);
+            return Err(format!("{why}; {remedy}"));
+        }
+        found.extend(called);
+    }
+    Ok(found)
+}
+
+pub fn guest_or_none(home: &Home, text: &str) -> Result<Option<Vmid>, String> {
+    let found = guests(home, text)?;
+    if found.len() > 1 {
+        Err(phrase!(ADVISE, "option/one_guest", text))
+    } else {
+        Ok(found.first().copied())
+    }
+}
+
+fn guest(home: &Home, text: &str) -> Result<Vmid, String> {
+    guest_or_none(home, text)?.ok_or_else(|| phrase!(ADVISE, "option/one_guest", text))
+}
+
+pub fn door(text: &str) -> Result<Option<DoorAnswer>, String> {
+    (text != NONE).then(|| text.parse()).transpose()
+}
+
+fn movers() -> impl TypedValueParser<Value = Mover> {
+    PossibleValuesParser::new([
+        PossibleValue::new("spot")
+            .help("The service, which checks the target first and undoes a move that fails"),
+        PossibleValue::new("hand").help("You, with a command that is printed"),
+    ])
+    .map(|word| if word == "spot" { Mover::Spot } else { Mover::Hand })
+}
+
+fn pair(text: &str) -> Result<(String, String), String> {
+    let parts = text.split_once('=').map(|(name, value)| (name.trim(), value.trim()));
+    let parts = parts.filter(|(name, value)| !name.is_empty() && !value.is_empty());
+    parts
+        .map(|(name, value)| (name.into(), value.into()))
+        .ok_or_else(|| phrase!(ADVISE, "option/pair"))
+}
+
+/// `host2=01:00-07:00`, or the hours alone
+fn host_hours(text: &str) -> Result<(Option<HostName>, HostHours), String> {
+    match text.split_once('=') {
+        Some((host, hours)) => Ok((Some(parse::host(host)?), hours.parse()?)),
+        None => Ok((None, text.parse()?)),
+    }
+}
+
+/// `host2=45`
+fn host_watts(text: &str) -> Result<(HostName, f64), String> {
+    let (host, figure) = text.split_once('=').ok_or("it must be HOST=WATTS")?;
+    Ok((parse::host(host)?, watts(figure)?))
+}
+
+pub fn watts(text: &str) -> Result<f64, String> {
+    scalars::watts(text).map_err(|fault| format!("{}; {}", fault.message, fault.help))
+}
+
+/// `0.32`, `0,32 EUR`, `€0,32/kWh`, `32 ct`
+pub fn price(text: &str) -> Result<Price, String> {
+    let said = text.trim().trim_end_matches("/kWh").trim_end_matches("/kwh");
+    let is_in_amount = |c: char| c.is_ascii_digit() || ".,-".contains(c);
+    let (before, rest) = said.split_at(said.find(is_in_amount).unwrap_or(said.len()));
+    let (amount, after) = rest.split_at(rest.find(|c| !is_in_amount(c)).unwrap_or(rest.len()));
+    let currency = format!("{}{}", before.trim(), after.trim());
+    let is_currency =
+        currency.chars().count() <= LONGEST_CURRENCY && !currency.contains(char::is_numeric);
+    let amount = scalars::decimal(amount).and_then(|it| it.parse::<f64>().ok());
+    let amount = amount.filter(|it| (0.0..1e6).contains(it) && is_currency);
+    let amount = amount.ok_or_else(|| phrase!(ADVISE, "price/odd", text))?;
+    let (millionths, currency) = match currency.to_lowercase().as_str() {
+        "ct" | "cent" | "cents" => (amount * 1e4, String::new()),
+        _ => (amount * 1e6, currency),
+    };
+    Ok(Price { per_kwh_millionths: millionths.round() as u64, currency })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_price_is_understood_as_it_stands_on_a_bill() {
+        for (text, millionths, currency) in [
+            ("0,35", 350_000, ""),
+            ("0,35€", 350_000, "€"),
+            ("$0.125/kWh", 125_000, "$"),
+            ("0.35 EUR", 350_000, "EUR"),
+            ("35,4ct", 354_000, ""),
+        ] {
+            let meant = Price { per_kwh_millionths: millionths, currency: currency.into() };
+            assert_eq!(price(text), Ok(meant), "{text}");
+        }
+        for odd in ["", "cheap", "-0.3", "0.3 0.4", "1,2,3", "1e3"] {
+            assert!(price(odd).is_err(), "{odd}");
+        }
+    }
+}

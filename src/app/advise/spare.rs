@@ -1,0 +1,30 @@
+//! Proposes a spare vote for a cluster with HA guests. It decides which hosts may sleep at all, so
+//! it is settled before the rest of the advice.
+
+use spot_advise::{Home, votes};
+use spot_messages::phrase;
+
+use super::{AdviseArgs, Occasion};
+use crate::terminal::output;
+use crate::terminal::questions::Prompter;
+
+/// The choice is written into the policy, also if it is `spare: 0`, so it is asked for only once.
+pub(super) fn choose(
+    home: &mut Home,
+    args: &AdviseArgs,
+    occasion: &Occasion,
+) -> anyhow::Result<()> {
+    let mut ask = Prompter::new(occasion.yes || args.look.json);
+    let proposed = votes::spare_for_ha(home).filter(|_| occasion.is_starter || !home.names_spare());
+    let spare = match (args.answers.spare, proposed) {
+        (Some(given), _) => given,
+        (None, Some(proposed)) if occasion.yes || ask.is_interactive() => {
+            output::remark(&phrase!(ADVISE, "spare/risk"));
+            output::remark(&phrase!(ADVISE, "spare/proposed"));
+            let keeps = ask.accept("--spare", &phrase!(ADVISE, "spare/ask"))? == Some(true);
+            if keeps { proposed } else { 0 }
+        }
+        (None, _) => return Ok(()),
+    };
+    home.set_spare(spare).map_err(anyhow::Error::msg)
+}

@@ -1,0 +1,339 @@
+//! `spot check`: all errors of the policies at once, for people, scripts and CI; with `--live`,
+//! also a comparison with the cluster. It also checks `spot.yaml`.
+
+mod changes;
+mod cluster;
+mod config_file;
+mod hooks;
+pub mod signals;
+pub mod warnings;
+mod ways;
+pub mod zones;
+
+use std::path::{Path, PathBuf};
+
+use anyhow::Context;
+use cluster::ClusterComparison;
+pub use cluster::why_no_answer;
+use jiff::tz::TimeZone;
+use serde::Serialize;
+use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
+use spot_messages::phrase;
+use spot_policy::Policy;
+use spot_policy::text::{self, Diagnostic, PolicyFile, Severity};
+
+use crate::config::Config;
+use crate::config_path::ConfigPath;
+use crate::connect;
+use crate::terminal::output::{Console, plain};
+use crate::terminal::{Exit, output};
+
+#[derive(Debug, clap::Args)]
+pub struct CheckArgs {
+    /// A policy file, a folder of them, or a spot.yaml [default: the policies that spot.yaml
+    /// names, or ./policies]
+    #[arg(value_name = "PATH")]
+    pub path: Option<PathBuf>,
+    /// The form of the output
+    #[arg(long, value_enum, default_value = "human")]
+    pub format: CheckFormat,
+    /// Compare with the cluster too: names, addresses, votes, guests that no rule matches
+    #[arg(long)]
+    pub live: bool,
+    /// Also print what these policies change, compared with this git revision
+    #[arg(long, value_name = "REV")]
+    pub against: Option<String>,
+}
+
+/// The folder of the policies if neither the command line nor `spot.yaml` names one: a checkout of
+/// the owner's repository, where pre-commit hooks and CI run.
+const HERE: &str = "policies";
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub enum CheckFormat {
+    Human,
+    Json,
+    /// Annotations of GitHub Actions, one a line
+    Github,
+}
+
+#[derive(Serialize)]
+struct CheckReport<'a> {
+    version: u32,
+    files: Vec<&'a str>,
+    faults: Vec<DiagnosticView<'a>>,
+    /// Only with `--live`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    live: Option<&'a ClusterComparison>,
+    /// Only with `--against`.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    changes: Option<&'a [String]>,
+}
+
+#[derive(Serialize)]
+struct DiagnosticView<'a> {
+    severity: &'static str,
+    file: &'a str,
+    line: usize,
+    column: usize,
+    path: &'a str,
+    message: &'a str,
+    help: &'a str,
+}
+
+pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit> {
+    if let Some(path) = args.path.as_deref().filter(|path| config_file::is_one(path, config)) {
+        return check_config(path, args);
+    }
+    let (origin, state) = place(config, args.path.as_deref())?;
+    if let PolicyOrigin::Folder(path) = &origin {
+        let shown = plain(&path.display().to_string());
+        anyhow::ensure!(path.exists(), phrase!(CHECK, "no_path", path = shown));
+    }
+    let folder = origin.newest(&state).await;
+    let reading = folder.read_from(crate::now());
+    let mut faults = reading.faults;
+    faults.extend(zones::differences(&reading.marks, crate::now()));
+    // Without a spot.yaml, as in CI, the signals are unknown.
+    if let (Some(policy), Ok(config)) =
+        (&reading.policy, Config::read_without_secrets(&config.path))
+    {
+        faults.extend(signals::warnings_of(policy, &reading.marks, &config.signals));
+        faults.extend(hooks::warnings_of(policy, &reading.marks, &config));
+        // The comparison with the cluster has them too.
+        if !args.live {
+            faults.extend(ways::warnings_of(policy, &reading.marks, &config.beside));
+        }
+    }
+    let survey = match (&reading.policy, args.live) {
+        (Some(policy), true) => {
+            let config = connect::read_config(&config.path)
+                .context("--live asks the cluster of spot.yaml")?;
+            let survey = cluster::compare(&config, policy).await?;
+            faults.extend(survey.faults(policy, &reading.marks));
+            Some(survey)
+        }
+        // An invalid policy cannot be compared with the cluster.
+        (None, true | false) | (Some(_), false) => None,
+    };
+    let compared = args.against.as_ref().zip(reading.policy.as_ref());
+    let changes = match compared {
+        Some((revision, policy)) => Some(changes::since(revision, &origin, policy).await?),
+        None => None,
+    };
+    faults.extend(config_file::warnings(&config.path));
+    // Later findings are sorted in by their place, too.
+    faults.sort_by(|one, other| {
+        (&one.file, one.line, one.column).cmp(&(&other.file, other.line, other.column))
+    });
+    let errors = faults.iter().filter(|fault| fault.severity == Severity::Error).count();
+    match args.format {
+        CheckFormat::Json => output::json(&CheckReport {
+            version: 1,
+            files: folder.names(),
+            faults: faults.iter().map(shape).collect(),
+            live: survey.as_ref(),
+            changes: changes.as_deref(),
+        })?,
+        CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
+        CheckFormat::Human => {
+            if let Some(survey) = &survey {
+                output::raw(survey.draw(&Console::stdout(crate::now())).as_bytes())?;
+            }
+            say(&origin, &folder.files, &faults, errors)?;
+        }
+    }
+    if let Some(((revision, policy), changes)) = compared.zip(changes) {
+        changes::print(revision, &changes, policy, args.format)?;
+    }
+    Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
+}
+
+/// Checks a `spot.yaml`. Its lines are never shown, because a secret may have been pasted there.
+fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
+    let name = path.display().to_string();
+    anyhow::ensure!(!args.live, phrase!(CHECK, "config/live", path = plain(&name)));
+    anyhow::ensure!(args.against.is_none(), phrase!(CHECK, "against/no_folder"));
+    let faults = Config::check(path).map_err(anyhow::Error::msg)?;
+    let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
+    match args.format {
+        CheckFormat::Json => output::json(&CheckReport {
+            version: 1,
+            files: vec![&name],
+            faults: faults.iter().map(shape).collect(),
+            live: None,
+            changes: None,
+        })?,
+        CheckFormat::Github => output::raw(annotations(&faults).as_bytes())?,
+        CheckFormat::Human => {
+            output::raw(drawn(&faults, &[]).as_bytes())?;
+            if valid {
+                output::line(&phrase!(CHECK, "config/valid", path = plain(&name)))?;
+            }
+        }
+    }
+    Ok(if valid { Exit::Success } else { Exit::Failure })
+}
+
+/// The policy in force without a service; if it has errors, returns the first one.
+pub fn current_policy(config: &Config) -> anyhow::Result<Policy> {
+    whole(&config.policies, config.policies.in_force(&config.state))
+}
+
+/// The time zone of the policies, also if they have errors.
+pub fn zone(config: &Config) -> Option<TimeZone> {
+    let reading = config.policies.in_force(&config.state).read();
+    let zone = reading.policy.as_ref().and_then(|policy| policy.zone().cloned());
+    zone.or_else(|| reading.marks.zones.into_iter().next().map(|(zone, _)| zone))
+}
+
+/// The policy of a folder or file.
+pub fn load_policy(path: &Path) -> anyhow::Result<Policy> {
+    whole(&PolicyOrigin::Folder(path.to_owned()), policy_source::read_folder(path))
+}
+
+/// The policy of the given path, of `spot.yaml`, or of the present folder.
+pub fn find_policy(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<Policy> {
+    let (origin, state) = place(config, named)?;
+    let files = origin.in_force(&state);
+    whole(&origin, files)
+}
+
+fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy> {
+    let reading = files.read();
+    let Some(policy) = reading.policy else {
+        let mut errors = reading.faults.iter().filter(|fault| fault.severity == Severity::Error);
+        let (place, show) = match origin {
+            PolicyOrigin::Folder(path) => {
+                let place = plain(&path.display().to_string());
+                (place.clone(), format!("spot check {place}"))
+            }
+            PolicyOrigin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
+        };
+        let Some(Diagnostic { file, line, message, .. }) = errors.next() else {
+            anyhow::bail!(phrase!(CHECK, "invalid", place, show));
+        };
+        let more = match errors.count() {
+            0 => String::new(),
+            many => format!(" (and {many} more)"),
+        };
+        anyhow::bail!("{file}:{line}: {message}{more}; {show} shows it in full");
+    };
+    Ok(policy)
+}
+
+/// The source of the policies: the given path, the one in `spot.yaml`, or the present folder; and
+/// the state folder, which only a branch needs.
+fn place(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<(PolicyOrigin, PathBuf)> {
+    let folder = |path: &Path| Ok((PolicyOrigin::Folder(path.to_owned()), PathBuf::new()));
+    if let Some(path) = named {
+        return folder(path);
+    }
+    let here = Path::new(HERE).exists();
+    // In a checkout its own policies are checked, even if its spot.yaml names another source.
+    if config.path.exists() && !(here && config.is_here()) {
+        let config = connect::read_config_without_secrets(&config.path)?;
+        return Ok((config.policies, config.state));
+    }
+    if here {
+        folder(Path::new(HERE))
+    } else {
+        let config = config.path.display();
+        anyhow::bail!(phrase!(CHECK, "unnamed", config, here = HERE))
+    }
+}
+
+/// Prints the errors with their number, or one line if there are none.
+fn say(
+    origin: &PolicyOrigin,
+    files: &[PolicyFile],
+    faults: &[Diagnostic],
+    errors: usize,
+) -> anyhow::Result<()> {
+    output::raw(drawn(faults, files).as_bytes())?;
+    if errors == 0 {
+        let many = match files.len() {
+            1 => "1 file".to_owned(),
+            many => format!("{many} files"),
+        };
+        output::line(&format!("{}: {many}, valid", plain(&origin.to_string())))?;
+    }
+    Ok(())
+}
+
+fn drawn(faults: &[Diagnostic], files: &[PolicyFile]) -> String {
+    if output::colourful() {
+        text::render_coloured(faults, files)
+    } else {
+        text::render(faults, files)
+    }
+}
+
+fn shape(fault: &Diagnostic) -> DiagnosticView<'_> {
+    DiagnosticView {
+        severity: word(fault.severity),
+        file: &fault.file,
+        line: fault.line,
+        column: fault.column,
+        path: &fault.path,
+        message: &fault.message,
+        help: &fault.help,
+    }
+}
+
+fn word(severity: Severity) -> &'static str {
+    match severity {
+        Severity::Error => "error",
+        Severity::Warning => "warning",
+    }
+}
+
+/// One workflow command of GitHub Actions for each error, which is then shown beside its line.
+fn annotations(faults: &[Diagnostic]) -> String {
+    // The runner interprets `::` and line breaks, so they are escaped in its own way.
+    let data = |text: &str| text.replace('%', "%25").replace('\r', "%0D").replace('\n', "%0A");
+    let property = |text: &str| data(text).replace(':', "%3A").replace(',', "%2C");
+    let line = |fault: &Diagnostic| {
+        let said = match fault.help.as_str() {
+            "" => fault.message.clone(),
+            help => format!("{}; {help}", fault.message),
+        };
+        let title = if fault.path.is_empty() { "spot check" } else { &fault.path };
+        format!(
+            "::{} file={},line={},col={},title={}::{}\n",
+            word(fault.severity),
+            // These escapes leave other control characters, which could corrupt a terminal.
+            plain(&property(&fault.file)),
+            fault.line,
+            fault.column,
+            property(&plain(title)),
+            data(&plain(&said))
+        )
+    };
+    faults.iter().map(line).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_annotation_is_always_one_line() {
+        let fault = Diagnostic {
+            line: 7,
+            column: 13,
+            path: "policies[0].name, or so".into(),
+            ..Diagnostic::of_file("a,b.yaml", "100 % wrong::\nreally", "mend it")
+        };
+        let warning = Diagnostic {
+            severity: Severity::Warning,
+            ..Diagnostic::of_file("\u{1b}[2J.yaml", "odd", "")
+        };
+        assert_eq!(
+            annotations(&[fault, warning]),
+            "::error file=a%2Cb.yaml,line=7,col=13,title=policies[0].name%2C or so\
+             ::100 %25 wrong::\\u{a}really; mend it\n\
+             ::warning file=\\u{1b}[2J.yaml,line=1,col=1,title=spot check::odd\n"
+        );
+    }
+}

@@ -1,0 +1,49 @@
+//! `spot check --against REV`: what the policies change, in the sentences of the journal.
+
+use spot_io::policy_source::{PolicyOrigin, read_at_revision};
+use spot_messages::phrase;
+use spot_policy::preview::preview;
+use spot_policy::{Policy, text};
+
+use super::CheckFormat;
+use crate::terminal::output::{self, Console, plain};
+
+pub(super) async fn since(
+    revision: &str,
+    origin: &PolicyOrigin,
+    policy: &Policy,
+) -> anyhow::Result<Vec<String>> {
+    let PolicyOrigin::Folder(path) = origin else {
+        anyhow::bail!(phrase!(CHECK, "against/no_folder"));
+    };
+    let files = read_at_revision(path, revision).await.map_err(|why| {
+        anyhow::anyhow!(phrase!(CHECK, "against/failed", path = path.display(), revision, why))
+    })?;
+    if files.is_empty() {
+        return Ok(vec![phrase!(CHECK, "against/first", revision)]);
+    }
+    // A change that repairs the policies must not fail the check.
+    Ok(match text::read(&files).policy {
+        Some(before) => preview(&before, policy, crate::now()),
+        None => vec![phrase!(CHECK, "against/invalid", revision)],
+    })
+}
+
+/// Prints a list that is also Markdown, with times in the zone of the policy.
+pub(super) fn print(
+    revision: &str,
+    changes: &[String],
+    policy: &Policy,
+    format: CheckFormat,
+) -> anyhow::Result<()> {
+    if format == CheckFormat::Json {
+        return Ok(());
+    }
+    policy.zone().cloned().into_iter().for_each(output::set_time_zone);
+    let console = Console::stdout(crate::now());
+    output::line(&format!("\n{}", plain(&phrase!(CHECK, "against", revision))))?;
+    for change in changes {
+        output::line(&format!("- {}", console.localised(&plain(change))))?;
+    }
+    Ok(())
+}

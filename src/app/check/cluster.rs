@@ -1,0 +1,321 @@
+//! `spot check --live`: compares the policies with their cluster.
+//!
+//! It finds names without a host, rules that match no guest, needs that cannot be met, guests that
+//! cannot migrate (with the consequences), and hosts that the votes never allow to be off. None of
+//! this shows in the files. It only reads, and uses the same answers as the service. Data that
+//! could not be read is reported and does not count as an error of the policy.
+//!
+//! **Does not know:** the journal: a guest that `spot` stopped is shown as stopped.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use serde::Serialize;
+use spot_advise::{MOVE_TAG, STOP_TAG};
+use spot_backend::RealClock;
+use spot_messages::{advice, phrase};
+use spot_model::quorum::disorder::written_device_votes;
+use spot_model::{
+    Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
+};
+use spot_planner::plan::reports::forecast::for_guest;
+use spot_planner::plan::{Forecast, PlanContext, fault_of_needs, plan_without_journal};
+use spot_planner::reasons::Guest;
+use spot_planner::reasons::storage::served_by_guest;
+use spot_policy::Policy;
+use spot_policy::text::{Diagnostic, SourceMarks};
+use spot_policy::votes::{Votes, never_off};
+
+use super::warnings::{self, MacComparison, PolicyWarning, WarningSubject};
+use crate::config::Config;
+use crate::connect;
+use crate::terminal::output::{self, Console, Style, plain, table};
+
+/// Only a report shows a QDevice, and it may take 45 s.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+/// The number of guests whose configuration is read, with one or two requests each.
+const GUESTS_AT_MOST: usize = 1_000;
+
+/// The result of the comparison with the cluster.
+#[derive(Debug, Default, Serialize)]
+pub(super) struct ClusterComparison {
+    /// The guests of every rule, in the order of the policies.
+    rules: Vec<RuleMatch>,
+    /// Guests that no rule matches: they may run on any host with room.
+    unmatched: Vec<MatchedGuest>,
+    /// Guests that cannot migrate although their rule or the sleep of their host requires it.
+    stuck: Vec<StuckGuest>,
+    /// The wake-up address of each host, by the policies and by PVE.
+    addresses: Vec<MacComparison>,
+    gaps: Vec<String>,
+    #[serde(skip)]
+    listed: Vec<HostName>,
+    #[serde(skip)]
+    machines: Vec<HostName>,
+    #[serde(skip)]
+    votes: Option<Votes>,
+    #[serde(skip)]
+    warnings: Vec<PolicyWarning>,
+    /// The warnings that are certain to keep guests from starting.
+    #[serde(skip)]
+    errors: Vec<PolicyWarning>,
+    #[serde(skip)]
+    guests_seen: bool,
+    #[serde(skip)]
+    all_named: bool,
+}
+
+#[derive(Debug, Serialize)]
+struct RuleMatch {
+    path: String,
+    guests: Vec<MatchedGuest>,
+}
+
+#[derive(Clone, Debug, Serialize)]
+struct MatchedGuest {
+    vmid: Vmid,
+    name: Option<String>,
+    host: HostName,
+}
+
+#[derive(Debug, Serialize)]
+struct StuckGuest {
+    #[serde(flatten)]
+    guest: MatchedGuest,
+    why: String,
+    then: String,
+}
+
+/// PVE reports little about it, and it keeps no host on.
+fn hibernated(guest: &ObservedGuest) -> bool {
+    guest.lock.as_deref() == Some("suspended")
+}
+
+/// Why no member answers.
+pub fn why_no_answer(seen: &Observation) -> String {
+    if let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) {
+        return phrase!(CHECK, "silent/standalone", host = only.host);
+    }
+    let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
+    phrase!(CHECK, "silent", why = gaps.join("; "))
+}
+
+pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
+    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?.only_reading();
+    let has_votes = !config.standalone;
+    let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
+    let seen = backend.observe_once(&questions, MEMBERS_WITHIN).await;
+    if seen.members().is_empty() {
+        anyhow::bail!(why_no_answer(&seen));
+    }
+    // The reports show the QDevice, and the bridges of each host.
+    let reporting = seen.members().into_iter().filter(|host| has_votes && seen.hosts[host].has_url);
+    questions.extend(reporting.map(Question::Evidence));
+    questions.extend(warnings::questions(policy, &seen));
+    questions.extend(seen.members().into_iter().map(Question::Readiness));
+    let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
+    questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
+    questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
+    output::remark(&phrase!(CHECK, "asks"));
+    questions.retain(|question| !seen.answers.contains_key(question));
+    let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    config.beside.describe(&mut seen);
+    Ok(ClusterComparison::of(policy, &seen))
+}
+
+impl ClusterComparison {
+    fn of(policy: &Policy, seen: &Observation) -> ClusterComparison {
+        let mut survey = ClusterComparison {
+            rules: policy
+                .guest_rules()
+                .iter()
+                .enumerate()
+                .map(|(at, _)| RuleMatch { path: format!("guests[{at}]"), guests: Vec::new() })
+                .collect(),
+            gaps: seen.gaps.iter().map(ToString::to_string).collect(),
+            listed: seen
+                .hosts
+                .iter()
+                .filter(|(_, look)| look.listed)
+                .map(|(n, _)| n.clone())
+                .collect(),
+            machines: seen.machines.keys().cloned().collect(),
+            votes: votes(seen),
+            addresses: warnings::addresses(policy, seen),
+            warnings: warnings::warnings(policy, seen),
+            all_named: seen.has_part(ObservationPart::Resources)
+                && seen.guests.values().all(|guest| guest.name.is_some()),
+            ..ClusterComparison::default()
+        };
+        // A stopped guest is judged as it will be when it runs.
+        let mut running = seen.clone();
+        for (vmid, _) in seen.guests.iter().filter(|(_, guest)| !guest.status.may_run()) {
+            running.guests.get_mut(vmid).expect("a copy has it").status = RunState::Running;
+        }
+        plan_without_journal(policy, &running, |ctx| {
+            ctx.guests().for_each(|guest| survey.add(ctx, guest))
+        });
+        survey.guests_seen = survey.gaps.is_empty();
+        survey.gaps.extend(warnings::gaps(policy, seen));
+        survey
+    }
+
+    fn add(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
+        let (vmid, name, host) = (guest.vmid, guest.name.clone(), guest.host.clone());
+        let found = MatchedGuest { vmid, name, host };
+        let at = guest.rule.map(|rule| ctx.policy.rule_number(rule));
+        match at.and_then(|at| self.rules.get_mut(at)) {
+            Some(rule) => rule.guests.push(found.clone()),
+            None => self.unmatched.push(found.clone()),
+        }
+        if let Some(at) = at.filter(|_| ctx.seen.has_part(ObservationPart::Resources)) {
+            self.add_needs(ctx, guest, at);
+        }
+        if hibernated(&guest) {
+            return;
+        }
+        if ctx.seen.guest_facts(vmid).is_none() {
+            let gap = ctx.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
+            self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
+        } else if let Some(Forecast { why, then, .. }) = for_guest(ctx, guest) {
+            self.stuck.push(StuckGuest { guest: found, why: format!("it {why}"), then });
+        }
+    }
+
+    /// What is wrong with the `needs` and `serves` of a guest, whose rule is at this position.
+    fn add_needs(&mut self, ctx: &PlanContext<'_>, user: Guest<'_>, at: usize) {
+        let about_rule = |(sentence, remedy): (String, String)| PolicyWarning {
+            about: WarningSubject::Guests(at),
+            sentence,
+            remedy,
+        };
+        if let Some(fault) = fault_of_needs(ctx, user) {
+            // The name that is missing may be that of a guest whose host is off.
+            let is_certain = self.all_named || ctx.dependencies.is_in_circle(user.vmid);
+            let found = if is_certain { &mut self.errors } else { &mut self.warnings };
+            // One is enough for a rule, which may cover many guests.
+            let fault = about_rule((fault.sentence, fault.remedy.into()));
+            if !found.iter().any(|it| it.about == fault.about && it.remedy == fault.remedy) {
+                found.push(fault);
+            }
+        }
+        for storage in user.served_storages() {
+            if !served_by_guest(ctx, user).any(|listed| listed.name == *storage) {
+                let advice =
+                    advice!(BLOCKED, "needs_mismatch/no_storage", guest = user.vmid, storage);
+                self.warnings.push(about_rule(advice));
+            }
+        }
+    }
+
+    /// The findings that are errors of the policies.
+    pub(super) fn faults(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
+        let mut faults = Vec::new();
+        let names: Vec<&str> = self.listed.iter().map(HostName::as_str).collect();
+        let first = marks.hosts.values().min_by_key(|mark| (&mark.file, mark.line));
+        for (host, mark) in &marks.hosts {
+            if !names.is_empty() && !self.listed.contains(host) && !self.machines.contains(host) {
+                let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
+                let (why, help) = advice!(CHECK, "host/unknown", node, known = names.join(", "));
+                faults.push(mark.error(why, help));
+            }
+        }
+        for host in self.listed.iter().filter(|host| policy.host(host).is_none()) {
+            let (why, help) = advice!(CHECK, "host/unmanaged", host);
+            faults.extend(first.map(|mark| mark.warning(why, help)));
+        }
+        let mark_of = |subject: &WarningSubject| match subject {
+            WarningSubject::Mac(host) => marks.macs.get(host).or_else(|| marks.hosts.get(host)),
+            WarningSubject::Host(host) => marks.hosts.get(host),
+            WarningSubject::Rule(name) => marks.rules.get(name),
+            WarningSubject::Guests(at) => marks.guests.get(*at),
+        };
+        for PolicyWarning { about, sentence, remedy } in &self.errors {
+            faults.extend(mark_of(about).map(|mark| mark.error(sentence, remedy)));
+        }
+        for PolicyWarning { about, sentence, remedy } in &self.warnings {
+            faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
+        }
+        for (at, mark) in marks.guests.iter().enumerate() {
+            let named =
+                policy.guest_rules().get(at).is_some_and(|rule| rule.matches.name.is_some());
+            let unmatched = self.rules.get(at).is_some_and(|rule| rule.guests.is_empty());
+            let tag = policy.guest_rules().get(at).and_then(|rule| rule.matches.tag.as_deref());
+            let is_for_later_guests = matches!(tag, Some(STOP_TAG | MOVE_TAG));
+            // A guest whose name PVE has forgotten, because its host has been off for long, may
+            // still match.
+            if unmatched && !is_for_later_guests && self.guests_seen && (self.all_named || !named) {
+                let (why, help) = advice!(CHECK, "guests/none");
+                faults.push(mark.warning(why, help));
+            }
+        }
+        if let (Some(votes), Some(mark)) = (&self.votes, first) {
+            let never = never_off(policy, votes, crate::now());
+            faults.extend(never.iter().map(|one| {
+                let at = one.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
+                let (why, help) = advice!(CHECK, "votes", why = one.sentence());
+                at.warning(why, help)
+            }));
+        }
+        faults
+    }
+
+    pub(super) fn draw(&self, console: &Console) -> String {
+        let mut out = String::new();
+        let mut rows = Vec::new();
+        for rule in &self.rules {
+            rows.push(vec![rule.path.clone(), names(&rule.guests)]);
+        }
+        rows.push(vec!["no rule".into(), names(&self.unmatched)]);
+        out += &format!("{}\n", console.style(Style::Bold, "Guests by rule"));
+        out += &table(console, &rows);
+        if !self.stuck.is_empty() {
+            out += &format!("\n{}\n", console.style(Style::Bold, "Guests that cannot move"));
+            let row = |one: &StuckGuest| {
+                vec![
+                    shown(&one.guest),
+                    one.guest.host.to_string(),
+                    plain(&format!("{}: {}", one.why, one.then)),
+                ]
+            };
+            out += &table(console, &self.stuck.iter().map(row).collect::<Vec<_>>());
+        }
+        for gap in &self.gaps {
+            out += &format!("{}\n", console.wrapped("!  ", "   ", &plain(gap)));
+        }
+        out + "\n"
+    }
+}
+
+fn shown(guest: &MatchedGuest) -> String {
+    match &guest.name {
+        Some(name) => plain(&format!("{} {name}", guest.vmid)),
+        None => guest.vmid.to_string(),
+    }
+}
+
+fn names(guests: &[MatchedGuest]) -> String {
+    match guests {
+        [] => "no guest".into(),
+        some => some.iter().map(shown).collect::<Vec<_>>().join(", "),
+    }
+}
+
+/// The configured votes, with the QDevice as shown by the report.
+fn votes(seen: &Observation) -> Option<Votes> {
+    let hosts: BTreeMap<HostName, u32> =
+        match seen.answers.get(&Question::ConfiguredVotes).map(|one| &one.answer) {
+            Some(Ok(Answer::ConfiguredVotes(file))) => file.hosts.clone(),
+            Some(Ok(_) | Err(_)) | None => return None,
+        };
+    // Without the report there may be a QDevice, and nothing is reported on a guess.
+    let from = seen.seen_from.clone()?;
+    match seen.answers.get(&Question::Evidence(from)).map(|one| &one.answer) {
+        Some(Ok(Answer::Evidence(evidence))) => {
+            Some(Votes { hosts, device: written_device_votes(&evidence.conf) })
+        }
+        Some(Ok(_) | Err(_)) | None => None,
+    }
+}

@@ -1,0 +1,34 @@
+//! `spot.yaml` in `spot check`: how it is told from a policy, and its faults beside theirs.
+
+use std::path::Path;
+
+use spot_io::policy_source::read_folder;
+use spot_policy::text::{Diagnostic, Severity};
+use spot_yaml::yaml::{self, Value};
+
+use crate::config::Config;
+use crate::config_path::ConfigPath;
+
+/// Whether a file is meant as a `spot.yaml`, by its name or by a key that no policy has. A valid
+/// policy stays one, whatever its name.
+pub fn is_one(path: &Path, config: &ConfigPath) -> bool {
+    if !path.is_file() {
+        return false;
+    }
+    let revision = read_folder(path);
+    let named = path == config.path || path.file_stem().is_some_and(|stem| stem == "spot");
+    let has_token = revision.files.iter().any(|file| match yaml::tree(&file.text).root {
+        Some(root) => {
+            matches!(root.value, Value::Map(all) if all.iter().any(|it| it.key == "token"))
+        }
+        None => false,
+    });
+    (named || has_token) && revision.read().refused()
+}
+
+/// The faults of the file as warnings, because they do not make the policies invalid. A file that
+/// is missing or closed to this user has none.
+pub fn warnings(path: &Path) -> Vec<Diagnostic> {
+    let faults = Config::check(path).unwrap_or_default().into_iter();
+    faults.map(|fault| Diagnostic { severity: Severity::Warning, ..fault }).collect()
+}

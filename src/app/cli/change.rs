@@ -1,0 +1,87 @@
+//! The commands that change something: `up`, `down`, `undo`, `drain`, `undrain`, `release`,
+//! `freeze`, `unfreeze` and `test-wake`.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use spot_model::HostName;
+use spot_service::{Command, CommandReply};
+
+use super::{Cli, DownArgs, LeaseArgs, UpArgs, without_service};
+use crate::client;
+use crate::client::command::{Submitted, confirm_and_submit, follow, print_reply, submit};
+use crate::client::target::Target;
+use crate::terminal::{Exit, output, parse};
+
+/// The beginning and the end of a lease, in the form that the service accepts.
+struct LeaseTerm {
+    from: Option<Timestamp>,
+    until: Option<Timestamp>,
+    for_seconds: Option<u64>,
+}
+
+/// A time of day is in the time zone of the policies, as in `spot agenda`, because the machine of
+/// `spot` is often in UTC. The end is the first such time after the beginning.
+fn lease_term(
+    service: Target<'_>,
+    from: Option<&String>,
+    lease: &LeaseArgs,
+) -> anyhow::Result<LeaseTerm> {
+    let named = from.or(lease.until.as_ref()).and_then(|_| service.zone());
+    let zone = named.unwrap_or_else(TimeZone::system);
+    let time = |flag: &str, text: &String, after: Timestamp| {
+        let at = parse::time(flag, text, &after.to_zoned(zone.clone()));
+        let at = at.map_err(anyhow::Error::msg)?;
+        let said = at.to_zoned(zone.clone()).strftime("%a %Y-%m-%d %H:%M");
+        let zone = zone.iana_name().unwrap_or("this machine's time zone");
+        output::remark(&format!("{flag} {said} ({zone})"));
+        anyhow::Ok(at)
+    };
+    let now = crate::now();
+    // The present minute means now, not tomorrow.
+    let from = from.map(|text| time("from", text, now - Duration::from_mins(1))).transpose()?;
+    let from = from.filter(|from| *from > now);
+    let until = lease.until.as_ref().map(|text| time("until", text, from.unwrap_or(now)));
+    let for_seconds = lease.length.map(|length| length.as_secs());
+    Ok(LeaseTerm { from, until: until.transpose()?, for_seconds })
+}
+
+pub fn up(service: Target<'_>, args: &UpArgs, hosts: Vec<HostName>) -> anyhow::Result<Command> {
+    let LeaseTerm { from, until, for_seconds } =
+        lease_term(service, args.from.as_ref(), &args.lease)?;
+    let (guest, because, alone) = (args.guest.clone(), args.because.clone(), args.alone);
+    Ok(Command::Up { hosts, guest, from, until, for_seconds, because, alone })
+}
+
+pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
+    let LeaseTerm { until, for_seconds, .. } = lease_term(service, None, &args.lease)?;
+    Ok(Command::Down { hosts: args.hosts.clone(), until, for_seconds, leave_others: false })
+}
+
+/// Sends the command to the service; with `wait`, waits until it is done.
+pub async fn execute(
+    cli: &Cli,
+    service: Target<'_>,
+    command: Command,
+    wait: bool,
+) -> anyhow::Result<Exit> {
+    if client::connect_service(service).await?.is_none() {
+        if let Some((sentence, remedy)) = client::unresponsive_service(service) {
+            anyhow::bail!("{sentence}; {remedy}");
+        }
+        return without_service::execute(cli, command, wait).await;
+    }
+    let submit = async |command: Command, yes: bool| submit(service, command, yes).await;
+    let Submitted { reply, other_leases_remain } =
+        confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
+    if print_reply(&reply)? == Exit::Failure || other_leases_remain {
+        return Ok(Exit::Failure);
+    }
+    match reply {
+        CommandReply::Accepted { follow, .. } if wait && !follow.is_empty() => {
+            self::follow(service, follow).await
+        }
+        _ => Ok(Exit::Success),
+    }
+}

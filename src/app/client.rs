@@ -1,0 +1,51 @@
+//! Talks to the running service, for the command line, `doctor` and `setup`.
+
+pub mod command;
+pub mod target;
+
+use serde::de::DeserializeOwned;
+use spot_remote::control::{ControlClient, ControlError, Query};
+use spot_service::journal::{self, JournalError};
+use target::Target;
+pub use target::with_remedy;
+
+use crate::connect;
+
+/// Connects to the service; `None` if there is no socket, which is no error for commands that work
+/// without a service.
+pub async fn connect_service(
+    service: impl Into<Target<'_>>,
+) -> anyhow::Result<Option<ControlClient>> {
+    match service.into().connect().await {
+        Ok(client) => Ok(Some(client)),
+        Err(ControlError::NotRunning { .. }) => Ok(None),
+        Err(error) => Err(with_remedy(error)),
+    }
+}
+
+/// The error and its remedy if a process has the journal open but does not answer at the socket.
+pub fn unresponsive_service<'a>(service: impl Into<Target<'a>>) -> Option<(String, &'static str)> {
+    let config = service.into().config()?;
+    let JournalError::Locked { by, .. } = journal::held(&connect::journal_path(config))? else {
+        return None;
+    };
+    let by = by.map(|by| format!(" (process {by})")).unwrap_or_default();
+    let socket = config.socket.display();
+    Some((
+        format!("spot runs{by} but does not answer at {socket}"),
+        "a service opens its socket again within a minute, and `up` without a service ends by itself; \
+         if neither happens: systemctl restart spot",
+    ))
+}
+
+/// One document from the service; `None` if none runs.
+pub async fn query_service<D: DeserializeOwned>(
+    service: impl Into<Target<'_>>,
+    look: Query,
+) -> anyhow::Result<Option<D>> {
+    let Some(mut client) = connect_service(service).await? else { return Ok(None) };
+    let document = client.query(look).await.map_err(with_remedy)?;
+    Ok(Some(serde_json::from_value(document).map_err(|error| {
+        anyhow::anyhow!("the service is of another version ({error}); restart it")
+    })?))
+}

@@ -1,0 +1,468 @@
+//! Sends a command to the service, has it confirmed, and prints its progress.
+//!
+//! A command becomes a journal entry before anything happens, and the service carries it out even
+//! if the client disconnects. So Ctrl-C leaves the work to the service, and says so. The effects on
+//! guests are shown before the command is sent, and a question may stand for as long as its user
+//! thinks: each exchange with the service has a connection of its own.
+//!
+//! **Does not know:** whether a command can be carried out, or when it is done: the service judges
+//! that.
+
+use std::io::{IsTerminal, Write};
+use std::time::Duration;
+
+use anyhow::Context;
+use jiff::Timestamp;
+use spot_messages::{Text, advice, phrase, reply};
+use spot_model::HostName;
+use spot_planner::status::{
+    CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
+};
+use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
+use spot_service::{Command, CommandReply};
+
+use super::target::Target;
+use crate::client;
+use crate::terminal::questions::Progress;
+use crate::terminal::{Exit, hints, output};
+
+/// How long a command waits for a service that was stopped, and how often it looks.
+const RESTART_TIMEOUT: Duration = Duration::from_secs(120);
+const RESTART_POLL: Duration = Duration::from_millis(250);
+/// How often a test wake looks for the report of its host, which takes 6 to 11 s.
+const CARD_POLL: Duration = Duration::from_secs(1);
+const CARD_POLLS: u32 = 20;
+
+/// Sends one command over a connection of its own.
+pub async fn submit(
+    service: Target<'_>,
+    command: Command,
+    confirmed: bool,
+) -> anyhow::Result<CommandReply> {
+    let client = client::connect_service(service).await?;
+    let mut client = client.context("the service has stopped meanwhile")?;
+    client.submit(command, confirmed).await.map_err(client::with_remedy)
+}
+
+/// The service's reply to a command, after any confirmation.
+pub struct Submitted {
+    pub reply: CommandReply,
+    /// It was done only in part: leases of others keep the host on.
+    pub other_leases_remain: bool,
+}
+
+/// Sends a command. A user at a terminal must first confirm it if it interrupts a guest,
+/// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
+/// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
+pub async fn confirm_and_submit(
+    command: Command,
+    yes: bool,
+    confirmed: bool,
+    submit: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Submitted> {
+    let whole = |reply| Submitted { reply, other_leases_remain: false };
+    let unconfirmed = || {
+        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
+        whole(CommandReply::Refused { sentence, remedy: remedy.into() })
+    };
+    let terminal = std::io::stdin().is_terminal();
+    // After a test wake that fails, the host has to be switched on manually.
+    let proves = matches!(command, Command::TestWake { .. });
+    if proves && terminal && !yes {
+        wait_for_card(&command, &submit).await?;
+    }
+    if let Some(mut shown) = preview(&command, &submit).await? {
+        let asks = terminal && !yes && (proves || shown.needs_confirmation());
+        // If there is no question, the reply contains these sentences.
+        let first = if asks { &shown.sentences[..] } else { &[] };
+        shown.print(first)?;
+        if asks {
+            loop {
+                if !prompt_yes_no("").await? {
+                    return Ok(unconfirmed());
+                }
+                // Someone may have started to need the host while the prompt was open. The user has
+                // not agreed to that, so a changed preview is confirmed again.
+                match preview(&command, &submit).await? {
+                    Some(now) if now.affected() != shown.affected() => {
+                        output::remark(&phrase!(COMMANDS, "meanwhile"));
+                        now.print(&now.sentences)?;
+                        shown = now;
+                    }
+                    Some(_) | None => break,
+                }
+            }
+            return Ok(match submit(command, true).await? {
+                // These sentences have already been shown.
+                CommandReply::Accepted { follow, .. } => {
+                    whole(CommandReply::Accepted { sentences: vec![], follow })
+                }
+                reply => whole(reply),
+            });
+        }
+    }
+    let sentence = match submit(command.clone(), confirmed).await? {
+        CommandReply::Confirm { sentence } => sentence,
+        reply @ (CommandReply::Accepted { .. }
+        | CommandReply::Refused { .. }
+        | CommandReply::Preview { .. }) => {
+            return Ok(whole(reply));
+        }
+    };
+    if !terminal
+        && let Some(less) = command.clone().leaving_others()
+        && let reply @ CommandReply::Accepted { .. } = submit(less, false).await?
+    {
+        let other_leases_remain = matches!(command, Command::Down { .. });
+        return Ok(Submitted { reply, other_leases_remain });
+    }
+    // These need a confirmation only in a dry run and in an outage, which their reply then names.
+    if !terminal
+        && matches!(command, Command::Up { .. } | Command::TestWake { .. })
+        && let CommandReply::Preview { plan, .. } =
+            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
+        && plan.mode == ModeCode::Act
+    {
+        return Ok(whole(submit(command, true).await?));
+    }
+    if confirm(&sentence).await? {
+        Ok(whole(submit(command, true).await?))
+    } else {
+        Ok(unconfirmed())
+    }
+}
+
+/// What a command that drains hosts would do.
+pub struct DrainPreview {
+    sentences: Vec<Text>,
+    /// The sentences that name other users who need the host.
+    pub others: Vec<Text>,
+    effects: Vec<CommandPreview>,
+}
+
+impl DrainPreview {
+    /// Prints the effects after these sentences.
+    pub fn print(&self, first: &[Text]) -> anyhow::Result<()> {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
+        let console = output::Console::stdout(crate::now()).with_guest_names(names);
+        print_on(&console, first.iter())?;
+        print_on(&console, self.effects.iter().flat_map(CommandPreview::sentences))
+    }
+
+    /// Whether it affects other users, or interrupts a guest as far as known.
+    fn needs_confirmation(&self) -> bool {
+        let matters = |effect: &CommandPreview| effect.interrupts() || effect.unknown();
+        !self.others.is_empty() || self.effects.iter().any(matters)
+    }
+
+    /// The users and guests that are affected, for comparing two previews. The other sentences are
+    /// left out, because the times and figures in them keep changing.
+    fn affected(&self) -> (&[Text], Vec<GuestPreview>) {
+        let guests = self.effects.iter().flat_map(|effect| &effect.guests);
+        (&self.others, guests.map(|guest| GuestPreview { why: None, ..guest.clone() }).collect())
+    }
+}
+
+pub async fn preview(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Option<DrainPreview>> {
+    /// The configuration of guests may have to be read first, which takes a turn or two.
+    const LOOKS: usize = 4;
+    if command.hosts_to_drain().is_empty() {
+        return Ok(None);
+    }
+    let mut seen = None;
+    for _ in 0..LOOKS {
+        let CommandReply::Preview { mut sentences, effects, plan, others } =
+            submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
+        else {
+            // The command itself will be refused with the same sentence.
+            return Ok(None);
+        };
+        if plan.mode == ModeCode::DryRun {
+            sentences.push(reply!("dry/acts"));
+        }
+        let known = !effects.iter().any(CommandPreview::unknown);
+        seen = Some(DrainPreview { sentences, others, effects });
+        if known {
+            break;
+        }
+    }
+    Ok(seen)
+}
+
+/// What a person must know before agreeing to the test wake of one host.
+pub struct TestWakePreview {
+    pub effect: CommandPreview,
+    /// What speaks against the test, such as a UPS on battery.
+    pub warnings: Vec<Text>,
+}
+
+/// `None` if the test would be refused.
+pub async fn preview_test_wake(
+    host: &HostName,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Option<TestWakePreview>> {
+    let test = Command::TestWake { host: host.clone() };
+    let Some(mut shown) = preview(&test, submit).await? else { return Ok(None) };
+    let of_every_test = [reply!("prove", host), reply!("dry/acts")];
+    shown.sentences.retain(|sentence| !of_every_test.contains(sentence));
+    Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
+}
+
+/// Waits until the service has read whether the host's network card is armed.
+#[expect(clippy::disallowed_methods, reason = "a person waits, whatever a site's clock says")]
+async fn wait_for_card(
+    command: &Command,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<()> {
+    let mut progress = None;
+    for _ in 0..CARD_POLLS {
+        let shown = preview(command, submit).await?;
+        if !shown.is_some_and(|shown| shown.effects.iter().any(|effect| effect.reading_card)) {
+            break;
+        }
+        progress.get_or_insert_with(|| Progress::start(&phrase!(COMMANDS, "reading_card")));
+        tokio::time::sleep(CARD_POLL).await;
+    }
+    Ok(())
+}
+
+/// Prints sentences of the service, with times in the local zone.
+fn print_sentences<'a>(sentences: impl Iterator<Item = &'a Text>) -> anyhow::Result<()> {
+    print_on(&output::Console::stdout(crate::now()), sentences)
+}
+
+fn print_on(
+    console: &output::Console,
+    sentences: impl Iterator<Item = impl AsRef<str>>,
+) -> anyhow::Result<()> {
+    for sentence in sentences {
+        let text = console.localised(&hints::adapt_commands(&output::plain(sentence.as_ref())));
+        output::line(&console.wrapped("", "  ", &text))?;
+    }
+    Ok(())
+}
+
+/// Prints the service's reply to a command.
+pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
+    match reply {
+        CommandReply::Accepted { sentences, .. } => {
+            print_sentences(sentences.iter())?;
+            Ok(Exit::Success)
+        }
+        CommandReply::Refused { sentence, remedy } => {
+            let console = output::Console::stdout(crate::now());
+            let why = console.localised(&output::plain(sentence));
+            print_refusal(&phrase!(COMMANDS, "not_done", why), &console.localised(remedy));
+            Ok(Exit::Failure)
+        }
+        CommandReply::Confirm { sentence } => {
+            anyhow::bail!("it still wants a confirmation: {sentence}")
+        }
+        CommandReply::Preview { .. } => anyhow::bail!("it was only shown, and nothing was done"),
+    }
+}
+
+fn print_refusal(sentence: &str, remedy: &str) {
+    output::remark(sentence);
+    if !remedy.is_empty() {
+        output::remark(&format!("  → {}", output::plain(remedy)));
+    }
+}
+
+/// Asks the user at the terminal for a confirmation. Without a terminal this is an error.
+pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
+    let console = output::Console::stdout(crate::now());
+    let mut sentence = console.localised(&hints::adapt_commands(&output::plain(sentence)));
+    if !sentence.ends_with('.') {
+        sentence.push('.');
+    }
+    if !std::io::stdin().is_terminal() {
+        anyhow::bail!(phrase!(COMMANDS, "no_terminal", question = sentence));
+    }
+    prompt_yes_no(&format!("{sentence} ")).await
+}
+
+/// Asks a yes-or-no question. The answer is read on another thread, because without a service the
+/// turns run in this process and must not be blocked.
+pub async fn prompt_yes_no(sentence: &str) -> anyhow::Result<bool> {
+    let mut err = std::io::stderr();
+    write!(err, "{sentence}Go on? [y/N] ")?;
+    err.flush()?;
+    let read = || {
+        let mut answer = String::new();
+        std::io::stdin().read_line(&mut answer).map(|_| answer)
+    };
+    let answer = tokio::task::spawn_blocking(read).await??;
+    Ok(matches!(answer.trim(), "y" | "Y" | "yes"))
+}
+
+/// Prints the progress of commands until they have ended, or until Ctrl-C.
+pub async fn follow(service: Target<'_>, follow: Vec<String>) -> anyhow::Result<Exit> {
+    let mut printer = ProgressPrinter::new(follow);
+    tokio::select! {
+        exit = print_progress(service, &mut printer) => exit,
+        _ = tokio::signal::ctrl_c() => {
+            printer.clear();
+            printer.print_undo_hint();
+            Ok(Exit::Failure)
+        }
+    }
+}
+
+/// Prints the progress of commands until they have ended.
+pub async fn print_progress(
+    service: Target<'_>,
+    printer: &mut ProgressPrinter,
+) -> anyhow::Result<Exit> {
+    let mut news = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    loop {
+        match news.next().await {
+            Ok(Some(FeedEvent::Entry(entry))) => printer.entry(&entry)?,
+            Ok(Some(FeedEvent::Status(status))) => {
+                if let Some(exit) = printer.update(&status)? {
+                    if printer.offers_undo && printer.still_running() {
+                        printer.print_undo_hint();
+                    }
+                    return Ok(exit);
+                }
+            }
+            // The service was stopped, or restarted for an update.
+            Ok(None) | Err(ControlError::Broken(_)) => {
+                printer.clear();
+                let now = crate::now();
+                let stopped =
+                    phrase!(COMMANDS, "stopped", until = format!("{:.0}", now + RESTART_TIMEOUT));
+                output::remark(&output::Console::stdout(now).localised(&stopped));
+                news = wait_for_restart(service).await?;
+            }
+            Err(fault) => return Err(client::with_remedy(fault)),
+        }
+    }
+}
+
+async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> {
+    match client::connect_service(service).await? {
+        Some(client) => Ok(Some(client.follow().await.map_err(client::with_remedy)?)),
+        None => Ok(None),
+    }
+}
+
+/// Waits for a service that was stopped.
+#[expect(
+    clippy::disallowed_methods,
+    reason = "a real process starts, whatever a site's clock says"
+)]
+async fn wait_for_restart(service: Target<'_>) -> anyhow::Result<Subscription> {
+    let again = async {
+        loop {
+            tokio::time::sleep(RESTART_POLL).await;
+            if let Ok(Some(news)) = subscribe(service).await {
+                return news;
+            }
+        }
+    };
+    let again = tokio::time::timeout(RESTART_TIMEOUT, again).await;
+    again.map_err(|_late| anyhow::anyhow!(phrase!(COMMANDS, "stopped/long")))
+}
+
+/// Prints the progress: new lines, and on a terminal one more line that is overwritten.
+pub struct ProgressPrinter {
+    progress: CommandTracker,
+    terminal: bool,
+    status_line_shown: bool,
+    /// Whether it says how to undo a command that the service carries on with.
+    pub offers_undo: bool,
+    names: GuestNames,
+}
+
+impl ProgressPrinter {
+    pub fn new(follow: Vec<String>) -> ProgressPrinter {
+        let terminal = std::io::stderr().is_terminal() && output::terminal();
+        let (progress, names) = (CommandTracker::new(follow), GuestNames::new());
+        ProgressPrinter { progress, terminal, status_line_shown: false, offers_undo: true, names }
+    }
+
+    /// Prints an entry of the journal that concerns the command.
+    pub fn entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
+        let line = self.progress.entry(entry);
+        self.print(entry.at, line.as_slice())
+    }
+
+    fn print(&mut self, at: Timestamp, lines: &[String]) -> anyhow::Result<()> {
+        if !lines.is_empty() {
+            self.clear();
+        }
+        print_on(&self.console(at), lines.iter())
+    }
+
+    fn console(&self, at: Timestamp) -> output::Console {
+        output::Console::stdout(at).with_guest_names(self.names.clone())
+    }
+
+    /// Processes the next status; returns the exit code once no command is under way any more.
+    pub fn update(&mut self, status: &Status) -> anyhow::Result<Option<Exit>> {
+        self.names = status.guest_names();
+        let lines = self.progress.update(status);
+        self.print(status.at, &lines)?;
+        let console = self.console(status.at);
+        self.clear();
+        let Some(unfulfilled) = self.progress.unfulfilled() else {
+            if self.terminal {
+                // If it were longer than one line it could not be overwritten.
+                let standing =
+                    console.localised(&output::plain(&self.progress.status_line(status.at)));
+                let standing: String = standing.chars().take(console.width - 1).collect();
+                let mut err = std::io::stderr();
+                let _ = write!(err, "\r\x1b[K{standing}");
+                let _ = err.flush();
+                self.status_line_shown = true;
+            }
+            return Ok(None);
+        };
+        for one in &unfulfilled {
+            let why = console.localised(&output::plain(&one.sentence));
+            let sentence = if one.has_ended() {
+                phrase!(COMMANDS, "not_done", why)
+            } else {
+                phrase!(COMMANDS, "not_done/yet", why)
+            };
+            print_refusal(&sentence, &console.localised(&one.remedy));
+        }
+        Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
+    }
+
+    /// How many of the followed commands the service has shown so far.
+    pub fn listed_commands(&self) -> usize {
+        self.progress.commands().count()
+    }
+
+    /// Whether the service continues with what is not done yet.
+    fn still_running(&self) -> bool {
+        self.progress
+            .unfulfilled()
+            .is_none_or(|unfulfilled| unfulfilled.iter().any(|one| !one.has_ended()))
+    }
+
+    /// Says how a command can be undone that the service continues to carry out.
+    fn print_undo_hint(&self) {
+        // Only `undo` brings back the leases that a `down` has ended.
+        let undo = |one: &CommandView| {
+            format!("spot {} {}", if one.undoable { "undo" } else { "release" }, one.host)
+        };
+        let undo: Vec<String> = self.progress.commands().map(undo).collect();
+        output::remark(&phrase!(COMMANDS, "goes_on", undo = undo.join(" && ")));
+    }
+
+    /// Removes the overwritten line.
+    pub fn clear(&mut self) {
+        if std::mem::take(&mut self.status_line_shown) {
+            let mut err = std::io::stderr();
+            let _ = write!(err, "\r\x1b[K");
+            let _ = err.flush();
+        }
+    }
+}

@@ -1,0 +1,609 @@
+//! `spot init`: creates a `spot.yaml` and a first policy from an address and a token, until
+//! `doctor` finds no problem.
+//!
+//! Whatever the cluster reports is read from it, and only the rest is asked. A proposal can be
+//! accepted with Enter. Every question has a flag, so that a script can answer all of them in
+//! advance; without a terminal, a missing answer ends the command with the name of the flag. The
+//! token is sent only after a person (or `--fingerprint`) has confirmed the certificate, and
+//! `--yes` does not confirm it.
+
+mod access;
+mod discovery;
+mod joined;
+mod writing;
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+use std::path::{Path, PathBuf};
+
+pub use access::{AccessFiles, FoundAccess};
+use anyhow::Context;
+use clap::Args;
+use discovery::{DiscoveredCluster, SpotLocation};
+pub use joined::KnownCluster;
+use spot_advise::time_zone;
+use spot_backend::RealClock;
+use spot_messages::{advice, list, phrase};
+use spot_model::{ClockState, Mac, Tier};
+use spot_policy::votes::{Votes, never_off};
+use spot_policy::zones;
+use spot_pve::{Fingerprint, Secret, SurveyedNode};
+use writing::{HostAnswers, InitAnswers, InitPaths};
+
+use crate::advise::{AdviseArgs, advise};
+use crate::config::{Config, address};
+use crate::quorum::QuorumArgs;
+use crate::terminal::questions::{self, Prompt, Prompter};
+use crate::terminal::{Exit, OutputArgs, hints, output};
+use crate::{check, connect, doctor, quorum};
+
+/// The name of user and token in the README.
+const USUAL_TOKEN: &str = "spot@pve!spot";
+/// The answer that means "no address".
+const NONE: &str = "none";
+
+/// How the cluster is reached; `spot setup` has these options too.
+#[derive(Clone, Debug, Default, Args)]
+pub struct AccessArgs {
+    /// Any host's API, such as https://192.168.1.11:8006
+    #[arg(long, value_name = "URL")]
+    pub url: Option<String>,
+    /// The SHA-256 fingerprint of that host's certificate, as `pvenode cert info` shows it
+    #[arg(long, value_name = "SHA256")]
+    pub fingerprint: Option<String>,
+    /// The token's name [usually spot@pve!spot]
+    #[arg(long, value_name = "USER@REALM!NAME")]
+    pub token_id: Option<String>,
+    /// A file with the token's secret, which no other user may read
+    #[arg(long, value_name = "FILE", conflicts_with = "token_env")]
+    pub token_file: Option<PathBuf>,
+    /// An environment variable that holds the token's secret
+    #[arg(long, value_name = "VARIABLE")]
+    pub token_env: Option<String>,
+    /// The address of a further host's API; once for each host
+    #[arg(long = "host", value_name = "HOST=URL", value_parser = pair)]
+    pub hosts: Vec<(String, String)>,
+    /// Where spot runs: a host, a guest's VMID, or outside
+    #[arg(long, value_name = "HOST|VMID|outside")]
+    pub here: Option<String>,
+    /// Send magic packets only to this address; for simulated clusters
+    #[arg(long, value_name = "ADDR")]
+    pub wake_only: Option<String>,
+    /// With `check`, spot powers hosts off only while this machine's clock is synchronised; `trust`
+    /// skips that test
+    #[arg(long, value_name = "check|trust")]
+    pub clock: Option<String>,
+    /// The folder of the journal [/var/lib/spot; beside a spot.yaml that is not in /etc/spot]
+    #[arg(long, value_name = "DIR")]
+    pub state: Option<PathBuf>,
+    /// The service's socket [/run/spot/spot.sock; or beside spot.yaml, like the journal]
+    #[arg(long, value_name = "FILE")]
+    pub socket: Option<PathBuf>,
+}
+
+#[derive(Debug, Args)]
+pub struct InitArgs {
+    #[command(flatten)]
+    pub access: AccessArgs,
+    /// What a host costs to run: low (always on), medium or high; once for each host
+    #[arg(long = "tier", value_name = "HOST=TIER", value_parser = pair)]
+    pub tiers: Vec<(String, String)>,
+    /// The hardware address that wakes a host, or none; once for each host
+    #[arg(long = "mac", value_name = "HOST=MAC", value_parser = pair)]
+    pub macs: Vec<(String, String)>,
+    /// Whether spot may power off hosts that were switched on manually
+    #[arg(long, value_name = "yes|no")]
+    pub rest_now: Option<String>,
+    /// The time zone of the first policy [that of the hosts]
+    #[arg(long, value_name = "ZONE")]
+    pub timezone: Option<String>,
+    /// Overwrite an existing spot.yaml, token and first policy; the old files are kept beside them
+    #[arg(long)]
+    pub overwrite: bool,
+    /// If hosts must stay on for the quorum, show what `spot quorum --advise` suggests, without
+    /// asking
+    #[arg(long)]
+    pub advise: bool,
+}
+
+/// `host3=high`
+fn pair(text: &str) -> Result<(String, String), String> {
+    let (host, value) = text.split_once('=').ok_or("it must be HOST=VALUE")?;
+    if host.is_empty() || value.is_empty() {
+        return Err("it must be HOST=VALUE".into());
+    }
+    Ok((host.to_owned(), value.to_owned()))
+}
+
+fn of_host<'a>(given: &'a [(String, String)], host: &str) -> Option<&'a str> {
+    given.iter().find(|(name, _)| name == host).map(|(_, value)| value.as_str())
+}
+
+pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exit> {
+    let mut ask = Prompter::new(yes);
+    let places = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
+    places.writable()?;
+    say(&phrase!(INIT, "writes", file = places.config.display()));
+    let keep_policies = may_write(&places, args, &mut ask)?;
+
+    let door = first_door(&args.access, &mut ask).await?;
+    let token = token(&args.access, door.as_ref(), &mut ask).await?;
+    ask.all_answered()?;
+    let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
+
+    let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
+    let by_host = [("--host", &args.access.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)];
+    known_names(&found, &by_host)?;
+    describe_cluster(&found);
+    let urls = urls(&found, &args.access, &mut ask).await?;
+    found.reach(&urls)?;
+    let here = here(&found, &args.access, &mut ask).await?;
+    let tiers = tiers(&found, here.as_ref(), args, &mut ask)?;
+    let macs = macs(&found, &tiers, args, &mut ask).await?;
+    let enforce = rest_now(&found, &tiers, args, &mut ask)?;
+    let wake_only = wake_only(&found, &args.access, &mut ask)?;
+    ask.all_answered()?;
+    let here = here.expect("answered");
+    let mut draft = access_answers(&found, &args.access, &urls, token, here, wake_only).await?;
+    for host in &mut draft.hosts {
+        host.tier = tiers.get(&host.name).copied().unwrap_or(Tier::Low);
+        host.macs = macs.get(&host.name).cloned().unwrap_or_default();
+        host.enforce = enforce && host.online;
+    }
+    // A cluster of one whose host stays on may get further hosts.
+    draft.standalone &=
+        found.cluster.name.is_none() || tiers.values().all(|tier| *tier != Tier::Low);
+    draft.timezone = timezone(args, &found).await?;
+    if !keep_policies {
+        say(&format!("The hours of the first policy are in the time zone {}.", draft.timezone));
+    }
+    for line in places.write(&draft, &secret, keep_policies)? {
+        say(&line);
+    }
+    let config = connect::read_config(&places.config)?;
+    say(&format!("{}\n", phrase!(INIT, "doctor")));
+    let exit = doctor::faults(&config).await?;
+    if !found.has_qdevice().await {
+        votes(&config, &draft, args, &mut ask).await?;
+    }
+    // The files are written, so nothing from here on is a failure of the command.
+    if let Err(why) = offer_advice(&config, &places.config, &mut ask).await {
+        say(&phrase!(ADVISE, "offer/failed", why = format!("{why:#}")));
+    }
+    let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
+        Some(unit) => format!("start the service (`systemctl enable --now {unit}`)"),
+        None => "start the service (`spot run`)".to_owned(),
+    };
+    let policy = places.policy.display();
+    say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
+    Ok(exit)
+}
+
+fn describe_cluster(found: &DiscoveredCluster) {
+    say(&match found.cluster.name {
+        Some(_) => phrase!(INIT, "cluster", cluster = found.name(), members = found.members()),
+        None => phrase!(INIT, "standalone", host = found.name()),
+    });
+}
+
+/// The answers for `spot.yaml`. Those for a first policy are still blank.
+async fn access_answers(
+    found: &DiscoveredCluster,
+    args: &AccessArgs,
+    urls: &BTreeMap<String, String>,
+    token: String,
+    here: SpotLocation,
+    wake_only: Option<SocketAddr>,
+) -> anyhow::Result<InitAnswers> {
+    let served = found.served().await;
+    let (authority, vouched) = found.authority().await.unzip();
+    let vouched = vouched.unwrap_or_default();
+    let public_names = found.public_names().await;
+
+    let host = |node: &SurveyedNode| HostAnswers {
+        name: node.node.clone(),
+        url: urls.get(&node.node).cloned().unwrap_or_default(),
+        pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
+        certificate_name: public_names
+            .get(&node.node)
+            .filter(|_| !vouched.contains(&node.node))
+            .cloned(),
+        tier: Tier::Low,
+        macs: Vec::new(),
+        enforce: false,
+        online: node.online,
+        votes: node.votes,
+        serves: served.get(&node.node).cloned().unwrap_or_default(),
+    };
+    Ok(InitAnswers {
+        cluster: found.name(),
+        standalone: found.alone,
+        hosts: found.cluster.nodes.iter().map(host).collect(),
+        authority,
+        token,
+        here,
+        wake_only,
+        clock_trusted: clock(args, found).await?,
+        timezone: String::new(),
+    })
+}
+
+/// The first policy only guesses the hours, and lets no guest with a local disk leave.
+async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyhow::Result<()> {
+    let question = format!("\n{}", phrase!(ADVISE, "ask/offer"));
+    if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
+        advise(config, file, &AdviseArgs::default(), false).await?;
+    } else {
+        say(&format!("\n{}", phrase!(ADVISE, "offer/later")));
+    }
+    Ok(())
+}
+
+/// With PVE's default votes fewer hosts may sleep than their owner expects.
+async fn votes(
+    config: &Config,
+    draft: &InitAnswers,
+    args: &InitArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<()> {
+    // Doctor has reported an invalid policy.
+    let Ok(policy) = check::current_policy(config) else { return Ok(()) };
+    let hosts = draft.hosts.iter().map(|host| (host.name.as_str().into(), 1)).collect();
+    let default = !draft.standalone && draft.hosts.iter().all(|host| host.votes == Some(1));
+    if !default || never_off(&policy, &Votes { hosts, device: 0 }, crate::now()).is_empty() {
+        return Ok(());
+    }
+    let all = draft.hosts.len();
+    let off = match (all - 1) / 2 {
+        0 => "none".to_owned(),
+        some => format!("only {some}"),
+    };
+    say(&format!("\n{}", phrase!(INIT, "votes", off, all)));
+    let question = phrase!(INIT, "votes/ask");
+    if !(args.advise
+        || ask.is_interactive() && ask.decide("--advise", &question, None)? == Some(true))
+    {
+        say(&phrase!(INIT, "votes/later"));
+        return Ok(());
+    }
+    let look = OutputArgs { json: false };
+    let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
+    // The files are written, so this is no failure of the command.
+    if let Err(why) = quorum::quorum(config, &advise).await {
+        say(&phrase!(INIT, "votes/failed", why = format!("{why:#}")));
+    }
+    Ok(())
+}
+
+fn say(text: &str) {
+    let lines: Vec<String> = text.lines().map(questions::wrapped).collect();
+    output::remark(&lines.join("\n"));
+}
+
+/// Existing files are overwritten only after an explicit confirmation, for which `--yes` is not
+/// enough: a script that runs twice must not undo changes made in between. Returns whether the
+/// existing policies stay.
+fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow::Result<bool> {
+    for path in places.existing_files() {
+        let file = path.display();
+        let question = phrase!(INIT, "overwrite", file);
+        match args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
+            true => {}
+            false if ask.unanswered() => anyhow::bail!(phrase!(INIT, "exists", file)),
+            false => anyhow::bail!(phrase!(INIT, "stays", file)),
+        }
+    }
+    let others = places.other_policies();
+    if let Some(one) = others.first() {
+        let (folder, file) = (places.policies.display(), one.display());
+        say(&phrase!(INIT, "policies", folder, file));
+    }
+    Ok(!others.is_empty())
+}
+
+/// The first address, and its certificate once a person has confirmed it.
+async fn first_door(
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<(String, Fingerprint)>> {
+    let text = phrase!(INIT, "url");
+    let given = args.url.as_deref();
+    let question = Prompt { flag: "--url", text: &text, given, proposal: None };
+    let (url, shown) = loop {
+        let Some(url) = ask.text(question, address::api)? else {
+            if args.fingerprint.is_none() {
+                ask.missing("--fingerprint");
+            }
+            return Ok(None);
+        };
+        match spot_pve::presented_certificate(&url).await {
+            Ok(shown) => break (url, shown.fingerprint),
+            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+        }
+    };
+    if let Some(given) = &args.fingerprint {
+        let given: Fingerprint =
+            given.parse().map_err(anyhow::Error::msg).context("--fingerprint")?;
+        let (why, remedy) = advice!(INIT, "certificate/differs", url, given, shown);
+        anyhow::ensure!(given == shown, "{why}; {remedy}");
+        return Ok(Some((url, shown)));
+    }
+    let (why, compare) = advice!(INIT, "certificate", url, shown);
+    say(&format!("{why}\n{compare}"));
+    match ask.confirm_in_person("--fingerprint", &phrase!(INIT, "certificate/same"))? {
+        Some(true) => Ok(Some((url, shown))),
+        Some(false) => anyhow::bail!(phrase!(INIT, "certificate/strange", url)),
+        None => Ok(None),
+    }
+}
+
+/// The token's name and secret, once the host behind `door` has accepted them.
+async fn token(
+    args: &AccessArgs,
+    door: Option<&(String, Fingerprint)>,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<(String, Secret)>> {
+    if args.token_id.is_none() && ask.is_interactive() {
+        let (why, how) = advice!(INIT, "token/needed");
+        say(&format!("{why} {how}"));
+    }
+    let text = phrase!(INIT, "token");
+    let question = Prompt {
+        flag: "--token-id",
+        text: &text,
+        given: args.token_id.as_deref(),
+        proposal: Some(USUAL_TOKEN),
+    };
+    let given = match (&args.token_file, &args.token_env) {
+        (Some(file), _) => Some(discovery::secret_in_file(file)?),
+        (None, Some(variable)) => Some(discovery::secret_in_variable(variable)?),
+        (None, None) => None,
+    };
+    loop {
+        let token = ask.text(question, discovery::token_id)?;
+        let secret = match &given {
+            Some(secret) => Some(secret.clone()),
+            None => ask.secret("--token-file or --token-env", &phrase!(INIT, "secret"))?,
+        };
+        let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
+        let Some((url, pin)) = door else { return Ok(None) };
+        match discovery::accepted(url, *pin, &token, &secret).await {
+            Ok(secret) => return Ok(Some((token, secret))),
+            Err(why) => ask.again(given.is_some(), why)?,
+        }
+    }
+}
+
+/// A flag for an unknown host is probably a typing error.
+fn known_names(
+    found: &DiscoveredCluster,
+    by_host: &[(&str, &Vec<(String, String)>)],
+) -> anyhow::Result<()> {
+    for (flag, given) in by_host {
+        for (at, (name, _)) in given.iter().enumerate() {
+            anyhow::ensure!(
+                given[..at].iter().all(|(before, _)| before != name),
+                phrase!(INIT, "flag/twice", flag, host = name)
+            );
+            anyhow::ensure!(
+                found.cluster.nodes.iter().any(|node| node.node == *name),
+                phrase!(INIT, "flag/unknown", flag, host = name, known = found.names())
+            );
+        }
+    }
+    Ok(())
+}
+
+/// The API address of each host; asked only if no proposed address shows the right certificate.
+async fn urls(
+    found: &DiscoveredCluster,
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<BTreeMap<String, String>> {
+    let mut urls = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        urls.extend(url_of(found, node, args, ask).await?.map(|url| (node.node.clone(), url)));
+    }
+    Ok(urls)
+}
+
+/// The address of one host's API; `None` if there is nobody to ask for it.
+async fn url_of(
+    found: &DiscoveredCluster,
+    node: &SurveyedNode,
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<String>> {
+    let name = &node.node;
+    if node.local {
+        return Ok(Some(found.url.clone()));
+    }
+    let given = of_host(&args.hosts, name);
+    let proposal = found.proposed_api_url(node);
+    if given.is_none()
+        && let Some(url) = &proposal
+        && node.online
+        && found.is_api_url_of(node, url).await.is_ok()
+    {
+        say(&phrase!(INIT, "door/found", host = name, url));
+        return Ok(proposal);
+    }
+    let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
+    let question = Prompt { flag: &flag, text: &text, given, proposal: proposal.as_deref() };
+    while let Some(url) = ask.text(question, address::api)? {
+        let checked = if node.online {
+            found.is_api_url_of(node, &url).await
+        } else {
+            discovery::resolves(&url).await
+        };
+        match checked {
+            Ok(()) => return Ok(Some(url)),
+            Err(why) => ask.again(given.is_some(), anyhow::Error::msg(why))?,
+        }
+    }
+    Ok(None)
+}
+
+async fn here(
+    found: &DiscoveredCluster,
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<SpotLocation>> {
+    let (proposal, why) = found.location().await;
+    say(&why);
+    let proposal = proposal.map(|location| location.to_string());
+    let question = Prompt {
+        flag: "--here",
+        text: &phrase!(INIT, "here"),
+        given: args.here.as_deref(),
+        proposal: proposal.as_deref(),
+    };
+    ask.text(question, |text| found.read_location(text))
+}
+
+fn tiers(
+    found: &DiscoveredCluster,
+    here: Option<&SpotLocation>,
+    args: &InitArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<BTreeMap<String, Tier>> {
+    let mut tiers = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        let name = &node.node;
+        let (proposal, why) = found.proposed_tier(node, here);
+        let question = Prompt {
+            flag: &format!("--tier {name}=TIER"),
+            text: &phrase!(INIT, "tier", host = name, why),
+            given: of_host(&args.tiers, name),
+            proposal: Some(&proposal.to_string()),
+        };
+        // Without an answer the proposal is used, so that the questions that depend on it are
+        // reported in the same run.
+        let tier = ask.text(question, discovery::tier)?.unwrap_or(proposal);
+        tiers.insert(name.clone(), tier);
+    }
+    let one_stays_on = tiers.values().any(|tier| *tier == Tier::Low);
+    if ask.unanswered() || one_stays_on || found.alone && here == Some(&SpotLocation::Outside) {
+        return Ok(tiers);
+    }
+    let (why, remedy) = advice!(INIT, "tier/standalone", host = found.names());
+    anyhow::ensure!(!found.alone, "{why}, {remedy}");
+    anyhow::bail!(phrase!(INIT, "tier/none_low"))
+}
+
+async fn macs(
+    found: &DiscoveredCluster,
+    tiers: &BTreeMap<String, Tier>,
+    args: &InitArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<BTreeMap<String, Vec<Mac>>> {
+    let mut macs = BTreeMap::new();
+    for node in &found.cluster.nodes {
+        let name = &node.node;
+        if tiers.get(name).is_none_or(|tier| *tier == Tier::Low) {
+            continue;
+        }
+        let given = of_host(&args.macs, name);
+        let (macs_found, why) = match given {
+            Some(_) => (Vec::new(), String::new()),
+            None => found.macs(node).await,
+        };
+        let proposal: Vec<String> = macs_found.iter().map(ToString::to_string).collect();
+        let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
+        let question = Prompt {
+            flag: &format!("--mac {name}=MAC"),
+            text: &phrase!(INIT, "mac", host = name, why, none = NONE),
+            given,
+            proposal: proposal.as_deref(),
+        };
+        let read = |text: &str| match text {
+            NONE => Ok(Vec::new()),
+            text => text.split(',').map(|mac| mac.trim().parse()).collect(),
+        };
+        if let Some(found) = ask.text(question, read)? {
+            macs.insert(name.clone(), found);
+        }
+    }
+    Ok(macs)
+}
+
+/// Whether hosts that are on now, and that `spot` did not wake, may be powered off too.
+fn rest_now(
+    found: &DiscoveredCluster,
+    tiers: &BTreeMap<String, Tier>,
+    args: &InitArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<bool> {
+    let rests = |node: &&SurveyedNode| tiers.get(&node.node).is_some_and(|tier| *tier != Tier::Low);
+    let on: Vec<&str> = found
+        .cluster
+        .nodes
+        .iter()
+        .filter(|node| node.online)
+        .filter(rests)
+        .map(|node| node.node.as_str())
+        .collect();
+    let given = match args.rest_now.as_deref() {
+        Some(text) => {
+            Some(questions::yes_or_no(text).map_err(anyhow::Error::msg).context("--rest-now")?)
+        }
+        None => None,
+    };
+    if on.is_empty() {
+        return Ok(given.unwrap_or(false));
+    }
+    let hosts = format!("{} {}", list(&on), if on.len() == 1 { "is" } else { "are" });
+    let question = phrase!(INIT, "rest_now", hosts);
+    Ok(ask.decide("--rest-now", &question, given)?.unwrap_or(false))
+}
+
+/// A simulated cluster receives magic packets at an address of its own.
+fn wake_only(
+    found: &DiscoveredCluster,
+    args: &AccessArgs,
+    ask: &mut Prompter,
+) -> anyhow::Result<Option<SocketAddr>> {
+    if !found.on_loopback() && args.wake_only.is_none() {
+        return Ok(None);
+    }
+    let question = Prompt {
+        flag: "--wake-only",
+        text: &phrase!(INIT, "wake_only"),
+        given: args.wake_only.as_deref(),
+        proposal: None,
+    };
+    let read = |text: &str| match text {
+        NONE => Ok(None),
+        text => {
+            address::socket(text).map(Some).ok_or_else(|| format!("`{text}` is not ADDRESS:PORT"))
+        }
+    };
+    Ok(ask.text(question, read)?.flatten())
+}
+
+async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<bool> {
+    match args.clock.as_deref() {
+        Some("trust") => Ok(true),
+        Some("check") => Ok(false),
+        Some(other) => anyhow::bail!(phrase!(INIT, "clock/odd", text = other)),
+        // On a simulated cluster a wrong clock does no harm.
+        None => Ok(found.on_loopback()
+            && RealClock::new(false).ask_state().await != ClockState::Synchronised),
+    }
+}
+
+async fn timezone(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<String> {
+    match &args.timezone {
+        Some(name) => {
+            let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
+            zone.with_context(|| {
+                let meant = zones::likely_zone(name).unwrap_or_else(|| "Europe/Berlin".into());
+                phrase!(INIT, "timezone/odd", text = name, meant)
+            })
+        }
+        None => {
+            let zone = found.time_zone().await.unwrap_or_else(time_zone::of_this_machine);
+            Ok(time_zone::name(&zone).to_owned())
+        }
+    }
+}

@@ -1,0 +1,34 @@
+//! `spot notify`: sends a test notification by every channel in `notices:`, so that problems show
+//! before they matter.
+
+use spot_remote::notify::{self, Provider};
+use spot_service::journal::Journal;
+
+use crate::config::Config;
+use crate::connect;
+use crate::terminal::{Exit, output};
+
+pub async fn notify(config: &Config) -> anyhow::Result<Exit> {
+    if config.notices.is_empty() {
+        anyhow::bail!("spot.yaml has no `notices:`, so there is no channel to test");
+    }
+    let journal = Journal::read_only(&connect::journal_path(config)).ok();
+    let cluster = journal.as_ref().and_then(|journal| journal.cluster()).unwrap_or("cluster");
+    let mut all = Exit::Success;
+    let letters =
+        config.notices.iter().filter(|way| matches!(way.provider, Provider::Mail(_))).count();
+    for way in &config.notices {
+        let name = match &way.provider {
+            Provider::Mail(mail) if letters > 1 => format!("mail to {}", mail.to.email),
+            how => how.name().to_owned(),
+        };
+        match notify::send_test(&way.provider, cluster, crate::now()).await {
+            Ok(()) => output::line(&format!("{name}: sent"))?,
+            Err(why) => {
+                all = Exit::Failure;
+                output::line(&format!("{name}: not sent: {}", output::plain(&why)))?;
+            }
+        }
+    }
+    Ok(all)
+}

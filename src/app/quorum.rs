@@ -1,0 +1,443 @@
+//! `spot quorum`: the votes as reported by the members themselves, and the result of possible
+//! power-offs.
+//!
+//! It asks every member for its own report, as the gate does before a power-off; this takes 6 to 11
+//! seconds on real servers. Whether a set of hosts may be off is decided by the gate's own clauses
+//! and bounds. The state of absent hosts comes from the journal, if there is one. Without reports
+//! the configured votes are shown and labelled as such, because they are weaker evidence. It only
+//! reads, and before a real power-off the gate checks many more clauses.
+
+mod advice;
+mod overview;
+mod whatif;
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::PathBuf;
+use std::time::Duration;
+
+use anyhow::Context;
+use serde::Serialize;
+use spot_backend::RealClock;
+use spot_gate::{Bounds, QuorumOutlook};
+use spot_messages::{list, phrase};
+use spot_model::quorum::disorder::{VoteProblem, recognise, written_device_votes};
+use spot_model::quorum::foresight::{CalibratedModel, NextFailure};
+use spot_model::quorum::{VoteTally, sets, votes};
+use spot_model::undertaking::Undertaking;
+use spot_model::{Answer, Evidence, EvidenceKind, HostName, Observation, Question, Tier};
+use spot_planner::ledger::Ledger;
+use spot_planner::status::EvidenceCode;
+use spot_policy::Policy;
+use spot_service::journal::{Journal, JournalError};
+use spot_service::{ServiceSettings, bounds};
+
+use crate::config::Config;
+use crate::config_path::ConfigPath;
+use crate::terminal::output::Console;
+use crate::terminal::{Exit, OutputArgs, output, parse};
+use crate::{check, connect};
+
+#[derive(Debug, clap::Args)]
+pub struct QuorumArgs {
+    /// Check whether the cluster keeps its quorum with these hosts off; exit code 1 if not
+    #[arg(long, value_name = "HOST,…", value_delimiter = ',', value_parser = parse::host)]
+    pub off: Vec<HostName>,
+    /// Compute the votes of the cluster described in FILE, step by step (- for stdin)
+    #[arg(long, value_name = "FILE", conflicts_with = "off", long_help = whatif::LANGUAGE)]
+    pub what_if: Option<PathBuf>,
+    /// Suggest votes for corosync.conf that let hosts sleep as the policies want; spot changes
+    /// nothing itself. With --what-if, the advice is for the cluster in that file
+    #[arg(long, conflicts_with = "off")]
+    pub advise: bool,
+    /// Advise for these policies instead of those in spot.yaml
+    #[arg(long, value_name = "DIR", requires = "advise")]
+    pub policies: Option<PathBuf>,
+    #[command(flatten)]
+    pub look: OutputArgs,
+}
+
+/// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
+const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+/// A report may take 45 s; after this time it counts as missing.
+const REPORTS_WITHIN: Duration = Duration::from_secs(50);
+
+#[derive(Serialize)]
+struct QuorumReport {
+    version: u32,
+    cluster: Option<String>,
+    at: jiff::Timestamp,
+    source: EvidenceCode,
+    quorate: Option<bool>,
+    expected: Option<u32>,
+    present: Option<u32>,
+    needed: Option<u32>,
+    spare: Option<i64>,
+    reserve: u32,
+    device: Option<String>,
+    hosts: Vec<HostVotes>,
+    without: Vec<PowerOffOutcome>,
+    /// Every set of members that could be off together; empty if there are too many.
+    sets: Vec<PowerOffOutcome>,
+    /// The smallest sets that must not be off together, and whether these are all of them.
+    forbidden: Vec<Vec<HostName>>,
+    forbidden_all: bool,
+    /// Single failures that would end the quorum now; `null` if this cannot be predicted.
+    lost_with: Option<Vec<String>>,
+    off: Option<PowerOffOutcome>,
+    /// Irregularities of the votes, by name; the gate refuses power-offs because of the same ones.
+    disorders: Vec<DisorderView>,
+    gaps: Vec<String>,
+}
+
+#[derive(Serialize)]
+struct DisorderView {
+    code: &'static str,
+    sentence: String,
+    remedy: String,
+}
+
+#[derive(Serialize)]
+struct HostVotes {
+    name: HostName,
+    /// The votes counted now.
+    votes: Option<u32>,
+    configured: Option<u32>,
+    member: Option<bool>,
+}
+
+/// The result if these hosts were powered off together.
+#[derive(Clone, Serialize)]
+struct PowerOffOutcome {
+    hosts: Vec<HostName>,
+    /// The remaining votes, those of the QDevice, and those needed; `null` if they cannot be
+    /// counted.
+    remaining: Option<u32>,
+    credit: Option<u32>,
+    needed: Option<u32>,
+    /// Whether the gate would have no objection because of the votes.
+    keeps: bool,
+    /// Single failures that would then end the quorum of the remaining hosts; `null` if this cannot
+    /// be predicted.
+    lost_with: Option<Vec<String>>,
+    sentence: String,
+}
+
+/// Whether the command works without a configuration.
+pub fn needs_no_cluster(args: &QuorumArgs) -> bool {
+    args.what_if.is_some()
+}
+
+pub fn from_file(config: &ConfigPath, args: &QuorumArgs) -> anyhow::Result<Exit> {
+    let file = args.what_if.as_ref().context("a file is asked about")?;
+    if args.advise {
+        advice::from_file(config, args, file)
+    } else {
+        whatif::what_if(file, args.look.json)
+    }
+}
+
+pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
+    anyhow::ensure!(!config.standalone, phrase!(QUORUM, "standalone"));
+    if args.advise {
+        return advice::live(config, args).await;
+    }
+    let policy = check::current_policy(config)?;
+    let seen = reports(config, &policy).await?;
+    let view = QuorumContext::new(config, &policy, &seen);
+    for host in &args.off {
+        let known = list(seen.hosts.keys());
+        anyhow::ensure!(seen.hosts.contains_key(host), phrase!(QUORUM, "no_host", host, known));
+    }
+    // A host that is given twice counts once.
+    let off: Vec<HostName> =
+        args.off.iter().collect::<BTreeSet<_>>().into_iter().cloned().collect();
+    let document = view.document(&off)?;
+    let keeps = document.off.as_ref().is_none_or(|off| off.keeps);
+    if args.look.json {
+        output::json(&document)?
+    } else {
+        output::raw(overview::draw(&Console::stdout(crate::now()), &document).as_bytes())?
+    }
+    Ok(if keeps { Exit::Success } else { Exit::Failure })
+}
+
+/// Asks every member for its report, once, and waits until each has arrived or failed.
+async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation> {
+    let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
+    let seen = backend.observe_once(&[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
+    if seen.members().is_empty() {
+        anyhow::bail!(check::why_no_answer(&seen));
+    }
+    output::remark(&phrase!(COMMANDS, "reports"));
+    let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
+    Ok(backend.observe_once(&reports, REPORTS_WITHIN).await)
+}
+
+/// The members' reports, and the bounds of the gate.
+struct QuorumContext<'a> {
+    policy: &'a Policy,
+    seen: &'a Observation,
+    bounds: Bounds,
+    /// Power-offs in progress count as completed.
+    under_way: Vec<Undertaking>,
+    evidence: BTreeMap<HostName, &'a Evidence>,
+    configured: Option<&'a BTreeMap<HostName, u32>>,
+    foresight: Option<CalibratedModel>,
+    gaps: Vec<String>,
+}
+
+impl<'a> QuorumContext<'a> {
+    fn new(config: &Config, policy: &'a Policy, seen: &'a Observation) -> QuorumContext<'a> {
+        let mut gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
+        let mut evidence = BTreeMap::new();
+        for host in seen.members() {
+            match seen.answers.get(&Question::Evidence(host.clone())).map(|one| &one.answer) {
+                Some(Ok(Answer::Evidence(one))) => {
+                    evidence.insert(host, &**one);
+                }
+                Some(Ok(_)) | None => gaps.push(phrase!(QUORUM, "late", host)),
+                Some(Err(gap)) => gaps.push(gap.to_string()),
+            }
+        }
+        let configured = match seen.answers.get(&Question::ConfiguredVotes).map(|one| &one.answer) {
+            Some(Ok(Answer::ConfiguredVotes(file))) => Some(&file.hosts),
+            Some(Ok(_)) | None => None,
+            Some(Err(gap)) => {
+                gaps.push(gap.to_string());
+                None
+            }
+        };
+        let ledger = remembered(config).unwrap_or_else(|fault| {
+            gaps.push(phrase!(QUORUM, "absent_unknown", why = fault.sentence()));
+            Ledger::default()
+        });
+        let settings = ServiceSettings {
+            cluster: seen.cluster.clone().unwrap_or_default(),
+            mode: config.mode,
+            here: config.here.clone(),
+            price: config.price.clone(),
+        };
+        let mut bounds = bounds(policy, seen, &ledger, &settings, seen.at.civil);
+        // A report shows the QDevice as well as the journal does, and is newer.
+        let by_report = evidence.values().next().map(|one| written_device_votes(&one.conf));
+        bounds.device_votes = by_report.or(bounds.device_votes);
+        let rings: BTreeSet<&str> = evidence.values().map(|one| one.ring.as_str()).collect();
+        let all = evidence.len() == seen.members().len() && rings.len() == 1;
+        let named = |node: &HostName| {
+            let known = seen.hosts.iter().find(|(_, look)| look.node == node.as_str());
+            known.map_or_else(|| node.clone(), |(host, _)| host.clone())
+        };
+        let foresight = if all { CalibratedModel::of(&evidence, named) } else { None };
+        let under_way = ledger.undertakings.values().cloned().collect();
+        QuorumContext { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
+    }
+
+    /// Whether every member has sent its report and they agree.
+    fn runtime(&self) -> bool {
+        let rings: BTreeSet<&str> = self.evidence.values().map(|one| one.ring.as_str()).collect();
+        rings.len() == 1 && self.evidence.len() == self.seen.members().len()
+    }
+
+    fn document(self, off: &[HostName]) -> anyhow::Result<QuorumReport> {
+        let counted = self.evidence.values().next().filter(|_| self.runtime());
+        let any = counted.filter(|_| self.bounds.evidence == EvidenceKind::Runtime);
+        let source = if any.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
+        let members = self.seen.members();
+        let sum = |only: &dyn Fn(&HostName) -> bool| {
+            let votes = self.configured?;
+            Some(votes.iter().filter(|(host, _)| only(host)).map(|(_, votes)| votes).sum::<u32>())
+        };
+        let expected = any.map(|one| one.expected).or_else(|| sum(&|_| true));
+        let present = any.map(|one| one.total).or_else(|| sum(&|host| members.contains(host)));
+        // The needed votes include those of a QDevice, whether it votes or not.
+        let with_device = expected.zip(self.bounds.device_votes).map(|(sum, device)| sum + device);
+        let needed = any.map(|one| one.quorum).or(with_device.map(|expected| expected / 2 + 1));
+        let spare = present.zip(needed).map(|(has, needs)| i64::from(has) - i64::from(needs));
+        let off = match off {
+            [] => None,
+            hosts => Some(self.without(hosts)?),
+        };
+        let stoppable: Vec<HostName> = if self.evidence.is_empty() && self.configured.is_none() {
+            Vec::new()
+        } else {
+            members.iter().cloned().collect()
+        };
+        let listed = sets::every(&stoppable).unwrap_or_default();
+        let listed = listed.iter().map(|set| self.without(&Vec::from_iter(set.iter().cloned())));
+        let listed = listed.collect::<Result<Vec<_>, _>>()?;
+        let (forbidden, forbidden_all) = self.forbidden(&stoppable);
+        let host = |(name, look): (&HostName, &spot_model::ObservedHost)| HostVotes {
+            name: name.clone(),
+            votes: counted.and_then(|one| Some(one.members.get(name)?.votes)),
+            configured: self.configured.and_then(|votes| votes.get(name)).copied(),
+            member: look.member,
+        };
+        Ok(QuorumReport {
+            version: 1,
+            cluster: self.seen.cluster.clone(),
+            at: self.seen.at.civil,
+            source,
+            quorate: self.seen.quorate,
+            expected,
+            present,
+            needed,
+            spare,
+            reserve: self.policy.quorum().spare,
+            device: counted.and_then(|one| device(one)),
+            hosts: self.seen.hosts.iter().map(host).collect(),
+            without: self
+                .sets()
+                .iter()
+                .map(|hosts| self.without(hosts))
+                .collect::<Result<_, _>>()?,
+            sets: listed,
+            forbidden: forbidden.into_iter().map(|set| set.into_iter().collect()).collect(),
+            forbidden_all,
+            lost_with: self.foresight.as_ref().map(failures),
+            off,
+            disorders: self.disorders(),
+            gaps: self.gaps,
+        })
+    }
+
+    fn disorders(&self) -> Vec<DisorderView> {
+        let views = self.evidence.iter().map(|(host, one)| (host.clone(), *one)).collect();
+        let node = |host: &HostName| {
+            self.seen.hosts.get(host).map_or_else(|| host.to_string(), |look| look.node.clone())
+        };
+        let shown = |one: &VoteProblem| DisorderView {
+            code: one.code(),
+            sentence: one.to_string(),
+            remedy: one.remedy(),
+        };
+        recognise(&views, &node).iter().map(shown).collect()
+    }
+
+    /// Each host that is on and may be powered off by itself, then all of them together.
+    fn sets(&self) -> Vec<Vec<HostName>> {
+        let low = |host: &HostName| self.policy.host(host).is_some_and(|one| one.tier == Tier::Low);
+        if self.evidence.is_empty() && self.configured.is_none() {
+            return Vec::new();
+        }
+        let may: Vec<HostName> =
+            self.seen.members().into_iter().filter(|host| !low(host)).collect();
+        let mut sets: Vec<Vec<HostName>> = may.iter().map(|host| vec![host.clone()]).collect();
+        if may.len() > 1 {
+            sets.push(may);
+        }
+        sets
+    }
+
+    fn without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
+        let stops: BTreeSet<HostName> = hosts.iter().cloned().collect();
+        let Some(outlook) = self.outlook(&stops).filter(|_| self.anything_known()) else {
+            anyhow::bail!(phrase!(QUORUM, "no_votes", why = self.gaps.join("; ")));
+        };
+        let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
+        let leaving: BTreeSet<&HostName> =
+            leaving.filter(|host| self.seen.is_member(host) && !stops.contains(*host)).collect();
+        let mut off = describe(hosts, &leaving, outlook, self.bounds.spare);
+        off.lost_with = self.foresight.as_ref().map(|now| failures(&now.without(&stops)));
+        Ok(off)
+    }
+
+    /// The smallest sets that must not be off together, and whether these are all. This gives the
+    /// same result as [`Self::outlook`], but for thousands of sets: objections to all of them and
+    /// the members' data are evaluated only once.
+    fn forbidden(&self, stoppable: &[HostName]) -> (Vec<BTreeSet<HostName>>, bool) {
+        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
+        let against = |host| spot_gate::against_all(host, &under_way, self.seen, &self.bounds);
+        let in_order = stoppable.first().is_some_and(|host| against(host).is_none());
+        let stays = spot_gate::stays(&under_way, self.seen, &self.bounds);
+        sets::smallest_forbidden(stoppable, &mut |set| {
+            in_order && stays(set).is_some_and(|tally| tally.keeps(self.bounds.spare))
+        })
+    }
+
+    fn anything_known(&self) -> bool {
+        !self.evidence.is_empty() || self.configured.is_some()
+    }
+
+    /// The gate's decision. If evidence is missing the configured votes are counted, because
+    /// nothing else is known; a refusal of the gate remains one.
+    fn outlook(&self, stops: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
+        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
+        let outlook = spot_gate::outlook(stops, &under_way, self.seen, &self.bounds)?;
+        if outlook.tally.is_some() {
+            return Some(outlook);
+        }
+        let weaker = Bounds { evidence: EvidenceKind::Configured, ..self.bounds.clone() };
+        let counted = spot_gate::outlook(stops, &under_way, self.seen, &weaker)?;
+        Some(QuorumOutlook { tally: counted.tally, ..outlook })
+    }
+}
+
+/// The journal's data about absent hosts; without a journal nothing is known about them.
+fn remembered(config: &Config) -> Result<Ledger, JournalError> {
+    match Journal::read_only(&connect::journal_path(config)).and_then(|journal| journal.replay()) {
+        Err(JournalError::Absent { .. }) => Ok(Ledger::default()),
+        other => other,
+    }
+}
+
+/// The failures that would end the quorum, in words: `host1`, `the QDevice`.
+fn failures(cluster: &CalibratedModel) -> Vec<String> {
+    let name = |failure: NextFailure| match failure {
+        NextFailure::Host(host) => host.to_string(),
+        NextFailure::QDevice => "the QDevice".to_owned(),
+    };
+    cluster.lost_with().into_iter().map(name).collect()
+}
+
+fn device(evidence: &Evidence) -> Option<String> {
+    let device = evidence.conf.device.as_ref()?;
+    let votes = evidence.device_votes.unwrap_or(0);
+    let server = device.server.as_deref().unwrap_or("a server not named");
+    Some(match votes {
+        0 => phrase!(QUORUM, "device/silent", server),
+        votes => phrase!(QUORUM, "device", server, votes),
+    })
+}
+
+/// The remaining votes. `leaving` has the drained hosts and those in maintenance, which count as
+/// off too.
+fn describe(
+    hosts: &[HostName],
+    leaving: &BTreeSet<&HostName>,
+    outlook: QuorumOutlook,
+    reserve: u32,
+) -> PowerOffOutcome {
+    let leaving = leaving.iter().map(|host| format!("{host} (drained)"));
+    let names = list(hosts.iter().map(ToString::to_string).chain(leaving));
+    let QuorumOutlook { tally, against } = outlook;
+    let keeps = against.is_none();
+    let against = against.map(|refusal| refusal.sentence).unwrap_or_default();
+    let sentence = match &tally {
+        None => phrase!(QUORUM, "off/uncounted", hosts = names, why = against),
+        Some(tally) => {
+            let has = tally.remaining.saturating_add(tally.credit);
+            let device = tally.no_credit_because.as_ref();
+            let device = device.map(|why| phrase!(QUORUM, "off/device", why = why.sentence));
+            let (device, why) = (device.unwrap_or_default(), against);
+            let (hosts, votes, needed) = (names, votes(has), tally.needed);
+            match (keeps, tally.keeps(reserve)) {
+                (true, _) => phrase!(QUORUM, "off/keeps", hosts, votes, needed),
+                (false, true) => phrase!(QUORUM, "off/refused", hosts, votes, needed, why),
+                (false, false) if has >= needed => {
+                    phrase!(QUORUM, "off/no_spare", hosts, votes, needed, device)
+                }
+                (false, false) => phrase!(QUORUM, "off/lost", hosts, votes, needed, device),
+            }
+        }
+    };
+    let of = |figure: fn(&VoteTally) -> u32| tally.as_ref().map(figure);
+    PowerOffOutcome {
+        hosts: hosts.to_vec(),
+        remaining: of(|tally| tally.remaining),
+        credit: of(|tally| tally.credit),
+        needed: of(|tally| tally.needed),
+        keeps,
+        lost_with: None,
+        sentence,
+    }
+}

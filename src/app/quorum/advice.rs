@@ -1,0 +1,410 @@
+//! `spot quorum --advise`: which changes of corosync.conf allow hosts to be off as the policies
+//! require, and how to apply them safely. It never applies anything.
+//!
+//! With `--what-if FILE` the advice is for the nodes of that file, and no cluster is needed.
+//! Otherwise the members are asked for their reports.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+
+use serde::Serialize;
+use spot_messages::phrase;
+use spot_model::quorum::advise::{
+    Advice, AdviceInput, Change, ConfEdit, Remedy, advise, change_steps,
+};
+use spot_model::quorum::conf::{Algorithm, Conf};
+use spot_model::quorum::{diff, foresight};
+use spot_model::{Evidence, HostName};
+use spot_policy::Policy;
+use spot_policy::votes::off_together;
+
+use super::{QuorumArgs, whatif};
+use crate::check;
+use crate::config::Config;
+use crate::config_path::ConfigPath;
+use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::{Exit, output};
+
+#[derive(Serialize)]
+struct AdviceReport {
+    version: u32,
+    cluster: Option<String>,
+    hosts: Vec<AdvisedVotes>,
+    /// The smallest sets of hosts that the policies leave on.
+    awake: Vec<Vec<HostName>>,
+    reserve: u32,
+    /// The sets that would not keep the quorum with the present votes, without and with the
+    /// reserve.
+    failing: Vec<Vec<HostName>>,
+    failing_with_reserve: Vec<Vec<HostName>>,
+    without_reserve: AdviceView,
+    with_reserve: AdviceView,
+    other: Option<AdviceView>,
+    apply: Vec<String>,
+    warnings: Vec<AdviceWarningView>,
+}
+
+#[derive(Serialize)]
+struct AdvisedVotes {
+    name: HostName,
+    votes: u32,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "lowercase")]
+enum AdviceKind {
+    Nothing,
+    Votes,
+    Qdevice,
+    Impossible,
+}
+
+#[derive(Serialize)]
+struct AdviceView {
+    kind: AdviceKind,
+    sentence: String,
+    hosts: Vec<AdvisedVotes>,
+    device: Option<QdeviceView>,
+    cost: Option<String>,
+    /// In this order; empty if nothing changes.
+    steps: Vec<AdviceStepView>,
+}
+
+/// One change of corosync.conf.
+#[derive(Serialize)]
+struct AdviceStepView {
+    sentence: String,
+    /// PVE's command that changes the file; `null` if it must be edited.
+    command: Option<String>,
+    /// The resulting changes of the file.
+    diff: String,
+}
+
+#[derive(Serialize)]
+struct QdeviceView {
+    algorithm: &'static str,
+    votes: Option<u32>,
+}
+
+#[derive(Serialize)]
+struct AdviceWarningView {
+    code: &'static str,
+    sentence: String,
+}
+
+/// Advice for the nodes of a what-if file.
+pub(super) fn from_file(
+    config: &ConfigPath,
+    args: &QuorumArgs,
+    file: &Path,
+) -> anyhow::Result<Exit> {
+    let (whatif, text) = whatif::read(file)?;
+    let conf = whatif.conf;
+    let policy = check::find_policy(config, args.policies.as_deref())?;
+    let text = text.unwrap_or_else(|| diff::sketch(&conf));
+    let home = home(&policy, conf, false, None);
+    tell(args, None, &home, &text)
+}
+
+/// Advice for the present cluster.
+pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
+    let policy = match args.policies.as_deref() {
+        Some(path) => check::load_policy(path)?,
+        None => check::current_policy(config)?,
+    };
+    let seen = super::reports(config, &policy).await?;
+    let view = super::QuorumContext::new(config, &policy, &seen);
+    let Some((_, any)) = view.evidence.first_key_value() else {
+        anyhow::bail!(phrase!(QUORUM, "no_report", why = view.gaps.join("; ")));
+    };
+    let Some(conf) = foresight::conf(&any.conf) else {
+        anyhow::bail!(phrase!(QUORUM, "unknown_option"));
+    };
+    let shared = seen.shares_disks();
+    let inside = server_inside(any, &view);
+    let mut home = home(&policy, conf, shared, inside);
+    home.server = any.conf.device.as_ref().and_then(|device| device.server.clone());
+    tell(args, seen.cluster.clone(), &home, &any.conf.text)
+}
+
+/// Where the QDevice's server runs, if that is inside the cluster.
+fn server_inside(any: &Evidence, view: &super::QuorumContext) -> Option<String> {
+    let device = any.conf.device.as_ref()?;
+    if let Some(host) = view.bounds.qnetd_on.first() {
+        return Some(host.to_string());
+    }
+    let server = device.server.as_ref()?;
+    let reported = view.evidence.iter().find(|(_, one)| one.addresses.contains(server));
+    let named = any.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
+    reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
+}
+
+fn home(
+    policy: &Policy,
+    conf: Conf,
+    shared_storage: bool,
+    server_inside: Option<String>,
+) -> AdviceInput {
+    let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
+    // corosync.conf contains PVE's names.
+    let node =
+        |host: &HostName| HostName::new(policy.host(host).map_or(host.as_str(), |one| &one.node));
+    let awake = off_together(policy, crate::now())
+        .into_iter()
+        .map(|asleep| {
+            let asleep: BTreeSet<HostName> = asleep.into_iter().map(node).collect();
+            all.difference(&asleep).cloned().collect()
+        })
+        .collect();
+    AdviceInput {
+        conf,
+        awake,
+        spare: policy.quorum().spare,
+        shared_storage,
+        server_inside,
+        server: None,
+    }
+}
+
+fn tell(
+    args: &QuorumArgs,
+    cluster: Option<String>,
+    home: &AdviceInput,
+    text: &str,
+) -> anyhow::Result<Exit> {
+    let advice = advise(home);
+    let document = document(cluster, home, &advice, text);
+    if args.look.json {
+        output::json(&document)?
+    } else {
+        output::raw(draw(&Console::stdout(crate::now()), &document).as_bytes())?;
+    }
+    Ok(Exit::Success)
+}
+
+fn document(
+    cluster: Option<String>,
+    home: &AdviceInput,
+    advice: &Advice,
+    text: &str,
+) -> AdviceReport {
+    let lists = |sets: &[BTreeSet<HostName>]| -> Vec<Vec<HostName>> {
+        sets.iter().map(|set| set.iter().cloned().collect()).collect()
+    };
+    let with_reserve = describe(&home.conf, &advice.with_spare, text);
+    let without_reserve = describe(&home.conf, &advice.without_spare, text);
+    let other = advice.other.as_ref().map(|change| changed(&home.conf, change, text));
+    let apply = apply([&with_reserve, &without_reserve].into_iter().chain(&other));
+    let warned = |warning: &spot_model::quorum::advise::Warning| AdviceWarningView {
+        code: warning.code,
+        sentence: warning.sentence.clone(),
+    };
+    AdviceReport {
+        version: 1,
+        cluster,
+        hosts: hosts(&home.conf),
+        awake: lists(&advice.awake),
+        reserve: home.spare,
+        failing: lists(&advice.failing),
+        failing_with_reserve: lists(&advice.failing_with_spare),
+        without_reserve,
+        with_reserve,
+        other,
+        apply,
+        warnings: advice.warnings.iter().map(warned).collect(),
+    }
+}
+
+fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
+    let one = |node: &spot_model::quorum::conf::NodeConf| AdvisedVotes {
+        name: node.name.clone(),
+        votes: node.votes,
+    };
+    conf.nodes.values().map(one).collect()
+}
+
+fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
+    let plain = |kind, sentence: &str| AdviceView {
+        kind,
+        sentence: sentence.to_owned(),
+        hosts: hosts(conf),
+        device: None,
+        cost: None,
+        steps: Vec::new(),
+    };
+    match remedy {
+        Remedy::Nothing => plain(AdviceKind::Nothing, &phrase!(QUORUM, "advice/nothing")),
+        Remedy::Impossible(why) => plain(AdviceKind::Impossible, why),
+        Remedy::Change(change) => changed(conf, change, text),
+    }
+}
+
+fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
+    let (steps, sentence) = match steps(from, change, text) {
+        Ok(steps) => (steps, change.sentence.clone()),
+        Err(why) => (Vec::new(), phrase!(QUORUM, "advice/no_diff", change = change.sentence, why)),
+    };
+    let name = |algorithm| match algorithm {
+        Algorithm::Ffsplit => "ffsplit",
+        Algorithm::Lms => "lms",
+    };
+    AdviceView {
+        kind: if change.device.is_some() { AdviceKind::Qdevice } else { AdviceKind::Votes },
+        sentence,
+        hosts: hosts(&change.conf),
+        device: change
+            .device
+            .map(|one| QdeviceView { algorithm: name(one.algorithm), votes: one.votes }),
+        cost: change.cost.clone().or_else(|| risk_of_votes(&change.conf)),
+        steps,
+    }
+}
+
+/// Names the hosts that have so many votes that the others are no majority.
+fn risk_of_votes(conf: &Conf) -> Option<String> {
+    let all: u32 = conf.nodes.values().map(|node| node.votes).sum();
+    let critical = conf.nodes.values().filter(|node| node.votes * 2 >= all);
+    let hosts = Vec::from_iter(critical.map(|node| node.name.as_str())).join(" or ");
+    (!hosts.is_empty() && conf.device.is_none()).then(|| phrase!(QUORUM, "advice/risk", hosts))
+}
+
+fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
+    let (mut now, mut text) = (from.clone(), text.to_owned());
+    let mut steps = Vec::new();
+    for change_step in change_steps(from, &change.conf) {
+        let changed = diff::change(&text, &now, &change_step.conf)?;
+        let algorithm = |conf: &Conf| conf.device.map(|device| device.algorithm);
+        let other_algorithm =
+            now.device.is_some() && algorithm(&now) != algorithm(&change_step.conf);
+        let (sentence, command) = match change_step.how {
+            // The QDevice's server does not allow different algorithms within one cluster.
+            ConfEdit::ByHand if other_algorithm => (phrase!(QUORUM, "step/algorithm"), None),
+            ConfEdit::ByHand => (phrase!(QUORUM, "step/edit"), None),
+            ConfEdit::Remove => {
+                (phrase!(QUORUM, "step/remove"), Some("pvecm qdevice remove".to_owned()))
+            }
+            ConfEdit::SetUp { forced } => (
+                phrase!(QUORUM, "step/set_up"),
+                Some(format!(
+                    "pvecm qdevice setup ADDRESS-OF-THE-QDEVICE{}",
+                    if forced { " --force" } else { "" }
+                )),
+            ),
+        };
+        let diff = match command {
+            None => changed.diff,
+            // PVE's command changes the file itself, not a copy.
+            Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
+        };
+        steps.push(AdviceStepView { sentence, command, diff });
+        (now, text) = (change_step.conf, changed.text);
+    }
+    Ok(steps)
+}
+
+/// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
+/// known pitfalls.
+fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
+    let steps: Vec<&AdviceStepView> = advised.flat_map(|told| &told.steps).collect();
+    if steps.is_empty() {
+        return Vec::new();
+    }
+    let mut said = vec![phrase!(QUORUM, "apply/all_on")];
+    if steps.iter().any(|step| step.command.is_some()) {
+        said.push(phrase!(QUORUM, "apply/device"));
+    }
+    if steps.iter().any(|step| step.command.is_none()) {
+        said.push(phrase!(QUORUM, "apply/copy"));
+        said.push(phrase!(QUORUM, "apply/compare"));
+        said.push(phrase!(QUORUM, "apply/activate"));
+    }
+    said.push(phrase!(QUORUM, "apply/verify"));
+    said
+}
+
+fn named(sets: &[Vec<HostName>]) -> String {
+    let one = |set: &Vec<HostName>| match set.as_slice() {
+        [] => "none".to_owned(),
+        hosts => hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(" + "),
+    };
+    sets.iter().map(one).collect::<Vec<_>>().join("; ")
+}
+
+fn draw(console: &Console, document: &AdviceReport) -> String {
+    let mut out = String::new();
+    let spare = document.reserve;
+    let mut say = |text: String| {
+        out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
+    };
+    say(phrase!(QUORUM, "awake", sets = named(&document.awake)));
+    match document.failing.as_slice() {
+        [] => say(phrase!(QUORUM, "awake/good")),
+        failing => say(phrase!(QUORUM, "awake/failing", sets = named(failing))),
+    }
+    if document.reserve > 0 {
+        match document.failing_with_reserve.as_slice() {
+            [] => say(phrase!(QUORUM, "awake/spare", spare)),
+            failing => say(phrase!(QUORUM, "awake/no_spare", spare, sets = named(failing))),
+        }
+    }
+    for warning in &document.warnings {
+        let mark = console.style(Style::Red, "!");
+        out += &format!(
+            "\n{}",
+            console.wrapped(&format!("{mark}  "), "   ", &plain(&warning.sentence))
+        );
+    }
+    if !document.warnings.is_empty() {
+        out.push('\n');
+    }
+    if document.reserve > 0 {
+        out += &section(console, "Without the spare", &document.without_reserve);
+        out += &section(console, "With the spare", &document.with_reserve);
+    } else {
+        out += &section(console, "Advice", &document.with_reserve);
+    }
+    if let Some(other) = &document.other {
+        out += &section(console, "Alternative", other);
+    }
+    if !document.apply.is_empty() {
+        out += &format!("\n{}\n", console.style(Style::Bold, "How to apply it (spot never does)"));
+        for (number, step) in (1..).zip(&document.apply) {
+            out += &format!("{}\n", console.wrapped(&format!("{number}. "), "   ", &plain(step)));
+        }
+    }
+    out
+}
+
+fn section(console: &Console, title: &str, told: &AdviceView) -> String {
+    let mut out = format!("\n{}\n", console.style(Style::Bold, title));
+    out += &format!("{}\n", console.wrapped("", "", &plain(&told.sentence)));
+    if let Some(cost) = &told.cost {
+        out += &format!("{}\n", console.wrapped("", "", &plain(cost)));
+    }
+    if matches!(told.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
+        let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
+        let row = |one: &AdvisedVotes| vec![plain(one.name.as_str()), one.votes.to_string()];
+        let rows: Vec<Vec<String>> =
+            [titles].into_iter().chain(told.hosts.iter().map(row)).collect();
+        out += &table(console, &rows);
+    }
+    for (number, step) in (1..).zip(&told.steps) {
+        let mark = if told.steps.len() > 1 { format!("{number}. ") } else { String::new() };
+        let indent = " ".repeat(mark.len());
+        out += &format!("\n{}\n", console.wrapped(&mark, &indent, &plain(&step.sentence)));
+        if let Some(command) = &step.command {
+            out += &format!("{indent}{}\n", console.style(Style::Bold, &plain(command)));
+        }
+        for line in step.diff.lines() {
+            let style = match line.chars().next() {
+                Some('+') => Some(Style::Green),
+                Some('-') => Some(Style::Red),
+                Some(_) | None => None,
+            };
+            let line = plain(line);
+            out +=
+                &format!("{}\n", style.map_or(line.clone(), |style| console.style(style, &line)));
+        }
+    }
+    out
+}

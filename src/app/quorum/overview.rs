@@ -1,0 +1,118 @@
+//! The output of `spot quorum` on a terminal: a short table, then the irregularities.
+
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_planner::status::EvidenceCode;
+
+use super::{PowerOffOutcome, QuorumReport};
+use crate::terminal::output::{Console, Style, plain, table};
+
+pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
+    let source = match document.source {
+        EvidenceCode::Runtime => "as counted by the hosts now",
+        _ => "configured votes only, which is less reliable",
+    };
+    let mut out = format!(
+        "{} of {} votes present, {} needed, policy keeps {} to spare ({source})\n",
+        number(document.present),
+        number(document.expected),
+        number(document.needed),
+        document.reserve
+    );
+    if let Some(device) = &document.device {
+        out += &format!("{}\n", plain(device));
+    }
+    out.push('\n');
+    let titles = ["HOST", "VOTES", "CONFIGURED", "PRESENT"];
+    let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
+    for host in &document.hosts {
+        let votes = host.votes.map_or("-".into(), |votes| votes.to_string());
+        let member = match host.member {
+            Some(true) => console.style(Style::Green, "yes"),
+            Some(false) => console.style(Style::Dim, "no"),
+            None => console.style(Style::Red, "unknown"),
+        };
+        rows.push(vec![plain(host.name.as_str()), votes, number(host.configured), member]);
+    }
+    out += &table(console, &rows);
+    match &document.off {
+        Some(off) => out += &format!("\n{}{}", sentence(console, off), then(console, off)),
+        None => out += &table_of_sets(console, document),
+    }
+    for one in &document.disorders {
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&one.sentence)));
+        out += &format!("{}\n", console.wrapped("     → ", "       ", &plain(&one.remedy)));
+    }
+    for gap in &document.gaps {
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(gap)));
+    }
+    out
+}
+
+fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
+    let style = if off.keeps { Style::Green } else { Style::Red };
+    let mark = console.style(style, if off.keeps { "yes" } else { "no " });
+    format!("{}\n", console.wrapped(&format!("{mark}  "), "     ", &plain(&off.sentence)))
+}
+
+/// The effect of one more failure after that.
+fn then(console: &Console, off: &PowerOffOutcome) -> String {
+    let Some(lost) = off.lost_with.as_deref().filter(|_| off.keeps) else { return String::new() };
+    let text = match lost {
+        [] => phrase!(QUORUM, "then/safe"),
+        lost => phrase!(QUORUM, "then/lost", any = lost.join(" or ")),
+    };
+    format!("{}\n", console.wrapped("     ", "     ", &plain(&text)))
+}
+
+/// The maximum number of sets in the table; if there are more, only the smallest forbidden ones are
+/// listed.
+const MOST_DRAWN: usize = 31;
+
+/// A table of the hosts that may be off together.
+fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
+    let mut out = String::new();
+    if let Some(lost) = document.lost_with.as_deref() {
+        let text = match lost {
+            [] => phrase!(QUORUM, "now/safe"),
+            lost => phrase!(QUORUM, "now/lost", any = lost.join(" or ")),
+        };
+        out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
+    }
+    if !document.sets.is_empty() && document.sets.len() <= MOST_DRAWN {
+        let titles = ["OFF TOGETHER", "QUORATE", "VOTES LEFT", "NEEDED", "THEN MUST NOT FAIL"];
+        let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
+        for off in &document.sets {
+            let names: Vec<&str> = off.hosts.iter().map(HostName::as_str).collect();
+            let may = if off.keeps {
+                console.style(Style::Green, "yes")
+            } else {
+                console.style(Style::Red, "no")
+            };
+            let ends = match off.lost_with.as_deref().filter(|_| off.keeps) {
+                None => "-".to_owned(),
+                Some([]) => "any one may fail".to_owned(),
+                Some(lost) => plain(&lost.join(" or ")),
+            };
+            let stay = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
+            let row = [plain(&names.join(", ")), may, number(stay), number(off.needed), ends];
+            rows.push(row.to_vec());
+        }
+        return out + "\n" + &table(console, &rows);
+    }
+    if !document.hosts.is_empty() && (!document.forbidden.is_empty() || !document.sets.is_empty()) {
+        out += &format!("\n{}\n", phrase!(QUORUM, "forbidden"));
+        for set in &document.forbidden {
+            let names: Vec<&str> = set.iter().map(HostName::as_str).collect();
+            out += &format!("  {}\n", plain(&names.join(", ")));
+        }
+        if !document.forbidden_all {
+            out += "  and more of this size\n";
+        }
+    }
+    out
+}
+
+fn number(votes: Option<u32>) -> String {
+    votes.map_or("?".into(), |votes| votes.to_string())
+}

@@ -1,0 +1,141 @@
+//! `spot quorum --what-if FILE`: the members' view, step by step, in a hypothetical cluster. It
+//! needs no configuration, no service and no cluster.
+
+use std::io::Read;
+use std::path::Path;
+
+use anyhow::Context;
+use spot_messages::phrase;
+use spot_model::HostName;
+use spot_model::quorum::foresight::conf;
+use spot_model::quorum::whatif::{MemberReport, Step, StepAction, StepAnswer, WhatIf, answer};
+use spot_pve::corosync_file;
+use spot_yaml::text::{HELP, decoded};
+
+use crate::terminal::output::{Console, Style, plain, table};
+use crate::terminal::{Exit, output};
+
+/// The example in `--help`: one file with the whole language, which can be played as it is.
+pub const LANGUAGE: &str =
+    "Compute what every member of a hypothetical cluster would show, step by step (- for stdin)
+
+FILE is a corosync.conf, which is shown with all its hosts up, or YAML or JSON as below. Only
+`nodes` is required; the nodes get their IDs in their order.
+
+  nodes: [{name: n1, votes: 3}, {name: n2}, {name: n3}]
+  quorum: {wait_for_all: 0}           # keys of corosync.conf's quorum section
+  qdevice: {algorithm: lms, votes: 4} # or ffsplit
+  history:                            # all are off at first; 15 s a step
+    - {up: [n1, n2, n3]}              # who is up afterwards; all others stop cleanly
+    - {crash: [n3]}
+    - {partition: [[n1], [n2, n3]]}
+    - {heal: true}
+    - {qdevice: dead}                 # its server; or alive
+    - {daemon: {n2: off}}             # corosync-qdevice on that host; or on
+    - {expected: 5, on: n1}           # pvecm expected
+    - {up: [n1], after: 2s}           # 2 s after the step before
+    - {reload: {quorum: {expected_votes: 9}}} # and nodes: […]: a new corosync.conf";
+
+/// Larger files are truncated here, and the reader then refuses them.
+const MOST_BYTES: u64 = (1 << 20) + 1;
+
+/// A cluster as described in a file, and the text of its corosync.conf, if it is one.
+pub(super) fn read(file: &Path) -> anyhow::Result<(WhatIf, Option<String>)> {
+    let mut bytes = Vec::new();
+    let name = file.display();
+    match file.as_os_str().to_str() {
+        Some("-") => std::io::stdin().lock().take(MOST_BYTES).read_to_end(&mut bytes),
+        Some(_) | None => {
+            std::fs::File::open(file).and_then(|one| one.take(MOST_BYTES).read_to_end(&mut bytes))
+        }
+    }
+    .with_context(|| format!("{name} cannot be read"))?;
+    let text = decoded(bytes).map_err(|why| anyhow::anyhow!("{name}: {why}; {HELP}"))?;
+    let found = if is_corosync_conf(&text) {
+        corosync(&text).map(|what_if| (what_if, Some(text)))
+    } else {
+        WhatIf::read(&text).map(|what_if| (what_if, None))
+    };
+    found.map_err(|fault| anyhow::anyhow!("{name}: {fault}"))
+}
+
+/// Whether a text begins with a section of corosync.conf: `totem {`.
+fn is_corosync_conf(text: &str) -> bool {
+    let mut lines = text.lines().map(str::trim);
+    let first = lines.find(|line| !line.is_empty() && !line.starts_with('#'));
+    let name = first.and_then(|line| line.strip_suffix('{')).map(str::trim);
+    name.is_some_and(|name| !name.is_empty() && name.bytes().all(|b| b.is_ascii_alphabetic()))
+}
+
+/// The cluster of a corosync.conf, with all its hosts up.
+fn corosync(text: &str) -> Result<WhatIf, String> {
+    let (shown, _) = corosync_file(text)?;
+    let conf = conf(&shown).ok_or_else(|| phrase!(QUORUM, "unknown_option"))?;
+    let hosts = conf.nodes.values().map(|node| node.name.clone()).collect();
+    Ok(WhatIf { conf, history: vec![Step { after: None, act: StepAction::Up(hosts) }] })
+}
+
+pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
+    let (what_if, _) = read(file)?;
+    let answers = answer(&what_if);
+    if json {
+        output::json(&answers)?
+    } else {
+        output::raw(draw(&Console::stdout(crate::now()), &what_if, &answers).as_bytes())?;
+    }
+    Ok(Exit::Success)
+}
+
+fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
+    let mut out = String::new();
+    if answers.is_empty() {
+        out += &format!("{}\n", phrase!(QUORUM, "no_steps"));
+    }
+    for (step, answer) in what_if.history.iter().zip(answers) {
+        let title = format!("{}. {}", answer.step, step.sentence());
+        out += &format!("{}\n", console.style(Style::Bold, &plain(&title)));
+        if answer.views.is_empty() {
+            out += "nothing runs\n";
+        } else {
+            out += &table(console, &rows(console, answer));
+        }
+        for (host, why) in &answer.refused {
+            let said = phrase!(QUORUM, "no_start", host, why);
+            out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&said)));
+        }
+        out.push('\n');
+    }
+    out
+}
+
+fn rows(console: &Console, answer: &StepAnswer) -> Vec<Vec<String>> {
+    let titles = ["HOST", "VOTES", "EXPECTED", "QUORUM", "QUORATE"];
+    let mut rows = vec![titles.map(|title| console.style(Style::Bold, title)).to_vec()];
+    let row = |(host, view): (&HostName, &MemberReport)| {
+        let quorate = if view.quorate {
+            console.style(Style::Green, "yes")
+        } else {
+            console.style(Style::Red, "no")
+        };
+        let figures = [view.total, view.expected, view.quorum].map(|figure| figure.to_string());
+        [vec![plain(host.as_str())], figures.to_vec(), vec![quorate]].concat()
+    };
+    rows.extend(answer.views.iter().map(row));
+    rows
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_what_if_example_in_the_help_is_valid_and_has_every_step() {
+        let (_, file) = LANGUAGE.split_once("their order.").expect("the file comes last");
+        let what_if = WhatIf::read(file).expect("it reads well");
+        let answers = answer(&what_if);
+        assert!(answers.len() == 9 && answers.iter().all(|one| one.refused.is_empty()));
+        for key in ["up", "crash", "partition", "heal", "qdevice", "daemon", "expected", "reload"] {
+            assert!(file.contains(&format!("- {{{key}: ")), "{key}");
+        }
+    }
+}

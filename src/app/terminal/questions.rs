@@ -1,0 +1,350 @@
+//! Questions to the user, each with the flag that answers it in advance.
+//!
+//! At a terminal, every question without a flag is asked, and Enter accepts the proposal. Without a
+//! terminal `--yes` accepts the proposals; all remaining questions are reported at once, by the
+//! names of their flags. Keys that were typed before a question is shown do not answer it.
+
+mod progress;
+mod terminal;
+
+use std::io::{BufRead, IsTerminal, Write};
+
+use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
+pub use progress::Progress;
+use spot_messages::{advice, phrase};
+use spot_pve::Secret;
+
+use crate::terminal::output::{Console, plain};
+
+/// A secret of PVE has 36 characters.
+const SECRET_AT_MOST_BYTES: usize = 4_096;
+
+/// The user has pressed Ctrl-C at a question.
+#[derive(Debug, thiserror::Error)]
+#[error("{}", phrase!(INIT, "interrupted"))]
+pub struct Interrupted;
+
+pub struct Prompter {
+    terminal: bool,
+    yes: bool,
+    missing: Vec<String>,
+}
+
+#[derive(Clone, Copy)]
+pub struct Prompt<'a> {
+    pub flag: &'a str,
+    pub text: &'a str,
+    /// The value of the flag.
+    pub given: Option<&'a str>,
+    pub proposal: Option<&'a str>,
+}
+
+impl Prompter {
+    pub fn new(yes: bool) -> Prompter {
+        Prompter { terminal: std::io::stdin().is_terminal(), yes, missing: Vec::new() }
+    }
+
+    /// Whether questions can be asked at a terminal.
+    pub fn is_interactive(&self) -> bool {
+        self.terminal && !self.yes
+    }
+
+    pub fn has_terminal(&self) -> bool {
+        self.terminal
+    }
+
+    pub fn missing(&mut self, flag: &str) {
+        self.missing.push(flag.to_owned());
+    }
+
+    pub fn unanswered(&self) -> bool {
+        !self.missing.is_empty()
+    }
+
+    /// Ends the command with exit code 2 if questions without an answer remain.
+    pub fn all_answered(&self) -> anyhow::Result<()> {
+        if self.missing.is_empty() {
+            return Ok(());
+        }
+        let (why, or) = advice!(INIT, "no_terminal");
+        anyhow::bail!("{why}\n  {}\n{or}", self.missing.join("\n  "))
+    }
+
+    /// `None`: there was no answer, which [`Prompter::all_answered`] reports later.
+    pub fn text<T>(
+        &mut self,
+        question: Prompt<'_>,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<Option<T>> {
+        let Prompt { flag, text, given, proposal } = question;
+        if let Some(given) = given {
+            let name = flag.split(' ').next().unwrap_or(flag);
+            return read(given).map(Some).map_err(|why| anyhow::anyhow!("{name}: {why}"));
+        }
+        if let (true, Some(proposal)) = (self.yes, proposal) {
+            return read(proposal).map(Some).map_err(anyhow::Error::msg);
+        }
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        loop {
+            let offer = proposal.map(|one| format!(" [{one}]")).unwrap_or_default();
+            let answer = line(&format!("{text}{offer}: "))?;
+            let answer = match (answer.trim(), proposal) {
+                ("", Some(proposal)) => proposal.to_owned(),
+                (answer, _) => answer.to_owned(),
+            };
+            if answer.is_empty() {
+                prompt(&format!("  {}\n", phrase!(INIT, "needed")))?;
+                continue;
+            }
+            match read(&answer) {
+                Ok(value) => return Ok(Some(value)),
+                Err(why) => prompt(&format!("  {why}\n"))?,
+            }
+        }
+    }
+
+    /// A question at a terminal that may be left without an answer.
+    pub fn optional<T>(
+        &mut self,
+        text: &str,
+        read: impl Fn(&str) -> Result<T, String>,
+    ) -> anyhow::Result<Option<T>> {
+        loop {
+            let answer = line(&format!("{text}: "))?;
+            match Some(answer.trim()).filter(|it| !it.is_empty()).map(&read).transpose() {
+                Ok(answer) => return Ok(answer),
+                Err(why) => prompt(&format!("  {why}\n"))?,
+            }
+        }
+    }
+
+    /// After a wrong answer: at a terminal the question is asked again, a wrong flag ends the
+    /// command.
+    pub fn again(&self, given: bool, why: anyhow::Error) -> anyhow::Result<()> {
+        if given || !self.is_interactive() { Err(why) } else { prompt(&format!("  {why:#}\n")) }
+    }
+
+    /// A yes-or-no choice; `--yes` accepts the proposal, which is no.
+    pub fn decide(
+        &mut self,
+        flag: &str,
+        text: &str,
+        given: Option<bool>,
+    ) -> anyhow::Result<Option<bool>> {
+        match (given, self.yes) {
+            (Some(given), _) => Ok(Some(given)),
+            (None, true) => Ok(Some(false)),
+            (None, false) => self.yes_or_no(flag, text, Some(false)),
+        }
+    }
+
+    /// A yes-or-no choice whose proposal is yes, which Enter and `--yes` accept.
+    pub fn accept(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, Some(true)) }
+    }
+
+    /// Asks before something is changed. Enter alone is no answer; `--yes` is.
+    pub fn consent(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        if self.yes { Ok(Some(true)) } else { self.yes_or_no(flag, text, None) }
+    }
+
+    /// The index of one of `items`, which the user picks at a terminal. Enter takes `proposal`.
+    pub fn menu(&mut self, text: &str, items: &[String], proposal: usize) -> anyhow::Result<usize> {
+        if !self.is_interactive() {
+            return Ok(proposal);
+        }
+        let items: Vec<String> = items.iter().map(|item| plain(item)).collect();
+        if terminal::can_redraw() {
+            discard_early_keys();
+            prompt(&format!("{text}\n"))?;
+            // The menu puts two characters before each item, and would break lines within words.
+            let rows =
+                items.iter().map(|item| wrapped(&format!("    {item}")).trim_start().to_owned());
+            let picked = terminal::menu(&Vec::from_iter(rows), proposal)?;
+            prompt(&format!("> {}\n", items[picked]))?;
+            return Ok(picked);
+        }
+        for (item, number) in items.iter().zip(1..) {
+            prompt(&format!("  {number}. {item}\n"))?;
+        }
+        let read = |answer: &str| {
+            let number = answer.parse::<usize>().ok().filter(|it| (1..=items.len()).contains(it));
+            number.ok_or_else(|| phrase!(INIT, "menu/odd", last = items.len()))
+        };
+        let number = self.optional(&format!("{text} [{}]", proposal + 1), read)?;
+        Ok(number.map_or(proposal, |number| number - 1))
+    }
+
+    /// Yes or no, only by a person at a terminal. Enter alone is no answer, because a no ends the
+    /// command.
+    pub fn confirm_in_person(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<bool>> {
+        self.yes_or_no(flag, text, None)
+    }
+
+    fn yes_or_no(
+        &mut self,
+        flag: &str,
+        text: &str,
+        proposal: Option<bool>,
+    ) -> anyhow::Result<Option<bool>> {
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        let offer = match proposal {
+            Some(true) => "Y/n",
+            Some(false) => "y/N",
+            None => "y/n",
+        };
+        loop {
+            let answer = line(&format!("{text} [{offer}] "))?;
+            match answer.trim() {
+                "" if proposal.is_some() => return Ok(proposal),
+                "" => prompt(&format!("  {}\n", phrase!(INIT, "needed")))?,
+                answer => match yes_or_no(answer) {
+                    Ok(said) => return Ok(Some(said)),
+                    Err(why) => prompt(&format!("  {why}\n"))?,
+                },
+            }
+        }
+    }
+
+    /// Reads a secret without echo.
+    pub fn secret(&mut self, flag: &str, text: &str) -> anyhow::Result<Option<Secret>> {
+        if !self.terminal {
+            self.missing(flag);
+            return Ok(None);
+        }
+        loop {
+            let typed = unseen(&format!("{text}: "))?;
+            prompt("\n")?;
+            if !typed.is_empty() {
+                return Ok(Some(Secret::new(typed)));
+            }
+        }
+    }
+}
+
+pub fn yes_or_no(text: &str) -> Result<bool, String> {
+    match text.to_lowercase().as_str() {
+        "y" | "yes" => Ok(true),
+        "n" | "no" => Ok(false),
+        _ => Err(format!("`{text}` is neither yes nor no")),
+    }
+}
+
+fn prompt(text: &str) -> anyhow::Result<()> {
+    let mut err = std::io::stderr();
+    err.write_all(wrapped(text).as_bytes())?;
+    Ok(err.flush()?)
+}
+
+/// One line, wrapped between words at the terminal's width. Trailing whitespace is kept: a line
+/// break, or the space before the answer. Names from the cluster may contain anything.
+pub fn wrapped(text: &str) -> String {
+    let end = &text[text.trim_end().len()..];
+    let text = text.trim_end();
+    let (empty_lines, text) = text.split_at(text.len() - text.trim_start_matches('\n').len());
+    let indent = &text[..text.len() - text.trim_start().len()];
+    let console = Console::stdout(crate::now());
+    format!("{empty_lines}{}{end}", console.wrapped(indent, indent, &plain(text.trim())))
+}
+
+/// An Enter that was pressed during a wait would accept the next proposal unseen. Input for
+/// questions that go to no terminal comes from a program, which need not wait for them.
+fn discard_early_keys() {
+    if std::io::stderr().is_terminal() {
+        // It fails only if the input is no terminal, and then no key waits.
+        let _ = termios::tcflush(std::io::stdin(), FlushArg::TCIFLUSH);
+    }
+}
+
+/// Asks `question`, and reads one line.
+fn line(question: &str) -> anyhow::Result<String> {
+    discard_early_keys();
+    if terminal::can_redraw() {
+        return terminal::line(&wrapped(question));
+    }
+    prompt(question)?;
+    let mut answer = Vec::new();
+    if std::io::stdin().lock().read_until(b'\n', &mut answer)? == 0 {
+        anyhow::bail!(phrase!(INIT, "ended"));
+    }
+    Ok(String::from_utf8_lossy(&answer).into_owned())
+}
+
+/// Reads one line from the terminal without echo. The terminal neither shows nor interprets input
+/// from the question on, because the secret may be pasted at once, and Ctrl-C must not end the
+/// program and leave the terminal without echo. The password prompt of `dialoguer` does neither.
+fn unseen(question: &str) -> anyhow::Result<String> {
+    let stdin = std::io::stdin();
+    let before = termios::tcgetattr(&stdin)?;
+    let mut mute = before.clone();
+    mute.local_flags &= !(LocalFlags::ECHO | LocalFlags::ICANON | LocalFlags::ISIG);
+    termios::tcsetattr(&stdin, SetArg::TCSANOW, &mute)?;
+    discard_early_keys();
+    let typed = prompt(question).and_then(|()| until_enter(stdin.lock()));
+    termios::tcsetattr(&stdin, SetArg::TCSANOW, &before)?;
+    typed
+}
+
+fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
+    const CTRL_C: u8 = 3;
+    const CTRL_D: u8 = 4;
+    const CTRL_U: u8 = 21;
+    const ERASE: [u8; 2] = [8, 127];
+    let mut typed = Vec::new();
+    for byte in from.bytes() {
+        match byte? {
+            b'\n' | b'\r' => return Ok(String::from_utf8_lossy(&typed).trim().to_owned()),
+            CTRL_C | CTRL_D => anyhow::bail!(phrase!(INIT, "given_up")),
+            CTRL_U => typed.clear(),
+            byte if ERASE.contains(&byte) => {
+                typed.pop();
+            }
+            byte => typed.push(byte),
+        }
+        anyhow::ensure!(typed.len() <= SECRET_AT_MOST_BYTES, phrase!(INIT, "secret/long"));
+    }
+    anyhow::bail!(phrase!(INIT, "ended"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_secret_can_be_corrected_while_typing() {
+        let typed = |bytes: &[u8]| until_enter(bytes);
+        assert_eq!(typed(b"secreX\x7ft\n").unwrap(), "secret");
+        assert_eq!(typed(b"wrong\x15right\r").unwrap(), "right");
+        assert!(typed(b"sec\x03").unwrap_err().to_string().contains("cancelled"));
+        assert!(typed(b"sec").is_err());
+    }
+
+    #[test]
+    fn without_a_terminal_all_open_questions_are_listed() {
+        let mut ask = Prompter { terminal: false, yes: false, missing: Vec::new() };
+        let question = |flag, given, proposal| Prompt { flag, text: "?", given, proposal };
+        let plain = |text: &str| Ok::<_, String>(text.to_owned());
+        assert_eq!(ask.text(question("--a", Some("x"), None), plain).unwrap().unwrap(), "x");
+        assert_eq!(ask.text(question("--b", None, Some("y")), plain).unwrap(), None);
+        assert_eq!(ask.decide("--c", "?", None).unwrap(), None);
+        assert_eq!(ask.confirm_in_person("--d", "?").unwrap(), None);
+        let said = ask.all_answered().unwrap_err().to_string();
+        assert!(said.contains("--b\n  --c\n  --d") && !said.contains("--a"), "{said}");
+
+        let mut yes = Prompter { terminal: false, yes: true, missing: Vec::new() };
+        assert_eq!(yes.text(question("--b", None, Some("y")), plain).unwrap().unwrap(), "y");
+        assert_eq!(yes.decide("--c", "?", None).unwrap(), Some(false));
+        assert_eq!(yes.consent("--e", "?").unwrap(), Some(true));
+        assert_eq!(
+            yes.confirm_in_person("--d", "?").unwrap(),
+            None,
+            "--yes vouches for no certificate"
+        );
+    }
+}
