@@ -122,6 +122,8 @@ pub struct Guest {
     pub(crate) went_with_host: bool,
     /// It was stopped and runs only for its backup.
     pub(crate) runs_for_backup: bool,
+    /// PVE lists a container as running while LXC tries to start it, and until it has cleaned up.
+    pub(crate) seems_to_run_until: Option<Timestamp>,
     /// What its host last broadcast about it.
     pub(crate) figures: Option<Figures>,
 }
@@ -168,6 +170,11 @@ impl Guest {
         }
     }
 
+    /// The state that its host believes it to be in.
+    pub(crate) fn shown_state(&self, now: Timestamp) -> GuestRunState {
+        if Some(now) < self.seems_to_run_until { GuestRunState::Running } else { self.run }
+    }
+
     /// What its host broadcasts about it at `now`.
     pub(crate) fn figures_at(&self, now: Timestamp) -> Figures {
         // The counters begin anew with each start.
@@ -181,7 +188,7 @@ impl Guest {
         };
         Figures {
             at: now,
-            status: self.run.word(),
+            status: self.shown_state(now).word(),
             uptime: self.uptime_seconds(now),
             network: carried(|last| last.network, self.network_rate),
             disk: carried(|last| last.disk, self.disk_rate),
@@ -314,6 +321,7 @@ impl World {
             died: false,
             went_with_host: false,
             runs_for_backup: false,
+            seems_to_run_until: None,
             figures: None,
         };
         self.guests.insert(guest.vmid, guest);

@@ -29,6 +29,9 @@ const SETTLES: Duration = Duration::from_secs(3);
 /// 2.5 s).
 const NO_ROUTE_TO_TARGET: Duration = Duration::from_millis(2_500);
 const STARTS: Duration = Duration::from_millis(1_500);
+/// LXC gives up the start of a container after this time, and then needs a moment to clean up.
+const LXC_GIVES_UP: Duration = Duration::from_secs(4);
+const LXC_CLEANS_UP: Duration = Duration::from_secs(2);
 /// The default time in which a container must stop for its migration.
 pub(crate) const RESTART_PATIENCE: Duration = Duration::from_secs(180);
 /// The HA manager gives a container this long, and then stops it hard.
@@ -414,6 +417,11 @@ impl World {
             }
             TaskAction::Start if run == GuestRunState::Running && lock.is_none() => {
                 self.then(id, SHORT, Step::Fail(format!("{what} {guest} already running")));
+            }
+            TaskAction::Start if error.is_some() && there.kind == GuestKind::Ct => {
+                let container = self.guests.get_mut(&guest).expect("just seen");
+                container.seems_to_run_until = Some(self.now + LXC_GIVES_UP + LXC_CLEANS_UP);
+                self.then(id, LXC_GIVES_UP, Step::Fail(error.expect("just seen")));
             }
             TaskAction::Start if error.is_some() => {
                 self.then(id, SHORT, Step::Fail(error.expect("just seen")));

@@ -653,7 +653,8 @@ pub(super) fn live_entry(asking: &RequestContext, guest: &Guest) -> Value {
     let memory = guest.memory_mib << 20;
     let used = if runs { (memory as f64 * guest.memory) as u64 } else { 0 };
     let mut entry = json!({
-        "vmid": guest.vmid.0, "name": guest.name, "status": guest.run.live_word(),
+        "vmid": guest.vmid.0, "name": guest.name,
+        "status": guest.shown_state(asking.world.now()).live_word(),
         "uptime": guest.uptime_seconds(asking.world.now()), "cpu": 0, "cpus": guest.cores,
         "mem": used, "maxmem": memory, "disk": 0,
         "maxdisk": guest.disks.first().map_or(0, |disk| disk.gib << 30),
