@@ -634,6 +634,12 @@ impl Observation {
         self.answers.get(question)?.answer.as_ref().err()
     }
 
+    /// Whether `question` has an answer or a gap from a request that began at `since` or later.
+    pub fn was_asked_since(&self, question: &Question, since: Timestamp) -> bool {
+        let since = since.min(self.turn_began.civil);
+        self.answers.get(question).is_some_and(|known| known.asked.civil >= since)
+    }
+
     /// How long ago `question` was asked.
     pub fn age(&self, question: &Question) -> Option<Duration> {
         Some(self.turn_began.since(self.answers.get(question)?.asked))

@@ -49,6 +49,8 @@ use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal, u
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
 /// How often the progress of a running migration is read.
 const PROGRESS_EVERY: Duration = Duration::from_secs(5);
+/// PVE shows the last report of a host for this long if no newer one comes.
+const REPORT_KEPT_FOR: Duration = Duration::from_mins(5);
 /// Uptimes are in whole seconds, and slightly older than the time they are compared with.
 const BOOT_MARGIN: Duration = Duration::from_secs(5);
 
@@ -163,6 +165,17 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
     questions
 }
 
+/// The questions for the first observation of a service. PVE's report may not show the latest
+/// starts, stops and moves in the journal yet, and the answers that did show them are lost.
+pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Question> {
+    let hosts = ledger.guests.values().filter_map(|record| {
+        let (last, changed) =
+            (record.last.as_ref()?, record.last_event_at().max(record.arrived())?);
+        (now < changed + REPORT_KEPT_FOR && ledger.host(&last.host).member).then_some(&last.host)
+    });
+    hosts.cloned().map(Question::LiveGuests).collect()
+}
+
 /// Asks the host of a guest itself where PVE's report cannot show the outcome of a request yet.
 fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Option<Question> {
     let request = &pending.asked.request;
@@ -171,8 +184,11 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
     let state_on_target_is_open =
         has_arrived && (!guest.status.may_run() || outcome::target_knows(pending));
     // PVE's report of a start, a stop or a lock comes up to ten seconds after the task has ended.
-    let report_is_late =
-        outcome::task_has_ended(pending) && (guest.lock.is_some() || !request.migrates());
+    let report_is_late = if request.migrates() {
+        outcome::task_has_ended(pending) && guest.lock.is_some()
+    } else {
+        outcome::task_has_ended(pending) || outcome::task_is_absent(pending)
+    };
     (guest.status == RunState::Unknown || state_on_target_is_open || report_is_late)
         .then(|| Question::LiveGuests(guest.host.clone()))
 }

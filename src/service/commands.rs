@@ -29,7 +29,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 pub(super) use job::job_holder;
 use progress::host_id;
-pub(super) use progress::{ProgressTracker, TurnSnapshot};
+pub(super) use progress::{ProgressTracker, TurnSnapshot, confirmations};
 use spot_messages::{Text, reason, reply};
 use spot_model::request::Request;
 use spot_model::{

@@ -11,8 +11,8 @@ use spot_planner::reasons::end_now;
 use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
 use spot_planner::{detect, plan};
 
-use super::commands::{Accepted, CommandContext, Requester, questions_to_refresh};
-use super::{Command, CommandReply, Inbox, Service, Submission};
+use super::commands::{Accepted, CommandContext, Requester, confirmations, questions_to_refresh};
+use super::{Command, CommandReply, Inbox, JobStep, Service, Submission};
 use crate::journal::JournalError;
 
 /// How many policy updates are kept while the journal cannot be written; only the newest matter.
@@ -80,6 +80,8 @@ impl<S: Backend> Service<S> {
             let entries: Vec<Entry> = [entry].into_iter().chain(outage).collect();
             self.store.record(self.backend.now(), &entries)?;
             self.resume_doors(self.backend.now());
+            let now = self.backend.now().civil;
+            self.questions.extend(detect::questions_after_restart(self.store.ledger(), now));
             self.started = true;
         }
         Ok(())
@@ -145,6 +147,8 @@ impl<S: Backend> Service<S> {
                     Ok(()) => {
                         end_now(&mut self.previous_turn.ends, &entries, now.civil);
                         self.commands.downs.extend(downs);
+                        let hosts = entries.iter().filter_map(host_to_confirm);
+                        self.questions.extend(hosts.flat_map(|host| confirmations(host, seen)));
                         CommandReply::Accepted { sentences, follow }
                     }
                     Err(fault) => unwritten(&fault),
@@ -177,6 +181,21 @@ impl<S: Backend> Service<S> {
             let mut anew = self.backend.observe(&questions).await;
             seen.answers.extend(anew.answers.remove_entry(&Question::Permissions));
         }
+    }
+
+    /// The questions that show whether the guests which are asked for in `inbox` run.
+    pub(super) fn questions_about_requested_guests(&self, inbox: &Inbox) -> Vec<Question> {
+        let Some(seen) = &self.last_observation else { return Vec::new() };
+        let context = self.context(seen, self.backend.now());
+        let guests = inbox.commands.iter().filter_map(|submission| match &submission.command {
+            Command::Up { guest, from: None, .. }
+            | Command::Job { step: JobStep::Lease { guest, .. }, .. } => {
+                seen.guests.get(&context.number(guest.as_ref()?).ok()?)
+            }
+            _ => None,
+        });
+        let hosts = guests.map(|guest| &guest.host).filter(|host| seen.is_member(host));
+        hosts.cloned().map(Question::LiveGuests).collect()
     }
 
     /// Takes the previews out of the inbox. They are answered after this turn's observation, which
@@ -299,6 +318,16 @@ fn missed_backups(plan: &Plan, command: &Command) -> Vec<Text> {
     let missed = plan.blocked.iter().filter(|one| is_missed(&one.code));
     let theirs = missed.filter(|one| one.host.as_ref().is_some_and(|host| hosts.contains(host)));
     theirs.map(|one| one.sentence.as_str().into()).collect()
+}
+
+/// The host that must confirm the success of a command.
+fn host_to_confirm(entry: &Entry) -> Option<&HostName> {
+    match entry {
+        Entry::LeaseOrPause { host, wants: Wants::On, .. } | Entry::DrainRequested { host, .. } => {
+            Some(host)
+        }
+        _ => None,
+    }
 }
 
 /// The host that a command will drain.

@@ -273,7 +273,24 @@ impl<S: Backend> Service<S> {
     }
 
     /// Runs one turn. It never fails: problems are part of the published status.
+    ///
+    /// A request for a guest is preceded by a further turn, which asks the guest's host. Otherwise a
+    /// stop of some seconds ago would be journaled after the request, and so would cancel it.
     pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
+        let questions = self.questions_about_requested_guests(&inbox);
+        if questions.is_empty() {
+            return self.single_turn(inbox).await;
+        }
+        self.questions.extend(questions);
+        let commands = std::mem::take(&mut inbox.commands);
+        let before = self.single_turn(inbox).await;
+        let mut report = self.single_turn(Inbox { commands, ..Inbox::default() }).await;
+        report.entries.splice(..0, before.entries);
+        report.requests_sent += before.requests_sent;
+        report
+    }
+
+    async fn single_turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let began = self.backend.now();
         self.restore_due_sockets().await;
         let previews = self.take_previews(&mut inbox);
@@ -383,6 +400,7 @@ impl<S: Backend> Service<S> {
             entries: &entries,
             now: now.civil,
         });
+        self.questions.append(&mut self.commands.questions);
         for kept in &entries {
             self.tally.record(&kept.entry);
         }

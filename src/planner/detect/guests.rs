@@ -101,6 +101,7 @@ impl ChangeDetector<'_> {
             RunState::Running
                 if !ran
                     && self.boot_is_decided(&observed.host)
+                    && !self.start_is_in_doubt(guest)
                     && really_runs(&self.ledger, self.seen, guest, observed) =>
             {
                 // PVE starts a stopped VM for its backup, paused, and stops it again.
@@ -115,7 +116,9 @@ impl ChangeDetector<'_> {
                 Some(Entry::GuestRunning { guest, why, by_others, host })
             }
             RunState::Stopped
-                if ran && report_is_current && self.stop_needs_a_cause(guest, observed) =>
+                if ran
+                    && (report_is_current || self.host_lists_as_stopped(guest, observed))
+                    && self.stop_needs_a_cause(guest, observed) =>
             {
                 self.stop_entry(guest, observed, last?)
             }
@@ -127,6 +130,29 @@ impl ChangeDetector<'_> {
                 .or_else(|| self.missed_storage(guest, &observed.host)),
             RunState::Running | RunState::Unknown | RunState::Other(_) => None,
         }
+    }
+
+    /// Whether a guest may only seem to run, as it does during a start that fails. A start by `spot`
+    /// is judged with its request.
+    fn start_is_in_doubt(&self, guest: Vmid) -> bool {
+        let is_requested = self.ledger.requested().any(|request| {
+            matches!(request, Request::StartGuest { .. }) && request.guest() == Some(guest)
+        });
+        let starts = self.tasks_of(guest, |what| what == TaskKind::Start);
+        let recent = Vec::from_iter(starts.filter(|task| {
+            !task.ha && self.at < task.ended_at.unwrap_or(task.started) + OLD_STATE_SHOWN_FOR
+        }));
+        is_requested
+            || (!recent.is_empty() && recent.iter().all(|task| task.succeeded() != Some(true)))
+    }
+
+    /// Whether the guest's own host has said in this turn that it is stopped.
+    fn host_lists_as_stopped(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
+        let own_list = Question::LiveGuests(observed.host.clone());
+        let Some(Answer::LiveGuests(guests)) = self.seen.answer(&own_list, Duration::ZERO) else {
+            return false;
+        };
+        guests.get(&guest).is_some_and(|live| live.status == RunState::Stopped)
     }
 
     /// Whether a guest was to be started again, but a person has told the HA manager to keep it

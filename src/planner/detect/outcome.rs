@@ -394,6 +394,11 @@ pub(super) fn task_has_ended(pending: PendingRequest<'_>) -> bool {
     matches!(task_of(pending, pending.asked.request.hosts()[0]), TaskState::Ended { .. })
 }
 
+/// Whether PVE knows no task of a request.
+pub(super) fn task_is_absent(pending: PendingRequest<'_>) -> bool {
+    matches!(task_of(pending, pending.asked.request.hosts()[0]), TaskState::Absent)
+}
+
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its
 /// migration, and a VM whose task failed may have died on arrival. PVE's report may be older than
 /// that.
@@ -493,7 +498,17 @@ fn guest_outcome(
     let starts = |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
     match task_of(pending, host) {
         TaskState::Running | TaskState::Unknown => None,
-        TaskState::Ended { .. } if runs == should_run && known => Some(Outcome::Effective),
+        // PVE shows a container as running while its start fails, and for a moment afterwards.
+        TaskState::Ended { ok: false, ended_at, .. }
+            if should_run
+                && runs
+                && seen.at.civil < over_since(asked, ended_at) + REPORTED_WITHIN =>
+        {
+            None
+        }
+        TaskState::Ended { ended_at, .. } if runs == should_run && known => {
+            is_state_current(pending, observed, ended_at).then_some(Outcome::Effective)
+        }
         TaskState::Ended { ok: false, text, .. } => failed(text),
         // It has stopped, and was started again manually at once. Its uptime cannot show that: a
         // report of its last run may be seconds old.
@@ -508,7 +523,22 @@ fn guest_outcome(
             let state = if should_run { "does not run" } else { "still runs" };
             failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
         }
-        TaskState::Absent if runs == should_run && known => Some(Outcome::Effective),
+        TaskState::Absent if runs == should_run && known => {
+            is_state_current(pending, observed, None).then_some(Outcome::Effective)
+        }
         TaskState::Absent => without_task(pending),
     }
+}
+
+/// Whether the observed state of a guest is newer than the end of its task. Its own host is always
+/// asked. If that answers late or not at all, PVE's next report has to do.
+fn is_state_current(
+    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
+    observed: &ObservedGuest,
+    ended_at: Option<Timestamp>,
+) -> bool {
+    let own_list = Question::LiveGuests(observed.host.clone());
+    let is_reported = seen.at.civil >= over_since(asked, ended_at) + REPORTED_WITHIN;
+    seen.answer(&own_list, Duration::ZERO).is_some()
+        || (is_reported && seen.was_asked_since(&own_list, asked.requested_at))
 }

@@ -66,7 +66,7 @@ impl CommandContext<'_> {
     }
 
     /// The number of the guest that was named.
-    pub(super) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
+    pub(crate) fn number(&self, guest: &GuestRef) -> Result<Vmid, CommandReply> {
         let name = match guest {
             GuestRef::Number(vmid) => return Ok(*vmid),
             GuestRef::Name(name) => name,

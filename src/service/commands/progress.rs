@@ -63,6 +63,15 @@ pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
     format!("{word} {host}")
 }
 
+/// What a host that is on is asked itself before a command for it reports a success, because the
+/// cluster's report of it is up to ten seconds old.
+pub(crate) fn confirmations(host: &HostName, seen: &Observation) -> Vec<Question> {
+    if !seen.is_member(host) || seen.is_machine(host) {
+        return Vec::new();
+    }
+    vec![Question::LiveGuests(host.clone())]
+}
+
 /// The commands as last judged.
 #[derive(Default)]
 pub(crate) struct ProgressTracker {
@@ -74,6 +83,8 @@ pub(crate) struct ProgressTracker {
     next: Option<Timestamp>,
     /// The end of its present step that was last announced for each host.
     expected: BTreeMap<HostName, Timestamp>,
+    /// What the next observation must read before a command can report its success.
+    pub questions: BTreeSet<Question>,
     pub downs: UndoLog,
 }
 
@@ -146,7 +157,13 @@ impl ProgressTracker {
     ) -> CommandView {
         let calm = !busy.contains(&one.host);
         let settled = calm && !self.busy.contains(&one.host);
+        let mut unconfirmed = confirmations(&one.host, turn.seen);
+        unconfirmed.retain(|question| !turn.seen.was_asked_since(question, one.since));
         match turn.reached(&one) {
+            Some(_) if one.want != CommandWant::Down && !unconfirmed.is_empty() => {
+                self.questions.extend(unconfirmed);
+                self.look_at(turn.now + LOOKS_AGAIN);
+            }
             Some(_) if turn.awaits_starts(&one) => {}
             Some(reached) if settled || reached.at_once => {
                 return one.with_state(turn.now, CommandState::Done, reached.sentence);
@@ -287,10 +304,10 @@ impl TurnSnapshot<'_> {
                 let placing = self.ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
                 let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
                 let runs = there.status == RunState::Running && self.seen.is_member(host);
-                let for_backup =
-                    there.locked_by_backup() && self.ledger.guest(guest).runs().is_none();
+                // It also seems to run during its backup, and while its start fails.
+                let has_started = self.ledger.guest(guest).runs().is_some();
                 let guest = format!("guest {guest}");
-                (runs && !placing && !for_backup)
+                (runs && !placing && has_started)
                     .then(|| (phrase!(COMMANDS, "reached/runs", guest, host), true))?
             }
             (CommandWant::Up, None) => {

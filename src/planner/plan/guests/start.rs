@@ -335,9 +335,9 @@ fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> 
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
 fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let start = ctx.seen.start_of(guest.vmid, guest.record.last.as_ref().map(|last| last.at));
-    start.is_some_and(|task| {
-        ctx.waits_until(task.ended_at.unwrap_or(task.started) + REPORTED_WITHIN)
-    })
+    let by_task = start.map(|task| task.ended_at.unwrap_or(task.started));
+    let by_journal = guest.record.runs().map(|run| run.at);
+    by_task.max(by_journal).is_some_and(|started| ctx.waits_until(started + REPORTED_WITHIN))
 }
 
 /// `startup: up=`: the delay before the next guest starts.

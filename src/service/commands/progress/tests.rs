@@ -41,6 +41,10 @@ impl Home {
         let now = Moment { civil: at(0), monotonic: Duration::ZERO };
         let mut seen = Observation::blank(now);
         seen.hosts.insert(host3(), ObservedHost::plain("host3", Some(true)));
+        for question in confirmations(&host3(), &seen) {
+            let answer = Ok(Answer::LiveGuests(BTreeMap::new()));
+            seen.answers.insert(question, StampedAnswer { asked: now, answer });
+        }
         let (progress, ledger) = (ProgressTracker::default(), Ledger::default());
         let mut home = Home { progress, plan: Plan::default(), ledger, seen, entries: vec![] };
         home.plan.desired.insert(host3(), DesiredState::default());
@@ -140,6 +144,17 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     assert_eq!((done.state, done.at), (CommandState::Done, at(82)));
     // What happens later belongs to other commands.
     assert_eq!(home.one(9_000, HostState::Lost), done);
+}
+
+#[test]
+fn up_is_not_done_before_the_host_itself_has_answered() {
+    let mut home = Home::new(&[Entry::HostReady { host: host3(), boot_seconds: None }]);
+    home.desired().reasons = vec![lease("anna", 0)];
+    let answers = std::mem::take(&mut home.seen.answers);
+    assert_eq!(home.one(1, HostState::On).state, CommandState::UnderWay);
+    assert!(home.progress.questions.contains(&Question::LiveGuests(host3())));
+    home.seen.answers = answers;
+    assert_eq!(home.one(2, HostState::On).state, CommandState::Done);
 }
 
 #[test]
