@@ -303,6 +303,11 @@ pub const ROWS: &[Row] = &[
         "check the API of {host}, its quorum (`pvecm status`) and its storages (`pvesm status`)",
     ),
     (
+        "not_ready/api",
+        "{host} is on, but its API does not answer: {why}",
+        "at the console of {host}, check `systemctl status pveproxy pvedaemon`",
+    ),
+    (
         "socket_off",
         "smart plug {way} was switched off to wake {host}, and did not switch on again: {why}",
         "switch {way} on by its button or its app; spot keeps trying until {host} has power",

@@ -165,7 +165,7 @@ pub enum Question {
     /// The guests on the host, read from the host itself.
     LiveGuests(HostName),
     /// The host's own `/cluster/status`: which members it sees, and whether it is quorate. Quick;
-    /// decisions use it only if it was asked in the same turn.
+    /// decisions use it only if it was asked in the same turn. A gap shows that its API is down.
     Membership(HostName),
     /// The host's own connection to the QDevice's server (`/cluster/config/qdevice`). Quick;
     /// decisions use it only if it was asked in the same turn.

@@ -191,9 +191,10 @@ impl Client {
     pub async fn cluster_tasks<R>(
         &self,
         to: &HostName,
+        limit: Duration,
         read: impl FnOnce(&[u8]) -> Result<R, String>,
     ) -> Result<R, ReadError> {
-        self.get(to, "/cluster/tasks".into(), &[], READ_LIMIT, read).await
+        self.get(to, "/cluster/tasks".into(), &[], limit, read).await
     }
 
     pub async fn configured_votes(

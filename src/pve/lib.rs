@@ -236,6 +236,10 @@ struct ResultCache {
     listener: Option<mpsc::UnboundedSender<WorkGuard>>,
     /// Hosts that did not answer the basic poll, each with the monotonic time of the next attempt.
     avoid: BTreeMap<HostName, Duration>,
+    /// When the basic poll last checked the API of each member that it does not usually ask.
+    api_checked: BTreeMap<HostName, Moment>,
+    /// A member that has failed this check. It is asked again with the usual patience.
+    doubtful_api: Option<HostName>,
     /// Since when nothing has answered at the address of a standalone host.
     silent_since: Option<Moment>,
     /// From the last look that saw them: nodes listed in corosync.conf, and members online.
@@ -685,6 +689,10 @@ impl Backend for PveBackend {
             }
         }
         self.context.cache.borrow_mut().listener = None;
+        let doubtful = self.context.cache.borrow_mut().doubtful_api.take();
+        if let Some(host) = doubtful {
+            self.begin_asking(&Question::Membership(host));
+        }
         let late: Vec<&Question> = {
             let cache = self.context.cache.borrow();
             let open = |q: &&Question| quick(q) && (cache.delays(q) || (after_look(q) && !looked));

@@ -3,6 +3,9 @@
 //! A host that does not answer is skipped and then avoided for a while, so that the look stays at
 //! three requests while the preferred host is off. It is tried again when the others see it online.
 //! A host that answers without quorum may be partitioned, so another one is asked as well.
+//!
+//! Every member has the same list of tasks. Now and then it is read from one of the others, which
+//! shows without a further request whether the API of that host still answers.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -13,7 +16,7 @@ use spot_model::{
     Question, REPORTED_WITHIN, ReportedStatus, RunState, StandaloneHost, TaskKind, Traffic, Vmid,
 };
 
-use super::client::ReadError;
+use super::client::{READ_LIMIT, ReadError};
 use super::tasks::TaskList;
 use super::wire::{ClusterStatus, GuestResource, NodeResource, Resources, StorageResource};
 use super::{Endpoints, ResultCache};
@@ -21,6 +24,11 @@ use crate::questions::ApiJob;
 
 /// How long the basic poll skips a host that did not answer.
 const AVOID_FOR: Duration = Duration::from_secs(300);
+
+/// How often the API of each member is checked.
+const API_CHECKED_EVERY: Duration = Duration::from_mins(10);
+/// The time limit of that check, which leaves the look enough time to ask its usual host instead.
+const API_CHECK_LIMIT: Duration = Duration::from_secs(2);
 
 /// Until the first report after a boot, what a host says of its memory is used for this long.
 const SAID_ITSELF: Duration = Duration::from_secs(30);
@@ -108,8 +116,17 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
         Err(trouble) => look.gap(ObservationPart::Resources, trouble.to_string()),
     }
     let last = context.cache.borrow().tasks.clone();
-    let read = |body: &[u8]| TaskList::read(body, last, &endpoints);
-    match asking.at(&host, client.cluster_tasks(&host, read)).await {
+    let read = |body: &[u8]| TaskList::read(body, last.clone(), &endpoints);
+    let due = look.next_api_to_check(&endpoints, &mut context.cache.borrow_mut());
+    if let Some(other) = due {
+        // It takes no permit, because reads that hang at that host must not hold up the look.
+        look.tasks = client.cluster_tasks(&other, API_CHECK_LIMIT, read).await.ok();
+        if look.tasks.is_some() {
+            return look;
+        }
+        context.cache.borrow_mut().doubtful_api = Some(other);
+    }
+    match asking.at(&host, client.cluster_tasks(&host, READ_LIMIT, read)).await {
         Ok(tasks) => look.tasks = Some(tasks),
         Err(trouble) => look.gap(ObservationPart::Tasks, trouble.to_string()),
     }
@@ -145,6 +162,29 @@ impl PollResult {
             look.gap(what, why.clone());
         }
         look
+    }
+
+    /// The member whose API this look checks, if one is due. A new member is due after one interval.
+    fn next_api_to_check(
+        &self,
+        endpoints: &Endpoints,
+        cache: &mut ResultCache,
+    ) -> Option<HostName> {
+        let online = self.status.as_ref()?.nodes.iter().filter(|node| node.online);
+        let others = online
+            .map(|node| endpoints.host(&node.node))
+            .filter(|host| endpoints.has_url(host) && Some(host) != self.from.as_ref());
+        let before = std::mem::take(&mut cache.api_checked);
+        for host in others {
+            let checked = before.get(&host).copied().unwrap_or(self.began);
+            cache.api_checked.insert(host, checked);
+        }
+        let (host, checked) = cache.api_checked.iter_mut().min_by_key(|(_, at)| at.monotonic)?;
+        if self.began.since(*checked) < API_CHECKED_EVERY {
+            return None;
+        }
+        *checked = self.began;
+        Some(host.clone())
     }
 
     fn gap(&mut self, part: ObservationPart, why: String) {

@@ -7,6 +7,7 @@ pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
 mod undone;
+mod unresponsive;
 pub(super) mod wake;
 pub(super) mod warnings;
 pub(super) mod ways;

@@ -64,12 +64,12 @@ pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
 }
 
 /// What a host that is on is asked itself before a command for it reports a success, because the
-/// cluster's report of it is up to ten seconds old.
+/// cluster's report of it is up to ten seconds old, and does not show whether its API works.
 pub(crate) fn confirmations(host: &HostName, seen: &Observation) -> Vec<Question> {
     if !seen.is_member(host) || seen.is_machine(host) {
         return Vec::new();
     }
-    vec![Question::LiveGuests(host.clone())]
+    vec![Question::LiveGuests(host.clone()), Question::Membership(host.clone())]
 }
 
 /// The commands as last judged.
@@ -295,8 +295,17 @@ impl TurnSnapshot<'_> {
         runs.map(|(guest, _)| format!("guest {guest}")).collect()
     }
 
+    /// Why a host that is on cannot be used, such as an API that does not answer.
+    fn not_ready(&self, host: &HostName) -> Option<&Blocked> {
+        let mut blocks = self.plan.blocked.iter();
+        blocks.find(|block| block.code == BlockCode::NotReady && block.host.as_ref() == Some(host))
+    }
+
     fn reached(&self, one: &CommandView) -> Option<GoalReached> {
         let (host, state) = (&one.host, self.plan.state(&one.host));
+        if one.guest.is_none() && self.not_ready(host).is_some() {
+            return None;
+        }
         let guests = self.guests(host);
         let (sentence, at_once) = match (one.want, one.guest) {
             (CommandWant::Up, Some(guest)) => {
@@ -419,7 +428,7 @@ impl TurnSnapshot<'_> {
             true => self.plan.block_against_sleep(&one.host),
             false => self.its_blocks(one).next().or_else(all),
         };
-        let blocked = blocked.filter(|_| calm)?;
+        let blocked = self.not_ready(&one.host).or(blocked.filter(|_| calm))?;
         if self.declined(one, blocked) {
             return Some((blocked, self.now));
         }

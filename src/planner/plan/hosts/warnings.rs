@@ -7,6 +7,7 @@ use std::time::Duration;
 use spot_messages::{BlockCode, about, cause, list};
 use spot_model::{HostName, RunState, Signal};
 
+use super::unresponsive;
 use super::wake::left_to_owner;
 use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
 use crate::plan::constraints::copies;
@@ -69,6 +70,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let days = about(ctx.now.duration_since(mark.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length = days));
     }
+    blocked.extend(unresponsive::dead_api(ctx, host));
     blocked.extend(unread_signals(ctx, host));
     blocked.extend(cheapest::unpriced(ctx, host));
     let state = ctx.state(host);

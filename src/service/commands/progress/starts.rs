@@ -51,8 +51,10 @@ impl TurnSnapshot<'_> {
     pub(super) fn ready_despite(&self, command: &CommandView, block: &Blocked) -> Option<String> {
         let host = &command.host;
         let is_for_host = (command.want, command.guest) == (CommandWant::Up, None);
-        (is_for_host && self.plan.state(host) == HostState::Waking(WakeStage::Settling))
-            .then(|| format!("{}; {}", phrase!(COMMANDS, "reached/serves", host), block.sentence))
+        (is_for_host
+            && self.not_ready(host).is_none()
+            && self.plan.state(host) == HostState::Waking(WakeStage::Settling))
+        .then(|| format!("{}; {}", phrase!(COMMANDS, "reached/serves", host), block.sentence))
     }
 
     /// A test wake that has passed goes on until the guests that left for it are back.

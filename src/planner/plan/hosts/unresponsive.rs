@@ -1,0 +1,36 @@
+//! Hosts that have failed although the cluster shows nothing wrong with them.
+
+use std::time::Duration;
+
+use spot_messages::BlockCode;
+use spot_model::{HostName, Question};
+
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, blocked};
+
+/// How often an API that has failed is asked whether it works again.
+const DEAD_API_ASKED_EVERY: Duration = Duration::from_mins(1);
+
+/// A host that was ready and is still a member, but whose own API no longer answers.
+pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let ready = ctx.ledger.host(host).ready.filter(|_| ctx.state(host).serves())?;
+    if ctx.seen.seen_from.as_ref() == Some(host) {
+        return None;
+    }
+    let question = Question::Membership(host.clone());
+    let block = if ctx.seen.was_asked_since(&question, ready) {
+        let why = &ctx.seen.gap(&question)?.why;
+        blocked!("not_ready/api", host, why)
+    } else {
+        // After a restart of the service, the fault stands until the host has answered.
+        let mut reported = ctx.ledger.blocked.iter();
+        reported.find(|(key, block)| {
+            key.code == BlockCode::NotReady
+                && key.host.as_ref() == Some(host)
+                && block.since > ready
+        })?;
+        blocked!("not_ready/api", host, why = "spot is asking it again")
+    };
+    ctx.ask_every(question, DEAD_API_ASKED_EVERY);
+    Some(block)
+}
