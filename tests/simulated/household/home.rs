@@ -166,6 +166,10 @@ impl Window {
 impl Home {
     pub fn draw(random: &mut Rng) -> Home {
         let shape = pick(random, &[Shape::Stock, Shape::Reference, Shape::Pair, Shape::Single]);
+        Home::of_shape(shape, random)
+    }
+
+    pub fn of_shape(shape: Shape, random: &mut Rng) -> Home {
         let mut home = Home::bare(shape, random);
         home.add_nas(random);
         home.add_guest(guest(PHOTOS, "ct", "photos", home.media_host()), json!({}), random);

@@ -17,8 +17,15 @@ pub type Running<'h> = Pin<Box<dyn Future<Output = Option<()>> + 'h>>;
 pub struct Kind {
     pub name: &'static str,
     pub begin: for<'h> fn(&'h House, &'h mut Rng) -> Running<'h>,
-    times_a_year: u32,
-    hours: Range<u64>,
+    pub times_a_year: u32,
+    pub hours: Range<u64>,
+}
+
+impl Kind {
+    /// Whether it comes to its end even if nobody does anything more, as a film does.
+    pub fn runs_out(&self) -> bool {
+        self.name.starts_with("enjoy") || self.name == "build"
+    }
 }
 
 macro_rules! kinds {
@@ -31,6 +38,7 @@ macro_rules! kinds {
         }),*]
     };
 }
+pub(crate) use kinds;
 
 /// How often in a year, and in which hours of the day. Mishaps are far more frequent than in a real
 /// home, so that two weeks have some.
@@ -69,7 +77,7 @@ const KINDS: &[Kind] = kinds! {
 pub struct Episode {
     pub kind: &'static Kind,
     pub day: u32,
-    time: Duration,
+    pub time: Duration,
     /// Its own choices come from this, so that they stay when other episodes are taken away.
     pub seed: u64,
 }

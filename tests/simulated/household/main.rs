@@ -8,6 +8,7 @@ mod costs;
 mod diary;
 mod exceptions;
 mod family;
+mod forecast;
 mod hardware;
 mod home;
 mod house;
@@ -19,13 +20,13 @@ mod periods;
 #[path = "../../remedies/reading.rs"]
 mod remedies;
 mod run;
+mod seeds;
 mod setup;
 mod shrink;
 
 use std::path::Path;
 use std::rc::Rc;
-use std::sync::Mutex;
-use std::{fs, panic, thread};
+use std::{fs, thread};
 
 use costs::Meter;
 use diary::Subject;
@@ -54,6 +55,7 @@ fn main() {
         Trial::test("a quiet turn has three requests", quiet_turns_are_cheap),
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
         Trial::test("households get what they want", move || households_are_served(threads)),
+        Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),
     ];
     // A few days cannot show growth.
     let trials = sample::of(&arguments, trials, |_, name| !name.contains("grow"));
@@ -100,14 +102,8 @@ fn costs_do_not_grow() -> Result<(), Failed> {
 
 fn households_are_served(threads: usize) -> Result<(), Failed> {
     let seeds = first_seed()..first_seed() + sample::size("SPOT_HOUSEHOLD_SEEDS", 2, 7);
-    let (seeds, days) = (Mutex::new(seeds), days(3, 14));
-    let next_seed = || seeds.lock().expect("counting does not panic").next();
-    let work =
-        || Vec::from_iter(std::iter::from_fn(next_seed).map(|seed| play_or_fail(seed, days)));
-    let outcomes: Vec<Outcome> = thread::scope(|scope| {
-        let workers = Vec::from_iter((0..threads).map(|_| scope.spawn(work)));
-        workers.into_iter().flat_map(|worker| worker.join().expect("no home panics")).collect()
-    });
+    let days = days(3, 14);
+    let outcomes = seeds::play_each(seeds, threads, |seed| play(seed, days), panicked);
     println!("\n{}", figures(&outcomes, days));
     let (right, homes) = (right(&outcomes), outcomes.len());
     if total(&outcomes, Count::PromisesBroken) > 0 {
@@ -140,15 +136,11 @@ fn figures(outcomes: &[Outcome], days: u32) -> Value {
     figures
 }
 
-/// A panic in one home fails the test, but does not take the figures of the others with it.
-fn play_or_fail(seed: u64, days: u32) -> Outcome {
-    panic::catch_unwind(|| play(seed, days)).unwrap_or_else(|_| {
-        let what = format!("seed {seed} panicked");
-        eprintln!("{what}");
-        let (count, subject) = (Count::PromisesBroken, Subject::Home);
-        let finding = Finding { count, subject, period: Default::default(), what };
-        Outcome { findings: vec![finding], ..Outcome::default() }
-    })
+/// A panic fails the test as a broken promise does.
+fn panicked() -> Outcome {
+    let (count, subject) = (Count::PromisesBroken, Subject::Home);
+    let finding = Finding { count, subject, period: Default::default(), what: "a panic".into() };
+    Outcome { findings: vec![finding], ..Outcome::default() }
 }
 
 fn play(seed: u64, days: u32) -> Outcome {

@@ -3,6 +3,7 @@
 use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::VecDeque;
 use std::rc::Rc;
+use std::sync::Arc;
 use std::task::{Context, Waker};
 use std::time::Duration;
 
@@ -13,6 +14,7 @@ use serde_json::Value;
 use spot_backend::{Call, Clock};
 use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
+use spot_planner::status::Published;
 use spot_service::alerts::{Alert, AlertKey, Severity};
 use spot_service::journal::{Journal, JournalStore};
 use spot_service::outbox::{NoticeContent, Outbox};
@@ -21,7 +23,7 @@ use spot_story::block_on_local;
 use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
 
 use crate::costs::Meter;
-use crate::diary::{ProblemKey, Warning, host_named};
+use crate::diary::{Diary, ProblemKey, Warning, host_named};
 use crate::home::Home;
 use crate::house::{House, story_with};
 use crate::judge::{Finding, judge};
@@ -33,6 +35,8 @@ use crate::{chores, hardware, owner};
 const STRIDE: Duration = Duration::from_mins(14);
 /// The length of a scrub or resilver in the simulated cluster.
 const SCAN_TAKES: Duration = Duration::from_hours(2);
+/// What a person has set off last, such as a boot, has reached `spot` after this time.
+const SETTLES_WITHIN: Duration = Duration::from_mins(10);
 
 /// A home, and what is to happen in it.
 #[derive(Clone)]
@@ -52,6 +56,14 @@ pub struct Outcome {
     pub log: Vec<(Duration, String)>,
 }
 
+/// A run in which people stopped doing anything.
+pub struct LeftAlone {
+    /// What `spot` published shortly afterwards, and when.
+    pub snapshot: (Duration, Arc<Published>),
+    pub diary: Diary,
+    pub log: Vec<(Duration, String)>,
+}
+
 impl Household {
     pub fn draw(seed: u64, days: u32) -> Household {
         let mut random = Rng::with_seed(seed);
@@ -61,7 +73,21 @@ impl Household {
 
     /// With a meter, the outcome has no events and no log, which would count as memory.
     pub fn play(&self, meter: Option<Rc<Meter>>) -> Outcome {
-        let lasts = local(self.days, Duration::ZERO);
+        let run = self.run(local(self.days, Duration::ZERO), NEVER, meter);
+        let diary = run.house().diary();
+        let findings = judge(&self.home, &diary, self.days);
+        Outcome { findings, uses: diary.uses.len(), ..run.outcome.take() }
+    }
+
+    /// Nobody does anything `from` that time, and the run goes on for `length` after the snapshot.
+    pub fn play_and_leave_alone(&self, from: Duration, length: Duration) -> LeftAlone {
+        let run = self.run(from + SETTLES_WITHIN + STRIDE + length, from, None);
+        let diary = std::mem::take(&mut *run.house().diary());
+        let snapshot = run.snapshot.get().expect("the service has run").clone();
+        LeftAlone { snapshot, diary, log: run.outcome.take().log }
+    }
+
+    fn run(&self, lasts: Duration, left_alone: Duration, meter: Option<Rc<Meter>>) -> Rc<Run> {
         let scenario = Scenario { lasts, ..story_with(&self.home.story, &[]).home() };
         if let PolicyUpdate::Refused { sentence } = &scenario.policy {
             panic!("the drawn policy is refused: {sentence}");
@@ -77,11 +103,11 @@ impl Household {
             outcome: RefCell::default(),
             changes: Cell::default(),
             meter,
+            left_alone,
+            snapshot: OnceCell::new(),
         });
         block_on_local(play::play(scenario, &run));
-        let diary = run.house().diary();
-        let findings = judge(&self.home, &diary, self.days);
-        Outcome { findings, uses: diary.uses.len(), ..run.outcome.take() }
+        run
     }
 }
 
@@ -89,12 +115,16 @@ struct Run {
     home: Rc<Home>,
     house: OnceCell<Rc<House>>,
     to_come: RefCell<VecDeque<(Duration, Episode)>>,
-    running: RefCell<Vec<Running<'static>>>,
+    /// The episodes under way, each with the time at which it is broken off.
+    running: RefCell<Vec<(Duration, Running<'static>)>>,
     outbox: RefCell<Outbox>,
     outcome: RefCell<Outcome>,
     /// The simulated cluster's count of events at the last look.
     changes: Cell<u64>,
     meter: Option<Rc<Meter>>,
+    /// From this time on nobody does anything.
+    left_alone: Duration,
+    snapshot: OnceCell<(Duration, Arc<Published>)>,
 }
 
 fn key(key: &AlertKey) -> ProblemKey {
@@ -120,9 +150,9 @@ impl Run {
         self.house.get().expect("people react before the first turn")
     }
 
-    fn begin(&self, episode: impl AsyncFnOnce(&House) -> Option<()> + 'static) {
+    fn begin(&self, until: Duration, episode: impl AsyncFnOnce(&House) -> Option<()> + 'static) {
         let house = self.house().clone();
-        self.running.borrow_mut().push(Box::pin(async move { episode(&house).await }));
+        self.running.borrow_mut().push((until, Box::pin(async move { episode(&house).await })));
     }
 
     fn log(&self, at: Duration, line: String) {
@@ -146,7 +176,7 @@ impl Run {
             diary.warnings.push(warning.clone());
             if !warning.is_announcement() {
                 let mut random = Rng::with_seed(at.as_secs() / 3600);
-                self.begin(async move |house| {
+                self.begin(self.left_alone, async move |house| {
                     owner::follow_remedy(house, warning, &mut random).await
                 });
             }
@@ -200,8 +230,8 @@ impl Hooks for Run {
     fn reactions(&self, stage: &Simulation) -> Vec<ScenarioEvent> {
         if self.house.get().is_none() {
             self.house.get_or_init(|| Rc::new(House::new(self.home.clone(), stage.world.clone())));
-            self.begin(chores::move_in);
-            self.begin(hardware::follow_machine_versions);
+            self.begin(self.left_alone, chores::move_in);
+            self.begin(self.left_alone, hardware::follow_machine_versions);
         }
         let (house, now) = (self.house(), stage.clock.now().monotonic);
         house.clock.set(now);
@@ -210,13 +240,16 @@ impl Hooks for Run {
         let due = to_come.partition_point(|(begins, _)| *begins <= now);
         for (_, Episode { kind, seed, .. }) in to_come.drain(..due) {
             self.log(now, format!("episode: {}", kind.name));
-            self.begin(async move |house| (kind.begin)(house, &mut Rng::with_seed(seed)).await);
+            let until = if kind.runs_out() { NEVER } else { self.left_alone };
+            self.begin(until, async move |house| {
+                (kind.begin)(house, &mut Rng::with_seed(seed)).await
+            });
         }
         house.alarm.set(to_come.front().map_or(NEVER, |(begins, _)| *begins));
         let mut context = Context::from_waker(Waker::noop());
-        self.running
-            .borrow_mut()
-            .retain_mut(|episode| episode.as_mut().poll(&mut context).is_pending());
+        self.running.borrow_mut().retain_mut(|(until, episode)| {
+            now < *until && episode.as_mut().poll(&mut context).is_pending()
+        });
         for (at, event) in house.done.take().into_iter().filter(|_| self.meter.is_none()) {
             self.log(at, format!("event: {event}"));
             self.outcome.borrow_mut().events.push((at, event));
@@ -255,6 +288,9 @@ impl Hooks for Run {
 
     fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         self.outcome.borrow_mut().turns += 1;
+        if turn.at >= self.left_alone + SETTLES_WITHIN {
+            self.snapshot.get_or_init(|| (turn.at, turn.report.published.clone()));
+        }
         for stored in &turn.report.entries {
             let entry = entry_view(stored);
             self.log(stored.monotonic, format!("{}: {}", entry.who, entry.sentence));

@@ -1,0 +1,157 @@
+//! Compares the hours that the agenda and the week foretell with those that then come
+//! (docs/testing.md).
+//!
+//! `tests/run forecast` passes its options on as `SPOT_FORECAST_FROM` and `_SEEDS`. A home that
+//! goes wrong leaves its log in `target/tmp/forecast`.
+
+mod draw;
+
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use libtest_mimic::Failed;
+use serde::Deserialize;
+use serde_json::json;
+use spot_planner::status::week::{DAYS, OnTimes, Week};
+use spot_planner::status::{Agenda, Published};
+use spot_testkit::sample;
+
+use crate::diary::{Subject, host_named};
+use crate::home::Host;
+use crate::house::story_with;
+use crate::periods::{NEVER, Period, hours, instant, length, minutes, widened, without};
+use crate::seeds;
+
+const JUDGED_FOR: Duration = hours(72);
+/// A host may come up or go down this much before or after the foretold time.
+const TOLERANCE: Duration = minutes(15);
+/// So many of a hundred homes must be right …
+const RIGHT_PERCENT: usize = 95;
+/// … with at most this share of their hours left open.
+const OPEN_SHARE_AT_MOST: f64 = 0.1;
+
+/// A period as a reader of the JSON gets it.
+#[derive(Deserialize)]
+struct ShownPeriod {
+    from: Timestamp,
+    until: Timestamp,
+    sentence: String,
+    #[serde(default)]
+    open: bool,
+}
+
+/// What is foretold of one host. At all other times it is off.
+#[derive(Default)]
+struct Forecast {
+    on: Vec<Period>,
+    open: Vec<Period>,
+}
+
+#[derive(Default)]
+struct Verdict {
+    is_right: bool,
+    /// The hours of all hosts that may sleep, and the part of them that was left open.
+    judged: Duration,
+    open: Duration,
+}
+
+pub fn forecasts_come_true(threads: usize) -> Result<(), Failed> {
+    let from = sample::size("SPOT_FORECAST_FROM", 1, 1);
+    let seeds = from..from + sample::size("SPOT_FORECAST_SEEDS", 1, 5);
+    let verdicts = seeds::play_each(seeds, threads, play, Verdict::default);
+    let (homes, right) = (verdicts.len(), verdicts.iter().filter(|it| it.is_right).count());
+    let open: Duration = verdicts.iter().map(|verdict| verdict.open).sum();
+    let judged: Duration = verdicts.iter().map(|verdict| verdict.judged).sum();
+    let share = (open.div_duration_f64(judged) * 1000.0).round() / 1000.0;
+    println!("\n{}", json!({ "from": from, "homes": homes, "right": right, "open_share": share }));
+    if right * 100 < homes * RIGHT_PERCENT {
+        Err(format!("only {right} of {homes} forecasts came true").into())
+    } else if share > OPEN_SHARE_AT_MOST {
+        Err("too many hours were left open".into())
+    } else {
+        Ok(())
+    }
+}
+
+fn play(seed: u64) -> Verdict {
+    let (household, left_alone) = draw::household(seed);
+    let mut played = household.play_and_leave_alone(left_alone, JUDGED_FOR);
+    let (taken, published) = played.snapshot;
+    let (whole, times) = (taken..taken + JUDGED_FOR, story_with(&household.home.story, &[]).times);
+    let shown = |it: &Period| format!("from {} to {}", times.shown(it.start), times.shown(it.end));
+    let since_start = |at: Timestamp| taken + at.duration_since(published.status.at).unsigned_abs();
+    let mut verdict = Verdict { is_right: true, ..Verdict::default() };
+    for (host, may_sleep, periods) in shown_hours(&published) {
+        let mut forecast = Forecast::default();
+        for ShownPeriod { from, until, sentence, open } in periods {
+            let period = since_start(from)..since_start(until);
+            let state = if open { "may be on" } else { "is on" };
+            let line = format!("FORECAST: {host} {state} {}: {sentence}", shown(&period));
+            played.log.extend((period.start < whole.end).then_some((taken, line)));
+            if open { &mut forecast.open } else { &mut forecast.on }.push(period);
+        }
+        if may_sleep {
+            let known = without([whole.clone()], forecast.open.clone());
+            verdict.judged += JUDGED_FOR;
+            verdict.open += JUDGED_FOR - known.iter().map(length).sum::<Duration>();
+        }
+        let up = Vec::from_iter(played.diary.times_up(Subject::Host(host)));
+        if let Some((period, state)) = forecast.first_error(&up, &whole) {
+            let line = format!("{host} was {state} {}, against the forecast", shown(&period));
+            eprintln!("seed {seed} ({:?}), {}: {line}", household.home.shape, times.shown(taken));
+            played.log.push((period.start, format!("WRONG: {line}")));
+            verdict.is_right = false;
+        }
+    }
+    if !verdict.is_right {
+        played.log.sort_by_key(|(at, _)| *at);
+        let lines = played.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
+        write_log(seed, &format!("{}\n{}", household.home.story, String::from_iter(lines)));
+    }
+    verdict
+}
+
+/// Each host, whether it may sleep, and its periods in the week, with which the agenda must agree.
+fn shown_hours(published: &Published) -> Vec<(Host, bool, Vec<ShownPeriod>)> {
+    let policy = published.policy.as_deref().expect("a policy is in force");
+    let agenda = Agenda::of(policy, &published.backups, None, published.status.at, DAYS)
+        .with_hours(published);
+    let mut shown = Vec::new();
+    for week in Week::of(published, &OnTimes::default(), None).hosts {
+        let listed = agenda.hours_of(&week.host);
+        assert!(listed.is_none_or(|hours| hours.periods == week.planned), "the agenda differs");
+        let periods = serde_json::from_value(json!(week.planned)).expect("these are periods");
+        shown.push((host_named(week.host.as_str()), listed.is_some(), periods));
+    }
+    shown
+}
+
+impl Forecast {
+    /// The first time within `whole` in which a host that was `up` in these periods was not as
+    /// foretold, and how it was.
+    fn first_error(&self, up: &[Period], whole: &Period) -> Option<(Period, &'static str)> {
+        let outside = [Duration::ZERO..whole.start, whole.end..NEVER];
+        let not_on = without(std::iter::once(Duration::ZERO..NEVER), self.on.clone());
+        let edges = not_on.iter().chain(&self.open).flat_map(|period| [period.start, period.end]);
+        let margins =
+            edges.chain([whole.start]).map(|at| widened(&instant(at), TOLERANCE, TOLERANCE));
+        let margins = Vec::from_iter(margins);
+        let on = without(up.to_vec(), [&self.on[..], &self.open, &outside].concat());
+        let off = without([whole.clone()], [up, &not_on].concat());
+        let differences =
+            on.into_iter().map(|it| (it, "on")).chain(off.into_iter().map(|it| (it, "off")));
+        let errors = differences.filter(|(period, _)| {
+            length(period) > TOLERANCE || !without([period.clone()], margins.clone()).is_empty()
+        });
+        errors.min_by_key(|(period, _)| period.start)
+    }
+}
+
+fn write_log(seed: u64, text: &str) {
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("forecast");
+    fs::create_dir_all(&folder)
+        .and_then(|()| fs::write(folder.join(format!("{seed}.log")), text))
+        .expect("the target folder can be written");
+}
