@@ -378,6 +378,14 @@ fn event_alerts(
     host.reasons.iter().filter_map(one).chain(ended).collect()
 }
 
+/// The time at which a notification says that `host` will be powered off.
+pub fn announced_power_off(host: &HostView, status: &Status) -> Option<Timestamp> {
+    power_off_alert(host, status)?;
+    let stays =
+        status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
+    host.reasons_end().filter(|_| !stays)
+}
+
 /// Announces that a host will be powered off within half an hour, other than at the end of a
 /// window. That is a warning only if it may interrupt somebody's work.
 fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {

@@ -16,8 +16,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use counts::SymptomCounts;
-pub use faults::guest_fault;
 use faults::is_fault;
+pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
 use proof::Ending;
 use renewal::ToldCauses;

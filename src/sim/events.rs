@@ -14,6 +14,7 @@ use super::world::{QueuedEvent, TaskFault, World};
 impl World {
     /// Carries out one line of the script.
     pub fn apply_event(&mut self, event: &Event) {
+        self.applied.push((self.now, event.clone()));
         let is_deleted = |host: &HostName| self.phase(host).is_none();
         if event.hosts().into_iter().any(is_deleted) || self.apply_beside(event) {
             return;

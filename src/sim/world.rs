@@ -83,6 +83,8 @@ pub struct World {
     pub(crate) stranding: Stranding,
     pub(crate) circles: Circles,
     pub(crate) story: Vec<LoggedEvent>,
+    /// What the script and the users have done, with its time.
+    pub(crate) applied: Vec<(Timestamp, Event)>,
     /// Counts events, except the regular reports of the hosts.
     pub(crate) changes: u64,
     /// When a host or the QDevice was last lost: no caller could foresee harm within seconds of
@@ -230,6 +232,7 @@ impl World {
             stranding: Stranding::default(),
             circles: Circles::default(),
             story: Vec::new(),
+            applied: Vec::new(),
             changes: 0,
             heard: Vec::new(),
             last_crash: None,
@@ -302,6 +305,11 @@ impl World {
     /// Empties the log, so that a long run does not collect it.
     pub fn take_story(&mut self) -> Vec<LoggedEvent> {
         std::mem::take(&mut self.story)
+    }
+
+    /// The events that were carried out since the last call.
+    pub fn take_events(&mut self) -> Vec<(Timestamp, Event)> {
+        std::mem::take(&mut self.applied)
     }
 
     pub fn hosts(&self) -> impl Iterator<Item = &Host> {

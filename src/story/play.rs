@@ -171,6 +171,9 @@ pub trait Hooks: 'static {
         Duration::MAX
     }
 
+    /// Called with each event that affects the service.
+    fn happens(&self, _stage: &Simulation, _event: &ScenarioEvent) {}
+
     /// Called before each turn, with the requests that it will handle.
     fn begins(&self, _stage: &Simulation, _asks: &[Submission]) {}
 
@@ -351,6 +354,7 @@ impl ScenarioRun {
             has_news |= self.edge_passes(service.store().ledger(), now);
             self.events.extend(hooks.reactions(stage).into_iter().rev().map(|event| (at, event)));
             while let Some((_, event)) = self.events.pop_if(|(after, _)| *after <= at) {
+                hooks.happens(stage, &event);
                 has_news |= !matches!(event, ScenarioEvent::Down { .. });
                 match event {
                     ScenarioEvent::Command { ask, by, confirmed } => {

@@ -20,7 +20,7 @@ use spot_service::{Command, CommandReply, Submission, entry_view};
 use spot_sim::{LoggedEvent, Tally};
 
 use super::format::Story;
-use super::play::{self, CompletedTurn, Hooks, Scenario, Simulation};
+use super::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
 use super::truth::GroundTruth;
 
 /// The interval of turns while nothing happens: ten times as long as in real use, with the same
@@ -181,6 +181,10 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
     async fn stops(&self) {
         self.other.stops().await;
         self.interrupted.set(true);
+    }
+
+    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.other.happens(stage, event);
     }
 
     fn begins(&self, stage: &Simulation, asks: &[Submission]) {

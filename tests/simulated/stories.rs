@@ -7,9 +7,12 @@
 #[path = "../remedies/carry_out.rs"]
 mod remedies;
 
+use std::rc::Rc;
+
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot_story::{Story, block_on_local, judge, record, unexpected_warnings};
+use spot_story::{Story, block_on_local, judge, record_beside, unexpected_warnings};
 use spot_testkit::files::File;
+use spot_testkit::statements::Statements;
 use spot_testkit::{files, sample};
 
 /// The sample has every twelfth story, and those that have changed since the last commit.
@@ -60,7 +63,11 @@ fn with_other_doors(file: File) -> Option<Trial> {
 }
 
 fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
-    let record = block_on_local(record(story));
+    let statements = Rc::new(Statements::default());
+    let (record, _) = block_on_local(record_beside(story, &statements));
+    for line in statements.failures(story) {
+        eprintln!("{}: {line}", file.name);
+    }
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
     match (failed.is_empty(), file.pending) {

@@ -7,6 +7,7 @@ pub mod ports;
 pub mod running;
 pub mod sample;
 pub mod simulator;
+pub mod statements;
 pub mod storm;
 pub mod story;
 pub mod watch;

@@ -16,7 +16,7 @@ use spot_messages::{list, phrase};
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, Problem, RunCode, StateCode, Status, VERSION, about,
 };
-use spot_service::problems::guest_fault;
+use spot_service::problems::{guest_fault, host_fault, listed_fault};
 use tokio::time::Instant;
 
 use super::page::PageContext;
@@ -60,12 +60,14 @@ impl HealthTracker {
     }
 
     fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
-        listed_fault(status, host).or_else(|| self.blind(status)).or_else(|| state_fault(host))
+        listed_fault(host, status)
+            .or_else(|| self.blind(status))
+            .or_else(|| host_fault(host, status))
     }
 
     /// What is wrong with this host itself. The page shows the same as the monitors.
     pub(super) fn own_fault(&self, status: &Status, host: &HostView) -> Option<String> {
-        listed_fault(status, host).or_else(|| state_fault(host))
+        host_fault(host, status)
     }
 
     pub(super) fn is_fault(&self, status: &Status, hold: &BlockView) -> bool {
@@ -78,30 +80,13 @@ impl HealthTracker {
         if let Some(blind) = self.blind(status) {
             return listed.chain([blind]).collect();
         }
-        let unlisted = status.hosts.iter().filter(|host| listed_fault(status, host).is_none());
-        listed.chain(unlisted.filter_map(state_fault)).collect()
+        let unlisted = status.hosts.iter().filter(|host| listed_fault(host, status).is_none());
+        listed.chain(unlisted.filter_map(|host| host_fault(host, status))).collect()
     }
 }
 
 fn faults(status: &Status) -> impl Iterator<Item = &Problem> {
     status.problems.iter().filter(|problem| problem.fault)
-}
-
-/// The newest fault of a host. What keeps all hosts on is no fault of the one that it names.
-fn listed_fault(status: &Status, host: &HostView) -> Option<String> {
-    let own = faults(status).filter(|fault| {
-        fault.host.as_ref() == Some(&host.name) && !fault.code.stops_all_power_offs()
-    });
-    own.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
-}
-
-/// A host that is not known to be on or off on purpose never counts as fine.
-fn state_fault(host: &HostView) -> Option<String> {
-    match host.state {
-        StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
-        StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
-        _ => None,
-    }
 }
 
 /// 200 with `fine`, or 503 with a line for each fault.

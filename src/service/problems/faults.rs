@@ -3,10 +3,34 @@
 use spot_messages::problems::Fault;
 use spot_messages::{BlockCode, StateCode, phrase};
 use spot_planner::ledger::StopCause;
-use spot_planner::status::{AlertKind, GuestView, ModeCode, Problem, RunCode, Severity, Status};
+use spot_planner::status::{
+    AlertKind, GuestView, HostView, ModeCode, Problem, RunCode, Severity, Status,
+};
 
 use super::symptoms;
 use crate::alerts;
+
+/// What is wrong with this host itself.
+pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
+    listed_fault(host, status).or_else(|| state_fault(host))
+}
+
+/// The newest fault of a host. What keeps all hosts on is no fault of the one that it names.
+pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
+    let own = status.problems.iter().filter(|problem| problem.fault).filter(|fault| {
+        fault.host.as_ref() == Some(&host.name) && !fault.code.stops_all_power_offs()
+    });
+    own.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
+}
+
+/// A host that is not known to be on or off on purpose never counts as fine.
+fn state_fault(host: &HostView) -> Option<String> {
+    match host.state {
+        StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
+        StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
+        _ => None,
+    }
+}
 
 /// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
 pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {

@@ -21,6 +21,7 @@ use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, PolicyUpdate, entry_view};
 use spot_story::block_on_local;
 use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+use spot_testkit::statements::Statements;
 
 use crate::costs::Meter;
 use crate::diary::{Diary, ProblemKey, Warning, host_named};
@@ -102,6 +103,7 @@ impl Household {
             outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
             outcome: RefCell::default(),
             changes: Cell::default(),
+            statements: Statements::default(),
             meter,
             left_alone,
             snapshot: OnceCell::new(),
@@ -121,6 +123,7 @@ struct Run {
     outcome: RefCell<Outcome>,
     /// The simulated cluster's count of events at the last look.
     changes: Cell<u64>,
+    statements: Statements,
     meter: Option<Rc<Meter>>,
     /// From this time on nobody does anything.
     left_alone: Duration,
@@ -272,11 +275,16 @@ impl Hooks for Run {
         request: &Request,
         asked: impl Future<Output = RequestResult>,
     ) -> RequestResult {
+        self.statements.note_request(request);
         if let Request::StartGuest { guest, host, .. } = request {
             let house = self.house();
             house.diary().starts.push((house.now(), *guest, host_named(host.as_str())));
         }
         asked.await
+    }
+
+    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.statements.happens(stage, event);
     }
 
     fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
@@ -286,10 +294,15 @@ impl Hooks for Run {
         }
     }
 
-    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         self.outcome.borrow_mut().turns += 1;
         if turn.at >= self.left_alone + SETTLES_WITHIN {
             self.snapshot.get_or_init(|| (turn.at, turn.report.published.clone()));
+        }
+        self.statements.turned(stage, turn, lasts);
+        for (at, what) in self.statements.take_false() {
+            eprintln!("false statement, {at:?}: {what}");
+            self.log(at, format!("false statement: {what}"));
         }
         for stored in &turn.report.entries {
             let entry = entry_view(stored);

@@ -1,0 +1,196 @@
+//! `/ok/HOST` and `/ok/GUEST` agree with the simulated cluster, as the table in `docs/monitoring.md`
+//! says.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::BlockCode;
+use spot_model::request::Request;
+use spot_model::{HostName, Vmid};
+use spot_planner::ledger::Wants;
+use spot_planner::status::{GuestView, HostView, Published, RunCode, Status};
+use spot_service::problems::{guest_fault, host_fault};
+use spot_sim::guests::GuestRunState;
+use spot_sim::power::ApiState;
+use spot_sim::{Event, Phase, World};
+
+const AGREES_WITHIN: Duration = Duration::from_mins(2);
+/// The API of a host that is on is asked this often.
+const API_ASKED_EVERY: Duration = Duration::from_mins(10);
+/// A host that is still on this long after its power-off was requested has failed to power off.
+const POWERS_OFF_WITHIN: Duration = Duration::from_mins(15);
+/// A play skips quiet turns, but `spot` needs some to ask a question and to read the answer.
+const TURNS_TO_NOTICE: u32 = 3;
+
+/// How a host really is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Health {
+    Fine,
+    Lost,
+    FailsToWake,
+    FailsToPowerOff,
+    ApiDead,
+    /// The table allows either answer, for example while a lost host boots.
+    Undecided,
+}
+
+#[derive(Default)]
+struct HostHistory {
+    was_up: bool,
+    is_lost: bool,
+    woken_since: Option<Timestamp>,
+    sent_off_since: Option<Timestamp>,
+    api_dead_since: Option<Timestamp>,
+}
+
+#[derive(Clone, PartialEq, Eq, PartialOrd, Ord)]
+enum Route {
+    Host(HostName),
+    Guest(Vmid),
+}
+
+struct Disagreement {
+    since: Timestamp,
+    turns: u32,
+    is_reported: bool,
+}
+
+#[derive(Default)]
+pub(super) struct Monitors {
+    hosts: BTreeMap<HostName, HostHistory>,
+    disagreements: BTreeMap<Route, Disagreement>,
+}
+
+impl Monitors {
+    pub fn note_event(&mut self, event: &Event) {
+        if let Event::Crash(host) | Event::Cut(host) = event {
+            let history = self.hosts.entry(host.clone()).or_default();
+            history.is_lost |= history.was_up;
+        }
+    }
+
+    pub fn check(
+        &mut self,
+        published: &Published,
+        requests: &[Request],
+        world: &World,
+    ) -> Vec<String> {
+        let (status, now) = (&published.status, world.now());
+        let mut wrong = Vec::new();
+        for host in &status.hosts {
+            let history = self.hosts.entry(host.name.clone()).or_default();
+            history.follow(host, requests, world);
+            // While the cluster cannot be seen, every route says so.
+            if status.quorate.is_none() {
+                continue;
+            }
+            let health = history.health(host, published, world);
+            wrong.extend(
+                of_host(host, health, status).map(|it| (Route::Host(host.name.clone()), it)),
+            );
+            let guests = status.guests.iter().chain(&published.stopped);
+            for guest in guests.filter(|guest| guest.host == host.name) {
+                wrong.extend(
+                    of_guest(guest, health, status, world).map(|it| (Route::Guest(guest.vmid), it)),
+                );
+            }
+        }
+        self.disagreements.retain(|route, _| wrong.iter().any(|(other, _)| other == route));
+        let lasting = wrong.into_iter().filter_map(|(route, what)| {
+            let new = Disagreement { since: now, turns: 0, is_reported: false };
+            let known = self.disagreements.entry(route).or_insert(new);
+            known.turns += 1;
+            let lasts = known.since + AGREES_WITHIN < now && known.turns >= TURNS_TO_NOTICE;
+            (lasts && !std::mem::replace(&mut known.is_reported, true)).then_some(what)
+        });
+        lasting.collect()
+    }
+}
+
+impl HostHistory {
+    fn follow(&mut self, view: &HostView, requests: &[Request], world: &World) {
+        let (name, now) = (&view.name, world.now());
+        let is_on = world.phase(name).is_some_and(Phase::in_cluster);
+        let is_woken =
+            requests.iter().any(|it| matches!(it, Request::Wake { host, .. } if host == name));
+        let is_sent_off = requests.contains(&Request::PowerOff { host: name.clone() });
+        self.was_up = world.phase(name) == Some(Phase::Up);
+        self.is_lost &= !is_on;
+        self.woken_since = self
+            .woken_since
+            .or(is_woken.then_some(now))
+            .filter(|_| !is_on && view.desired == Some(Wants::On));
+        self.sent_off_since = self
+            .sent_off_since
+            .or(is_sent_off.then_some(now))
+            .filter(|_| is_on && view.desired == Some(Wants::Off));
+        let is_api_dead =
+            self.was_up && world.host(name).is_some() && world.api_state(name) != ApiState::Answers;
+        self.api_dead_since = is_api_dead.then(|| self.api_dead_since.unwrap_or(now));
+    }
+
+    fn health(&self, view: &HostView, published: &Published, world: &World) -> Health {
+        let name = &view.name;
+        let after = |limit: Duration, since: Timestamp, health| {
+            if since + limit < world.now() { health } else { Health::Undecided }
+        };
+        let settings = published.policy.as_ref().and_then(|policy| policy.host(name));
+        let is_down = matches!(world.phase(name), Some(Phase::Off | Phase::Dead));
+        if self.is_lost {
+            if is_down { Health::Lost } else { Health::Undecided }
+        } else if let Some((since, settings)) = self.woken_since.zip(settings) {
+            let ways = u32::try_from(settings.wake.by.len().max(1)).expect("a few ways");
+            after(settings.boot_within * ways, since, Health::FailsToWake)
+        } else if let Some(since) = self.sent_off_since {
+            after(POWERS_OFF_WITHIN, since, Health::FailsToPowerOff)
+        } else if let Some(since) = self.api_dead_since {
+            after(API_ASKED_EVERY, since, Health::ApiDead)
+        } else {
+            let serves = self.was_up && (world.host(name).is_none() || world.quorate(name));
+            let sleeps = world.phase(name) == Some(Phase::Off) && view.desired == Some(Wants::Off);
+            if serves || sleeps { Health::Fine } else { Health::Undecided }
+        }
+    }
+}
+
+/// How `/ok/HOST` is wrong, if it is.
+fn of_host(host: &HostView, health: Health, status: &Status) -> Option<String> {
+    use BlockCode::{ConfigRose, GuestLeftPaused, HookFailed, NotReady, RightMissing, SocketOff};
+    let name = &host.name;
+    // The host's power and its API do not show these faults.
+    let has_other_fault = status.problems.iter().any(|problem| {
+        problem.host.as_ref() == Some(name)
+            && matches!(
+                problem.code,
+                ConfigRose | GuestLeftPaused | HookFailed | NotReady | RightMissing | SocketOff
+            )
+    });
+    match (health, host_fault(host, status)) {
+        (Health::Fine, Some(fault)) if !has_other_fault => {
+            Some(format!("/ok/{name} is 503, but the host is fine: {fault}"))
+        }
+        (Health::Fine | Health::Undecided, _) | (_, Some(_)) => None,
+        (_, None) => Some(format!("/ok/{name} is 200 ({}), but: {health:?}", host.state.word())),
+    }
+}
+
+/// How `/ok/GUEST` is wrong, if it is.
+fn of_guest(guest: &GuestView, host: Health, status: &Status, world: &World) -> Option<String> {
+    let vmid = guest.vmid;
+    let run = world.guest(vmid)?.run;
+    let is_said_to_run = guest.status == RunCode::Running;
+    let host_has_failed = matches!(host, Health::Lost | Health::FailsToWake);
+    let what = match (guest_fault(guest, status), run) {
+        (Some(fault), GuestRunState::Running) if host == Health::Fine => {
+            format!("is 503, but the guest runs: {fault}")
+        }
+        (None, GuestRunState::Running) if !is_said_to_run => "says off, but the guest runs".into(),
+        (None, GuestRunState::Stopped) if is_said_to_run => "says that a stopped guest runs".into(),
+        (None, _) if host_has_failed && guest.left_off.is_none() => {
+            format!("says off on purpose, but its host: {host:?}")
+        }
+        _ => return None,
+    };
+    Some(format!("/ok/{vmid} {what}"))
+}
