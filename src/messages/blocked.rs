@@ -333,6 +333,11 @@ pub const ROWS: &[Row] = &[
         "check {host}; `spot why {host}` shows what spot waits for",
     ),
     (
+        "reboot_stuck",
+        "{host} has not come back since it shut down for the program of `spot drain`",
+        "check the console of {host}; if it has powered off, [spot up {host}]",
+    ),
+    (
         "stays_on",
         "{host} stayed on for more than 6 hours although it should have been off{cause}",
         "`spot why {host}` shows what keeps it on",

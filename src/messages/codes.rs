@@ -148,6 +148,7 @@ codes! {
         PoolHidden "pool_hidden"
         PowerOffsAnHour "power_offs_an_hour"
         Quiet "quiet"
+        RebootStuck "reboot_stuck"
         ReplicationRunning "replication_running"
         Rescue "rescue"
         RescueImpossible "rescue_impossible"

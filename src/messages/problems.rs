@@ -63,6 +63,7 @@ impl BlockCode {
                 warning(Hosts, MAY_PASS_WITHIN).until(HostReady).fault(Always)
             }
             NotSent => warning(Hosts, CONFIRMED_AFTER).until(HostReady).fault(Always),
+            RebootStuck => warning(Hosts, AT_ONCE).until(HostReady).fault(Always),
             SleepUndone => warning(Hosts, AT_ONCE).until(QuietWeek).with(&[KeepsOn, Lasting]),
             SlowStop => warning(Hosts, MAY_PASS_WITHIN).until(HostOff).fault(Always),
             StaysOn => warning(Hosts, WASTES_POWER_FOR).until(HostOff),

@@ -283,6 +283,22 @@ pub fn work_against_reboot(
     (constraints::inhibit::against_reboot(&ctx, host), ctx.into_questions_and_revisit().0)
 }
 
+/// Which guest is not back in service on a host that was undrained at `since`, and what must be
+/// read to know.
+pub fn guest_not_back(
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+    plan: &Plan,
+    host: &HostName,
+    since: Timestamp,
+) -> (Option<String>, BTreeSet<Question>) {
+    let ctx = build_context(policy, seen, ledger, seen.at.civil, &PreviousTurn::default());
+    let moves = Vec::from_iter(plan.moves.iter().map(|planned| &planned.purpose));
+    let missing = reports::returning_guests::first_missing(&ctx, &moves, host, since);
+    (missing, ctx.into_questions_and_revisit().0)
+}
+
 /// Runs `judge` on a single observation, for commands that have no journal.
 pub fn plan_without_journal<T>(
     policy: &Policy,

@@ -138,6 +138,13 @@ pub enum JobStep {
     /// Accepted if this drained host may reboot now. A refusal has no remedy while the safety
     /// check only waits for answers.
     CheckReboot(HostName),
+    /// The program begins, and may reboot this host.
+    ExpectReboot(HostName),
+    /// Accepted if the API of this host answers now.
+    CheckApi(HostName),
+    /// Accepted if the guests that `spot` starts again on a host, which was undrained at `since`,
+    /// are ready and have run for a while.
+    CheckGuests { host: HostName, since: Timestamp },
     /// Ends a drain, but not an earlier `spot down`.
     Undrain(HostName),
 }

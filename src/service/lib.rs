@@ -37,6 +37,7 @@ pub mod problems;
 mod reboot_check;
 mod reload;
 mod restart;
+mod return_check;
 mod run_loop;
 mod signals;
 mod sockets;
@@ -295,6 +296,7 @@ impl<S: Backend> Service<S> {
         self.restore_due_sockets().await;
         let previews = self.take_previews(&mut inbox);
         let reboot_checks = self.take_reboot_checks(&mut inbox);
+        let return_checks = self.take_return_checks(&mut inbox);
         self.refresh_rights(&inbox).await;
         let taken = self.process_inbox(inbox);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
@@ -336,6 +338,7 @@ impl<S: Backend> Service<S> {
         self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
         self.answer_reboot_checks(reboot_checks, &seen);
+        self.answer_return_checks(return_checks, &seen, &concluded.plan);
         self.tally.record_turn(self.backend.now().since(began));
         self.publish(seen, concluded)
     }

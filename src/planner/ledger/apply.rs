@@ -67,6 +67,8 @@ impl Ledger {
             Entry::LeaseOrPause { host, .. }
             | Entry::LeaseEnded { host, .. }
             | Entry::LeaseExtended { host, .. }
+            | Entry::RebootExpected { host, .. }
+            | Entry::RebootNoLongerExpected { host }
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }
             | Entry::ScheduleResumed { host, .. }

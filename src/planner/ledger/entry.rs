@@ -172,6 +172,15 @@ pub enum Entry {
         guest: Option<Vmid>,
         until: Timestamp,
     },
+    /// `spot drain` runs a program that may reboot this host, so a shutdown is not meant to last.
+    RebootExpected {
+        host: HostName,
+        by: String,
+    },
+    /// That command has stopped while the host was on. It stays drained, and is left to its owner.
+    RebootNoLongerExpected {
+        host: HostName,
+    },
     /// A lease that begins later.
     LeaseBooked {
         host: HostName,

@@ -210,6 +210,9 @@ pub struct HostRecord {
     /// The drain of a host that is also frozen.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub drain_during_freeze: Option<HoldRecord>,
+    /// The job whose program may reboot it during its drain.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub rebooted_by: Option<String>,
     /// Who asked for the test wake that is under way.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub tested_by: Option<String>,
@@ -390,6 +393,8 @@ impl HostRecord {
                     by.as_ref().is_none_or(|by| lease.by == *by) && lease.guest == *guest
                 };
                 let asked = self.leases.iter().find(|one| its(one) && one.origin.asked());
+                // A job that reboots its host need not be told that this has ended its lease.
+                let asked = asked.filter(|lease| self.rebooted_by.as_ref() != Some(&lease.by));
                 if let Some((lease, ended_by)) = asked.zip(ended_by.clone()) {
                     self.ended.retain(|one| one.at == at);
                     self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by });
@@ -414,7 +419,12 @@ impl HostRecord {
                 let freeze = HoldRecord { what: HostHold::Frozen, by: by.clone(), since: at };
                 self.set_aside(Some(freeze), self.drained().filter(|_| *keeps_drain).cloned());
             }
-            Entry::DrainReleased { .. } => self.set_aside(self.frozen().cloned(), None),
+            Entry::RebootExpected { by, .. } => self.rebooted_by = Some(by.clone()),
+            Entry::RebootNoLongerExpected { .. } => self.rebooted_by = None,
+            Entry::DrainReleased { .. } => {
+                self.set_aside(self.frozen().cloned(), None);
+                self.rebooted_by = None;
+            }
             Entry::Unfrozen { .. } => self.set_aside(None, self.drained().cloned()),
             Entry::HostEquipped { equipment, .. } => self.equipment = equipment.clone(),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),

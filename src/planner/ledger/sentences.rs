@@ -123,6 +123,12 @@ impl fmt::Display for Entry {
                 entry!("link_made", host = link.host, until = end(Some(link.expires)))
             }
             Entry::LinkUsed { host, .. } => entry!("link_used", host),
+            Entry::RebootExpected { host, by } => {
+                format!("{by} runs a program that may reboot {host}")
+            }
+            Entry::RebootNoLongerExpected { host } => {
+                format!("spot no longer expects a program to reboot {host}")
+            }
             Entry::LeaseExtended { host, by, until, .. } => {
                 entry!("lease_extended", by, host, until = end(Some(*until)))
             }

@@ -8,6 +8,7 @@ pub(super) mod missed_backups;
 pub(super) mod outage;
 pub(super) mod outcome;
 pub(super) mod overdue;
+pub(super) mod returning_guests;
 pub(super) mod stuck_voters;
 pub mod upkeep;
 pub(super) mod watchdog;

@@ -41,18 +41,21 @@ impl CommandContext<'_> {
                 self.evaluate(&up, Requester { by: &holder, ..asker })
             }
             JobStep::Extend => Ok(self.extend_leases(&holder)),
-            JobStep::End => {
-                let leases = self.leases_of(&holder).into_iter();
-                let entries = leases.map(|(host, lease)| self.end_lease(host, &lease, &holder));
-                Ok(Accepted { entries: entries.collect(), ..Accepted::default() })
-            }
+            JobStep::End => Ok(Accepted { entries: self.end_job(&holder), ..Accepted::default() }),
             JobStep::CheckHosts(hosts) => self.each(&hosts, |host, _| {
                 self.unfrozen(host)?;
                 self.not_here(host).map_err(|_| refused!("job/own_host", host))?;
                 Ok(Accepted::default())
             }),
-            // The safety check answers it after the observation, so only its preview gets here.
-            JobStep::CheckReboot(host) => Err(refused!("job/unchecked", host)),
+            JobStep::ExpectReboot(host) if self.ledger.host(&host).drained().is_some() => {
+                let entries = vec![Entry::RebootExpected { host, by: holder }];
+                Ok(Accepted { entries, ..Accepted::default() })
+            }
+            // The checks are answered after the observation, so only their previews get here.
+            JobStep::ExpectReboot(host)
+            | JobStep::CheckReboot(host)
+            | JobStep::CheckApi(host)
+            | JobStep::CheckGuests { host, .. } => Err(refused!("job/unchecked", host)),
             JobStep::Undrain(host) => self.undrain(&host, asker.by, |_| false),
         }
     }
@@ -62,12 +65,26 @@ impl CommandContext<'_> {
             && self.known_host(host).is_ok_and(|settings| settings.tier == Tier::Low)
     }
 
+    /// The leases of a job, including those that go on only if their host returns from a reboot.
     fn leases_of(&self, holder: &str) -> Vec<(&HostName, Lease)> {
-        let all =
-            self.ledger.hosts.keys().flat_map(|host| {
-                self.active_leases(host).into_iter().map(move |lease| (host, lease))
-            });
-        all.filter(|(_, lease)| lease.by == holder).collect()
+        let hosts = self.ledger.hosts.iter();
+        let all = hosts.flat_map(|(host, record)| record.leases.iter().map(move |it| (host, it)));
+        let own = all.filter(|(_, lease)| lease.by == holder);
+        own.map(|(host, lease)| (host, lease.clone())).collect()
+    }
+
+    /// Ends the leases of a job. A host that its program has shut down is still expected back.
+    fn end_job(&self, holder: &str) -> Vec<Entry> {
+        let leases = self.leases_of(holder).into_iter();
+        let mut entries =
+            Vec::from_iter(leases.map(|(host, lease)| self.end_lease(host, &lease, holder)));
+        for (host, record) in self.ledger.hosts.iter() {
+            let stays_on = self.seen.is_member(host) && !self.seen.is_shutting_down(host);
+            if stays_on && record.rebooted_by.as_deref() == Some(holder) {
+                entries.push(Entry::RebootNoLongerExpected { host: host.clone() });
+            }
+        }
+        entries
     }
 
     /// A lease that has ended is not taken again: a person may have sent its host off.

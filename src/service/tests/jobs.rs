@@ -39,3 +39,83 @@ async fn a_job_learns_that_one_of_its_leases_was_ended() {
     home.ask_as(down("host3"), true).await;
     assert_eq!(ids(home.ask(job(JobStep::Extend)).await), both[..1]);
 }
+
+fn lease_of_host3() -> JobStep {
+    let (hosts, because) = (vec!["host3".into()], Some("update".to_owned()));
+    JobStep::Lease { hosts, guest: None, because, alone: true }
+}
+
+impl Try {
+    /// host3 is on, and job 7 has a lease for it.
+    async fn with_job() -> Try {
+        let mut home = Try::begun(Mode::Act).await;
+        home.ask(job(lease_of_host3())).await;
+        home.service.backend.members.borrow_mut().insert("host3", true);
+        home.later(60).await;
+        let (host, booted) = (HostName::from("host3"), start().civil);
+        home.happened(&[
+            Entry::HostUp { host: host.clone(), booted, how: BootCause::Woken, until: None },
+            Entry::HostReady { host, boot_seconds: None },
+        ]);
+        home
+    }
+
+    fn host3_shuts_down(&mut self) {
+        self.service.backend.members.borrow_mut().insert("host3", false);
+        self.happened(&[Entry::HostLeft {
+            host: "host3".into(),
+            leaving: LeaveCause::ByOthers,
+            config_version: None,
+            seconds: None,
+            began: None,
+            gone: None,
+        }]);
+    }
+
+    /// The codes of all notifications about host3 in the next half hour.
+    async fn notifications(&mut self) -> Vec<String> {
+        let mut codes = std::collections::BTreeSet::new();
+        for _ in 0..30 {
+            self.service.backend.pass(60);
+            let published = self.service.turn(Inbox::default()).await.published;
+            let raised = published.status.problems.iter().filter(|it| it.raised.is_some());
+            let mut alerts = crate::alerts::events(&published.status, start().civil);
+            alerts.extend(raised.map(crate::alerts::Alert::from));
+            alerts.retain(|alert| alert.key.host.as_deref() == Some("host3"));
+            codes.extend(alerts.iter().map(|alert| alert.key.topic.code().to_owned()));
+        }
+        codes.into_iter().collect()
+    }
+}
+
+#[tokio::test]
+async fn a_reboot_that_hangs_is_reported_but_not_a_shutdown_after_the_job_has_ended() {
+    for (has_ended, expected) in [(false, &["reboot_stuck"][..]), (true, &[])] {
+        let mut home = Try::with_job().await;
+        home.ask_as(drain("host3"), true).await;
+        home.ask(job(JobStep::ExpectReboot("host3".into()))).await;
+        if has_ended {
+            home.ask(job(JobStep::End)).await;
+        }
+        home.host3_shuts_down();
+        assert_eq!(home.notifications().await, expected);
+    }
+}
+
+#[tokio::test]
+async fn a_job_keeps_its_lease_during_a_reboot_and_ends_it_without_a_notification() {
+    let mut home = Try::with_job().await;
+    home.host3_shuts_down();
+    let (reply, _) = home.ask(job(JobStep::Extend)).await;
+    assert!(matches!(&reply, CommandReply::Accepted { follow, .. } if follow.len() == 1));
+    home.ask(job(JobStep::End)).await;
+    assert_eq!(home.holders(), [""; 0]);
+    assert_eq!(home.notifications().await, [""; 0]);
+}
+
+#[tokio::test]
+async fn a_member_whose_own_api_is_silent_is_not_back() {
+    let mut home = Try::with_job().await;
+    let reply = said(home.ask(job(JobStep::CheckApi("host3".into()))).await.0);
+    assert!(reply.starts_with("refused: the API of host3 does not answer"), "{reply}");
+}

@@ -173,3 +173,37 @@ fn a_test_wake_and_up_return_only_when_the_guests_of_the_host_run_again() {
         assert_eq!((code, &host(&home, "host2")["guests"]), (0, guests), "{command}: {out}{err}");
     }
 }
+
+#[test]
+fn a_rolling_drain_waits_until_the_guests_of_the_last_host_have_run_for_two_minutes() {
+    let world = WORLD.replace(", state: off", "").replace(
+        "guests:",
+        "guests:
+  - { vmid: 302, kind: vm, name: etcd2, host: host2 }
+  - { vmid: 303, kind: vm, name: etcd3, host: host3 }",
+    );
+    let rules = "guests: [{ match: { vmid: [302, 303] }, pinned: true, otherwise: shutdown }]
+policies: [{ name: day, hosts: [host2, host3], run: [{ from: '0 4 * * *', for: 16h }] }]";
+    let home = Home::of(&world, &format!("{POLICY}{rules}"));
+    let _service = home.service();
+    let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "true"]);
+    assert!(code == 0 && err.contains("Waiting before host3 is drained"), "{code}: {err}");
+    let requests = fs::read_to_string(home.path("requests.jsonl")).expect("written");
+    let time_of = |path: &str| -> jiff::Timestamp {
+        let line = requests.lines().find(|line| line.contains(path)).expect(path);
+        let request: Value = serde_json::from_str(line).expect("JSON");
+        request["at"].as_str().and_then(|at| at.parse().ok()).expect(line)
+    };
+    let between = time_of("303/status/shutdown").duration_since(time_of("302/status/start"));
+    assert!(between.as_secs() >= 120, "{between:#}");
+}
+
+#[test]
+fn up_fails_for_a_host_whose_api_is_dead() {
+    let script = "script: [{ after: 4m, api_down: { host: host2, for: 9h } }, { after: 4m, stop_guest: 201 }]";
+    let home = Home::of(&format!("{WORLD}{script}"), POLICY);
+    let mut service = home.service();
+    service.says("qmshutdown");
+    let (code, out, err) = home.spot(&["up", "host2"]);
+    assert!(code == 1 && format!("{out}{err}").contains("API does not answer"), "{out}{err}");
+}

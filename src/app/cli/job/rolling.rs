@@ -26,6 +26,8 @@ const READY_FOR: Duration = Duration::from_mins(2);
 const BACK_WITHIN: Duration = Duration::from_mins(30);
 /// How long the safety check may object, for example to a backup that runs.
 const SAFE_WITHIN: Duration = Duration::from_mins(15);
+/// How often a host is asked whether its guests are back.
+const GUESTS_CHECKED_EVERY: Duration = Duration::from_secs(2);
 const POLL_EVERY: Duration = Duration::from_millis(500);
 const AFTER_OBJECTION: Duration = Duration::from_secs(5);
 
@@ -87,7 +89,8 @@ impl RollingDrain<'_> {
 
     async fn take_all(&self, hosts: &[HostName], signals: &mut Signals) -> Exit {
         for (done, host) in hosts.iter().enumerate() {
-            if let Err(why) = self.take_host(host, hosts.get(done + 1), signals).await {
+            let previous = hosts[..done].last();
+            if let Err(why) = self.take_host(previous, host, hosts.get(done + 1), signals).await {
                 remark(&phrase!(COMMANDS, "rolling/stopped", host, why));
                 self.say_how_to_go_on(&hosts[done..]).await;
                 return Exit::Failure;
@@ -104,11 +107,16 @@ impl RollingDrain<'_> {
 
     async fn take_host(
         &self,
+        previous: Option<&HostName>,
         host: &HostName,
         next: Option<&HostName>,
         signals: &mut Signals,
     ) -> anyhow::Result<()> {
         let interrupted = phrase!(COMMANDS, "rolling/interrupted");
+        if let Some(previous) = previous {
+            let guests_are_back = self.wait_for_guests(previous, host);
+            signals.unless_interrupted(guests_are_back).await.context(interrupted.clone())??;
+        }
         signals.unless_interrupted(self.prepare(host)).await.context(interrupted.clone())??;
         output::remark(&phrase!(COMMANDS, "rolling/runs", program = self.program.line(Some(host))));
         let (code, program) = (self.program.run(Some(host), signals).await?, self.program.name());
@@ -138,7 +146,37 @@ impl RollingDrain<'_> {
         // Another host may still bring the missing votes, and the safety check waits for that.
         let goes_on = self.follow(drained).await? || waits_for_votes(&self.status().await?, host);
         anyhow::ensure!(goes_on, phrase!(COMMANDS, "rolling/not_drained"));
-        self.wait_until_safe(host).await
+        self.wait_until_safe(host).await?;
+        self.job.take_step(JobStep::ExpectReboot(host.clone())).await.map(drop)
+    }
+
+    /// Waits until the guests of a host that has just been undrained are back in service.
+    async fn wait_for_guests(&self, host: &HostName, next: &HostName) -> anyhow::Result<()> {
+        // The host has been empty for at least this long, so every later start counts.
+        let began = self.status().await?.at;
+        let check = JobStep::CheckGuests { host: host.clone(), since: began - READY_FOR };
+        let mut told = BTreeSet::new();
+        while let Some(why) = self.objection(check.clone()).await? {
+            anyhow::ensure!(
+                self.status().await?.at < began + BACK_WITHIN,
+                "it was not drained, because the guests of {host} were not back within {}: {why}",
+                about(BACK_WITHIN)
+            );
+            if told.insert(why.clone()) {
+                remark(&format!("Waiting before {next} is drained, because {why}."));
+            }
+            pause(GUESTS_CHECKED_EVERY).await;
+        }
+        Ok(())
+    }
+
+    /// Why the service refuses a check, if it does.
+    async fn objection(&self, check: JobStep) -> anyhow::Result<Option<String>> {
+        match self.job.submit(check, false).await? {
+            CommandReply::Accepted { .. } => Ok(None),
+            CommandReply::Refused { sentence, .. } => Ok(Some(sentence)),
+            other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
+        }
     }
 
     async fn follow(&self, reply: CommandReply) -> anyhow::Result<bool> {
@@ -173,15 +211,24 @@ impl RollingDrain<'_> {
     async fn wait_until_back(&self, host: &HostName) -> anyhow::Result<()> {
         remark(&phrase!(COMMANDS, "rolling/waits", host));
         let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
+        let mut told = BTreeSet::new();
         for _ in 0..BACK_WITHIN.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
             match self.status().await {
                 Ok(status) if status.at == before => {}
                 Ok(status) if status.at > before + BACK_WITHIN => break,
                 Ok(status) => {
-                    if stretch.is_long_enough(status.at, ready_since(&status, host)) {
-                        return Ok(());
+                    if !stretch.is_long_enough(status.at, ready_since(&status, host)) {
+                        continue;
                     }
+                    // The cluster shows nothing wrong with a host whose API the program has broken.
+                    let Some(why) = self.objection(JobStep::CheckApi(host.clone())).await? else {
+                        return Ok(());
+                    };
+                    if told.insert(why.clone()) {
+                        remark(&format!("Still waiting, because {why}."));
+                    }
+                    stretch = ReadyStretch::default();
                 }
                 // The service may be restarting, and sees nothing meanwhile.
                 Err(_) => stretch = ReadyStretch::default(),

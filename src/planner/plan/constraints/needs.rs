@@ -219,7 +219,7 @@ fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> 
 
 /// What is still missing before `needed` is ready for a guest on `user_host`: the storages that it
 /// serves and its `ready_when`, or with neither, PVE's own startup delay.
-fn missing_for_readiness(
+pub fn missing_for_readiness(
     ctx: &PlanContext<'_>,
     needed: Guest<'_>,
     started: Timestamp,

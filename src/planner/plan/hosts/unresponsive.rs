@@ -34,3 +34,15 @@ pub(super) fn dead_api(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked
     ctx.ask_every(question, DEAD_API_ASKED_EVERY);
     Some(block)
 }
+
+/// A host that shut down for the program of a `spot drain`, and has not come back in time. PVE
+/// shows a reboot that hangs exactly like a manual shutdown.
+pub(super) fn stuck_in_reboot(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
+    let record = ctx.ledger.host(host);
+    let shutdown = record.off.filter(|off| off.is_manual() && record.rebooted_by.is_some())?;
+    if record.member || record.down_since() > Some(shutdown.at) {
+        return None;
+    }
+    let due = record.since? + ctx.policy.host(host)?.boot_within;
+    (!ctx.waits_until(due)).then(|| blocked!("reboot_stuck", host))
+}

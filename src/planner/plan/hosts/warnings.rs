@@ -107,7 +107,9 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     {
         blocked.push(blocked!("config_rose", host, then, now));
     }
-    if gone && left_to_owner(ctx, host) {
+    if let Some(stuck) = unresponsive::stuck_in_reboot(ctx, host) {
+        blocked.push(stuck);
+    } else if gone && left_to_owner(ctx, host) {
         blocked.push(blocked!("low_absent", host));
     }
     // Its schedule would keep it on.

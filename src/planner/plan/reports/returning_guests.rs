@@ -1,0 +1,61 @@
+//! Whether the guests of an undrained host are back in service, so that the next host may be drained.
+//! They may be members of a cluster of their own, such as etcd, which can spare only one.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::request::Move;
+use spot_model::{GuestKind, HostName, RunState};
+
+use crate::plan::constraints::needs::{is_batch_work, missing_for_readiness};
+use crate::plan::context::PlanContext;
+use crate::plan::guests::start;
+use crate::reasons::Guest;
+
+/// A guest that was started needs this long to boot and to rejoin its peers.
+const SETTLES_FOR: Duration = Duration::from_mins(2);
+
+/// Says which guest is not back on `host` since it was undrained. `moves` are those of this turn.
+pub fn first_missing(
+    ctx: &PlanContext<'_>,
+    moves: &[&Move],
+    host: &HostName,
+    undrained: Timestamp,
+) -> Option<String> {
+    ctx.guests().filter(|guest| !is_batch_work(ctx, *guest)).find_map(|guest| {
+        let place = Move::Place(guest.vmid, host.clone());
+        let is_placed = moves.contains(&&place) || ctx.ledger.undertaking(&place).is_some();
+        let migrates_live = guest.kind == GuestKind::Vm && guest.record.runs().is_some();
+        if is_placed && !migrates_live {
+            return Some(not_started(guest, host));
+        }
+        (guest.host == *host).then(|| why_not_back(ctx, guest, undrained))?
+    })
+}
+
+fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -> Option<String> {
+    let (vmid, host) = (guest.vmid, &guest.host);
+    if guest.record.shut_since(undrained).is_some() {
+        return Some(format!("guest {vmid} has stopped again on {host}"));
+    }
+    let Some(run) = guest.record.runs() else {
+        let is_due = start::wanted(ctx, guest).is_some()
+            || start::is_due_with_host(ctx, guest)
+            || (guest.status == RunState::Unknown && ctx.should_run(guest));
+        return is_due.then(|| not_started(guest, host));
+    };
+    // A container is restarted by its migration.
+    let restarted = guest.record.arrived().filter(|_| guest.kind == GuestKind::Ct);
+    let started = Some(run.at).max(restarted).filter(|started| *started >= undrained)?;
+    if ctx.now < started + SETTLES_FOR {
+        return Some(format!("guest {vmid} has run on {host} for less than two minutes"));
+    }
+    match missing_for_readiness(ctx, guest, started, host) {
+        Ok(missing) => missing.map(|missing| format!("guest {vmid} is not ready: {missing}")),
+        Err(_unread) => Some(format!("spot is checking whether guest {vmid} is ready")),
+    }
+}
+
+fn not_started(guest: Guest<'_>, host: &HostName) -> String {
+    format!("guest {} has not started on {host}", guest.vmid)
+}
