@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use program::Program;
+pub use program::is_program;
 use ring::rand::{SystemRandom, generate};
 pub use rolling::drain;
 use signals::Signals;

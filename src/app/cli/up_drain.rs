@@ -20,6 +20,8 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         (switchable_hosts(service).await?, &args.program[..])
     } else if args.guest.is_some() {
         (Vec::new(), &args.program[..])
+    } else if let Some(more) = hosts_instead_of_program(service, &args.program).await {
+        ([&args.hosts[..], &more].concat(), &[][..])
     } else {
         hosts_and_program(&args.hosts, &args.program)?
     };
@@ -65,6 +67,24 @@ fn hosts_and_program<'a>(
         parse::host(&word).ok().with_context(|| phrase!(COMMANDS, "job/no_host", word))
     });
     Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
+}
+
+/// The words after `--` as hosts, if the policy has all of them and the first one is no program.
+async fn hosts_instead_of_program(
+    service: Target<'_>,
+    after_dashes: &[OsString],
+) -> Option<Vec<HostName>> {
+    after_dashes.first().filter(|first| !job::is_program(first))?;
+    let named = after_dashes.iter().map(|word| parse::host(word.to_str()?).ok());
+    let named = named.collect::<Option<Vec<HostName>>>()?;
+    let status = client::query_service::<Status>(service, Query::Status).await.ok()?;
+    let known: Vec<HostName> = match status {
+        Some(status) => {
+            status.hosts.into_iter().filter(|it| it.tier.is_some()).map(|it| it.name).collect()
+        }
+        None => check::current_policy(service.config()?).ok()?.hosts().keys().cloned().collect(),
+    };
+    named.iter().all(|host| known.contains(host)).then_some(named)
 }
 
 /// The hosts of `--all`: those of the cluster, unless they are on and `spot` leaves them so.

@@ -207,3 +207,17 @@ fn up_fails_for_a_host_whose_api_is_dead() {
     let (code, out, err) = home.spot(&["up", "host2"]);
     assert!(code == 1 && format!("{out}{err}").contains("API does not answer"), "{out}{err}");
 }
+
+#[test]
+fn words_that_are_no_program_drain_nothing_and_may_be_hosts_to_wake() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+    for (program, why) in [("./updaet", "no program ./updaet"), ("./world.yaml", "chmod +x")] {
+        let (code, _, err) = home.spot(&["drain", "host2", "--", program]);
+        assert!(code == 1 && err.contains(why), "{code}: {err}");
+        assert_eq!(host(&home, "host2")["emptying"], false);
+    }
+    assert_eq!(home.spot(&["up", "host2", "--", "host3", "host9"]).0, 127);
+    let (code, out, err) = home.spot(&["up", "host2", "--", "host3"]);
+    assert!(code == 0 && out.contains("host3 is on and ready"), "{code}: {out}{err}");
+}

@@ -1,12 +1,13 @@
 //! Runs the caller's program without a shell, and passes the terminal and signals through.
 
-use std::ffi::OsString;
+use std::ffi::{OsStr, OsString};
 use std::io::{ErrorKind, stderr, stdout};
 use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::ExitStatusExt;
+use std::path::Path;
 
 use nix::sys::signal::kill;
-use nix::unistd::{Pid, dup2_stdout};
+use nix::unistd::{AccessFlags, Pid, access, dup2_stdout};
 use spot_messages::phrase;
 use spot_model::HostName;
 
@@ -17,6 +18,19 @@ use crate::terminal::{hints, output};
 const NOT_EXECUTABLE: u8 = 126;
 const NOT_FOUND: u8 = 127;
 const KILLED: i32 = 128;
+
+/// Where the C library looks for programs if `PATH` is not set.
+const DEFAULT_PATH: &str = "/usr/local/bin:/bin:/usr/bin";
+
+/// Whether `name` is an executable file, or the name of one in `PATH`.
+pub fn is_program(name: &OsStr) -> bool {
+    let is_executable = |path: &Path| path.is_file() && access(path, AccessFlags::X_OK).is_ok();
+    if name.as_encoded_bytes().contains(&b'/') {
+        return is_executable(Path::new(name));
+    }
+    let folders = std::env::var_os("PATH").unwrap_or_else(|| DEFAULT_PATH.into());
+    std::env::split_paths(&folders).any(|folder| is_executable(&folder.join(name)))
+}
 
 pub struct Program {
     /// Its path and its arguments.
@@ -41,6 +55,19 @@ impl Program {
     pub fn line(&self, host: Option<&HostName>) -> String {
         let words = self.words_for(host).into_iter();
         Vec::from_iter(words.map(|word| hints::quoted(&word.to_string_lossy()))).join(" ")
+    }
+
+    /// Why it could not be started for `host`, and the remedy.
+    pub fn why_not_runnable(&self, host: &HostName) -> Option<String> {
+        let name = self.words_for(Some(host)).into_iter().next().filter(|it| !is_program(it))?;
+        let (path, shown) = (Path::new(&name), hints::quoted(&name.to_string_lossy()));
+        Some(if !path.is_file() {
+            format!("there is no program {shown}. Check its name and its path")
+        } else if shown.contains('/') {
+            format!("{shown} is not executable. Run `chmod +x {shown}`")
+        } else {
+            format!("{shown} is not in your PATH. Write ./{shown} for the file in this folder")
+        })
     }
 
     /// Its words, with `host` in place of `{host}`.

@@ -42,6 +42,10 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     let hosts = Vec::from_iter(args.hosts.iter().filter(|host| named.insert(*host)).cloned());
     let rolling =
         RollingDrain { job: Job::new(service).await?, program: Program::new(&args.program)? };
+    if let Some(why) = hosts.iter().find_map(|host| rolling.program.why_not_runnable(host)) {
+        output::remark(&format!("No host was drained, because {why}."));
+        return Ok(Exit::Failure);
+    }
     let checked = rolling.job.submit(JobStep::CheckHosts(hosts.clone()), false).await?;
     if command::print_reply(&checked)? == Exit::Failure {
         return Ok(Exit::Failure);
