@@ -10,8 +10,8 @@ use std::convert::Infallible;
 use std::time::Duration;
 
 use anyhow::Context;
-use program::Program;
 pub use program::is_program;
+use program::{Ending, Program};
 use ring::rand::{SystemRandom, generate};
 pub use rolling::drain;
 use signals::Signals;
@@ -51,14 +51,19 @@ pub async fn up(
     let reply = job.lease(up, cli.yes).await?;
     let result = run_when_ready(&job, reply, &program).await;
     job.end().await;
-    result
+    let Some(ending) = result? else { return Ok(Exit::Failure) };
+    if ending == Ending::Interrupted {
+        signals::die_of_sigint();
+    }
+    Ok(Exit::OfProgram(ending.code()))
 }
 
+/// `None` if the program was not run.
 async fn run_when_ready(
     job: &Job<'_>,
     reply: CommandReply,
     program: &Program,
-) -> anyhow::Result<Exit> {
+) -> anyhow::Result<Option<Ending>> {
     let mut signals = Signals::listen()?;
     command::print_reply(&reply)?;
     let leases = match &reply {
@@ -71,9 +76,9 @@ async fn run_when_ready(
     let work = async {
         if signals.unless_interrupted(job.is_carried_out(reply)).await.transpose()? != Some(true) {
             output::remark(&phrase!(COMMANDS, "job/not_run", program = program.name()));
-            return Ok(Exit::Failure);
+            return Ok(None);
         }
-        program.run(None, &mut signals).await.map(Exit::OfProgram)
+        program.run(None, &mut signals).await.map(Some)
     };
     tokio::select! {
         result = work => result,

@@ -1,7 +1,7 @@
 //! `spot up` and `spot drain` with a program, `--all`, and what both wait for and report.
 
 use std::fs;
-use std::os::unix::process::CommandExt;
+use std::os::unix::process::{CommandExt, ExitStatusExt};
 
 use serde_json::{Value, json};
 use spot_testkit::running::Running;
@@ -220,4 +220,30 @@ fn words_that_are_no_program_drain_nothing_and_may_be_hosts_to_wake() {
     assert_eq!(home.spot(&["up", "host2", "--", "host3", "host9"]).0, 127);
     let (code, out, err) = home.spot(&["up", "host2", "--", "host3"]);
     assert!(code == 0 && out.contains("host3 is on and ready"), "{code}: {out}{err}");
+}
+
+#[test]
+fn up_dies_of_sigint_only_if_its_program_did() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+    for (script, expected) in [("kill -INT $$", (None, Some(2))), ("exit 130", (Some(130), None))] {
+        let job = home.command(&["up", "host2", "--", "sh", "-c", script]).output();
+        let status = job.expect("it runs").status;
+        assert_eq!((status.code(), status.signal()), expected);
+        assert!(!host(&home, "host2")["leases"].to_string().contains("(job "));
+    }
+}
+
+/// `spot` is held until the program has handled the signal, so that a second one cannot merge with
+/// it. The program ends when `spot` has forwarded a later signal.
+#[test]
+fn a_signal_to_the_process_group_reaches_the_program_once() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+    let script = "trap 'echo terminated' TERM
+kill -STOP $PPID; kill -TERM 0; kill -CONT $PPID
+trap exit USR1; while '$0' --config spot.yaml status > /dev/null; do kill -USR1 $PPID; done";
+    let script = script.replace("$0", env!("CARGO_BIN_EXE_spot"));
+    let job = home.command(&["up", "host2", "--", "sh", "-c", &script]).process_group(0).output();
+    assert_eq!(String::from_utf8_lossy(&job.expect("it runs").stdout), "terminated\n");
 }

@@ -6,18 +6,18 @@ use std::os::fd::{AsFd, OwnedFd};
 use std::os::unix::process::ExitStatusExt;
 use std::path::Path;
 
-use nix::sys::signal::kill;
-use nix::unistd::{AccessFlags, Pid, access, dup2_stdout};
+use nix::sys::signal::{Signal, kill};
+use nix::unistd::{AccessFlags, Pid, access, dup2_stdout, getpgid, getpgrp};
 use spot_messages::phrase;
 use spot_model::HostName;
 
-use super::signals::{Signals, comes_from_terminal};
+use super::signals::{GroupWitness, Signals, comes_from_terminal};
 use crate::terminal::{hints, output};
 
 /// The exit codes that shells use; the number of the signal is added to the last one.
 const NOT_EXECUTABLE: u8 = 126;
 const NOT_FOUND: u8 = 127;
-const KILLED: i32 = 128;
+const KILLED: u8 = 128;
 
 /// Where the C library looks for programs if `PATH` is not set.
 const DEFAULT_PATH: &str = "/usr/local/bin:/bin:/usr/bin";
@@ -30,6 +30,24 @@ pub fn is_program(name: &OsStr) -> bool {
     }
     let folders = std::env::var_os("PATH").unwrap_or_else(|| DEFAULT_PATH.into());
     std::env::split_paths(&folders).any(|folder| is_executable(&folder.join(name)))
+}
+
+/// How a program has ended.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub enum Ending {
+    /// The exit code that a shell would report.
+    Code(u8),
+    /// It died of SIGINT.
+    Interrupted,
+}
+
+impl Ending {
+    pub fn code(self) -> u8 {
+        match self {
+            Ending::Code(code) => code,
+            Ending::Interrupted => KILLED + Signal::SIGINT as u8,
+        }
+    }
 }
 
 pub struct Program {
@@ -79,19 +97,20 @@ impl Program {
         words.collect()
     }
 
-    /// Returns its exit code, as a shell would report it.
-    pub async fn run(&self, host: Option<&HostName>, signals: &mut Signals) -> anyhow::Result<u8> {
+    pub async fn run(
+        &self,
+        host: Option<&HostName>,
+        signals: &mut Signals,
+    ) -> anyhow::Result<Ending> {
+        let mut witness = GroupWitness::start();
         let words = self.words_for(host);
         let mut command = tokio::process::Command::new(&words[0]);
         let mut child = match command.args(&words[1..]).stdout(self.stdout.try_clone()?).spawn() {
             Ok(child) => child,
             Err(why) => {
                 output::remark(&phrase!(COMMANDS, "job/cannot_run", program = self.name(), why));
-                return Ok(if why.kind() == ErrorKind::NotFound {
-                    NOT_FOUND
-                } else {
-                    NOT_EXECUTABLE
-                });
+                let is_missing = why.kind() == ErrorKind::NotFound;
+                return Ok(Ending::Code(if is_missing { NOT_FOUND } else { NOT_EXECUTABLE }));
             }
         };
         let status = loop {
@@ -99,12 +118,24 @@ impl Program {
                 status = child.wait() => break status?,
                 signal = signals.next() => signal,
             };
-            if let Some(id) = child.id().filter(|_| !comes_from_terminal(signal)) {
+            let Some(id) = child.id().map(|id| Pid::from_raw(id.cast_signed())) else { continue };
+            let mut has_got_it = comes_from_terminal(signal);
+            if let Some(process) = &mut witness
+                && process.was_signalled().await
+            {
+                has_got_it |= getpgid(Some(id)) == Ok(getpgrp());
+                signals.skip_pending().await;
+                witness = GroupWitness::start();
+            }
+            if !has_got_it {
                 // It may have ended in this moment.
-                let _ = kill(Pid::from_raw(id.cast_signed()), signal);
+                let _ = kill(id, signal);
             }
         };
-        let code = status.code().unwrap_or_else(|| KILLED + status.signal().unwrap_or_default());
-        Ok(u8::try_from(code)?)
+        Ok(match status.signal() {
+            Some(signal) if signal == Signal::SIGINT as i32 => Ending::Interrupted,
+            Some(signal) => Ending::Code(KILLED + u8::try_from(signal)?),
+            None => Ending::Code(u8::try_from(status.code().unwrap_or_default())?),
+        })
     }
 }

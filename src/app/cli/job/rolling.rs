@@ -123,7 +123,8 @@ impl RollingDrain<'_> {
         }
         signals.unless_interrupted(self.prepare(host)).await.context(interrupted.clone())??;
         output::remark(&phrase!(COMMANDS, "rolling/runs", program = self.program.line(Some(host))));
-        let (code, program) = (self.program.run(Some(host), signals).await?, self.program.name());
+        let (code, program) =
+            (self.program.run(Some(host), signals).await?.code(), self.program.name());
         anyhow::ensure!(code == 0, phrase!(COMMANDS, "rolling/failed", program, code));
         signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
         if let Some(next) = next {

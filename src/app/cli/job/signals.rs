@@ -1,11 +1,20 @@
 //! The signals that reach the command line while it waits for a host or for its program.
 
 use std::fs::{self, File};
+use std::os::unix::process::CommandExt;
+use std::process::Stdio;
+use std::time::Duration;
 
 use nix::sys::signal::Signal::{self, SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2};
 use nix::unistd::{getpgrp, tcgetpgrp};
+use tokio::process::{Child, ChildStdin, Command};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::sync::mpsc;
+
+/// A signal for the whole process group has ended the witness within this time.
+const WITNESS_DIES_WITHIN: Duration = Duration::from_millis(250);
+/// Signals that follow each other within this time have one cause.
+const SENT_TOGETHER_WITHIN: Duration = Duration::from_millis(50);
 
 pub struct Signals {
     received: mpsc::Receiver<Signal>,
@@ -33,6 +42,17 @@ impl Signals {
         kind
     }
 
+    /// Forgets the signals that came with the last one. `timeout`, for one, signals both its child
+    /// and the group.
+    pub async fn skip_pending(&mut self) {
+        let skip_all = async {
+            loop {
+                self.next().await;
+            }
+        };
+        let _elapsed = tokio::time::timeout(SENT_TOGETHER_WITHIN, skip_all).await;
+    }
+
     /// The result of `work`, unless the command is asked to end before that.
     pub async fn unless_interrupted<T>(&mut self, work: impl Future<Output = T>) -> Option<T> {
         let mut work = std::pin::pin!(work);
@@ -45,6 +65,36 @@ impl Signals {
         }
         None
     }
+}
+
+/// An idle process in the group of `spot` and the program. The kernel does not say whether a signal
+/// was sent to the whole group, but if it was, this process dies of it.
+pub struct GroupWitness {
+    process: Child,
+    /// The witness ends when this is closed, even if `spot` is killed.
+    _input: Option<ChildStdin>,
+}
+
+impl GroupWitness {
+    /// `None` on a system without `cat`, where every signal is forwarded.
+    pub fn start() -> Option<GroupWitness> {
+        let mut cat = Command::new("cat");
+        cat.stdin(Stdio::piped()).stdout(Stdio::null()).stderr(Stdio::null());
+        let mut process = cat.spawn().ok()?;
+        Some(GroupWitness { _input: process.stdin.take(), process })
+    }
+
+    /// Whether the signal that `spot` has just received has reached the rest of its group too.
+    pub async fn was_signalled(&mut self) -> bool {
+        tokio::time::timeout(WITNESS_DIES_WITHIN, self.process.wait()).await.is_ok()
+    }
+}
+
+/// Ends this process by SIGINT, which is how a shell script knows that it should stop too. Returns
+/// only if there is no shell.
+pub fn die_of_sigint() {
+    // Safe Rust cannot remove the handler of the signal, but `exec` does.
+    let _no_shell = std::process::Command::new("/bin/sh").args(["-c", "kill -INT $$"]).exec();
 }
 
 /// Whether a key at the terminal sends this signal to the program too. It must not get it twice:
