@@ -75,7 +75,7 @@ pub use host::{
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
-pub use lease::{Lease, LeaseOrigin};
+pub use lease::{Lease, LeaseOrigin, job_holder};
 pub use links::{HourLink, HourLinks};
 pub use not_moved::NotMoved;
 pub use off_times::OffTimes;

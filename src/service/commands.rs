@@ -27,7 +27,6 @@ mod undo;
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-pub(super) use job::job_holder;
 use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot, confirmations};
 use spot_messages::{Text, reason, reply};

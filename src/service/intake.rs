@@ -82,6 +82,9 @@ impl<S: Backend> Service<S> {
             self.resume_doors(self.backend.now());
             let now = self.backend.now().civil;
             self.questions.extend(detect::questions_after_restart(self.store.ledger(), now));
+            let leases = self.store.ledger().hosts.values().flat_map(|record| &record.leases);
+            let of_jobs = leases.filter(|lease| lease.job_user().is_some());
+            self.silent_jobs = of_jobs.map(|lease| lease.by.clone()).collect();
             self.started = true;
         }
         Ok(())

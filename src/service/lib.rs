@@ -16,6 +16,7 @@ pub mod alerts;
 mod block_log;
 mod bounds;
 mod commands;
+mod dead_jobs;
 mod door_addresses;
 mod door_callers;
 mod doors;
@@ -150,6 +151,8 @@ pub struct Service<S: Backend> {
     /// Replies sent only after this turn is published, so that the status read next already
     /// contains the command's effect and no outdated block.
     pending_replies: Vec<(oneshot::Sender<CommandReply>, CommandReply)>,
+    /// The jobs that had a lease when the service started, and have not called since.
+    silent_jobs: BTreeSet<String>,
     /// For the log: the entries that commands have made in this turn, each with the first one of
     /// its command.
     command_of_entry: BTreeMap<u64, u64>,
@@ -211,6 +214,7 @@ impl<S: Backend> Service<S> {
             reloads: reload::ReloadQueue::new(),
             listener_faults: ListenerFaults::default(),
             problems,
+            silent_jobs: BTreeSet::new(),
             started: false,
             trouble: None,
             halting: Arc::new(AtomicBool::new(false)),
@@ -295,10 +299,11 @@ impl<S: Backend> Service<S> {
         let began = self.backend.now();
         self.restore_due_sockets().await;
         let previews = self.take_previews(&mut inbox);
+        let dead_jobs_ended = self.end_dead_jobs(&inbox);
         let reboot_checks = self.take_reboot_checks(&mut inbox);
         let return_checks = self.take_return_checks(&mut inbox);
         self.refresh_rights(&inbox).await;
-        let taken = self.process_inbox(inbox);
+        let taken = self.process_inbox(inbox).and(dead_jobs_ended);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
         seen.is_dry_run = self.settings.mode == Mode::DryRun;

@@ -8,11 +8,11 @@ use std::collections::BTreeSet;
 use spot_backend::Backend;
 use spot_messages::{Text, remedied, reply};
 use spot_model::{HostName, Observation, Question};
+use spot_planner::ledger::job_holder;
 use spot_planner::plan::work_against_reboot;
 use spot_planner::reasons::{Facts, active};
 use tokio::sync::oneshot;
 
-use super::commands::job_holder;
 use super::{Command, CommandReply, Inbox, JobStep, Service, bounds};
 
 type RebootCheck = (Reboot, oneshot::Sender<CommandReply>);

@@ -10,6 +10,7 @@ use std::path::Path;
 
 use home::{ANNA, CI, Home, PASSWORD, READER};
 use serde_json::{Value, json};
+use spot_testkit::running::Running;
 
 fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
     let mut hosts = status["hosts"].as_array().expect("hosts").iter();
@@ -252,4 +253,15 @@ fn a_program_runs_on_the_machine_of_a_caller_who_may_act() {
     assert_eq!(holders(&home, "host3"), [""; 0]);
     let (code, said) = home.laptop(READER, &["up", "host3", "--", "ls"]);
     assert!(code == 2 && !said.contains("home.yaml"), "{code}: {said}");
+}
+
+#[test]
+fn thirty_jobs_from_one_machine_leave_no_lease_behind() {
+    let home = Home::start();
+    let start = |_| Running::start(home.remote(CI).args(["up", "host3", "--", "true"]));
+    for job in Vec::from_iter((0..30).map(start)) {
+        let (code, said) = job.ends();
+        assert_eq!(code, 0, "{said}");
+    }
+    assert_eq!(holders(&home, "host3"), [""; 0]);
 }

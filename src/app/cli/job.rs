@@ -27,6 +27,10 @@ use crate::terminal::{Exit, output};
 
 /// How often the service is told that the job still runs.
 const EXTEND_EVERY: Duration = Duration::from_secs(30);
+/// A service that is busy or restarts is asked again at this interval …
+const RETRY_EVERY: Duration = Duration::from_secs(1);
+/// … and for this long to end the leases of a job.
+const ENDED_WITHIN: Duration = Duration::from_secs(15);
 
 /// One run of the command line with a program. It holds leases of its own.
 struct Job<'a> {
@@ -150,8 +154,24 @@ impl<'a> Job<'a> {
 
     /// A failure changes no exit code, because the leases run out by themselves.
     async fn end(&self) {
-        if let Err(why) = self.take_step(JobStep::End).await {
+        if let Err(why) = retry(ENDED_WITHIN, || self.take_step(JobStep::End)).await {
             output::remark(&phrase!(COMMANDS, "job/not_ended", why));
+        }
+    }
+}
+
+/// Repeats a call to the service until it succeeds, and begins no attempt after `limit`.
+async fn retry<T>(limit: Duration, call: impl AsyncFn() -> anyhow::Result<T>) -> anyhow::Result<T> {
+    let mut time_is_up = std::pin::pin!(pause(limit));
+    loop {
+        let result = call().await;
+        if result.is_ok() {
+            return result;
+        }
+        tokio::select! {
+            biased;
+            () = &mut time_is_up => return result,
+            () = pause(RETRY_EVERY) => {}
         }
     }
 }

@@ -200,6 +200,9 @@ pub struct HostRecord {
     /// `None` while it is on. It stays set until the host has reported when it booted.
     pub off: Option<OffRecord>,
     pub leases: Vec<Lease>,
+    /// The leases of jobs that ran out since a person last switched it off; the newest last.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub lapsed: Vec<Lease>,
     /// Leases that begin later.
     pub bookings: Vec<Lease>,
     /// Leases that others ended, as of the last time that happened.
@@ -350,12 +353,33 @@ impl HostRecord {
         latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
     }
 
+    /// Keeps the leases that a job may take again, because nobody has ended them.
+    fn note_lapsed_leases(&mut self, at: Timestamp, entry: &Entry) {
+        const KEPT: usize = 50;
+        if let Entry::LeaseEnded { by: Some(by), ended_by: None, .. } = entry {
+            let ran_out = self.leases.iter().filter(|lease| {
+                lease.by == *by
+                    && lease.job_user().is_some()
+                    && lease.until.is_some_and(|until| until <= at)
+            });
+            self.lapsed.extend(ran_out.cloned());
+            self.lapsed.drain(..self.lapsed.len().saturating_sub(KEPT));
+        } else if let Entry::LeaseOrPause { wants: Wants::On, by, .. } = entry {
+            self.lapsed.retain(|lease| lease.by != *by);
+        } else if let Entry::LeaseOrPause { wants: Wants::Off, .. }
+        | Entry::HostLeft { leaving: LeaveCause::ByOthers, .. } = entry
+        {
+            self.lapsed.clear();
+        }
+    }
+
     /// Applies the entries that concern this host alone.
     #[expect(
         clippy::wildcard_enum_match_arm,
         reason = "the fold names every entry, and sends these"
     )]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
+        self.note_lapsed_leases(at, entry);
         match entry {
             Entry::LeaseOrPause { wants: Wants::Off, until, by, .. } => {
                 self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });

@@ -20,6 +20,22 @@ pub struct Lease {
     pub alone: bool,
 }
 
+/// What stands between the user and the number in the name of a job.
+const JOB_MARK: &str = " (job ";
+
+/// The name under which a job of this user holds its leases. A job is one run of `spot up` or `spot
+/// drain` with a program.
+pub fn job_holder(user: &str, number: u32) -> String {
+    format!("{user}{JOB_MARK}{number})")
+}
+
+impl Lease {
+    /// The user whose job holds this lease, if a job does.
+    pub fn job_user(&self) -> Option<&str> {
+        self.by.rsplit_once(JOB_MARK).map(|(user, _)| user)
+    }
+}
+
 /// The origin of a lease.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]

@@ -6,21 +6,16 @@
 use std::time::Duration;
 
 use spot_model::{HostName, Tier};
-use spot_planner::ledger::{Entry, Lease};
+use spot_planner::ledger::{Entry, Lease, job_holder};
 
 use super::progress::up_id;
-use super::{Accepted, CommandContext, CommandReply, Requester};
+use super::{Accepted, CommandContext, CommandReply, LeaseRequest, Requester};
 use crate::{Command, JobStep};
 
 /// How long a host stays on at most after the caller was killed.
 const LEASE_LASTS: Duration = Duration::from_hours(1);
 /// Early enough that the half hour of notice before a power-off never begins.
 const EXTENDED_AFTER: Duration = Duration::from_mins(15);
-
-/// The name under which a job of this user holds its leases.
-pub(crate) fn job_holder(user: &str, number: u32) -> String {
-    format!("{user} (job {number})")
-}
 
 impl CommandContext<'_> {
     pub(super) fn job(
@@ -74,7 +69,7 @@ impl CommandContext<'_> {
     }
 
     /// Ends the leases of a job. A host that its program has shut down is still expected back.
-    fn end_job(&self, holder: &str) -> Vec<Entry> {
+    pub(crate) fn end_job(&self, holder: &str) -> Vec<Entry> {
         let leases = self.leases_of(holder).into_iter();
         let mut entries =
             Vec::from_iter(leases.map(|(host, lease)| self.end_lease(host, &lease, holder)));
@@ -87,7 +82,7 @@ impl CommandContext<'_> {
         entries
     }
 
-    /// A lease that has ended is not taken again: a person may have sent its host off.
+    /// A lease that has only run out is taken again, but not one that a person has ended.
     fn extend_leases(&self, holder: &str) -> Accepted {
         let (mut leases, until) = (self.leases_of(holder), self.now.civil + LEASE_LASTS);
         let follow = leases.iter().map(|(host, lease)| up_id(host, lease.guest, holder)).collect();
@@ -95,6 +90,25 @@ impl CommandContext<'_> {
         let entries = leases.into_iter().map(|(host, Lease { by, guest, .. })| {
             Entry::LeaseExtended { host: host.clone(), by, guest, until }
         });
-        Accepted { entries: entries.collect(), follow, ..Accepted::default() }
+        let mut extended = Accepted { entries: entries.collect(), follow, ..Accepted::default() };
+        for (host, record) in self.ledger.hosts.iter() {
+            let lapsed = record.lapsed.iter().find(|lease| lease.by == holder);
+            extended.add(lapsed.and_then(|lease| self.take_again(host, lease)).unwrap_or_default());
+        }
+        extended
+    }
+
+    /// `None` while a new lease would be refused, as in a power outage.
+    fn take_again(&self, host: &HostName, lease: &Lease) -> Option<Accepted> {
+        let request = LeaseRequest {
+            end: Some(self.now.civil + LEASE_LASTS),
+            because: lease.because.clone(),
+            alone: lease.alone,
+            by: &lease.by,
+            origin: lease.origin,
+            from: None,
+            confirmed: false,
+        };
+        self.lease(host, self.known_host(host).ok()?, &request, lease.guest).ok()
     }
 }

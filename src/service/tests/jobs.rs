@@ -7,7 +7,7 @@ fn job(step: JobStep) -> Command {
 }
 
 #[tokio::test]
-async fn a_lease_lasts_while_it_is_extended_and_then_runs_out_for_good() {
+async fn a_lease_lasts_while_it_is_extended_and_is_taken_again_if_it_only_ran_out() {
     let mut home = Try::begun(Mode::Act).await;
     let hosts = vec!["host3".into()];
     home.ask(job(JobStep::Lease { hosts, guest: None, because: None, alone: false })).await;
@@ -21,6 +21,12 @@ async fn a_lease_lasts_while_it_is_extended_and_then_runs_out_for_good() {
     let now = home.service.backend.now().civil;
     assert!(home.service.store.ledger().claims.any_in_force(&"host3".into(), now, &[]));
     home.later(60).await;
+    assert_eq!(home.holders(), [""; 0]);
+    home.ask(job(JobStep::Extend)).await;
+    assert_eq!(home.holders(), ["anna (job 7)"]);
+
+    home.later(3600).await;
+    home.ask_as(down("host3"), true).await;
     home.ask(job(JobStep::Extend)).await;
     assert_eq!(home.holders(), [""; 0]);
 }
@@ -118,4 +124,22 @@ async fn a_member_whose_own_api_is_silent_is_not_back() {
     let mut home = Try::with_job().await;
     let reply = said(home.ask(job(JobStep::CheckApi("host3".into()))).await.0);
     assert!(reply.starts_with("refused: the API of host3 does not answer"), "{reply}");
+}
+
+#[tokio::test]
+async fn a_second_attempt_ends_the_lease_of_a_job_that_a_restart_has_killed() {
+    for is_alive in [false, true] {
+        let (backend, store) = Try::with_job().await.service.into_parts();
+        let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
+        home.policy(POLICY, "abc").await;
+        if is_alive {
+            home.ask(job(JobStep::Extend)).await;
+        }
+        home.later(60).await;
+        home.ask(Command::Job { number: 8, step: lease_of_host3() }).await;
+        home.ask_as(drain("host3"), true).await;
+        let check = Command::Job { number: 8, step: JobStep::CheckReboot("host3".into()) };
+        let reply = said(home.ask(check).await.0);
+        assert_eq!(reply.contains("anna (job 7) is using host3"), is_alive, "{reply}");
+    }
 }

@@ -166,7 +166,7 @@ impl Home {
     }
 
     /// The command line in a folder without `spot.yaml`.
-    fn remote(&self, token: &str) -> Command {
+    pub fn remote(&self, token: &str) -> Command {
         let mut command = spot(&self.folder.path().join("policies"));
         command.env("SPOT_URL", format!("http://{}", self.address)).env("SPOT_API_TOKEN", token);
         command

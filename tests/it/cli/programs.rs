@@ -247,3 +247,20 @@ trap exit USR1; while '$0' --config spot.yaml status > /dev/null; do kill -USR1 
     let job = home.command(&["up", "host2", "--", "sh", "-c", &script]).process_group(0).output();
     assert_eq!(String::from_utf8_lossy(&job.expect("it runs").stdout), "terminated\n");
 }
+
+#[test]
+fn a_rolling_drain_goes_on_after_a_restart_of_the_service() {
+    let home = Home::of(WORLD, POLICY);
+    let service = home.service();
+    let script = "mkfifo go; echo RUNS | tr S Z; cat go";
+    let mut job = Running::start(&mut home.command(&["drain", "host3", "--", "sh", "-c", script]));
+    job.says("RUNZ");
+    let now = home.json(&["status", "--json"])["at"].take();
+    drop(service);
+    fs::write(home.path("go"), "").expect("the program reads it");
+    job.says("in case it reboots");
+    let clock = format!("{}@{}", now.as_str().expect("a time"), super::SPEED);
+    let _service = Running::start(&mut home.command(&["run", "--clock", &clock]));
+    let (code, said) = job.ends();
+    assert_eq!((code, &host(&home, "host3")["leases"]), (0, &json!([])), "{said}");
+}

@@ -15,7 +15,7 @@ use spot_planner::status::{HostView, ModeCode, StateCode, Status};
 use spot_remote::control::Query;
 use spot_service::{Command, CommandReply, JobStep};
 
-use super::{Job, Program, Signals, pause};
+use super::{Job, Program, Signals, pause, retry};
 use crate::cli::{Cli, DrainArgs};
 use crate::client::target::Target;
 use crate::client::{self, command};
@@ -28,6 +28,8 @@ const BACK_WITHIN: Duration = Duration::from_mins(30);
 const SAFE_WITHIN: Duration = Duration::from_mins(15);
 /// How often a host is asked whether its guests are back.
 const GUESTS_CHECKED_EVERY: Duration = Duration::from_secs(2);
+/// How long the command waits for a service that restarts.
+const SERVICE_BACK_WITHIN: Duration = Duration::from_mins(2);
 const POLL_EVERY: Duration = Duration::from_millis(500);
 const AFTER_OBJECTION: Duration = Duration::from_secs(5);
 
@@ -130,7 +132,7 @@ impl RollingDrain<'_> {
         if let Some(next) = next {
             // Without a lease, one of the two would go off now and be woken again at once. If the
             // next host refuses it, that shows in its own turn.
-            self.job.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
+            self.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
         }
         self.job.take_step(JobStep::Undrain(host.clone())).await?;
         remark(&reply!("undrain", host));
@@ -145,7 +147,7 @@ impl RollingDrain<'_> {
     async fn prepare(&self, host: &HostName) -> anyhow::Result<()> {
         // The owner has confirmed a dry run, but no update during a power outage.
         let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
-        let woken = self.job.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
+        let woken = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
         anyhow::ensure!(self.follow(woken).await?, phrase!(COMMANDS, "rolling/not_woken"));
         let drained = command::submit(self.job.service, drain_of(host), true).await?;
         // Another host may still bring the missing votes, and the safety check waits for that.
@@ -177,7 +179,7 @@ impl RollingDrain<'_> {
 
     /// Why the service refuses a check, if it does.
     async fn objection(&self, check: JobStep) -> anyhow::Result<Option<String>> {
-        match self.job.submit(check, false).await? {
+        match self.submit(check, false).await? {
             CommandReply::Accepted { .. } => Ok(None),
             CommandReply::Refused { sentence, .. } => Ok(Some(sentence)),
             other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
@@ -197,7 +199,7 @@ impl RollingDrain<'_> {
         let (limit, mut objection) = (self.status().await?.at + SAFE_WITHIN, None);
         loop {
             let (sentence, remedy) =
-                match self.job.submit(JobStep::CheckReboot(host.clone()), false).await? {
+                match self.submit(JobStep::CheckReboot(host.clone()), false).await? {
                     CommandReply::Accepted { .. } => return Ok(()),
                     CommandReply::Refused { sentence, remedy } => (sentence, remedy),
                     other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
@@ -219,7 +221,7 @@ impl RollingDrain<'_> {
         let mut told = BTreeSet::new();
         for _ in 0..BACK_WITHIN.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
-            match self.status().await {
+            match self.status_at_once().await {
                 Ok(status) if status.at == before => {}
                 Ok(status) if status.at > before + BACK_WITHIN => break,
                 Ok(status) => {
@@ -244,7 +246,7 @@ impl RollingDrain<'_> {
 
     /// `open` begins with the host at which the command has stopped.
     async fn say_how_to_go_on(&self, open: &[HostName]) {
-        let (host, status) = (&open[0], self.status().await.ok());
+        let (host, status) = (&open[0], self.status_at_once().await.ok());
         if status.as_ref().and_then(|status| view(status, host)).is_none_or(|view| view.draining) {
             remark(&phrase!(COMMANDS, "rolling/drained", host));
         }
@@ -253,7 +255,15 @@ impl RollingDrain<'_> {
         output::remark(&phrase!(COMMANDS, "rolling/again", host, command));
     }
 
+    async fn submit(&self, step: JobStep, confirmed: bool) -> anyhow::Result<CommandReply> {
+        retry(SERVICE_BACK_WITHIN, || self.job.submit(step.clone(), confirmed)).await
+    }
+
     async fn status(&self) -> anyhow::Result<Status> {
+        retry(SERVICE_BACK_WITHIN, || self.status_at_once()).await
+    }
+
+    async fn status_at_once(&self) -> anyhow::Result<Status> {
         let status = client::query_service(self.job.service, Query::Status).await?;
         status.with_context(|| phrase!(COMMANDS, "job/no_service"))
     }
