@@ -37,7 +37,7 @@ pub use energy::{EnergyView, MonthView};
 use guests::guests;
 pub use guests::{
     ForecastView, GuestLeaseView, GuestRuleView, GuestView, OtherwiseCode, RunCode,
-    StoppedBySpotView, stopped_guests,
+    StoppedBySpotView, stopped_guests, templates,
 };
 use hosts::StatusInputs;
 pub use hosts::{HostView, LeaseView, WakeAheadView, WakeView};
@@ -489,6 +489,7 @@ pub struct Published {
     pub backups: Vec<BackupRun>,
     /// The guests that the status leaves out, because they were never seen running.
     pub stopped: Vec<GuestView>,
+    pub templates: Vec<GuestView>,
     /// Counts since the service started.
     pub tally: Counters,
     /// So that a wrong link is refused without a turn. They are in no document.
@@ -510,6 +511,7 @@ impl Published {
             policy: None,
             backups,
             stopped,
+            templates: Vec::new(),
             tally,
             links,
             vote_outlook,

@@ -82,6 +82,7 @@ pub enum Query {
     Zone,
     /// The guests that the status leaves out, because they were never seen running.
     StoppedGuests,
+    Templates,
     Why {
         host: HostName,
     },

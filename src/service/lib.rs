@@ -70,7 +70,7 @@ pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::reasons::{activity, signal};
 use spot_planner::status::{
     Counters, EntryView, PlanView, PolicyView, Price, Published, ServiceState, ServiceTrouble,
-    Status, plain, stopped_guests,
+    Status, plain, stopped_guests, templates,
 };
 use spot_policy::Policy;
 use spot_policy::votes::Votes;
@@ -420,6 +420,7 @@ impl<S: Backend> Service<S> {
             policy,
             backups,
             stopped,
+            templates: templates(&seen),
             tally,
             links,
             vote_outlook,

@@ -76,7 +76,9 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
                 status.guests.push(guest);
             }
         }
-        return super::why::guest(&status, args.host.as_str(), args.look);
+        let templates = query_service::<Vec<GuestView>>(service, Query::Templates).await;
+        let templates = templates.ok().flatten().unwrap_or_default();
+        return super::why::guest(&status, &templates, args.host.as_str(), args.look);
     };
     // Only the service knows the next window.
     let asked: Option<WhyView> = match runs {

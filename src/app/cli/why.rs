@@ -28,8 +28,14 @@ struct GuestReport<'s> {
 }
 
 /// `name` is a guest's number or its name in PVE.
-pub fn guest(status: &Status, name: &str, form: OutputArgs) -> anyhow::Result<Exit> {
-    let guest = find(status, name)?;
+pub fn guest(
+    status: &Status,
+    templates: &[GuestView],
+    name: &str,
+    form: OutputArgs,
+) -> anyhow::Result<Exit> {
+    let guest = find(status, &status.guests, name)
+        .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
     let moves_it = |one: &&UndertakingView| one.carried.iter().any(|it| it.guest == guest.vmid);
     let report = GuestReport {
         version: status.version,
@@ -43,6 +49,11 @@ pub fn guest(status: &Status, name: &str, form: OutputArgs) -> anyhow::Result<Ex
     };
     if form.json {
         output::json(&report)?;
+    } else if templates.contains(guest) {
+        let (vmid, host) = (guest.vmid, plain(guest.host.as_str()));
+        output::line(&format!(
+            "{vmid} is a template on {host}. It never runs, so spot neither starts nor moves it."
+        ))?;
     } else {
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
         output::raw(draw(&console, status, &report).as_bytes())?;
@@ -50,16 +61,20 @@ pub fn guest(status: &Status, name: &str, form: OutputArgs) -> anyhow::Result<Ex
     Ok(Exit::Success)
 }
 
-fn find<'s>(status: &'s Status, name: &str) -> anyhow::Result<&'s GuestView> {
-    let numbered = status.guests.iter().find(|one| one.vmid.to_string() == name);
+fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Result<&'s GuestView> {
+    let numbered = guests.iter().find(|one| one.vmid.to_string() == name);
     let named = |one: &&GuestView| one.name.iter().any(|own| own.eq_ignore_ascii_case(name));
-    let named: Vec<&GuestView> = status.guests.iter().filter(named).collect();
+    let named: Vec<&GuestView> = guests.iter().filter(named).collect();
     let (why, remedy) = match (numbered, named.as_slice()) {
         (Some(guest), _) | (None, &[guest]) => return Ok(guest),
         (None, []) => {
             let known = narrow::host_names(status);
             match status.gaps.first().filter(|_| status.quorate.is_none()) {
                 Some(why) => advice!(COMMANDS, "guest/unread", name, why = plain(why), known),
+                None if name.parse::<u32>().is_ok() => (
+                    format!("spot knows no guest with the number {name}"),
+                    "check the number in PVE, and that the API token may see the guest".to_owned(),
+                ),
                 None => advice!(COMMANDS, "guest/unknown", name, known),
             }
         }

@@ -236,6 +236,12 @@ pub fn stopped_guests(
     with_needs(others.map(view).collect(), policy, seen, ledger)
 }
 
+/// The templates, which no other list includes.
+pub fn templates(seen: &Observation) -> Vec<GuestView> {
+    let templates = seen.guests.iter().filter(|(_, guest)| guest.template);
+    templates.map(|(vmid, guest)| GuestView::of(*vmid, guest, None, None)).collect()
+}
+
 fn with_needs(
     mut guests: Vec<GuestView>,
     policy: Option<&Policy>,

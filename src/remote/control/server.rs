@@ -304,6 +304,7 @@ impl ControlServer {
             Query::Status => serde_json::to_value(with_config_change(status, &self.outdated)),
             Query::Plan => serde_json::to_value(&published.plan),
             Query::Settings => serde_json::to_value((self.outdated)()),
+            Query::Templates => serde_json::to_value(&published.templates),
             Query::StoppedGuests => serde_json::to_value(&published.stopped),
             Query::Zone => {
                 let zone = published.policy.as_ref().and_then(|policy| policy.zone());

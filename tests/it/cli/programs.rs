@@ -264,3 +264,15 @@ fn a_rolling_drain_goes_on_after_a_restart_of_the_service() {
     let (code, said) = job.ends();
     assert_eq!((code, &host(&home, "host3")["leases"]), (0, &json!([])), "{said}");
 }
+
+#[test]
+fn why_knows_a_template_and_does_not_advise_a_number_for_a_number() {
+    let template =
+        "guests:\n  - { vmid: 900, kind: vm, host: host2, state: stopped, template: true }";
+    let home = Home::of(&WORLD.replace("guests:", template), POLICY);
+    let _service = home.service();
+    let (code, out, err) = home.spot(&["why", "900"]);
+    assert!(code == 0 && out.starts_with("900 is a template on host2"), "{code}: {out}{err}");
+    let (code, _, err) = home.spot(&["why", "901"]);
+    assert!(code == 2 && err.contains("no guest with the number 901"), "{code}: {err}");
+}
