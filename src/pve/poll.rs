@@ -164,7 +164,7 @@ impl PollResult {
         look
     }
 
-    /// The member whose API this look checks, if one is due. A new member is due after one interval.
+    /// The member whose API this look checks, if one is due. A new one is due after an interval.
     fn next_api_to_check(
         &self,
         endpoints: &Endpoints,

@@ -279,8 +279,8 @@ impl<S: Backend> Service<S> {
 
     /// Runs one turn. It never fails: problems are part of the published status.
     ///
-    /// A request for a guest is preceded by a further turn, which asks the guest's host. Otherwise a
-    /// stop of some seconds ago would be journaled after the request, and so would cancel it.
+    /// A request for a guest is preceded by a further turn, which asks the guest's host. Otherwise
+    /// a stop of some seconds ago would be journaled after the request, and so would cancel it.
     pub async fn turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let questions = self.questions_about_requested_guests(&inbox);
         if questions.is_empty() {

@@ -132,8 +132,8 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Whether a guest may only seem to run, as it does during a start that fails. A start by `spot`
-    /// is judged with its request.
+    /// Whether a guest may only seem to run, as it does during a start that fails. A start by
+    /// `spot` is judged with its request.
     fn start_is_in_doubt(&self, guest: Vmid) -> bool {
         let is_requested = self.ledger.requested().any(|request| {
             matches!(request, Request::StartGuest { .. }) && request.guest() == Some(guest)

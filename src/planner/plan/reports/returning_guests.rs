@@ -1,4 +1,4 @@
-//! Whether the guests of an undrained host are back in service, so that the next host may be drained.
+//! Whether the guests of an undrained host are back in service, so that the next may be drained.
 //! They may be members of a cluster of their own, such as etcd, which can spare only one.
 
 use std::time::Duration;
