@@ -215,13 +215,16 @@ struct CachedClockState {
     state: spot_model::ClockState,
     /// When it was last asked; `None` before the first time.
     at: Option<tokio::time::Instant>,
+    /// The boot time when the state was last used. It moves when the clock steps.
+    booted: Option<Timestamp>,
 }
 
 impl RealClock {
     /// `trusted`: the owner states that the clock is right (`clock: trust`).
     #[expect(clippy::disallowed_methods, reason = "the real clock itself")]
     pub fn new(trusted: bool) -> RealClock {
-        let asked = CachedClockState { state: spot_model::ClockState::Unknown, at: None };
+        let asked =
+            CachedClockState { state: spot_model::ClockState::Unknown, at: None, booted: None };
         RealClock {
             began: tokio::time::Instant::now(),
             asked: (!trusted).then(|| std::sync::Arc::new(std::sync::Mutex::new(asked))),
@@ -236,7 +239,11 @@ impl RealClock {
         };
         let state = synchronised().await;
         let mut asked = asked.lock().expect("nothing panics while it holds this");
-        *asked = CachedClockState { state, at: Some(tokio::time::Instant::now()) };
+        *asked = CachedClockState {
+            state,
+            at: Some(tokio::time::Instant::now()),
+            booted: self.booted(),
+        };
         state
     }
 }
@@ -286,6 +293,12 @@ impl Clock for RealClock {
             return spot_model::ClockState::Vouched;
         };
         let mut asked = shared.lock().expect("nothing panics while it holds this");
+        let before = std::mem::replace(&mut asked.booted, self.booted());
+        // What systemd said before a step says nothing about the new time.
+        if before.zip(asked.booted).is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0)
+        {
+            (asked.state, asked.at) = (spot_model::ClockState::Unknown, None);
+        }
         let holds = match asked.state {
             spot_model::ClockState::Synchronised | spot_model::ClockState::Vouched => {
                 CLOCK_STATE_HOLDS

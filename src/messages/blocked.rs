@@ -92,7 +92,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "clock_unsure",
-        "the clock may be wrong; spot decides nothing until it agrees with the other machines",
+        "the clock may be wrong; spot still wakes hosts and starts guests, but stops nothing",
         "start time synchronisation (chrony) where spot runs; `timedatectl` shows whether it works",
     ),
     (

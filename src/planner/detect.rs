@@ -66,7 +66,10 @@ pub fn changes(
     let (noticed, ledger) = notice(policy, ledger, seen);
     let Some(policy) = policy else { return noticed };
     let facts = &Facts::new(policy, seen, &ledger, now);
-    let idle = idle::over(facts);
+    let with_trusted_clock = |changes: fn(&Facts<'_>) -> Vec<Entry>| {
+        if facts.is_clock_in_doubt() { Vec::new() } else { changes(facts) }
+    };
+    let idle = with_trusted_clock(idle::over);
     end_now(ends, &idle, now);
     let consequences = [
         signal::turned(facts),
@@ -77,13 +80,13 @@ pub fn changes(
         activity::changed(facts),
         crate::reasons::sending::changed(facts),
         in_use::begun(facts),
-        booking::begun(facts),
-        cheapest::chosen(facts),
+        with_trusted_clock(booking::begun),
+        with_trusted_clock(cheapest::chosen),
         knock::learned(facts),
         idle,
         proofs::settings_changed(facts),
         proofs::cards_changed(facts),
-        upkeep::changes(facts),
+        with_trusted_clock(upkeep::changes),
     ];
     noticed.into_iter().chain(consequences.into_iter().flatten()).collect()
 }

@@ -10,6 +10,7 @@
 mod apply;
 pub mod backups;
 mod claims;
+mod clock_correction;
 mod conditions;
 mod declined;
 mod door_clients;
@@ -50,6 +51,7 @@ use std::time::Duration;
 
 pub use backups::{Backups, RunningBackup};
 pub use claims::LeaseTally;
+pub use clock_correction::ClockCorrection;
 pub use conditions::{ConditionRecord, Conditions};
 pub use declined::DeclinedPowerOff;
 pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
@@ -203,7 +205,7 @@ pub struct Ledger {
     /// When another `spot` was last seen using the same API token, and what it did.
     #[serde(rename = "stranger")]
     pub other_instance: Option<(Timestamp, String)>,
-    /// Since when the wall clock has been reported as wrong.
+    /// While the clock is in doubt: when it was last trusted.
     pub clock_stepped: Option<Timestamp>,
     /// Reported blocks that still apply.
     #[serde(with = "pairs")]

@@ -43,7 +43,7 @@ use reports::{forecast, outage, outcome, overdue};
 use spot_messages::cause;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{Undertaking, UndertakingStage};
-use spot_model::{HostName, Mac, Moment, Observation, Question, Vmid};
+use spot_model::{HostName, Mac, Moment, Observation, Question, RunState, Vmid};
 use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
 
@@ -190,6 +190,13 @@ pub fn plan(
         all.add(StageOutput::objections([&blocker]));
         plan.transitions.sleeping = power_off::begun(&ctx);
         all.add(drop_unwanted(&ctx, &all, |undertaking| wake::is_abandoned(&ctx, undertaking)));
+    } else if !clock_allows_stops(&ctx) {
+        all.blocked.push(blocked!("clock_unsure"));
+        plan.transitions.sleeping = power_off::begun(&ctx);
+        all.add(start_only(&ctx));
+        all.add(drop_unwanted(&ctx, &all, |undertaking| {
+            matches!(undertaking.purpose, Move::Wake(_) | Move::Place(..))
+        }));
     } else {
         stop_and_move(&mut ctx, &mut plan, &mut all);
         report_and_look_ahead(&ctx, &mut plan, &mut all);
@@ -236,6 +243,28 @@ fn stop_and_move(ctx: &mut PlanContext<'_>, plan: &mut Plan, all: &mut StageOutp
     preempt::make_room(ctx, &mut all.moves);
     needs::stop_users_first(ctx, &mut all.moves);
     target::name_optional_mounts(ctx, &mut all.moves);
+}
+
+/// Starts the guests that should run, and leaves every running guest as it is.
+fn start_only(ctx: &PlanContext<'_>) -> StageOutput {
+    let is_running = |vmid| ctx.guest(vmid).is_some_and(|guest| guest.status == RunState::Running);
+    let mut output = place::place(ctx, &mut Reservations::in_flight(ctx));
+    output.moves.retain(|planned| !planned.purpose.guest().is_some_and(is_running));
+    pacing::begin(ctx, &mut output.moves);
+    copies::start_one_for_each_mac(ctx, &mut output.moves);
+    // A guest waits if another one would have to stop for it.
+    preempt::make_room(ctx, &mut output.moves);
+    for planned in &mut output.moves {
+        planned.requests.retain(|request| !request.stops_guest());
+    }
+    target::name_optional_mounts(ctx, &mut output.moves);
+    output
+}
+
+fn clock_allows_stops(ctx: &PlanContext<'_>) -> bool {
+    // A standalone host that is off shows no time to compare with, and nothing is left to stop.
+    let idle = ctx.seen.standalone_is_off() && ctx.seen.machines.is_empty();
+    ctx.seen.clock_is_trusted() || (idle && !ctx.is_clock_in_doubt())
 }
 
 /// The stages that plan no move, but say what follows from the moves and blocks in `all`.
@@ -361,11 +390,6 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
         let gap = ctx.seen.gaps.first();
         let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
         return blocked!("unseen", what).temporary();
-    }
-    // A standalone host that is off shows no time to compare with, and nothing is left to stop.
-    let idle = ctx.seen.standalone_is_off() && ctx.seen.machines.is_empty();
-    if !ctx.seen.clock_is_trusted() && !idle {
-        return blocked!("clock_unsure").temporary();
     }
     if let Some((at, what)) = &ctx.ledger.other_instance {
         ctx.not_before(*at + PAUSE_AFTER_OTHER_INSTANCE, || blocked!("another_spot", what))?;

@@ -4,7 +4,7 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text, advice};
-use spot_model::{Here, HostName, Knock, Moment, Observation, Question};
+use spot_model::{HostName, Knock, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::end_now;
@@ -55,7 +55,7 @@ impl<S: Backend> Service<S> {
             self.command_of_entry.extend(made.iter().map(|entry| (entry.seq, made[0].seq)));
         }
         for knock in inbox.knocks {
-            self.handle_knock(&knock);
+            self.handle_knock(&Knock { at: knock.at + self.backend.offset(), ..knock });
         }
         started.and_then(|()| self.save_timers(None))
     }
@@ -65,10 +65,8 @@ impl<S: Backend> Service<S> {
         if !self.started {
             let (ledger, alive) = (self.store.ledger(), self.store.last_alive());
             self.restart.previous_alive = alive;
-            let booted = self.backend.booted().filter(|_| self.settings.here == Here::Outside);
-            let outage = alive
-                .zip(booted)
-                .and_then(|(alive, booted)| detect::own_outage(ledger, alive, booted));
+            self.restart.was_killed = ledger.watched;
+            let outage = self.own_outage();
             let authority = self.store.authority();
             let entry = Entry::Started {
                 version: env!("CARGO_PKG_VERSION").to_owned(),

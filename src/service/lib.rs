@@ -118,7 +118,7 @@ struct ActivePolicy {
 
 /// The service: a backend, the journal, a policy, and the state that one turn passes to the next.
 pub struct Service<S: Backend> {
-    backend: S,
+    backend: timekeeping::AdjustedTime<S>,
     store: JournalStore,
     settings: ServiceSettings,
     policy: Option<ActivePolicy>,
@@ -139,7 +139,7 @@ pub struct Service<S: Backend> {
     questions: BTreeSet<Question>,
     /// The last observation, by which commands are judged.
     last_observation: Option<Observation>,
-    latest_time: timekeeping::LatestTime,
+    time: timekeeping::Timekeeping,
     power_off_watch: power_off_watch::PowerOffWatch,
     sockets: sockets::OwedSockets,
     energy: energy::EnergyCounter,
@@ -174,6 +174,11 @@ pub struct Service<S: Backend> {
 impl<S: Backend> Service<S> {
     /// Nothing is observed or requested before the first turn.
     pub fn new(backend: S, store: JournalStore, settings: ServiceSettings) -> Service<S> {
+        let mut backend = timekeeping::AdjustedTime::new(backend);
+        let time =
+            timekeeping::Timekeeping::resume(restart::saved_clock(&store), &store, &mut backend);
+        let signals = Signals::default();
+        signals.set_clock_offset(backend.offset());
         let service_state = ServiceState {
             price: settings.price.clone(),
             ..ServiceState::new(&settings.cluster, settings.mode, settings.here.clone())
@@ -197,10 +202,10 @@ impl<S: Backend> Service<S> {
             doors: BTreeMap::new(),
             door_addresses: door_addresses::DoorAddresses::default(),
             activity: GuestActivity::default(),
-            signals: Signals::default(),
+            signals,
             questions: BTreeSet::new(),
             last_observation: None,
-            latest_time: timekeeping::LatestTime::default(),
+            time,
             power_off_watch: power_off_watch::PowerOffWatch::default(),
             sockets: sockets::OwedSockets::default(),
             energy: energy::EnergyCounter::default(),
@@ -274,7 +279,7 @@ impl<S: Backend> Service<S> {
 
     /// Stops without cleaning up, as a crash would; returns the backend and the journal.
     pub fn into_parts(self) -> (S, JournalStore) {
-        (self.backend, self.store)
+        (self.backend.inner, self.store)
     }
 
     /// Runs one turn. It never fails: problems are part of the published status.
@@ -306,6 +311,7 @@ impl<S: Backend> Service<S> {
         let taken = self.process_inbox(inbox).and(dead_jobs_ended);
         let questions: Vec<Question> = self.questions.iter().cloned().collect();
         let mut seen = self.backend.observe(&questions).await;
+        let taken = taken.and_then(|()| self.check_clock(&mut seen));
         seen.is_dry_run = self.settings.mode == Mode::DryRun;
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger(), zone);

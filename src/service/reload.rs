@@ -65,9 +65,7 @@ impl<S: Backend> Service<S> {
         // What was announced while nothing could be powered off has warned nobody.
         let armed = settings.mode == Mode::Act && self.settings.mode != Mode::Act;
         if armed || settings.here != self.settings.here {
-            for ends in self.previous_turn.ends.values_mut() {
-                (ends.at, ends.notice) = (None, None);
-            }
+            self.withdraw_announced_ends();
         }
         self.settings = settings;
         let former = std::mem::take(&mut self.doors);

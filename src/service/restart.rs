@@ -10,7 +10,6 @@
 //! - `door_addresses`: clients that only reconnect are entries, and count as having just called.
 //! - `sockets`: one that was switched off is an entry, and is switched on in the first turn.
 //! - `policy_updates`: the source of policies is read again at the start.
-//! - `latest_time`: the last sign of life stands for it, and no entry is later than that.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -18,15 +17,16 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
-use spot_model::{HostName, Mode, Observation};
-use spot_planner::ledger::{Ledger, QUICK_RESTART};
+use spot_model::{Here, HostName, Mode, Observation};
+use spot_planner::ledger::{Entry, Ledger, QUICK_RESTART};
 use spot_planner::plan::NeedTimer;
 use spot_planner::reasons::AnnouncedEnd;
 use spot_policy::Policy;
 
 use super::Service;
 use super::signals::SignalHistory;
-use crate::journal::JournalError;
+use super::timekeeping::ClockRecord;
+use crate::journal::{JournalError, JournalStore};
 
 /// An end within this time after the last sign of life had been announced, half an hour ahead.
 const ANNOUNCED_AHEAD: Duration = Duration::from_mins(36);
@@ -45,12 +45,21 @@ struct Timers {
     pool: BTreeMap<HostName, NeedTimer>,
     /// Since when each power-off has only been waiting.
     waiting: BTreeMap<HostName, Timestamp>,
+    clock: ClockRecord,
+}
+
+/// What the previous service knew about the system clock.
+pub(super) fn saved_clock(store: &JournalStore) -> ClockRecord {
+    let json = store.saved_timers().ok().flatten().unwrap_or_default();
+    serde_json::from_str::<Timers>(&json).unwrap_or_default().clock
 }
 
 #[derive(Default)]
 pub(super) struct RestartState {
     /// The last sign of life of the previous service.
     pub previous_alive: Option<Timestamp>,
+    /// Whether that service ended without an orderly stop.
+    pub was_killed: bool,
     /// The timers on disk; `None` until they have been taken over.
     saved: Option<Timers>,
     /// These histories go on as soon as their signals have been read.
@@ -66,7 +75,6 @@ impl<S: Backend> Service<S> {
         let saved: Timers = json.and_then(|it| serde_json::from_str(&it).ok()).unwrap_or_default();
         let now = self.backend.now().civil;
         if let Some(alive) = self.restart.previous_alive {
-            self.latest_time.resume(alive);
             let absence =
                 Absence { policy: &in_force.policy, ledger: self.store.ledger(), alive, now };
             let newly_armed = saved.dry_run && self.settings.mode == Mode::Act;
@@ -87,6 +95,14 @@ impl<S: Backend> Service<S> {
         }
         self.restart.saved = Some(saved);
         Ok(())
+    }
+
+    /// The power cut that the last boot of this machine shows, unless it is known already.
+    pub(super) fn own_outage(&self) -> Option<Entry> {
+        let booted = self.backend.booted().filter(|_| self.settings.here == Here::Outside)?;
+        let power_back = self.store.ledger().power_back;
+        let alive = self.restart.previous_alive.filter(|alive| power_back <= Some(*alive))?;
+        spot_planner::detect::own_outage(self.restart.was_killed, alive, booted)
     }
 
     /// Lets the histories of those signals go on that have been read again.
@@ -119,6 +135,7 @@ impl<S: Backend> Service<S> {
             signals,
             pool: self.previous_turn.pool.watches.clone(),
             waiting: self.power_off_watch.waits.clone(),
+            clock: self.time.record,
         };
         if timers != *saved {
             let json = serde_json::to_string(&timers).expect("timers are always JSON");

@@ -70,7 +70,7 @@ impl<S: Backend> Service<S> {
         notify_systemd(NotifyState::Stopping);
         self.restore_all_sockets().await;
         self.stop();
-        (self.backend, self.store)
+        (self.backend.inner, self.store)
     }
 
     /// Runs one turn; if `stop` resolves during it, nothing new is requested.

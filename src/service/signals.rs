@@ -6,9 +6,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::{Arc, Mutex, MutexGuard};
 
-use jiff::Timestamp;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use spot_model::{Signal, SignalReading, SignalValues};
+use spot_planner::ledger::ClockCorrection;
 use spot_policy::{Condition, Policy};
 use tokio::sync::{Notify, watch};
 
@@ -28,6 +29,8 @@ struct SignalState {
     signals: BTreeMap<String, Signal>,
     /// Conditions that do not count yet.
     awaited: BTreeSet<Condition>,
+    /// How far the time of the service is ahead of the system clock, which dates the readings.
+    clock_offset: SignedDuration,
 }
 
 /// The values of a signal, from which follows for how long a condition has held.
@@ -95,6 +98,7 @@ impl Signals {
             return;
         }
         let mut known = self.known();
+        let reading = SignalReading { at: reading.at + known.clock_offset, ..reading };
         let Some(signal) = known.signals.get_mut(name) else { return };
         let value = |signal: &Signal| signal.last.as_ref().map(|(value, _)| value.clone());
         let (before, ended) = (value(signal), signal.list.last().copied());
@@ -128,6 +132,17 @@ impl Signals {
             signals.entry(condition.signal.clone()).or_insert_with(unnamed);
         }
         signals
+    }
+
+    pub(super) fn set_clock_offset(&self, offset: SignedDuration) {
+        self.known().clock_offset = offset;
+    }
+
+    pub(super) fn correct_times(&self, correction: ClockCorrection) {
+        for signal in self.known().signals.values_mut() {
+            correction.shift(signal.last.iter_mut().chain(&mut signal.fault).map(|(_, at)| at));
+            correction.shift(signal.before.values_mut());
+        }
     }
 
     pub(super) fn wait_for(&self, awaited: BTreeSet<Condition>) {

@@ -1,61 +1,208 @@
-//! Whether the wall clock can be trusted: it is synchronised and agrees with most of the other
-//! machines that answer.
+//! Decides whether the system clock can be trusted, and which time applies while it cannot.
 //!
-//! A wrong clock would open and close windows at the wrong time and give every entry a wrong date.
-//! So nothing is decided and nothing learned until it agrees again. A small step back is no fault,
-//! but it is waited out, because decisions compare the dates of what came before and after it.
+//! The clock is trusted if it agrees with most hosts and was synchronised in this boot, with no
+//! step since. Otherwise the service goes on with an estimate, because the time server may be
+//! behind a router that only `spot` can bring back. It then wakes and starts, but stops nothing.
+//! When the estimate turns out to be wrong, the times that were recorded by it are corrected.
+
+mod adjusted;
 
 use std::time::Duration;
 
+pub(crate) use adjusted::AdjustedTime;
 use jiff::{SignedDuration, Timestamp};
-use spot_model::{ClockState, Here, HostName, Observation};
-use spot_planner::ledger::{Entry, Ledger};
+use serde::{Deserialize, Serialize};
+use spot_backend::Backend;
+use spot_model::{ClockState, GuestActivity, Here, HostName, Moment, Observation, Question};
+use spot_planner::ledger::{ClockCorrection, Entry, QUICK_RESTART};
+
+use crate::Service;
+use crate::journal::{JournalError, JournalStore};
 
 /// The largest accepted difference: windows last minutes at least, and a host's clock may be
 /// adjusted slowly for a while after its boot.
 const APART: Duration = Duration::from_secs(120);
+/// A smaller difference between two readings is not a step of the clock.
+const SMALLEST_STEP: Duration = Duration::from_secs(1);
 
-/// The result of checking the wall clock.
-pub(super) struct ClockTrust {
-    pub trusted: bool,
-    pub entry: Option<Entry>,
+/// What is known about the system clock until it steps or the machine reboots. It is saved for the
+/// next start of the service.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(super) struct ClockRecord {
+    /// The boot time by the system clock. Both a step and a reboot change it.
+    booted: Timestamp,
+    was_synchronised: bool,
+    /// How far the estimate is ahead of the system clock.
+    offset_seconds: i64,
 }
 
-pub(super) fn check_clock(seen: &Observation, here: &Here, ledger: &Ledger) -> ClockTrust {
-    let behind = behind(seen, here);
-    let sound = match seen.clock {
-        ClockState::Vouched => true,
-        // Packets do no harm while the state is unknown; for anything more, others must agree.
-        ClockState::Synchronised | ClockState::Unknown => behind.is_none(),
-        ClockState::Unsynchronised => false,
-    };
-    let doubted = ledger.clock_stepped.is_some();
-    let entry = match behind {
-        Some(behind) if !doubted && !sound => {
-            Some(Entry::ClockStepped { seconds: behind.as_secs().saturating_neg() })
+impl ClockRecord {
+    /// This record if it still applies, or else a blank one.
+    fn renewed(self, system: &impl Backend) -> ClockRecord {
+        let now = system.now();
+        let booted = system.booted().unwrap_or(now.civil - now.monotonic);
+        let has_changed = booted.duration_since(self.booted).unsigned_abs() >= SMALLEST_STEP;
+        if has_changed { ClockRecord { booted, ..ClockRecord::default() } } else { self }
+    }
+}
+
+pub(super) struct Timekeeping {
+    pub record: ClockRecord,
+    last_check: Moment,
+    /// When the time was last known to be right.
+    trusted_until: Moment,
+    /// Whether the time was right earlier in this boot. The estimate then needs no host's clock.
+    was_right: bool,
+    hosts_disagree: bool,
+    /// The latest time that the clock has shown.
+    latest: Option<Timestamp>,
+}
+
+impl Timekeeping {
+    /// Goes on from the previous service, and never with a time before its last sign of life.
+    pub fn resume(
+        saved: ClockRecord,
+        store: &JournalStore,
+        backend: &mut AdjustedTime<impl Backend>,
+    ) -> Timekeeping {
+        let (record, system) = (saved.renewed(&backend.inner), backend.now());
+        let alive = store.last_alive().unwrap_or_default();
+        let shown = system.civil + SignedDuration::from_secs(record.offset_seconds);
+        let now =
+            Moment { civil: if shown < alive { alive + SMALLEST_STEP } else { shown }, ..system };
+        if now != system {
+            backend.estimate(Duration::ZERO, now);
         }
-        _ => (doubted && sound).then_some(Entry::ClockSettled),
-    };
-    ClockTrust { trusted: sound, entry }
-}
-
-/// The latest time that the wall clock has shown.
-#[derive(Default)]
-pub(super) struct LatestTime(Option<Timestamp>);
-
-impl LatestTime {
-    /// Takes over the time that the clock showed to the previous service.
-    pub fn resume(&mut self, alive: Timestamp) {
-        self.0 = self.0.max(Some(alive));
+        let continues_estimate = record == saved || now != system;
+        let doubted_since = store.ledger().clock_stepped.filter(|_| continues_estimate);
+        Timekeeping {
+            record,
+            last_check: now,
+            trusted_until: Moment { civil: doubted_since.unwrap_or(alive), ..system },
+            was_right: record.was_synchronised && doubted_since.is_none(),
+            hosts_disagree: false,
+            latest: store.last_alive(),
+        }
     }
 
-    /// Whether the clock has stepped back a little, and has not reached that time again.
+    /// Whether the clock has stepped back a little, and has not reached that time again. That is
+    /// waited out, because decisions compare the dates of what came before and after it.
     pub fn repeats(&mut self, now: Timestamp) -> bool {
-        let repeats = self.0.is_some_and(|latest| now < latest && latest <= now + APART);
+        let repeats = self.latest.is_some_and(|latest| now < latest && latest <= now + APART);
         if !repeats {
-            self.0 = Some(now);
+            self.latest = Some(now);
         }
         repeats
+    }
+
+    /// A quiet turn reads the clock of only one host. All are asked while they disagree.
+    pub fn questions(&self, seen: &Observation) -> Vec<Question> {
+        let hosts = self.hosts_disagree.then(|| seen.members());
+        hosts.into_iter().flatten().map(Question::Readiness).collect()
+    }
+
+    /// Whether the system clock may be used. The verdict replaces the state in `seen`.
+    fn judge(&mut self, seen: &mut Observation, here: &Here, system: &impl Backend) -> bool {
+        self.record = self.record.renewed(system);
+        self.record.was_synchronised |= seen.clock == ClockState::Synchronised;
+        if self.record.was_synchronised && seen.clock != ClockState::Vouched {
+            seen.clock = ClockState::Synchronised;
+        }
+        let has_gone_back = system.now().civil + APART < self.trusted_until.civil;
+        let is_usable = is_plausible(seen, here) && (seen.clock_is_trusted() || !has_gone_back);
+        if !is_usable {
+            seen.clock = ClockState::Unsynchronised;
+        }
+        self.hosts_disagree = !is_usable && behind(seen, here).is_some();
+        is_usable
+    }
+
+    /// The best estimate: the time that was `counted` on since the last check, or the hosts' time.
+    fn estimate(&self, counted: Timestamp, of_hosts: Option<Timestamp>) -> Timestamp {
+        let is_better = |theirs: &Timestamp| {
+            !self.was_right
+                && *theirs > self.trusted_until.civil
+                && theirs.duration_since(counted).unsigned_abs() > APART
+        };
+        of_hosts.filter(is_better).unwrap_or(counted)
+    }
+}
+
+impl<S: Backend> Service<S> {
+    /// Judges the clock, journals a change of the verdict, and dates `seen` by the time that
+    /// applies from now on.
+    pub(super) fn check_clock(&mut self, seen: &mut Observation) -> Result<(), JournalError> {
+        let (system, here) = (self.backend.inner.now(), &self.settings.here);
+        let is_usable = self.time.judge(seen, here, &self.backend.inner);
+        let behind = behind(seen, here);
+        let Timekeeping { last_check, trusted_until, .. } = self.time;
+        let counted = last_check.civil + system.since(last_check);
+        let of_hosts = behind.map(|behind| system.civil + behind);
+        let civil = if is_usable { system.civil } else { self.time.estimate(counted, of_hosts) };
+        let now = Moment { civil, ..system };
+
+        let (since, by) = (trusted_until.civil, civil.duration_since(counted));
+        let is_estimated = !is_usable || self.backend.is_estimating();
+        let correction = (is_estimated && by.unsigned_abs() >= SMALLEST_STEP)
+            .then_some(ClockCorrection { since, by });
+        let doubted_since = self.store.ledger().clock_stepped;
+        let mut entries = Vec::new();
+        if !is_usable && doubted_since.is_none() {
+            let seconds = behind.unwrap_or_default().as_secs().saturating_neg();
+            entries.push(Entry::ClockStepped { seconds, trusted_until: Some(since) });
+        }
+        entries.extend(correction.map(|correction| Entry::ClockCorrected { correction }));
+        entries.extend(doubted_since.filter(|_| is_usable).map(|_| Entry::ClockSettled));
+        self.store.record(now, &entries)?;
+
+        if !is_usable || correction.is_some() {
+            self.backend.estimate(trusted_until.monotonic, now);
+            self.backend.adjust(seen);
+        }
+        if is_usable {
+            self.backend.end_estimate();
+            if doubted_since.is_some_and(|since| since + QUICK_RESTART < civil) {
+                self.withdraw_announced_ends();
+            }
+        }
+        if seen.clock_is_trusted() {
+            (self.time.trusted_until, self.time.was_right) = (now, true);
+        }
+        self.time.last_check = now;
+        self.time.record.offset_seconds = civil.duration_since(system.civil).as_secs();
+        self.signals.set_clock_offset(self.backend.offset());
+        correction.map_or(Ok(()), |correction| self.correct_timers(correction))
+    }
+
+    /// Corrects the times that are not in the ledger.
+    fn correct_timers(&mut self, correction: ClockCorrection) -> Result<(), JournalError> {
+        correction.shift(&mut self.time.latest);
+        correction.shift(self.doors.values_mut().filter_map(|door| door.asked.as_mut()));
+        self.signals.correct_times(correction);
+        if correction.by.unsigned_abs() > APART {
+            self.activity = GuestActivity::default();
+            self.previous_turn.pool.watches.clear();
+            self.withdraw_announced_ends();
+        }
+        // A machine without a hardware clock learns only now that it was off.
+        let outage = self.own_outage();
+        self.store.record(self.backend.now(), outage.as_slice())
+    }
+
+    /// Every host gets a new half hour of notice before it goes off.
+    pub(super) fn withdraw_announced_ends(&mut self) {
+        for ends in self.previous_turn.ends.values_mut() {
+            (ends.at, ends.notice) = (None, None);
+        }
+    }
+}
+
+/// Whether neither the operating system nor the hosts speak against the system clock.
+fn is_plausible(seen: &Observation, here: &Here) -> bool {
+    match seen.clock {
+        ClockState::Vouched => true,
+        ClockState::Synchronised | ClockState::Unknown => behind(seen, here).is_none(),
+        ClockState::Unsynchronised => false,
     }
 }
 
@@ -71,8 +218,6 @@ fn behind(seen: &Observation, here: &Here) -> Option<SignedDuration> {
 
 #[cfg(test)]
 mod tests {
-    use spot_model::Moment;
-
     use super::*;
 
     #[test]
@@ -101,8 +246,7 @@ mod tests {
                 ((*host).into(), SignedDuration::from_secs(*seconds))
             };
             seen.clocks = clocks.iter().map(ahead).collect();
-            let verdict = check_clock(&seen, &here, &Ledger::default());
-            assert_eq!(verdict.trusted, sound, "{clock:?} beside {clocks:?}");
+            assert_eq!(is_plausible(&seen, &here), sound, "{clock:?} beside {clocks:?}");
         }
     }
 }

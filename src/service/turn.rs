@@ -8,11 +8,10 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
-use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_gate::{Cleared, Ruling};
 use spot_model::request::{Move, Request};
-use spot_model::{Moment, Observation, Question};
+use spot_model::{Moment, Observation};
 use spot_planner::detect;
 use spot_planner::ledger::Entry;
 use spot_planner::plan::{self, Plan};
@@ -22,12 +21,9 @@ use spot_policy::votes::{NeverOff, Votes, never_off};
 
 use super::bounds::bounds;
 use super::pace::{BUSY_INTERVAL, QUIET_INTERVAL, WAITING_INTERVAL};
-use super::{Service, block_log, hooks, timekeeping};
+use super::{Service, block_log, hooks};
 use crate::execute;
 use crate::journal::JournalError;
-
-/// After a clock fault longer than this, ends that were announced before it no longer apply.
-const SHORT_ABSENCE: Duration = Duration::from_secs(600);
 
 /// The plan of a turn, and how soon the next one is due.
 #[derive(Default)]
@@ -47,10 +43,7 @@ impl<S: Backend> Service<S> {
         seen: &Observation,
     ) -> Result<TurnResult, JournalError> {
         let now = self.backend.now();
-        if !self.trusts_the_clock(seen, now)? {
-            return self.wait_for_the_clock(seen, now);
-        }
-        if self.latest_time.repeats(now.civil) {
+        if self.time.repeats(now.civil) {
             return Ok(self.display_only(seen));
         }
         let changed = self.journal_changes(seen, now)?;
@@ -67,18 +60,10 @@ impl<S: Backend> Service<S> {
         plan.refresh_states(seen, self.store.ledger(), now.civil);
         let has_new_questions = self.queue_questions(&plan, ruling.questions, seen);
         let pace = self.pace(&plan, seen, waiting);
+        self.questions.extend(self.time.questions(seen));
         // Work in progress waits for answers that have not been requested yet.
         let at_once = has_new_questions && (pace == BUSY_INTERVAL || changed || requests_sent > 0);
         Ok(TurnResult { plan, requests_sent, pace: if at_once { Duration::ZERO } else { pace } })
-    }
-
-    fn trusts_the_clock(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
-        let clock = timekeeping::check_clock(seen, &self.settings.here, self.store.ledger());
-        if clock.entry == Some(Entry::ClockSettled) {
-            self.announce_anew(now.civil);
-        }
-        self.store.record(now, clock.entry.as_slice())?;
-        Ok(clock.trusted)
     }
 
     /// Journals what has changed since the last observation, and returns whether anything has.
@@ -257,32 +242,6 @@ impl<S: Backend> Service<S> {
 
     pub(super) fn policy(&self) -> Option<&Policy> {
         self.policy.as_ref().map(|in_force| &*in_force.policy)
-    }
-
-    /// Ends that were announced before a long clock fault no longer apply.
-    fn announce_anew(&mut self, now: Timestamp) {
-        let wrong = self.store.ledger().clock_stepped.map(|since| now.duration_since(since));
-        if wrong.is_some_and(|wrong| wrong.unsigned_abs() > SHORT_ABSENCE) {
-            for ends in self.previous_turn.ends.values_mut() {
-                (ends.at, ends.notice) = (None, None);
-            }
-        }
-    }
-
-    /// With a wrong clock nothing is decided or learned; the other machines are asked for their
-    /// time.
-    fn wait_for_the_clock(
-        &mut self,
-        seen: &Observation,
-        now: Moment,
-    ) -> Result<TurnResult, JournalError> {
-        let unsure = Plan { blocked: vec![blocked!("clock_unsure")], ..Plan::default() };
-        let ledger = self.store.ledger();
-        let entries = block_log::changes(&unsure, &[], ledger, false, now.civil);
-        self.store.record(now, &entries)?;
-        self.questions = seen.members().into_iter().map(Question::Readiness).collect();
-        let concluded = self.display_only(seen);
-        Ok(TurnResult { plan: Plan { blocked: unsure.blocked, ..concluded.plan }, ..concluded })
     }
 
     /// The plan for display only, while nothing may be journaled.

@@ -112,8 +112,8 @@ pub struct Simulation {
     pub clock: LeapClock,
     pub start: Timestamp,
     pub(super) host_hooks: Rc<RefCell<PlayedHooks>>,
-    /// When the machine of `spot` booted, if it has lost power.
-    pub(super) booted: Cell<Option<Timestamp>>,
+    /// The monotonic time at which the machine of `spot` booted, if it has lost power.
+    pub(super) booted: Cell<Option<Duration>>,
 }
 
 /// Observes the service's calls and turns, and can interfere with them.
@@ -667,7 +667,7 @@ struct ObservedSite<K> {
     hooks: Rc<K>,
     world: SharedWorld,
     host_hooks: Rc<RefCell<PlayedHooks>>,
-    booted: Option<Timestamp>,
+    booted: Option<Duration>,
 }
 
 impl<K: Hooks> Backend for ObservedSite<K> {
@@ -676,7 +676,8 @@ impl<K: Hooks> Backend for ObservedSite<K> {
     }
 
     fn booted(&self) -> Option<Timestamp> {
-        self.booted
+        let now = self.now();
+        self.booted.map(|booted| now.civil - now.monotonic + booted)
     }
 
     async fn wait_until(&self, at: Moment) {

@@ -16,8 +16,8 @@ use spot_policy::Host;
 use super::effects::in_same_outage;
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
-    BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, Ledger,
-    NOTICE_BEFORE_SLEEP, OffRecord,
+    BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
+    OffRecord,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
@@ -135,10 +135,10 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
 /// If `spot` runs outside the cluster, its own machine shows an outage as an always-on host does:
 /// between the last sign that it was `alive` and when it `booted`, it lost power, or was off for
 /// longer than a reboot takes.
-pub fn own_outage(ledger: &Ledger, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
-    let reboot = !ledger.watched && booted <= alive + SHORT_BREAK;
+pub fn own_outage(was_killed: bool, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
+    let reboot = !was_killed && booted <= alive + SHORT_BREAK;
     // After an orderly stop, the time of the power cut is unknown.
-    let from = if ledger.watched { alive } else { booted };
+    let from = if was_killed { alive } else { booted };
     (alive < booted && !reboot).then_some(Entry::PowerWasOut { from, until: booted })
 }
 

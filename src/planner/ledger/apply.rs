@@ -253,8 +253,9 @@ impl Ledger {
                 self.backups.running.insert(upid.clone(), backup);
             }
             Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
-            Entry::ClockStepped { .. } => {
-                self.clock_stepped = Some(at);
+            Entry::ClockCorrected { correction } => self.correct_times(*correction),
+            Entry::ClockStepped { trusted_until, .. } => {
+                self.clock_stepped = trusted_until.or(Some(at));
                 self.interrupt_off_time(last);
             }
             Entry::EnergyCounted { month, used } => {

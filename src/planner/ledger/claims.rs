@@ -42,6 +42,17 @@ impl LeaseTally {
             .is_some_and(|claims| !claims.contains_key(SHUT) && claims.iter().any(stands))
     }
 
+    /// Follows the end of a lease that has moved with a correction of the clock.
+    pub(super) fn move_end(
+        &mut self,
+        host: &HostName,
+        from: Option<Timestamp>,
+        to: Option<Timestamp>,
+    ) {
+        let ends = self.0.get_mut(host).into_iter().flat_map(BTreeMap::values_mut);
+        ends.filter(|end| **end == from).for_each(|end| *end = to);
+    }
+
     pub(super) fn apply(&mut self, entry: &Entry) {
         if let Entry::LeaseOrPause { host, wants: Wants::On, by, guest, until, .. } = entry {
             let claims = self.0.entry(host.clone()).or_default();

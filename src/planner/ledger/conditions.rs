@@ -34,6 +34,10 @@ impl Conditions {
         self.0.get(&condition.to_string()).map(|verdict| verdict.since)
     }
 
+    pub(super) fn times_mut(&mut self) -> impl Iterator<Item = &mut Timestamp> {
+        self.0.values_mut().map(|verdict| &mut verdict.since)
+    }
+
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         if let Entry::ConditionChanged { condition, counts, reading } = entry {
             let verdict = ConditionRecord { counts: *counts, since: at, reading: reading.clone() };

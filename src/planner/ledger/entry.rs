@@ -700,7 +700,13 @@ pub enum Entry {
     },
     /// The clock is not synchronised, or most other machines have another time.
     ClockStepped {
+        /// How far it is ahead of the hosts; zero if they do not contradict it.
         seconds: i64,
+        #[serde(default)]
+        trusted_until: Option<Timestamp>,
+    },
+    ClockCorrected {
+        correction: super::ClockCorrection,
     },
     ClockSettled,
 

@@ -227,7 +227,7 @@ mod tests {
 
     #[test]
     fn a_clock_step_adds_no_off_time() {
-        let stepped = |seconds| Entry::ClockStepped { seconds };
+        let stepped = |seconds| Entry::ClockStepped { seconds, trusted_until: None };
         let forward = [
             (0, started()),
             (100, left(LeaveCause::BySpot)),
@@ -288,7 +288,7 @@ mod tests {
             (1_000, left(LeaveCause::ByOthers)),
             (1_100, Entry::Stopped),
             (2_000, started()),
-            (2_050, Entry::ClockStepped { seconds: 10 }),
+            (2_050, Entry::ClockStepped { seconds: 10, trusted_until: None }),
             (2_060, Entry::ClockSettled),
             (2_400, came()),
         ];

@@ -400,7 +400,13 @@ impl fmt::Display for Entry {
                 entry!("sleep_declined", host, again = format!("{:.0}", declined.again))
             }
             Entry::RestInVain { host, why } => entry!("rest_in_vain", host, why),
-            Entry::ClockStepped { seconds } => {
+            Entry::ClockCorrected { correction } => {
+                let length = about(correction.by.unsigned_abs());
+                let direction = if correction.by.is_negative() { "back" } else { "forward" };
+                entry!("clock_corrected", direction, length)
+            }
+            Entry::ClockStepped { seconds: 0, .. } => entry!("clock_stepped/unsynchronised"),
+            Entry::ClockStepped { seconds, .. } => {
                 let length = about(Duration::from_secs(seconds.unsigned_abs()));
                 entry!("clock_stepped", length)
             }

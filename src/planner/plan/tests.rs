@@ -265,8 +265,17 @@ fn every_plan_is_valid_and_explains_every_omission() {
             }
         }
 
-        // Without complete data and a trusted clock, no guest is moved and no host powered off.
-        if !seen.is_complete() || seen.clock != ClockState::Synchronised {
+        // Without a trusted clock, no running guest is touched and no host powered off.
+        if seen.clock != ClockState::Synchronised {
+            let runs = |guest| seen.guests[&guest].status == RunState::Running;
+            for request in plan.moves.iter().flat_map(|planned| &planned.requests) {
+                let stops = request.stops_guest() || matches!(request, Request::PowerOff { .. });
+                assert!(!stops && !request.guest().is_some_and(runs), "{}", story());
+            }
+        }
+
+        // Without complete data, hosts are only woken.
+        if !seen.is_complete() {
             let beyond_packets = |request: &Request| !matches!(request, Request::Wake { .. });
             assert_eq!(of(&plan, beyond_packets).next(), None, "{}", story());
         }

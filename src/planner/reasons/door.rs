@@ -59,7 +59,7 @@ pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
             let guest = lease.guest.and_then(|guest| facts.guest(guest));
             outage::affecting(facts, host, guest).is_some()
         });
-        let over = battery || until.is_none_or(|until| until <= facts.now);
+        let over = battery || until.is_none_or(|until| facts.has_expired(until));
         over.then(|| Entry::DoorQuiet {
             battery,
             door: name.clone(),

@@ -177,6 +177,15 @@ impl<'a> Facts<'a> {
         Facts { policy, seen, ledger, now, backups, leads, dependencies, windows, guests }
     }
 
+    pub fn is_clock_in_doubt(&self) -> bool {
+        self.ledger.clock_stepped.is_some()
+    }
+
+    /// Whether the `end` of a lease or pause has come. None expires while the clock is in doubt.
+    pub fn has_expired(&self, end: Timestamp) -> bool {
+        end <= self.ledger.clock_stepped.unwrap_or(self.now)
+    }
+
     /// The windows of `host` that are open now.
     pub fn open(&self, host: &HostName) -> &[ScheduledWindow<'a>] {
         self.windows.get(host).map_or(&[], |windows| &windows.open)

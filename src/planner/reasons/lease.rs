@@ -61,7 +61,7 @@ pub(crate) fn ended<'a>(
 
 /// Whether its time is over, or that of its guest.
 pub(crate) fn is_over(facts: &Facts<'_>, lease: &Lease) -> bool {
-    end(facts, lease).is_some_and(|end| end <= facts.now)
+    end(facts, lease).is_some_and(|end| facts.has_expired(end))
 }
 
 /// Whether a manual shutdown of its host has ended it.
@@ -100,7 +100,9 @@ fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
         None if lease.brings_guests() => GuestScope::All,
         None => GuestScope::None,
     };
-    Reason { until: end(facts, lease), guests, ..Reason::new(source, sentence, lease.since) }
+    // A lease outlasts its end while the clock is in doubt, and nobody knows for how long.
+    let until = end(facts, lease).filter(|end| facts.now < *end);
+    Reason { until, guests, ..Reason::new(source, sentence, lease.since) }
 }
 
 /// How long the host of `guest` stays on for it after it was shut down.

@@ -162,7 +162,8 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
         let helps = facts.policy.when_full_rules(host).next().map(|_| at_most);
         pause.until.or(signalled).or(opens).or(helps)
     };
-    let holds = until.is_none_or(|until| facts.now < until) && !(manually && facts.enforced(host));
+    let holds =
+        until.is_none_or(|until| !facts.has_expired(until)) && !(manually && facts.enforced(host));
     holds.then(|| ActivePause {
         by: if shut { PausedBy::Shutdown } else { pause.by.clone() },
         until,

@@ -420,9 +420,11 @@ impl TurnSnapshot<'_> {
             return Some((failing, self.now));
         }
         // A block of the whole cluster applies to this host too, unless packets are being sent to
-        // it anyway.
+        // it anyway. A doubtful clock delays no wake or start.
         let wakes = self.ledger.waking(&one.host).is_some();
-        let everywhere = |blocked: &&Blocked| !wakes && blocked.code.blocks_all();
+        let everywhere = |blocked: &&Blocked| {
+            !wakes && blocked.code.blocks_all() && blocked.code != BlockCode::ClockUnsure
+        };
         let all = || self.plan.blocked.iter().find(everywhere);
         let blocked = match self.empties_its_host(one) {
             true => self.plan.block_against_sleep(&one.host),

@@ -84,7 +84,7 @@ impl StoryDraft {
             "spot_loses_power" => {
                 let lasting = reader.positive_duration(at)?;
                 let boots = move |stage: &Simulation| {
-                    stage.booted.set(Some(stage.clock.now().civil + lasting));
+                    stage.booted.set(Some(stage.clock.now().monotonic + lasting));
                 };
                 self.happens.push((after, ScenarioEvent::Custom(Rc::new(boots))));
                 self.happens.push((after, ScenarioEvent::Down { lasting }));

@@ -1,0 +1,75 @@
+//! Corrects the times that were recorded while the clock was wrong.
+
+use jiff::{SignedDuration, Timestamp};
+use serde::{Deserialize, Serialize};
+
+/// Every time that was read from the clock after `since` is wrong by the same amount.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ClockCorrection {
+    pub since: Timestamp,
+    pub by: SignedDuration,
+}
+
+impl ClockCorrection {
+    /// Corrects the times of past events.
+    pub fn shift<'a>(self, times: impl IntoIterator<Item = &'a mut Timestamp>) {
+        times.into_iter().filter(|at| **at > self.since).for_each(|at| *at += self.by);
+    }
+
+    /// Corrects the time of an event together with one that was computed from it, such as the
+    /// beginning and the end of a lease.
+    fn shift_with(self, event: &mut Timestamp, derived: &mut Option<Timestamp>) {
+        if *event > self.since {
+            *event += self.by;
+            *derived = derived.map(|at| at.checked_add(self.by).unwrap_or(at));
+        }
+    }
+}
+
+impl super::Ledger {
+    /// Statistics keep their times, and so does whatever names a time of day, such as a booking.
+    pub(super) fn correct_times(&mut self, correction: ClockCorrection) {
+        for (name, host) in &mut self.hosts {
+            for lease in &mut host.leases {
+                let old_end = lease.until;
+                correction.shift_with(&mut lease.since, &mut lease.until);
+                self.claims.move_end(name, old_end, lease.until);
+            }
+            if let Some(pause) = &mut host.pause {
+                correction.shift_with(&mut pause.since, &mut pause.until);
+            }
+            if let Some(answering) = &mut host.answering {
+                correction.shift_with(answering, &mut host.booted);
+            }
+            if let Some(off) = &mut host.off {
+                correction.shift(off.gone.iter_mut().chain([&mut off.at]));
+            }
+            correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
+            correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.socket_restored));
+            correction.shift(host.mark.iter_mut().map(|mark| &mut mark.since));
+            correction.shift(host.failures.values_mut().map(|failure| &mut failure.at));
+        }
+        for guest in self.guests.values_mut() {
+            correction.shift(guest.last.iter_mut().map(|last| &mut last.at));
+            correction.shift(guest.placed.iter_mut().map(|placed| &mut placed.at));
+            correction.shift(guest.brought_up.iter_mut().map(|start| &mut start.at));
+            correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
+        }
+        for undertaking in self.undertakings.values_mut() {
+            correction
+                .shift(undertaking.last_wake_round.iter_mut().chain([&mut undertaking.since]));
+            correction.shift(undertaking.in_flight.values_mut().map(|sent| &mut sent.requested_at));
+            for way in &mut undertaking.ways {
+                correction.shift(way.accepted_at.iter_mut().chain(&mut way.cut));
+                correction.shift([&mut way.since]);
+            }
+        }
+        for block in self.blocked.values_mut() {
+            correction.shift([&mut block.since, &mut block.reported_at]);
+        }
+        correction.shift(self.started.iter_mut().chain(&mut self.back_from_absence));
+        correction.shift(self.power_back.iter_mut().chain(&mut self.config_changed));
+        correction.shift(self.policy_record.iter_mut().map(|policy| &mut policy.taken));
+        correction.shift(self.test_wakes.values_mut().chain(self.conditions.times_mut()));
+    }
+}
