@@ -38,7 +38,10 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
         return None;
     }
     let since = match cause {
-        StopCause::WithHost => Some(stopped.at).filter(|_| belongs_elsewhere(ctx, guest)),
+        StopCause::WithHost => {
+            // Without the loss of its host, it would be running there or on another one.
+            (!guest.may_sleep_with_host() || belongs_elsewhere(ctx, guest)).then_some(stopped.at)
+        }
         _ if guest.has_schedule() => None,
         StopCause::ShutDown | StopCause::Hibernated => preferred_since(ctx, guest),
         StopCause::ByPolicy => outage_ended(ctx, guest),
