@@ -97,6 +97,18 @@ fn reports_outage(ledger: &Ledger, seen: &Observation, condition: &Condition) ->
     let counted = ledger.conditions.counting(condition).map(|record| &record.reading);
     last.map(|(reading, _)| reading).or(counted).is_some_and(|reading| {
         condition.holds(reading) == Some(true) && of_ups(seen, condition, reading)
+    }) && !is_outdated(ledger, seen, condition)
+}
+
+/// Whether a UPS cannot be read, and the power has returned since its last reading. Its server may
+/// be a guest that starts only after the outage has ended, so that reading must not prolong it.
+pub(super) fn is_outdated(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
+    let unread = seen.signals.get(&condition.signal).filter(|signal| signal.fault.is_some());
+    let Some(signal) = unread else { return false };
+    let counted = ledger.conditions.counting(condition).map(|it| (&it.reading, it.since));
+    let last = signal.last.as_ref().map(|(reading, at)| (reading, *at)).or(counted);
+    last.is_some_and(|(reading, at)| {
+        of_ups(seen, condition, reading) && Some(at) < ledger.power_back
     })
 }
 

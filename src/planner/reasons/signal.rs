@@ -4,7 +4,7 @@
 //! A condition counts from the first reading that fulfils it until it has not been fulfilled for a
 //! quarter of an hour. So a value that flips keeps a host on and does not switch it on and off.
 //! Only a UPS on battery must first stay so for longer than its self-test takes. A signal that
-//! cannot be read changes nothing.
+//! cannot be read changes nothing, but the return of the power ends an outage.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -102,6 +102,12 @@ pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
 
 /// When a condition begins or ceases to count if its signal stays as it is, and the entry for that.
 fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, Entry)> {
+    if super::outage::is_outdated(facts.ledger, facts.seen, condition) {
+        facts.ledger.conditions.counting(condition)?;
+        let (condition, reading) =
+            (condition.to_string(), "unknown since the power returned".into());
+        return Some((facts.now, Entry::ConditionChanged { condition, counts: false, reading }));
+    }
     let signal = facts.seen.signals.get(&condition.signal)?;
     let (reading, _) = signal.last.as_ref()?;
     let holds = condition.holds(reading)?;
