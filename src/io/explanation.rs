@@ -7,6 +7,8 @@ use serde_json::Value;
 
 /// Longer explanations are cut off.
 const LONGEST: usize = 200;
+/// A larger body is not searched, because parsing it could take too much memory.
+const LARGEST_BODY_BYTES: usize = 64 << 10;
 /// A shorter stretch in common is a coincidence, …
 const STRETCH: usize = 6;
 /// … unless it is the whole of something that was sent, and at least this long.
@@ -27,6 +29,9 @@ const PLACES: [&str; 10] = [
 
 /// The explanation in the body of an answer, on one line.
 pub fn in_body(body: &str, sent: &[&str]) -> Option<String> {
+    if body.len() > LARGEST_BODY_BYTES {
+        return None;
+    }
     let document: Option<Value> = serde_json::from_str(body).ok();
     let said = match &document {
         Some(document) => PLACES.iter().find_map(|at| document.pointer(at)?.as_str())?,

@@ -3,6 +3,7 @@
 //! Each signal is read by its own task, and turns never wait for it.
 
 mod http;
+mod json;
 mod limits;
 mod list;
 mod nut;
@@ -150,7 +151,7 @@ pub async fn read(source: &SignalSource, now: Timestamp) -> Result<SignalValues,
                 http::value(&http::fetch(request).await?, json.as_deref())?
             }
             SignalProtocol::Count(request, path) => {
-                path.query(&http::document(&http::fetch(request).await?)?).len().to_string()
+                json::count(&http::fetch(request).await?, path)?.to_string()
             }
             SignalProtocol::List(request, list) => {
                 return periods(request, list, now).await.map(SignalValues::List);
@@ -180,10 +181,12 @@ async fn periods(
         SignalRequest { url, post, ..request.clone() }
     };
     let body = http::fetch(&on(0)).await?;
-    let mut answers = vec![http::document(&body)?];
+    let mut answers = vec![json::parse(&body, json::ALL_LEVELS)?];
     if on(1) != on(0) {
         // Tomorrow is refused until its prices are published.
-        answers.extend(http::fetch(&on(1)).await.and_then(|body| http::document(&body)).ok());
+        answers.extend(
+            http::fetch(&on(1)).await.and_then(|body| json::parse(&body, json::ALL_LEVELS)).ok(),
+        );
     }
     // GraphQL refuses with the status 200.
     list.periods(&answers).map_err(|why| match http::refusal(request, &body) {

@@ -2,10 +2,11 @@
 //! plug.
 
 use reqwest::header::{HeaderMap, HeaderName, HeaderValue};
+use serde::de::IgnoredAny;
 use serde_json::Value;
 use spot_pve::Secret;
 
-use super::SignalRequest;
+use super::{SignalRequest, json};
 use crate::explanation;
 use crate::http::{Proxy, USER_AGENT, cause, client};
 
@@ -39,10 +40,10 @@ pub(super) async fn fetch(request: &SignalRequest) -> Result<String, String> {
     let mut answer = asked.headers(own).send().await.map_err(cause)?;
     let mut body = Vec::new();
     while let Some(part) = answer.chunk().await.map_err(cause)? {
-        body.extend_from_slice(&part);
-        if body.len() > LARGEST_BYTES {
+        if body.len() + part.len() > LARGEST_BYTES {
             return Err(format!("the answer is larger than {} MiB", LARGEST_BYTES >> 20));
         }
+        body.extend_from_slice(&part);
     }
     let status = answer.status();
     if status.is_success() {
@@ -59,10 +60,6 @@ pub(super) fn refusal(request: &SignalRequest, body: &str) -> Option<String> {
     let secrets = [&request.url].into_iter().chain(&request.token).chain(request.headers.values());
     let sent: Vec<&str> = secrets.map(Secret::reveal).chain(request.post.as_deref()).collect();
     explanation::in_body(body, &sent)
-}
-
-pub(super) fn document(body: &str) -> Result<Value, String> {
-    serde_json::from_str(body).map_err(|why| format!("the answer is not valid JSON: {why}"))
 }
 
 /// The URL to ask for. People write a query as it is, but a server reads `+` as a blank. So a query
@@ -83,10 +80,10 @@ fn encoded(url: &str) -> String {
 /// The value at a JSON pointer, or the whole body without one. A list counts as its length.
 pub(super) fn value(body: &str, pointer: Option<&str>) -> Result<String, String> {
     let Some(pointer) = pointer else {
-        let list: Result<Vec<Value>, _> = serde_json::from_str(body);
+        let list: Result<Vec<IgnoredAny>, _> = serde_json::from_str(body);
         return Ok(list.map_or_else(|_| body.to_owned(), |items| items.len().to_string()));
     };
-    match document(body)?.pointer(pointer) {
+    match json::parse(body, pointer.split('/').count())?.pointer(pointer) {
         Some(Value::String(text)) => Ok(text.clone()),
         Some(Value::Array(items)) => Ok(items.len().to_string()),
         Some(Value::Object(_)) => Err(format!("`{pointer}` leads to a whole object in the answer")),
