@@ -63,6 +63,8 @@ jobs:
         run: |
           docker run --rm --volume "$PWD:/spot" --workdir /spot docker.io/library/rust:1-bookworm \
             deploy/package.sh "$ARCHITECTURE"
+          dpkg-deb --extract target/debian/*.deb "$RUNNER_TEMP/deb"
+          "$RUNNER_TEMP/deb"/usr/bin/spot --version | grep -F "(${GITHUB_SHA::8}"
           mkdir packages
           cp target/debian/*.deb packages/
       - uses: actions/upload-artifact@v7

@@ -29,6 +29,8 @@ fn commit() -> Option<String> {
 }
 
 fn git(arguments: &[&str]) -> Option<String> {
-    let done = Command::new("git").args(arguments).output().ok()?;
+    // In a container, root builds another user's checkout. It is trusted: this script is part of it.
+    let trusted = format!("safe.directory={}", std::env::current_dir().ok()?.display());
+    let done = Command::new("git").args(["-c", &trusted]).args(arguments).output().ok()?;
     done.status.success().then(|| String::from_utf8_lossy(&done.stdout).trim().to_owned())
 }
