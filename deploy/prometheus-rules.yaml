@@ -73,10 +73,17 @@ groups:
         annotations:
           summary: A host shows a certificate that spot.yaml does not know
           description: PVE renews its certificates about every two years. `spot doctor` shows the new pin.
-      - alert: HeldForADay
-        expr: sum by (code) (spot_holds) > 0
-        for: 24h
-        labels: { severity: info }
+      - alert: UrgentProblem
+        expr: spot_problems{severity="urgent", accepted="false"} > 0
+        for: 5m
+        labels: { severity: critical }
         annotations:
-          summary: Something wanted has been held for a day ({{ $labels.code }})
-          description: "`spot status` shows what is blocked, and the remedy."
+          summary: spot reports an urgent problem ({{ $labels.code }})
+          description: "`spot status` shows the problem and its remedy."
+      - alert: OpenProblem
+        expr: spot_problems{severity="warning", accepted="false"} > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: spot reports a problem ({{ $labels.code }})
+          description: "`spot status` shows the problem and its remedy. `accept` in the policy silences it."

@@ -259,6 +259,8 @@ const DASHBOARD: &str = include_str!("../../../../deploy/grafana-dashboard.json"
 fn promtool_accepts_the_alert_rules() {
     let place = concat!(env!("CARGO_MANIFEST_DIR"), "/../../deploy/prometheus-rules.yaml");
     promtool(&["check", "rules", place], "");
+    let cases = concat!(env!("CARGO_MANIFEST_DIR"), "/../../tests/prometheus-alerts.yaml");
+    promtool(&["test", "rules", cases], "");
 }
 
 /// Dashboards and alerts with an outdated metric name would silently show nothing.
