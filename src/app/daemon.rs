@@ -34,6 +34,7 @@ use spot_io::hooks::WithHooks;
 use spot_io::machines::{RealLink, WithMachines};
 use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability};
 use spot_model::{HostName, Mode};
+use spot_pve::resolver::Resolver;
 use spot_remote::control::{self, ControlServer};
 use spot_remote::{notify, web};
 use spot_service::journal::{Journal, JournalStore};
@@ -147,6 +148,9 @@ async fn serve(
     if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
         return Err(connect::journal_error(held));
     }
+    // A folder that cannot be made is reported with the journal.
+    let _made = std::fs::create_dir_all(&config.state);
+    Resolver::shared().remember_in(config.state.join("addresses.json"));
     let ear_clock = clock.clone();
     let start = async {
         let listener = listen(config)?;

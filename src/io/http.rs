@@ -6,6 +6,7 @@
 use std::sync::atomic::{AtomicBool, Ordering};
 
 use spot_backend::connection_error::describe;
+use spot_pve::resolver::Resolver;
 
 /// How `spot` names itself to servers on the internet.
 pub const USER_AGENT: &str = concat!("spot/", env!("CARGO_PKG_VERSION"));
@@ -27,7 +28,7 @@ pub fn client(proxy: Proxy) -> reqwest::ClientBuilder {
     let builder = if system_has_authorities() { builder } else { builder.tls_certs_only([]) };
     match proxy {
         Proxy::FromEnvironment => builder,
-        Proxy::Never => builder.no_proxy(),
+        Proxy::Never => builder.no_proxy().dns_resolver(Resolver::shared().clone()),
     }
 }
 

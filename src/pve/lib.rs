@@ -32,6 +32,7 @@ mod probe;
 mod questions;
 mod read_limiter;
 mod requests;
+pub mod resolver;
 mod survey;
 pub mod tasks;
 pub mod tls;

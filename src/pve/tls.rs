@@ -203,6 +203,7 @@ fn client(tls: rustls::ClientConfig, idle: usize) -> Result<reqwest::Client, Str
         .https_only(true)
         .http1_only()
         .no_proxy()
+        .dns_resolver(crate::resolver::Resolver::shared().clone())
         .redirect(reqwest::redirect::Policy::none())
         .retry(reqwest::retry::never())
         .connect_timeout(CONNECT_LIMIT)

@@ -597,3 +597,30 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
         assert!(shown.contains(part), "{part} in {shown}");
     }
 }
+
+/// `time-sync.target` and `pve-guests.service`, for example, can wait for the quorum for ever.
+#[test]
+fn the_unit_waits_for_nothing_that_needs_the_quorum() {
+    let unit = fs::read_to_string(deploy("spot.service")).expect("there");
+    for (key, units) in unit.lines().filter_map(|line| line.split_once('=')) {
+        assert!(!["Requires", "Requisite", "BindsTo"].contains(&key), "{key}={units}");
+        let is_local = |unit| ["network-online.target", "time-set.target"].contains(&unit);
+        assert!(key != "After" || units.split(' ').all(is_local), "{key}={units}");
+    }
+}
+
+#[test]
+fn a_linked_policy_is_compared_with_what_its_target_was() {
+    let repository = Repository::new();
+    let shell = |line: &str| {
+        let output = repository.command("bash").args(["-e", "-c", line]).output().expect("it runs");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        String::from_utf8_lossy(&output.stdout).into_owned()
+    };
+    shell("mv policies/home.yaml real; ln -s real link; ln -s ../link policies/home.yaml");
+    repository.git(&["add", "policies", "link", "real"]);
+    repository.git(&["commit", "--no-verify", "-m", "linked"]);
+    repository.write("real", &POLICY.replace("medium", "high"));
+    let said = shell("spot check --against HEAD policies");
+    assert!(said.contains("Compared with HEAD:\n- host2"), "{said}");
+}

@@ -3,8 +3,10 @@
 
 use jiff::tz::TimeZone;
 use spot_backend::Clock;
+use spot_io::address::Address;
 use spot_io::policy_source::{PolicySource, Reachability};
 use spot_io::signals::{self, SignalProtocol, SignalSource};
+use spot_pve::resolver::Resolver;
 use spot_remote::control::ControlServer;
 use spot_remote::notify::{self, Channel, NoticeCounts};
 use spot_remote::{home_assistant, web};
@@ -117,6 +119,7 @@ pub struct Parts<C> {
 impl<C: Clock> Parts<C> {
     /// `looked`: the source of policies was polled a moment ago.
     pub fn start(config: &Config, links: Links<C>, source: PolicySource, looked: bool) -> Parts<C> {
+        look_up_names(config);
         Parts {
             page: links.page(config, web::ApiTokens::default()),
             signals: links.signals(config),
@@ -129,6 +132,7 @@ impl<C: Clock> Parts<C> {
     }
 
     pub async fn renew(&mut self, old: &Config, new: &Config) {
+        look_up_names(new);
         let links = &self.links;
         if (&old.page, &old.doors, &old.hook) != (&new.page, &new.doors, &new.hook) {
             self.page.replace(|tokens| links.page(new, tokens)).await;
@@ -161,6 +165,19 @@ impl<C: Clock> Parts<C> {
             });
         }
     }
+}
+
+/// Learns every address now, because a host or device may first be needed when DNS is down.
+fn look_up_names(config: &Config) {
+    let hosts = config.access.addresses.values().filter_map(|api| Address::of_url(&api.url));
+    let devices = config.beside.addresses().into_iter().map(|(_, address)| address);
+    let names: Vec<String> = hosts.map(|address| address.host).chain(devices).collect();
+    tokio::task::spawn_local(async move {
+        for name in names {
+            // An unknown name is reported when it is used.
+            let _found = Resolver::shared().addresses(&name).await;
+        }
+    });
 }
 
 /// Makes these signals known to the service, without a value.

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use spot_backend::link::{MachineLink, Program};
 use spot_pve::Secret;
+use spot_pve::resolver::Resolver;
 
 use super::{shutdown, web};
 
@@ -48,9 +49,18 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         web::milliwatts(&watts.into())
     }
 
+    /// `ipmitool` cannot resolve a name while DNS is down. Most BMCs speak IPMI only over IPv4.
+    async fn known_address(&self) -> Option<String> {
+        let resolver = Some(Resolver::shared()).filter(|resolver| resolver.knows(self.address))?;
+        let addresses = resolver.addresses(self.address).await.ok()?;
+        addresses.iter().find(|address| address.is_ipv4()).map(ToString::to_string)
+    }
+
     async fn run(&self, command: &str) -> Result<String, String> {
         let port = self.port.to_string();
-        let login = ["-H", self.address, "-p", &port, "-U", self.user, "-E"];
+        let address = self.known_address().await;
+        let login =
+            ["-H", address.as_deref().unwrap_or(self.address), "-p", &port, "-U", self.user, "-E"];
         let own = self.options.iter().map(String::as_str);
         let words = ["ipmitool"].into_iter().chain(OPTIONS).chain(login).chain(own);
         let words = words.chain(command.split(' ')).map(str::to_owned).collect();

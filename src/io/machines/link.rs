@@ -13,6 +13,7 @@ use rustls::CertificateError;
 use spot_backend::connection_error::{describe, find};
 use spot_backend::link::{MachineLink, Program, ProgramOutput, WebCall, WebReply};
 use spot_backend::{Method, TransportError};
+use spot_pve::resolver::Resolver;
 use spot_pve::{Fingerprint, Trust};
 use tokio::time::timeout;
 
@@ -114,7 +115,11 @@ impl DeviceClient {
 
 impl MachineLink for RealLink {
     async fn connect(&self, address: &str, limit: Duration) -> Result<(), TransportError> {
-        match timeout(limit, tokio::net::TcpStream::connect(address)).await {
+        let parts =
+            address.rsplit_once(':').and_then(|(name, port)| Some((name, port.parse().ok()?)));
+        let (name, port) =
+            parts.ok_or_else(|| TransportError::Unreached(format!("{address} has no port")))?;
+        match timeout(limit, Resolver::shared().connect(name, port)).await {
             Ok(Ok(_)) => Ok(()),
             Ok(Err(why)) => {
                 Err(TransportError::Unreached(format!("{address}: {}", describe(&why))))

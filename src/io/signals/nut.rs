@@ -1,8 +1,8 @@
 //! Reads a variable of a UPS from a NUT server (`upsd`): one line for the request, one for the
 //! answer.
 
+use spot_pve::resolver::Resolver;
 use tokio::io::{AsyncBufReadExt, AsyncReadExt, AsyncWriteExt, BufReader};
-use tokio::net::TcpStream;
 
 /// The power source of the UPS, as flags such as `OL CHRG` or `OB DISCHRG LB`.
 pub(super) const STATUS: &str = "ups.status";
@@ -17,7 +17,7 @@ pub(super) async fn read(
     variable: &str,
 ) -> Result<String, String> {
     let lost = |why: std::io::Error| format!("{server}:{port} gives no answer: {why}");
-    let mut stream = TcpStream::connect((server, port)).await.map_err(lost)?;
+    let mut stream = Resolver::shared().connect(server, port).await.map_err(lost)?;
     stream.write_all(format!("GET VAR {ups} {variable}\n").as_bytes()).await.map_err(lost)?;
     let mut line = String::new();
     let mut answer = BufReader::new(&mut stream).take(LONGEST_LINE);

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use tokio::net::{TcpStream, lookup_host};
+use spot_pve::resolver::Resolver;
+use tokio::net::TcpStream;
 use tokio::time::timeout;
 
 pub(super) const OPEN: &str = "open";
@@ -12,10 +13,10 @@ const CONNECTS_WITHIN: Duration = Duration::from_secs(2);
 
 /// Only a name that cannot be resolved is a failure: a port that does not answer is closed.
 pub(super) async fn read(server: &str, port: u16) -> Result<String, String> {
-    let addresses = lookup_host((server, port)).await;
+    let addresses = Resolver::shared().addresses(server).await;
     let addresses = addresses.map_err(|why| format!("{server} cannot be resolved: {why}"))?;
     // A name may have an IPv6 and an IPv4 address, of which only one is served.
-    for address in addresses.take(2) {
+    for address in addresses.into_iter().take(2).map(|ip| (ip, port)) {
         if let Ok(Ok(_connection)) = timeout(CONNECTS_WITHIN, TcpStream::connect(address)).await {
             return Ok(OPEN.into());
         }
