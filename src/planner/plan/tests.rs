@@ -267,7 +267,7 @@ fn every_plan_is_valid_and_explains_every_omission() {
 
         // Without a trusted clock, no running guest is touched and no host powered off.
         if seen.clock != ClockState::Synchronised {
-            let runs = |guest| seen.guests[&guest].status == RunState::Running;
+            let runs = |guest: Vmid| seen.guests[&guest].status == RunState::Running;
             for request in plan.moves.iter().flat_map(|planned| &planned.requests) {
                 let stops = request.stops_guest() || matches!(request, Request::PowerOff { .. });
                 assert!(!stops && !request.guest().is_some_and(runs), "{}", story());
