@@ -222,7 +222,7 @@ async fn serve(
         counting,
         told,
         visits: visits.clone(),
-        listener_faults: service.listener_faults(),
+        task_faults: service.task_faults(),
         signals: service.signals(),
         policies: policies::PolicyFeed { news, reach, reload },
         page_url: watch::Sender::default(),

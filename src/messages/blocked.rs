@@ -428,6 +428,21 @@ pub const ROWS: &[Row] = &[
         "no backup job is enabled: add one under Datacenter → Backup",
     ),
     ("votes_in_disorder", "no host can be powered off: {why}", ""),
+    (
+        "channel_failing",
+        "notifications cannot be sent via {channel}: {why}",
+        "check its server, and its settings under `notices` in spot.yaml; `spot notify` sends a test",
+    ),
+    (
+        "dead_man_failing",
+        "the URL of `dead_man` cannot be reached: {why}",
+        "check the monitor, and `dead_man` in spot.yaml",
+    ),
+    (
+        "service_crashing",
+        "the service has crashed or was killed {times} times in a row",
+        "`journalctl -u spot` shows why; this is over when the service has run for an hour",
+    ),
     ("not_listening", "{why}", ""),
     (
         "slow_stop",

@@ -104,6 +104,9 @@ impl BlockCode {
             DoorNotPermitted | DoorUnusable => warning(Service, MAY_PASS_WITHIN).until(DoorListens),
             DoorWithoutTarget | KnockDeaf | NoPrices => warning(Service, MAY_PASS_WITHIN),
             NoUrl => warning(Service, MAY_PASS_WITHIN).fault(Always).with(&[StopsAllPowerOffs]),
+            ChannelFailing => warning(Service, AT_ONCE).with(&[Local]),
+            ServiceCrashing => warning(Service, AT_ONCE).fault(Always).with(&[Local]),
+            DeadManFailing => warning(Service, MAY_PASS_WITHIN).with(&[Local, FullDelay]),
             NotListening => warning(Service, MAY_PASS_WITHIN).with(&[Local]),
             RightMissing => warning(Service, MAY_PASS_WITHIN).fault(WhenArmed),
             SignalUnread => warning(Service, MAY_PASS_WITHIN).with(&[LoggedOnce]),
@@ -143,6 +146,27 @@ impl BlockCode {
 
             // A refusal of the safety check, or a code from another version of `spot`.
             Other(_) => MINOR,
+        }
+    }
+
+    /// What `of` must name in an `accept` of this problem.
+    pub fn subject(&self) -> Subject {
+        use BlockCode::*;
+        match self {
+            AnotherSpot | ClockUnsure | DeadManFailing | KnockDeaf | NeverTogether | NoQuorum
+            | PolicyRefused | PolicyUnreached | PoolHidden | ServiceCrashing | Trouble | Unseen => {
+                Subject::Cluster
+            }
+            BackupFailed | BackupHeldOff | BackupLost | BackupMissed | BackupSoon
+            | ChannelFailing | Door | DoorAddressTaken | DoorAddressWrong | DoorInVain
+            | DoorNotPermitted | DoorUnusable | DoorUnused | DoorWithoutTarget | FrozenUnknown
+            | NeedsMismatch | NoBackupJob | NoUrl | ServesBackups | StorageUndeclared
+            | UnknownHost => Subject::AnyName,
+            BackupsUnseen | DeviceSilent | HaNoSpareVote | NeedsCircle | NoPrices
+            | NotListening | RescueImpossible | RightMissing | VotesInDisorder | Other(_) => {
+                Subject::Varies
+            }
+            _ => Subject::HostOrGuest,
         }
     }
 
@@ -270,6 +294,19 @@ impl Severity {
             Severity::Urgent => "urgent",
         }
     }
+}
+
+/// What a problem is about.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Subject {
+    /// The whole cluster, or `spot` itself.
+    Cluster,
+    /// A host of the policy, or a guest.
+    HostOrGuest,
+    /// Also something that the policy need not know, such as a door or a backup job.
+    AnyName,
+    /// It has a subject only at times.
+    Varies,
 }
 
 /// When `/ok` answers 503 because of a problem.

@@ -12,6 +12,7 @@ pub mod backups;
 mod claims;
 mod clock_correction;
 mod conditions;
+mod crashes;
 mod declined;
 mod door_clients;
 mod doors;
@@ -230,6 +231,8 @@ pub struct Ledger {
     pub back_from_absence: Option<Timestamp>,
     /// Whether a service is running: started, and not stopped since.
     pub watched: bool,
+    /// How many runs had ended without an orderly stop when this one began.
+    pub crashes: u32,
 }
 
 /// Maps with other keys than strings, stored as lists of pairs, because JSON allows only strings as

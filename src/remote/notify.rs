@@ -2,8 +2,8 @@
 //!
 //! They depend only on the current state. After each turn the current alerts ([`Alert`]) are
 //! compared with those already sent ([`Outbox`]), so a missed turn or a restart loses nothing.
-//! Alerts that begin together form one notice, and another one reports their end. After a restart,
-//! a problem is sent again only if its notice may not have arrived.
+//! Alerts that begin together form one notice, and another one reports their end. Notices that wait
+//! outlast a restart, and a channel that fails is a problem of its own ([`Backlog`]).
 //!
 //! No channel delays another: each has a queue of [`QUEUE`] notices and its own task. A notice that
 //! cannot be sent is retried for about four hours ([`AGAIN_AFTER`]) and then dropped. Notices that
@@ -12,25 +12,29 @@
 //!
 //! URLs and tokens never appear in the log: the name of an ntfy topic is often its only protection.
 
+mod backlog;
 mod links;
 mod providers;
 mod receipts;
 
-use std::cell::Cell;
 use std::collections::{BTreeMap, VecDeque};
-use std::path::PathBuf;
+use std::path::Path;
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
+use backlog::Backlog;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 pub use links::{HourOffer, LinkMaker};
 use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
 use receipts::Receipts;
+use serde::{Deserialize, Serialize};
 use spot_planner::status::{LocalClock, Published, Status, plain};
+use spot_service::TaskFaults;
 pub use spot_service::alerts::{Alert, AlertKind, AlertTopic, KINDS, SEVERITIES, Severity};
+use spot_service::outbox::SentProblems;
 pub use spot_service::outbox::{NoticeContent, Outbox, QuietHours};
 use tokio::sync::{mpsc, watch};
 
@@ -44,6 +48,9 @@ const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
 /// Some refusals may come from a proxy whose server is still starting. They count only after this
 /// many further attempts.
 const DOUBTED: usize = 3;
+
+/// A channel that has failed, and has nothing to send, is tried again this often.
+const PROBED_EVERY: Duration = Duration::from_mins(10);
 
 /// One channel, and the notices that it gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,7 +71,7 @@ impl Channel {
 }
 
 /// A message to the owner about one or more alerts.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Notice {
     pub cluster: String,
     pub at: Timestamp,
@@ -74,6 +81,8 @@ pub struct Notice {
     pub title: String,
     /// One sentence per alert, each followed by its remedy.
     pub text: String,
+    /// Their links are secrets, and are not saved.
+    #[serde(skip)]
     pub offers: Vec<HourOffer>,
 }
 
@@ -108,64 +117,56 @@ impl NoticeCounts {
 /// Sends notices after each turn until the service ends. The current status is skipped, because it
 /// precedes the first turn and contains no observation.
 pub fn send_notices(
-    ways: Vec<Channel>,
+    channel: Channel,
     here: TimeZone,
     mut publications: watch::Receiver<Arc<Published>>,
     told: NoticeCounts,
     links: LinkMaker,
-    state_folder: PathBuf,
-) -> impl Future<Output = ()> {
+    state_folder: &Path,
+    faults: TaskFaults,
+) -> impl Future<Output = ()> + use<> {
     publications.mark_unchanged();
-    run(ways, here, publications, told, links, state_folder)
-}
-
-async fn run(
-    ways: Vec<Channel>,
-    here: TimeZone,
-    mut publications: watch::Receiver<Arc<Published>>,
-    told: NoticeCounts,
-    links: LinkMaker,
-    state_folder: PathBuf,
-) {
-    let mut desks: Vec<(Outbox, Receipts, mpsc::Sender<Notice>, &'static str, usize)> = Vec::new();
-    for way in ways {
-        let (queue, waiting) = mpsc::channel(QUEUE);
-        let name = way.provider.name();
-        let mut outbox = way.outbox(here.clone());
-        let receipts = Receipts::resume(&state_folder, &way, &mut outbox);
-        let all_arrived = receipts.all_arrived.clone();
-        desks.push((outbox, receipts, queue, name, 0));
-        tokio::task::spawn_local(deliver(
-            way.provider,
+    let name = channel.provider.name();
+    let mut outbox = channel.outbox(here.clone());
+    let mut receipts = Receipts::resume(state_folder, &channel, &mut outbox);
+    let backlog = Rc::new(Backlog::open(receipts.backlog_file(), name, faults));
+    async move {
+        let (queue, arriving) = mpsc::channel(QUEUE);
+        let waiting = backlog.waiting();
+        let delivery = deliver(
+            channel.provider,
             waiting,
+            arriving,
             told.clone(),
-            all_arrived,
+            backlog.clone(),
             &AGAIN_AFTER,
-        ));
-    }
-    while publications.changed().await.is_ok() {
-        let published = publications.borrow_and_update().clone();
-        let zone = published.policy.as_ref().and_then(|policy| policy.zone());
-        for (outbox, receipts, queue, way, lost) in &mut desks {
-            receipts.save(outbox);
+        );
+        tokio::task::spawn_local(delivery);
+        while publications.changed().await.is_ok() {
+            let published = publications.borrow_and_update().clone();
+            let zone = published.policy.as_ref().and_then(|policy| policy.zone());
             outbox.set_zone(zone.unwrap_or(&here));
-            for mut notice in due_notices(outbox, &published.status) {
+            for mut notice in
+                due_notices(&mut outbox, &backlog.without_own_fault(&published.status))
+            {
                 for offer in &mut notice.offers {
                     offer.link = links.make(offer).await;
                 }
-                mention_losses(&mut notice, *lost);
-                receipts.all_arrived.set(false);
-                match queue.try_send(notice) {
-                    Ok(()) => *lost = 0,
-                    Err(_full) => {
-                        *lost += 1;
-                        told.count(way, "lost");
-                        tracing::warn!(
-                            "a notification via {way} was dropped: {QUEUE} are already queued"
-                        );
-                    }
+                backlog.add(&notice, outbox.zone());
+                if let Err(full) = queue.try_send(notice) {
+                    backlog.give_up(&full.into_inner());
+                    told.count(name, "lost");
+                    tracing::warn!(
+                        "a notification via {name} was dropped: {QUEUE} are already queued"
+                    );
                 }
             }
+            // After a loss, a restart sends the open problems again.
+            receipts.save(if backlog.has_lost_any() {
+                SentProblems::default()
+            } else {
+                outbox.sent()
+            });
         }
     }
 }
@@ -187,26 +188,30 @@ struct QueuedNotice {
 /// Sends notices one at a time, urgent ones first, each until it is delivered or dropped.
 async fn deliver(
     how: Provider,
+    waiting: Vec<Notice>,
     mut arriving: mpsc::Receiver<Notice>,
     told: NoticeCounts,
-    all_arrived: Rc<Cell<bool>>,
+    backlog: Rc<Backlog>,
     again_after: &[u64],
 ) {
     let name = how.name();
     let mut heard = true;
-    // After a loss no receipt is saved any more, so that a restart sends the open problems again.
-    let (mut has_lost_any, mut untold_losses) = (false, 0);
-    let mut waiting: VecDeque<QueuedNotice> = VecDeque::new();
+    let mut waiting =
+        VecDeque::from_iter(waiting.into_iter().map(|notice| QueuedNotice { notice, failures: 0 }));
     loop {
         let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
         let place = urgent.unwrap_or(0);
         let Some(one) = waiting.get_mut(place) else {
-            let Some(notice) = arriving.recv().await else { return };
-            waiting.push_back(QueuedNotice { notice, failures: 0 });
+            let next = match tokio::time::timeout(PROBED_EVERY, arriving.recv()).await {
+                Ok(None) => return,
+                Ok(arrived) => arrived,
+                Err(_elapsed) => backlog.retry_last_dropped(),
+            };
+            waiting.extend(next.map(|notice| QueuedNotice { notice, failures: 0 }));
             continue;
         };
         let mut notice = one.notice.clone();
-        mention_losses(&mut notice, untold_losses);
+        mention_losses(&mut notice, backlog.losses());
         let sent = match tokio::time::timeout(LIMIT, how.send(&notice)).await {
             Ok(sent) => sent,
             Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
@@ -220,8 +225,7 @@ async fn deliver(
                 }
                 (heard, _) = (true, told.count(name, "told"));
                 waiting.remove(place);
-                untold_losses = 0;
-                all_arrived.set(!has_lost_any && waiting.is_empty() && arriving.is_empty());
+                backlog.delivered(&notice);
                 continue;
             }
             Err(SendError::Never(why)) => (why, 0, "refused"),
@@ -229,6 +233,9 @@ async fn deliver(
             Err(SendError::Later(why)) => (why, usize::MAX, "given_up"),
         };
         let pause = again_after.iter().take(pauses).nth(failures);
+        if pause.is_none() || failures >= DOUBTED {
+            backlog.fails(plain(&why));
+        }
         match pause {
             Some(seconds) => {
                 if heard {
@@ -241,7 +248,7 @@ async fn deliver(
             None => {
                 tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
                 told.count(name, outcome);
-                (has_lost_any, untold_losses) = (true, untold_losses + 1);
+                backlog.give_up(&notice);
                 waiting.remove(place);
             }
         }

@@ -28,7 +28,6 @@ mod inbox;
 mod intake;
 pub mod journal;
 mod link_key;
-mod listener_faults;
 mod on_causes;
 pub mod outbox;
 mod pace;
@@ -43,6 +42,7 @@ mod run_loop;
 mod signals;
 mod sockets;
 mod spans;
+mod task_faults;
 mod timekeeping;
 mod turn;
 
@@ -57,7 +57,6 @@ pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, JobStep, PolicyUpdate, Submission};
 use jiff::Timestamp;
 pub use link_key::LinkKey;
-pub use listener_faults::ListenerFaults;
 pub use reload::{Reload, ReloadSender};
 pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
@@ -74,6 +73,7 @@ use spot_planner::status::{
 };
 use spot_policy::Policy;
 use spot_policy::votes::Votes;
+pub use task_faults::TaskFaults;
 use tokio::sync::{broadcast, oneshot, watch};
 
 use crate::journal::{JournalStore, StoredEntry};
@@ -161,7 +161,7 @@ pub struct Service<S: Backend> {
     /// Why magic packets cannot be received, if so.
     listen_error: watch::Sender<Option<String>>,
     reloads: reload::ReloadQueue<S>,
-    listener_faults: ListenerFaults,
+    task_faults: TaskFaults,
     problems: problems::ProblemList,
     started: bool,
     trouble: Option<ServiceTrouble>,
@@ -217,7 +217,7 @@ impl<S: Backend> Service<S> {
             watched_macs: watch::Sender::default(),
             listen_error: watch::Sender::default(),
             reloads: reload::ReloadQueue::new(),
-            listener_faults: ListenerFaults::default(),
+            task_faults: TaskFaults::default(),
             problems,
             silent_jobs: BTreeSet::new(),
             started: false,
@@ -263,8 +263,8 @@ impl<S: Backend> Service<S> {
     }
 
     /// Where the web UI and the doors report that they cannot listen.
-    pub fn listener_faults(&self) -> ListenerFaults {
-        self.listener_faults.clone()
+    pub fn task_faults(&self) -> TaskFaults {
+        self.task_faults.clone()
     }
 
     /// Subscribes to the state that is published after each turn.

@@ -354,7 +354,9 @@ impl<S: Backend> Service<S> {
         stopped: &[GuestView],
     ) {
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
-        let found = plan.findings.iter().cloned().chain(self.listener_faults.all());
+        let crashes = self.store.ledger().repeated_crashes(status.at);
+        let crashing = crashes.map(|times| spot_planner::blocked!("service_crashing", times));
+        let found = plan.findings.iter().cloned().chain(self.task_faults.all()).chain(crashing);
         let found = found
             .filter(|found| status.mode == ModeCode::Act || found.code != BlockCode::BackupLost);
         let mut findings =

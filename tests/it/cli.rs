@@ -8,6 +8,7 @@ mod another_hour;
 mod guests_in_use;
 mod one_subject;
 mod outlook;
+mod own_failures;
 mod problems;
 mod programs;
 mod public_certificate;

@@ -1,5 +1,5 @@
 //! The dead man's URL: an external monitor is called after each turn, and alerts the owner if the
-//! calls stop because `spot` has ended, hangs or has no network. `spot` itself cannot report that.
+//! calls stop because `spot` has ended, hangs, keeps crashing or has no network.
 //!
 //! Calls run beside the turns: one at a time, with a timeout, and again soon after a failure. Turns
 //! that end during a call share the next one. The URL is often a secret, so it is in no log line.
@@ -11,7 +11,10 @@ use std::time::Duration;
 
 use spot_backend::{Clock, RealClock, WorkGuard};
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
+use spot_messages::BlockCode;
+use spot_planner::blocked;
 use spot_planner::status::Published;
+use spot_service::TaskFaults;
 use tokio::sync::watch;
 
 use crate::config::DeadMan;
@@ -20,7 +23,11 @@ use crate::config::DeadMan;
 const LIMIT: Duration = Duration::from_secs(10);
 
 /// Calls the monitor after each turn, until the service ends.
-pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Published>>) {
+pub(super) async fn call(
+    dead_man: DeadMan,
+    mut turns: watch::Receiver<Arc<Published>>,
+    faults: TaskFaults,
+) {
     let client = match client(Proxy::FromEnvironment).timeout(LIMIT).user_agent(USER_AGENT).build()
     {
         Ok(client) => client,
@@ -32,17 +39,25 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
         }
     };
     let clock = RealClock::new(true);
-    let mut heard = true;
+    let mut fault = None;
     // The first completed turn counts too.
     turns.mark_unchanged();
     while turns.changed().await.is_ok() {
+        if turns
+            .borrow()
+            .status
+            .warnings()
+            .any(|problem| problem.code == BlockCode::ServiceCrashing)
+        {
+            continue;
+        }
         let began = clock.now().monotonic;
         let now = match client.get(dead_man.url.reveal()).send().await {
             Ok(answer) if answer.status().is_success() => Ok(()),
             Ok(answer) => Err(format!("it answers {}", answer.status())),
             Err(why) => Err(cause(why)),
         };
-        match (&now, heard) {
+        match (&now, fault.is_none()) {
             (Err(why), true) => {
                 tracing::warn!("the URL of the dead man's switch cannot be reached: {why}")
             }
@@ -51,10 +66,10 @@ pub(super) async fn call(dead_man: DeadMan, mut turns: watch::Receiver<Arc<Publi
             }
             (Ok(()), true) | (Err(_), false) => {}
         }
-        heard = now.is_ok();
+        fault = now.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
         // A failed call is repeated after the next turn: the monitor would take one missed call of
         // an hourly one for a dead service.
-        if let Some(every) = dead_man.every.filter(|_| heard) {
+        if let Some(every) = dead_man.every.filter(|_| fault.is_none()) {
             let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
         }
     }

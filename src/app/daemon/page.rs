@@ -40,7 +40,7 @@ pub fn serve(
     counting: web::CountersFn,
     reload: &Arc<Notify>,
     visits: &spot_service::DoorVisits,
-    faults: spot_service::ListenerFaults,
+    faults: spot_service::TaskFaults,
     tokens: web::ApiTokens,
 ) -> ServedPage {
     let pushes = config.hook.as_ref().map(|hook| web::PushHook::new(hook.reveal(), reload.clone()));

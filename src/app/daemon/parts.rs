@@ -10,7 +10,7 @@ use spot_pve::resolver::Resolver;
 use spot_remote::control::ControlServer;
 use spot_remote::notify::{self, Channel, NoticeCounts};
 use spot_remote::{home_assistant, web};
-use spot_service::{DoorVisits, ListenerFaults, Signals};
+use spot_service::{DoorVisits, Signals, TaskFaults};
 use tokio::sync::watch;
 use tokio::task::{JoinHandle, LocalSet};
 
@@ -42,7 +42,7 @@ pub struct Links<C> {
     pub counting: web::CountersFn,
     pub told: NoticeCounts,
     pub visits: DoorVisits,
-    pub listener_faults: ListenerFaults,
+    pub task_faults: TaskFaults,
     pub signals: Signals,
     pub policies: PolicyFeed,
     /// Where the links in notifications lead.
@@ -52,7 +52,7 @@ pub struct Links<C> {
 impl<C: Clock> Links<C> {
     fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
         self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
-        let (counting, faults) = (self.counting.clone(), self.listener_faults.clone());
+        let (counting, faults) = (self.counting.clone(), self.task_faults.clone());
         page::serve(
             config,
             &self.control,
@@ -81,7 +81,11 @@ impl<C: Clock> Links<C> {
     }
 
     fn dead_man(&self, config: &Config) -> Option<Part> {
-        Some(Part::start(dead_man::call(config.dead_man.clone()?, self.control.published.clone())))
+        Some(Part::start(dead_man::call(
+            config.dead_man.clone()?,
+            self.control.published.clone(),
+            self.task_faults.clone(),
+        )))
     }
 
     fn home_assistant(&self, config: &Config) -> Option<Part> {
@@ -95,12 +99,13 @@ impl<C: Clock> Links<C> {
         let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
         let links = notify::LinkMaker { mailbox, page_url };
         let work = notify::send_notices(
-            vec![channel.clone()],
+            channel.clone(),
             TimeZone::system(),
             published,
             told,
             links,
-            config.state.clone(),
+            &config.state,
+            self.task_faults.clone(),
         );
         (channel.clone(), Part::start(work))
     }

@@ -35,6 +35,7 @@ pub(super) async fn installation(
     repository(config, checks).await;
     zones(config, checks);
     let blind = service(config, checks).await;
+    alarms(config, checks);
     journal(config, checks);
     clock(config, checks).await;
     (policy, blind)
@@ -127,11 +128,36 @@ async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String>
         }
         Ok(None) => match client::unresponsive_service(config) {
             Some((why, remedy)) => by.add(FindingState::Fault, (why, remedy.to_owned())),
-            None => by.warning(told!("service/off")),
+            None => match sleeping_hosts(config).filter(|_| config.mode == Mode::Act) {
+                Some(hosts) => by.fault(told!("service/off/armed", hosts)),
+                None => by.warning(told!("service/off")),
+            },
         },
         Err(error) => by.fault(told!("service/unasked", why = format!("{error:#}"))),
     }
     None
+}
+
+/// The hosts that were off when the service last looked, if any were.
+fn sleeping_hosts(config: &Config) -> Option<String> {
+    let ledger = Journal::read_only(&connect::journal_path(config)).ok()?.replay().ok()?;
+    let off = ledger.hosts.iter().filter(|(_, record)| !record.member && record.off.is_some());
+    Some(spot_messages::list(off.map(|(host, _)| host))).filter(|hosts| !hosts.is_empty())
+}
+
+/// Whether the owner would hear of a problem.
+fn alarms(config: &Config, checks: &mut DoctorFindings) {
+    if config.notices.is_empty() && config.dead_man.is_none() {
+        checks.by(told!("alarms")).warning(told!("alarms/none"));
+    }
+}
+
+/// Whether a running service trusts the clock, because it has seen it synchronised in this boot.
+async fn service_trusts_clock(config: &Config) -> bool {
+    let status: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
+    status.is_some_and(|status| {
+        status.trouble.is_none() && !status.holds.iter().any(|hold| hold.code.blocks_all())
+    })
 }
 
 /// Checks the service itself. It may run with an older spot.yaml than the present one, or fail to
@@ -192,6 +218,9 @@ async fn clock(config: &Config, checks: &mut DoctorFindings) {
     let mut by = checks.by(told!("clock"));
     match RealClock::new(false).ask_state().await {
         ClockState::Synchronised | ClockState::Vouched => return by.good(told!("clock/right")),
+        ClockState::Unsynchronised if service_trusts_clock(config).await => {
+            by.warning(told!("clock/earlier"))
+        }
         ClockState::Unsynchronised => by.fault(told!("clock/unsynchronised")),
         ClockState::Unknown => by.fault(told!("clock/unknown")),
     }

@@ -53,6 +53,7 @@ impl Ledger {
         }
         match entry {
             Entry::Started { term, alive, .. } => {
+                self.crashes = self.recent_crashes(at) + u32::from(self.watched);
                 self.started = Some(at);
                 self.term = (*term).max(self.term);
                 self.backups.unwatched();

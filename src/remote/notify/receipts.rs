@@ -1,9 +1,7 @@
-//! The file in which a channel remembers the problems that it has delivered.
+//! The file in which a channel remembers the problems that it has queued or delivered.
 
-use std::cell::Cell;
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::rc::Rc;
 
 use ring::digest::{SHA256, digest};
 use spot_service::outbox::{Outbox, SentProblems};
@@ -13,8 +11,6 @@ use super::{Channel, Provider};
 pub(super) struct Receipts {
     file: PathBuf,
     saved: SentProblems,
-    /// The last notice was delivered, and no other one waits.
-    pub all_arrived: Rc<Cell<bool>>,
 }
 
 impl Receipts {
@@ -23,13 +19,16 @@ impl Receipts {
         let file = folder.join(file_name(channel));
         let sent = fs::read(&file).ok().and_then(|json| serde_json::from_slice(&json).ok());
         outbox.resume(sent.unwrap_or_default());
-        Receipts { file, saved: outbox.sent(), all_arrived: Rc::new(Cell::new(true)) }
+        Receipts { file, saved: outbox.sent() }
+    }
+
+    pub fn backlog_file(&self) -> PathBuf {
+        self.file.with_extension("backlog.json")
     }
 
     /// Writes the file if it is outdated. After a failure the next turn tries again.
-    pub fn save(&mut self, outbox: &Outbox) {
-        let sent = outbox.sent();
-        if self.all_arrived.get() && sent != self.saved {
+    pub fn save(&mut self, sent: SentProblems) {
+        if sent != self.saved {
             let json = serde_json::to_vec(&sent).expect("problems are always JSON");
             if fs::write(&self.file, json).is_ok() {
                 self.saved = sent;

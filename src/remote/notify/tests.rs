@@ -527,7 +527,7 @@ fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
                 topic: Secret::new("t"),
                 token: None,
             };
-            deliver(how, waiting, told.clone(), Rc::default(), again_after).await;
+            deliver(how, vec![], waiting, told.clone(), Rc::default(), again_after).await;
             heard.await.unwrap();
             told.counts().into_iter().map(|((_, outcome), n)| (outcome, n)).collect::<Vec<_>>()
         };
@@ -556,12 +556,12 @@ fn a_lost_notice_is_mentioned_once_and_never_counts_as_delivered() {
         drop(queue);
         let how =
             Provider::Ntfy { server: Secret::new(server), topic: Secret::new("t"), token: None };
-        let all_arrived = Rc::new(Cell::new(false));
-        deliver(how, waiting, NoticeCounts::default(), all_arrived.clone(), &[]).await;
+        let backlog = Rc::new(Backlog::default());
+        deliver(how, vec![], waiting, NoticeCounts::default(), backlog.clone(), &[]).await;
         let posts = heard.await.unwrap().into_iter();
         let mentions = posts.map(|(_, body)| body.to_string().contains("could not be sent"));
         assert_eq!(Vec::from_iter(mentions), [false, true, false]);
-        assert!(!all_arrived.get());
+        assert!(backlog.has_lost_any());
     });
 }
 
@@ -583,6 +583,7 @@ fn urgent_notices_do_not_wait_for_the_retry_of_others() {
         // The pause is an hour; only an urgent notice ends it.
         tokio::task::spawn_local(deliver(
             how,
+            vec![],
             arriving,
             NoticeCounts::default(),
             Rc::default(),

@@ -9,7 +9,7 @@ use std::time::Duration;
 use spot_backend::Secret;
 use spot_model::door::{Caller, DoorCheck, Ignored};
 use spot_planner::status::{DoorState, DoorView, Published};
-use spot_service::{DoorVisits, ListenerFaults};
+use spot_service::{DoorVisits, TaskFaults};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
@@ -29,7 +29,7 @@ pub struct Doors {
     /// Where visitors reach the page, if that is known.
     pub(super) page_url: Option<String>,
     pub(super) visits: DoorVisits,
-    pub(super) faults: ListenerFaults,
+    pub(super) faults: TaskFaults,
     /// Of the doors that ignore any requests.
     pub(super) ignored: BTreeMap<String, Ignored>,
     probes: BTreeMap<String, Arc<DoorProbe>>,
@@ -47,7 +47,7 @@ pub(super) struct DoorOutcome {
 impl Doors {
     pub fn new(
         visits: DoorVisits,
-        faults: ListenerFaults,
+        faults: TaskFaults,
         publications: watch::Receiver<Arc<Published>>,
         page_url: Option<String>,
     ) -> Doors {

@@ -13,7 +13,7 @@ use nix::sys::socket::setsockopt;
 use nix::sys::socket::sockopt::TcpUserTimeout;
 use spot_planner::reasons::Blocked;
 use spot_planner::status::ServiceTrouble;
-use spot_service::ListenerFaults;
+use spot_service::TaskFaults;
 use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::{TcpListener, TcpStream};
 use tokio::sync::Semaphore;
@@ -51,7 +51,7 @@ fn unbound(listen: SocketAddr, fault: &std::io::Error) -> ServiceTrouble {
 }
 
 /// Binds the page's socket once the address is available; the service works without it until then.
-pub async fn bind_when_available(listen: SocketAddr, faults: &ListenerFaults) -> TcpListener {
+pub async fn bind_when_available(listen: SocketAddr, faults: &TaskFaults) -> TcpListener {
     let listener =
         once_available(listen, |fault| faults.report(None, unbound(listen, &fault))).await;
     tracing::info!("the page is at {}", super::url_of(listener.local_addr().unwrap_or(listen)));

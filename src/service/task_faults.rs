@@ -1,4 +1,4 @@
-//! Where the web UI and the doors report that they cannot listen at their addresses.
+//! Where the tasks beside the turns report their faults: the web UI, doors and notifications.
 
 use std::sync::{Arc, Mutex, Weak};
 
@@ -6,15 +6,21 @@ use spot_planner::reasons::{Blocked, blocked};
 use spot_planner::status::ServiceTrouble;
 
 #[derive(Clone, Debug, Default)]
-pub struct ListenerFaults(Arc<Mutex<Vec<Weak<Blocked>>>>);
+pub struct TaskFaults(Arc<Mutex<Vec<Weak<Blocked>>>>);
 
-impl ListenerFaults {
+impl TaskFaults {
     /// Reports a fault of a door, or else of the web UI, until the result is dropped. So it also
     /// ends with a listener that a reload removes.
     #[must_use]
     pub fn report(&self, door: Option<&str>, trouble: ServiceTrouble) -> Arc<Blocked> {
         let fault = blocked!("not_listening", why = trouble.sentence).remedy(trouble.remedy);
-        let fault = Arc::new(Blocked { part: door.map(Into::into), ..fault });
+        self.add(Blocked { part: door.map(Into::into), ..fault })
+    }
+
+    /// Lists any `fault` as a problem, until the result is dropped.
+    #[must_use]
+    pub fn add(&self, fault: Blocked) -> Arc<Blocked> {
+        let fault = Arc::new(fault);
         self.0.lock().expect("no code panics while it holds them").push(Arc::downgrade(&fault));
         fault
     }

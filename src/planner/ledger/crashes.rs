@@ -1,0 +1,24 @@
+//! Counts the runs of the service that ended without an orderly stop.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::Ledger;
+
+/// Fewer may be power cuts.
+const REPORTED_FROM: u32 = 3;
+/// A run of this length ends a series of crashes.
+const STABLE_AFTER: Duration = Duration::from_hours(1);
+
+impl Ledger {
+    /// How often the service has crashed in a row, if that is worth a warning.
+    pub fn repeated_crashes(&self, now: Timestamp) -> Option<u32> {
+        Some(self.recent_crashes(now)).filter(|times| *times >= REPORTED_FROM)
+    }
+
+    pub(super) fn recent_crashes(&self, now: Timestamp) -> u32 {
+        let is_stable = self.started.is_none_or(|started| started + STABLE_AFTER <= now);
+        if is_stable { 0 } else { self.crashes }
+    }
+}

@@ -1,0 +1,151 @@
+//! What a channel has not delivered, and why. Both are saved, so that a restart neither loses a
+//! notification nor declares a broken channel mended.
+
+use std::borrow::Cow;
+use std::cell::{Cell, RefCell};
+use std::fs::{self, File};
+use std::io::Write;
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+use spot_planner::reasons::{Blocked, blocked};
+use spot_planner::status::Status;
+use spot_service::TaskFaults;
+
+use super::{Notice, QUEUE};
+
+#[derive(Default)]
+pub(super) struct Backlog {
+    file: Option<PathBuf>,
+    channel: &'static str,
+    saved: RefCell<SavedBacklog>,
+    faults: TaskFaults,
+    /// Keeps the failure on the list of problems.
+    fault: RefCell<Option<Arc<Blocked>>>,
+    has_lost_any: Cell<bool>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default)]
+struct SavedBacklog {
+    waiting: Vec<Notice>,
+    /// It is sent again to find out whether the channel works.
+    last_dropped: Option<Notice>,
+    /// How many notices were dropped since the last delivery.
+    losses: usize,
+    failure: Option<String>,
+}
+
+impl SavedBacklog {
+    fn take(&mut self, notice: &Notice) -> Option<Notice> {
+        let is_same = |other: &Notice| (other.at, &other.title) == (notice.at, &notice.title);
+        let index = self.waiting.iter().position(is_same)?;
+        Some(self.waiting.remove(index))
+    }
+}
+
+impl Backlog {
+    pub fn open(file: PathBuf, channel: &'static str, faults: TaskFaults) -> Backlog {
+        let json = fs::read(&file).unwrap_or_default();
+        let mut saved: SavedBacklog = serde_json::from_slice(&json).unwrap_or_default();
+        saved.losses +=
+            saved.waiting.drain(..saved.waiting.len().saturating_sub(2 * QUEUE)).count();
+        let (file, saved) = (Some(file), RefCell::new(saved));
+        let backlog = Backlog { file, channel, saved, faults, ..Backlog::default() };
+        backlog.report_failure();
+        // The owner may just have corrected the token.
+        backlog.retry_last_dropped();
+        backlog
+    }
+
+    pub fn waiting(&self) -> Vec<Notice> {
+        self.saved.borrow().waiting.clone()
+    }
+
+    pub fn losses(&self) -> usize {
+        self.saved.borrow().losses
+    }
+
+    /// Whether a notice was dropped since this backlog was opened.
+    pub fn has_lost_any(&self) -> bool {
+        self.has_lost_any.get()
+    }
+
+    /// The saved copy names its time, because it may be sent much later.
+    pub fn add(&self, notice: &Notice, zone: &TimeZone) {
+        let time = zone.to_datetime(notice.at).strftime("%Y-%m-%d %H:%M");
+        let text = format!("{}\n\nThis notification was delayed. It is from {time}.", notice.text);
+        let copy = Notice { text, offers: Vec::new(), ..notice.clone() };
+        self.update(|saved| saved.waiting.push(copy));
+    }
+
+    pub fn delivered(&self, notice: &Notice) {
+        self.update(|saved| {
+            saved.take(notice);
+            (saved.last_dropped, saved.losses, saved.failure) = (None, 0, None);
+        });
+    }
+
+    pub fn give_up(&self, notice: &Notice) {
+        self.has_lost_any.set(true);
+        self.update(|saved| {
+            saved.last_dropped = saved.take(notice);
+            saved.losses += 1;
+        });
+    }
+
+    pub fn retry_last_dropped(&self) -> Option<Notice> {
+        let notice = self.saved.borrow_mut().last_dropped.take()?;
+        self.update(|saved| {
+            saved.waiting.insert(0, notice.clone());
+            saved.losses = saved.losses.saturating_sub(1);
+        });
+        Some(notice)
+    }
+
+    /// Lists the channel as a problem until it delivers a notice.
+    pub fn fails(&self, why: String) {
+        self.update(|saved| saved.failure = Some(why));
+    }
+
+    /// A channel could report its own failure only when that is no longer true.
+    pub fn without_own_fault<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
+        let mut status = Cow::Borrowed(status);
+        if let Some(own) = &*self.fault.borrow() {
+            status.to_mut().problems.retain(|problem| {
+                problem.code != own.code || problem.part.as_deref() != Some(self.channel)
+            });
+        }
+        status
+    }
+
+    fn update(&self, change: impl FnOnce(&mut SavedBacklog)) {
+        change(&mut self.saved.borrow_mut());
+        self.report_failure();
+        if let Err(why) = self.write() {
+            tracing::warn!(
+                "the notifications that wait for {} cannot be saved: {why}",
+                self.channel
+            );
+            self.has_lost_any.set(true);
+        }
+    }
+
+    fn report_failure(&self) {
+        let (channel, failure) = (self.channel, self.saved.borrow().failure.clone());
+        let fault = failure.map(|why| blocked!("channel_failing", channel, why).part(&channel));
+        self.fault.replace(fault.map(|fault| self.faults.add(fault)));
+    }
+
+    /// A power cut leaves either the old file or the new one.
+    fn write(&self) -> std::io::Result<()> {
+        let Some(path) = &self.file else { return Ok(()) };
+        let temporary = path.with_extension("new");
+        let mut file = File::create(&temporary)?;
+        file.write_all(&serde_json::to_vec(&self.saved)?)?;
+        file.sync_all()?;
+        fs::rename(temporary, path)
+    }
+}

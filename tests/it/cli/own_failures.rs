@@ -1,0 +1,134 @@
+//! What happens when the service, or a server that it uses, is down.
+
+use std::fs;
+use std::io::{BufRead, BufReader, Read, Write};
+use std::net::TcpListener;
+use std::process::Command;
+use std::sync::mpsc::{Receiver, channel};
+use std::time::Duration;
+
+use serde_json::Value;
+use spot_testkit::ports::free_address;
+use spot_testkit::running::Running;
+
+use super::{Home, POLICY, WORLD};
+
+const LIMIT: Duration = Duration::from_secs(60);
+
+/// Gives `home` an ntfy server with these answers, and returns the messages that it receives.
+fn add_ntfy(home: &Home, answers: &'static [u16]) -> Receiver<String> {
+    let server = TcpListener::bind("127.0.0.1:0").expect("a port");
+    let address = server.local_addr().expect("it is bound");
+    home.configure(|config| format!("{config}notices: [{{ ntfy: 'http://{address}/home' }}]\n"));
+    let (received, messages) = channel();
+    std::thread::spawn(move || {
+        for (status, peer) in answers.iter().zip(server.incoming().map_while(Result::ok)) {
+            let mut reader = BufReader::new(&peer);
+            let head = reader.by_ref().lines().map_while(Result::ok);
+            head.take_while(|line| !line.is_empty()).for_each(drop);
+            let body = serde_json::Deserializer::from_reader(reader).into_iter::<Value>().next();
+            let _gone = write!(&peer, "HTTP/1.1 {status} x\r\nContent-Length: 0\r\n\r\n");
+            let _over = body.and_then(Result::ok).map(|body| received.send(body.to_string()));
+        }
+    });
+    messages
+}
+
+fn write_policy(home: &Home, text: &str) {
+    fs::write(home.path("policies/home.yaml"), text).expect("written");
+}
+
+/// The real clock never starts before the journal's last entry, as a scaled one would.
+fn start_again(home: &Home) -> Running {
+    let mut service = Running::start(&mut home.command(&["run"]));
+    service.says("started");
+    service
+}
+
+#[test]
+fn a_channel_that_refuses_is_a_problem_until_it_delivers() {
+    let home = Home::new();
+    let _messages = add_ntfy(&home, &[401, 200]);
+    let is_listed = || {
+        // A command is answered after the next turn.
+        home.spot(&["unfreeze", "host3"]);
+        home.json(&["status", "--json"])["problems"].to_string().contains("channel_failing")
+    };
+    let mut service = home.service();
+    write_policy(&home, "hosts: 3");
+    service.says("a notification via ntfy could not be sent: it answers 401");
+    assert!(is_listed());
+    drop(service);
+    write_policy(&home, POLICY);
+    let _service = start_again(&home);
+    assert!((0..20).any(|_| !is_listed()));
+}
+
+#[test]
+fn a_waiting_notification_outlasts_a_restart_and_the_end_of_its_problem() {
+    let home = Home::new();
+    let messages = add_ntfy(&home, &[503, 200]);
+    let service = home.service();
+    write_policy(&home, "hosts: 3");
+    messages.recv_timeout(LIMIT).expect("a first attempt");
+    drop(service);
+    write_policy(&home, POLICY);
+    let _service = start_again(&home);
+    let message = messages.recv_timeout(LIMIT).expect("a second attempt");
+    assert!(message.contains("home.yaml") && message.contains("was delayed"), "{message}");
+}
+
+#[test]
+fn doctor_finds_a_fault_if_an_armed_service_is_dead_while_hosts_sleep() {
+    let home = Home::new();
+    drop(home.service());
+    let (code, out, _) = home.spot(&["doctor"]);
+    assert!(code == 1 && out.contains("nothing will wake host2 and host3"), "{out}");
+    assert!(out.contains("no notification channel and no monitor"), "{out}");
+    home.configure(|config| config.replace("mode: act", "mode: dry-run"));
+    assert_eq!(home.spot(&["doctor"]).0, 0);
+}
+
+/// The service gets its own `/etc/hosts` and no DNS, and a `timedatectl` that knows no time server.
+#[test]
+#[ignore = "needs root"]
+fn the_quorum_returns_although_every_other_server_is_down() {
+    let home = Home::of(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
+    let (dead, repository) = (free_address(), home.path("policies"));
+    let configure = |mode: &str| {
+        home.configure(|config| {
+            let is_kept = |line: &&str| !["policies:", "clock:", "mode:"].iter().any(|key| line.starts_with(key));
+            let config: String = config.split_inclusive('\n').filter(is_kept).collect();
+            format!(
+                "{}mode: {mode}\npolicies: {{ git: {repository:?}, path: . }}\n\
+                 signals: {{ mains: {{ nut: 'ups@{dead}' }} }}\n\
+                 home_assistant: {{ broker: '{dead}' }}\n\
+                 notices: [{{ ntfy: 'http://{dead}/home' }}]\ndead_man: {{ url: 'http://{dead}/' }}\n",
+                config.replace("https://127.0.0.1", "https://pve.test")
+            )
+        });
+    };
+    let start = |before: &str| {
+        let script = format!(
+            "{before}
+             echo 'hosts: files' >nsswitch.conf
+             for file in hosts nsswitch.conf; do mount --bind $file /etc/$file; done
+             printf '#!/bin/sh\\necho no' >timedatectl; chmod +x timedatectl
+             PATH=$PWD:$PATH exec $0 --config spot.yaml run"
+        );
+        let mut command = Command::new("unshare");
+        command.args(["--mount", "sh", "-ec", &script, env!("CARGO_BIN_EXE_spot")]);
+        command.env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555");
+        Running::start(command.current_dir(home.folder.path()))
+    };
+    configure("dry-run");
+    let mut service = start(
+        "echo '127.0.0.1 pve.test' >hosts
+         git init -qb main policies; git -C policies add .
+         git -C policies -c user.name=spot -c user.email=spot@example.org commit -qm first-policy",
+    );
+    service.says("first-policy");
+    drop(service);
+    configure("act");
+    start(": >hosts; rm -r policies").says("host2 is ready");
+}
