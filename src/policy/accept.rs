@@ -3,8 +3,10 @@
 use std::fmt;
 
 use serde_json::{Value, json};
+use spot_messages::BlockCode;
+use spot_messages::problems::Subject;
 use spot_messages::{advice, is_problem_code};
-use spot_yaml::reader::{Located, Reader};
+use spot_yaml::reader::{Located, Position, Reader, nearest};
 use spot_yaml::yaml::brief;
 
 use super::frame::ParseContext;
@@ -31,6 +33,33 @@ impl AcceptedProblem {
                 Some(accepted) => subjects.any(|subject| subject == *accepted),
                 None => subjects.next().is_none(),
             }
+    }
+
+    /// Why it can cover no problem in a policy with these `hosts`, and what to write instead.
+    pub(super) fn why_useless(&self, hosts: &[&str]) -> Option<(String, String)> {
+        let code = &self.code;
+        let is_known = |name: &str| hosts.contains(&name) || name.parse::<u32>().is_ok();
+        let (why, help) = match (BlockCode::from(code.as_str()).subject(), &self.subject) {
+            (Subject::Cluster, Some(_)) => {
+                (format!("`{code}` is about no particular host or guest"), "remove `of`".to_owned())
+            }
+            (Subject::HostOrGuest | Subject::AnyName, None) => (
+                format!("`{code}` needs `of`"),
+                "add `of` with the host, VMID, door or backup job that the problem names"
+                    .to_owned(),
+            ),
+            (Subject::HostOrGuest, Some(name)) if !is_known(name) => (
+                format!("no host is named `{}`", brief(name)),
+                match nearest(name, hosts.iter().copied()) {
+                    Some(near) => format!("did you mean `{near}`?"),
+                    None => format!("write a VMID, or one of these hosts: {}", hosts.join(", ")),
+                },
+            ),
+            (Subject::Cluster | Subject::HostOrGuest | Subject::AnyName | Subject::Varies, _) => {
+                return None;
+            }
+        };
+        Some((format!("this silences nothing, because {why}"), help))
     }
 }
 
@@ -71,7 +100,11 @@ pub(super) fn read(
     reader: &mut Reader<'_>,
     at: &Located<'_>,
     frame: &mut ParseContext,
-) -> Vec<AcceptedProblem> {
+) -> Vec<(AcceptedProblem, Position)> {
     let items = reader.list(at, "write a list such as `[{ problem: stays_on, of: host2 }]`");
-    items.iter().flatten().filter_map(|item| nested(reader, item, frame)).collect()
+    items
+        .iter()
+        .flatten()
+        .filter_map(|item| Some((nested(reader, item, frame)?, item.place())))
+        .collect()
 }

@@ -314,6 +314,9 @@ pub(crate) const DOUBTFUL: &[(&str, &str, &str)] = &[
     (", mac: \"a8:a1:59:00:00:03\"", "", "neither wake it"),
     ("timezone: Europe/Berlin\n", "", "read as UTC"),
     ("[host3]", "[host3, host3]", "is given twice"),
+    ("policies:", "accept: [{ problem: stays_on, of: hots3 }]\npolicies:", "no host is named"),
+    ("policies:", "accept: [{ problem: stays_on }]\npolicies:", "needs `of`"),
+    ("policies:", "accept: [{ problem: unseen, of: host3 }]\npolicies:", "no particular host"),
     ("Europe/Berlin", "EST", "EST has no summer time, America/New_York has"),
     ("Europe/Berlin", "Etc/GMT-1", "1 h east of Greenwich all year"),
     (

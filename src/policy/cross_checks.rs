@@ -37,6 +37,7 @@ pub(super) fn together(
     names_are_unique(pages);
     if !lost {
         some_host_exists(pages, &hosts);
+        accepted_problems_can_occur(pages, &hosts);
     }
     if !blank {
         names_are_known(pages, &hosts);
@@ -57,7 +58,10 @@ pub(super) fn together(
         rules: rules.collect(),
         quorum: quorum.unwrap_or_default(),
         migrations: migrations.unwrap_or_default(),
-        accepted: drafts().flat_map(|draft| draft.accepted.clone()).collect(),
+        accepted: drafts()
+            .flat_map(|draft| &draft.accepted)
+            .map(|(item, _)| item.clone())
+            .collect(),
         zone: zone(pages),
         hosts,
     };
@@ -175,6 +179,17 @@ fn names_are_known(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host
                 }
             };
             reader.refuse(place, format!("no host is named `{name}`"), help);
+        }
+    }
+}
+
+fn accepted_problems_can_occur(pages: &mut [ParsedFile<'_>], hosts: &BTreeMap<HostName, Host>) {
+    let hosts = Vec::from_iter(hosts.keys().map(HostName::as_str));
+    for ParsedFile { reader, draft, .. } in pages {
+        for (item, place) in &draft.accepted {
+            if let Some((message, help)) = item.why_useless(&hosts) {
+                reader.warning(place, message, help);
+            }
         }
     }
 }

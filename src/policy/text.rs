@@ -176,7 +176,7 @@ pub(super) struct FileDraft {
     /// The hosts that `quorum.voters` names.
     pub voters: Vec<(HostName, Position)>,
     pub migrations: Option<(Migrations, Position)>,
-    pub accepted: Vec<AcceptedProblem>,
+    pub accepted: Vec<(AcceptedProblem, Position)>,
 }
 
 impl<'f> ParsedFile<'f> {
