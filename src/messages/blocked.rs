@@ -218,13 +218,13 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "shut_by_hand",
-        "{host} was shut down manually; it stays off until its next window",
-        "[spot up {host}] wakes it now",
+        "{host} was shut down manually; {ends}",
+        "[spot up {host}] wakes it now; [spot drain {host}] keeps it off for a longer repair",
     ),
     (
         "shut_by_hand/lately",
-        "{host} was shut down or rebooted manually; spot does not wake it before its next window",
-        "[spot up {host}] wakes it now",
+        "{host} was shut down or rebooted manually; {ends}",
+        "[spot up {host}] wakes it now; [spot drain {host}] keeps it off for a longer repair",
     ),
     (
         "off_while_emptied",

@@ -161,6 +161,11 @@ pub const ROWS: &[Row] = &[
     ("lease_rest", "{by} switched it off", "[spot release {host}]"),
     ("lease_rest/on", "its schedule was paused by {by}", ""),
     ("shut_by_hand", "it was shut down manually", "[spot up {host}]"),
+    (
+        "shut_by_hand/at_first",
+        "it was shut down manually (the quorum or new demand can wake it from {at})",
+        "",
+    ),
     ("shut_by_hand/lately", "it was shut down or rebooted manually", ""),
     ("unmanaged", "no policy names it, so spot leaves it alone", ""),
     ("idle", "it was idle, so its schedule is paused", "[spot up {host}]"),

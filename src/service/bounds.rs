@@ -140,7 +140,7 @@ impl HostFacts<'_> {
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
     }
 
-    /// A manual shutdown pauses the schedule, and so does a `rest_when` while it holds.
+    /// Idleness pauses the schedule, and so does a `rest_when` while it holds.
     fn schedule_is_suspended(&self) -> bool {
         self.record.pause.is_some()
             || self.policy.rest_conditions(self.name).any(|(_, rest)| self.holds(&rest.is))

@@ -34,7 +34,7 @@ use spot_model::request::Request;
 use spot_model::{
     Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
 };
-use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, WINDOW_COUNTS_AS_OPEN};
+use spot_planner::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Ledger, WINDOW_COUNTS_AS_OPEN};
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
@@ -419,6 +419,12 @@ impl CommandContext<'_> {
             let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
             granted.add(Accepted::one(ended, reply!("release/pause", host = name)));
         }
+        if record.manual_shutdown().is_some() && may_end(BY_HAND) {
+            granted.entries.push(Entry::ShutdownEnded { host: host(), why: why.clone() });
+            if granted.sentences.is_empty() {
+                granted.sentences.push(reply!("release/pause", host = name));
+            }
+        }
         let tester = record.tested_by.as_deref().unwrap_or_default();
         if self.ledger.test_wakes.contains_key(name) && may_end(tester) {
             let ended = Entry::TestWakeEnded { host: host(), why };
@@ -455,7 +461,7 @@ impl CommandContext<'_> {
         if granted.entries.is_empty() {
             self.known_host(name)?;
             let is_testing = self.ledger.test_wakes.contains_key(name);
-            if record.drained().is_some() || record.pause.is_some() || is_testing {
+            if record.drained().is_some() || record.is_paused() || is_testing {
                 return Err(refused!("not_yours", by, host = name));
             }
             return Err(refused!("nothing_to_end", host = name));

@@ -312,6 +312,7 @@ fn explains_circles(report: &TurnReport) -> bool {
                 | Entry::DoorQuiet { .. }
                 | Entry::LeaseEnded { .. }
                 | Entry::ScheduleResumed { .. }
+                | Entry::ShutdownEnded { .. }
         )
     };
     reasons.any(|reason| reason.code == ReasonCode::Ahead)

@@ -119,7 +119,7 @@ fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestam
     let mut leases = record.leases.iter().filter(|lease| lease.origin == LeaseOrigin::Requested);
     let is_leased = leases.any(|lease| lease.guest.is_none() && lease.until > Some(now));
     let is_open = policy.scheduled(host, now, &[]).next().is_some();
-    (is_leased || is_open) && record.pause.is_none() && !rests(policy, ledger, host)
+    (is_leased || is_open) && !record.is_paused() && !rests(policy, ledger, host)
 }
 
 fn rests(policy: &Policy, ledger: &Ledger, host: &HostName) -> bool {

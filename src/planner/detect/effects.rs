@@ -1,4 +1,4 @@
-//! What follows from an entry for hosts, pauses, leases and guests, judged once as it is written.
+//! What follows from an entry for hosts, leases and guests, judged once as it is written.
 //!
 //! Entries of versions that stored no effects are judged here, too. A rule that changes must keep
 //! what they meant; the journals in `tests/` check that.
@@ -16,7 +16,7 @@ use spot_model::{HostName, Vmid};
 use super::links::paces;
 use crate::ledger::{
     AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
-    Ledger, OffRecord, Pause, RunningBackup, StopCause, Wants,
+    Ledger, OffRecord, RunningBackup, StopCause, Wants,
 };
 
 /// What a host does this close to the beginning or the end of an outage, it does because of that.
@@ -58,7 +58,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let since = if *how == BootCause::Found { at } else { *booted };
             let lease =
                 until.map(|until| lease_for_switching_on(ledger, host, *how, (since, until)));
-            effects_of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
+            effect_of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
             let expected = ledger.host(host).expected.as_ref();
@@ -119,7 +119,7 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
     }
 }
 
-/// The guests that ran on a host stop with it, and a manual shutdown pauses its schedule.
+/// The guests that ran on a host stop with it.
 fn effects_of_leave(
     ledger: &Ledger,
     host: &HostName,
@@ -144,39 +144,23 @@ fn effects_of_leave(
         Some(_) | None => off,
     };
     effects.push(Effect::Off(host.clone(), off));
-    if off.is_manual() && record.pause.as_ref().is_none_or(Pause::is_manual) {
-        effects.push(Effect::Pause(host.clone(), Some(Pause::manual(off.at))));
-    }
     effects
 }
 
-/// The pause of a manual shutdown ends with the power button, but not with a wake by `spot` or a
-/// crash after that.
-fn effects_of_boot(
+/// Every boot but a reboot begins a new period in which the host is on.
+fn effect_of_boot(
     ledger: &Ledger,
     host: &HostName,
     how: BootCause,
     booted: Timestamp,
-) -> Vec<Effect> {
+) -> Option<Effect> {
     let record = ledger.host(host);
-    let was_shut_manually = record.off.is_some_and(|off| off.is_manual());
-    let ends_pause = match how {
-        BootCause::ByHand | BootCause::CameBack => true,
-        BootCause::Found | BootCause::Reboot | BootCause::PowerBack => was_shut_manually,
-        BootCause::Woken | BootCause::Watchdog => false,
-    };
     let is_new_period =
         !matches!(how, BootCause::Reboot | BootCause::Watchdog) || record.came_up.is_none();
     // What the returning mains start is in nobody's use if it slept before, or `spot` had woken it.
     let slept = record.off.is_some_and(|off| !off.is_unwanted());
     let woken = how == BootCause::Woken || (how == BootCause::PowerBack && (slept || record.woken));
-    let came_up = is_new_period.then(|| Effect::CameUp(host.clone(), booted, woken));
-    end_of_manual_pause(ledger, host).filter(|_| ends_pause).into_iter().chain(came_up).collect()
-}
-
-fn end_of_manual_pause(ledger: &Ledger, host: &HostName) -> Option<Effect> {
-    let manual = ledger.host(host).pause.as_ref().is_some_and(Pause::is_manual);
-    manual.then(|| Effect::Pause(host.clone(), None))
+    is_new_period.then(|| Effect::CameUp(host.clone(), booted, woken))
 }
 
 /// A host that was switched on manually has one lease for that, which a reboot prolongs.
@@ -211,7 +195,6 @@ fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<
         {
             let lost = OffRecord { by: LeaveCause::Vanished, in_order: false, ..off };
             effects.push(Effect::Off(host.clone(), lost));
-            effects.extend(end_of_manual_pause(ledger, host));
         }
         let mut leases = record.leases.clone();
         leases.retain(|lease| !(lease.origin.is_manual() && in_same_outage(lease.since, until)));

@@ -9,7 +9,7 @@ use spot_model::{HostName, Tier};
 use super::arrival::OUTAGE_REPORTED_WITHIN;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
-use crate::reasons::{Facts, door, outage, paused, ways};
+use crate::reasons::{Facts, door, outage, pause, ways};
 
 pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = door::quiet(facts);
@@ -17,6 +17,7 @@ pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     for host in facts.ledger.hosts.keys() {
         entries.extend(ended_leases(facts, host, &quiet_doors));
         entries.extend(ended_pause(facts, host));
+        entries.extend(ended_shutdown(facts, host));
     }
     let test_wakes = facts.ledger.test_wakes.iter();
     entries.extend(test_wakes.filter_map(|(host, since)| ended_test_wake(facts, host, *since)));
@@ -68,12 +69,15 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
 }
 
 fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
-    let pause = facts.ledger.host(host).pause.as_ref()?;
-    // A manual shutdown pauses the schedule only of a host that is in the policy without `enforce`.
-    let is_heeded =
-        !pause.is_manual() || facts.policy.host(host).is_some_and(|settings| !settings.enforce);
-    (is_heeded && paused(facts, host).is_none())
+    (facts.ledger.host(host).pause.is_some() && pause::down_or_idle(facts, host).is_none())
         .then(|| Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") })
+}
+
+fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
+    facts.ledger.host(host).manual_shutdown()?;
+    let is_heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
+    (is_heeded && pause::manual_shutdown(facts, host).is_none())
+        .then(|| Entry::ShutdownEnded { host: host.clone(), why: reason!("over/time") })
 }
 
 fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Entry> {

@@ -73,6 +73,7 @@ impl Ledger {
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }
             | Entry::ScheduleResumed { host, .. }
+            | Entry::ShutdownEnded { host, .. }
             | Entry::DrainRequested { host, .. }
             | Entry::DrainReleased { host, .. }
             | Entry::Frozen { host, .. }
@@ -325,12 +326,12 @@ impl Ledger {
 
     fn apply(&mut self, at: Timestamp, effect: Effect) {
         match effect {
-            Effect::Off(host, off) => self.host_mut(&host).off = Some(off),
+            Effect::Off(host, off) => self.host_mut(&host).went_off(off),
             Effect::CameUp(host, came, woken) => {
                 let record = self.host_mut(&host);
                 (record.came_up, record.woken) = (Some(came), woken);
             }
-            Effect::Pause(host, pause) => self.host_mut(&host).pause = pause,
+            Effect::Pause(..) => {}
             Effect::Leases(host, leases) => self.host_mut(&host).leases = leases,
             Effect::LeftWith(host, version) => {
                 self.host_mut(&host).config_version_at_leave = version;

@@ -20,6 +20,7 @@ pub enum Effect {
     /// When a host came up, and whether `spot` woke it.
     #[serde(rename = "came")]
     CameUp(HostName, Timestamp, bool),
+    /// Only in journals up to schema 5, for a manual shutdown. `Off` says the same.
     Pause(HostName, Option<Pause>),
     Leases(HostName, Vec<Lease>),
     /// The config_version with which a host left.

@@ -257,6 +257,11 @@ pub enum Entry {
         host: HostName,
         why: String,
     },
+    /// A manual shutdown no longer keeps its host off.
+    ShutdownEnded {
+        host: HostName,
+        why: String,
+    },
     /// Only in journals of schema 1.
     LeaseFollowed {
         guest: Vmid,

@@ -152,15 +152,6 @@ impl From<PausedBy> for String {
 }
 
 impl Pause {
-    /// The pause of a manual shutdown.
-    pub fn manual(since: Timestamp) -> Pause {
-        Pause { by: PausedBy::Shutdown, since, until: None }
-    }
-
-    pub fn is_manual(&self) -> bool {
-        self.by == PausedBy::Shutdown
-    }
-
     pub fn asked(&self) -> bool {
         matches!(self.by, PausedBy::Command(_))
     }
@@ -208,6 +199,8 @@ pub struct HostRecord {
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
+    /// The manual shutdown in `off` no longer keeps it off.
+    pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
     pub mark: Option<HoldRecord>,
     /// The drain of a host that is also frozen.
@@ -307,6 +300,21 @@ impl HostRecord {
         self.hooks.prepared.is_some() && self.ready.is_some()
     }
 
+    /// When it was shut down manually, as long as that keeps it off.
+    pub fn manual_shutdown(&self) -> Option<Timestamp> {
+        self.off.filter(|off| off.is_manual() && !self.shutdown_ended).map(|off| off.at)
+    }
+
+    /// Whether `spot down`, idleness or a manual shutdown has paused its schedule.
+    pub fn is_paused(&self) -> bool {
+        self.pause.is_some() || self.manual_shutdown().is_some()
+    }
+
+    pub(super) fn went_off(&mut self, off: OffRecord) {
+        self.shutdown_ended &= self.off.is_some_and(|known| known.at == off.at);
+        self.off = Some(off);
+    }
+
     /// When a person paused its schedule with `spot down`.
     pub fn down_since(&self) -> Option<Timestamp> {
         self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
@@ -381,6 +389,8 @@ impl HostRecord {
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         self.note_lapsed_leases(at, entry);
         match entry {
+            // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
+            Entry::LeaseOrPause { wants: Wants::Off, by, .. } if by == BY_HAND => {}
             Entry::LeaseOrPause { wants: Wants::Off, until, by, .. } => {
                 self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
             }
@@ -434,7 +444,11 @@ impl HostRecord {
             Entry::BookingEnded { by, from, guest, .. } => {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
             }
-            Entry::ScheduleResumed { .. } => self.pause = None,
+            Entry::ScheduleResumed { .. } if self.pause.is_some() => self.pause = None,
+            // Up to schema 5, the end of a manual shutdown had no entry of its own.
+            Entry::ScheduleResumed { .. } | Entry::ShutdownEnded { .. } => {
+                self.shutdown_ended = true;
+            }
             Entry::DrainRequested { by, .. } => {
                 let drain = HoldRecord { what: HostHold::Drained, by: by.clone(), since: at };
                 self.set_aside(self.frozen().cloned(), Some(drain));

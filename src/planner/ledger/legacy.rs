@@ -18,7 +18,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::entry::{Entry, LeaveCause, StopCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::guest::{GuestState, Home, LastGuestEvent};
-use super::host::{BY_HAND, HostRecord, OffRecord, Pause};
+use super::host::{BY_HAND, OffRecord, PausedBy};
 use super::lease::{Lease, LeaseOrigin};
 use super::{BlockKey, BlockRecord, Ledger};
 
@@ -109,12 +109,17 @@ struct StandingThen {
     told: Timestamp,
 }
 
-/// Reads a snapshot of this schema. Earlier versions kept `power_off_asked` with each host, and not
-/// the pause that a manual shutdown begins.
+/// Reads a snapshot of schema 2 or later.
+///
+/// Up to schema 5 a manual shutdown was also kept as a pause, and had ended when there was none.
+/// The first versions, which kept `power_off_asked` with each host, did not store that pause.
 pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
-    if text.contains("\"power_off_asked\"") {
-        ledger.hosts.values_mut().for_each(pause_if_shut);
+    if !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":") {
+        for record in ledger.hosts.values_mut() {
+            record.shutdown_ended = record.manual_shutdown().is_some() && record.pause.is_none();
+            record.pause.take_if(|pause| pause.by == PausedBy::Shutdown);
+        }
     }
     Ok(ledger)
 }
@@ -259,14 +264,7 @@ pub fn over(mut ledger: Ledger) -> Ledger {
         if record.member {
             (record.off, record.came_up) = (None, None);
         }
-        pause_if_shut(record);
+        record.shutdown_ended = false;
     }
     ledger
-}
-
-fn pause_if_shut(record: &mut HostRecord) {
-    let unpaused = record.pause.as_ref().is_none_or(Pause::is_manual);
-    if let Some(off) = record.off.filter(|off| off.is_manual() && unpaused) {
-        record.pause = Some(Pause::manual(off.at));
-    }
 }

@@ -140,6 +140,9 @@ impl fmt::Display for Entry {
             Entry::BookingEnded { host, by, from, why, .. } => {
                 entry!("booking_ended", by, host, from = end(Some(*from)), why)
             }
+            Entry::ShutdownEnded { host, why } => {
+                format!("the manual shutdown of {host} no longer keeps it off: {why}")
+            }
             Entry::ScheduleResumed { host, why } => entry!("schedule_resumed", host, why),
             Entry::LeaseFollowed { guest, from, to } => entry!("lease_followed", from, guest, to),
             Entry::GuestAsked { guest, host, until, by, .. } => {

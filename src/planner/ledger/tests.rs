@@ -189,20 +189,35 @@ fn a_snapshot_is_read_back_unchanged() {
     assert_eq!(serde_json::from_str::<Ledger>(&text).unwrap(), ledger);
 }
 
-/// These did not contain the pause that a manual shutdown begins.
 #[test]
-fn a_host_that_was_shut_down_by_hand_stays_so_in_snapshots_of_earlier_versions() {
+fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
+    use serde_json::json;
     let shut = after(&[at_work(), vec![(10, left(LeaveCause::ByOthers))]].concat());
-    assert!(shut.host(&host3()).pause.is_some());
-    let mut then = serde_json::to_value(&shut).unwrap();
-    let host = &mut then["hosts"]["host3"];
-    (host["pause"], host["power_off_asked"]) = (Default::default(), Default::default());
-    assert_eq!(legacy::read(&then.to_string()).unwrap(), shut);
-    let why = String::new();
-    let mut resumed = shut;
-    apply(&mut resumed, at(20), &Entry::ScheduleResumed { host: host3(), why }).unwrap();
-    let text = serde_json::to_string(&resumed).unwrap();
-    assert_eq!(legacy::read(&text).unwrap(), resumed, "its pause is over");
+    let pause = |by| json!({ "by": by, "since": at(10), "until": null });
+    for (key, value, keeps_off, is_paused) in [
+        ("power_off_asked", json!(null), true, false),
+        ("pause", pause("by hand"), true, false),
+        ("pause", pause("anna"), true, true),
+        ("pause", json!(null), false, false),
+    ] {
+        let mut then = serde_json::to_value(&shut).unwrap();
+        let host = then["hosts"]["host3"].as_object_mut().unwrap();
+        host.remove("shutdown_ended");
+        host.insert(key.into(), value.clone());
+        let converted = legacy::read(&then.to_string()).unwrap();
+        let record = converted.host(&host3());
+        let found = (record.manual_shutdown().is_some(), record.pause.is_some());
+        assert_eq!(found, (keeps_off, is_paused), "{key}: {value}");
+        let again = legacy::read(&serde_json::to_string(&converted).unwrap()).unwrap();
+        assert_eq!(again, converted, "it is converted only once");
+    }
+}
+
+#[test]
+fn a_manual_shutdown_that_an_earlier_version_ended_stays_ended() {
+    let resumed = Entry::ScheduleResumed { host: host3(), why: String::new() };
+    let entries = vec![(10, left(LeaveCause::ByOthers)), (20, resumed)];
+    assert_eq!(after(&[at_work(), entries].concat()).host(&host3()).manual_shutdown(), None);
 }
 
 /// In production, a question is asked a moment after the look began.

@@ -1,10 +1,11 @@
-//! Leases that begin later. Until then each is like a window: its host is woken in time, and a
-//! pause ends with it. Then it becomes an ordinary lease.
+//! Leases that begin later. Until then each is like a window: its host is woken in time.
+//! Then it becomes an ordinary lease.
 
 use spot_messages::{cause, coded, reason};
 use spot_model::HostName;
 
 use super::facts::Facts;
+use super::pause::paused;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::{outage, schedule};
 use crate::ledger::{Entry, Lease};
@@ -16,7 +17,7 @@ pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     };
     // A host whose schedule is paused does not stay on to wait for the booking. It is woken again
     // in time.
-    let soon = match schedule::paused(facts, host) {
+    let soon = match paused(facts, host) {
         Some(_) => facts.lead(host),
         None => schedule::soon(facts, host, settings),
     };

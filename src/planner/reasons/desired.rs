@@ -10,8 +10,8 @@ use spot_messages::{ReasonCode, coded};
 use spot_model::{HostName, Vmid};
 
 use super::facts::Facts;
+use super::pause::{ActivePause, pauses};
 use super::reason::{GuestScope, Reason};
-use super::schedule::{ActivePause, paused};
 use super::{signal, ways};
 use crate::ledger::{Entry, HostRecord, Lease, PausedBy, Wants};
 
@@ -29,8 +29,8 @@ pub struct DesiredState {
     pub left_alone: Option<ReasonText>,
     /// Set if a person has asked for its drain: its guests leave and none enters.
     pub drained: Option<ReasonText>,
-    /// Set if `spot down`, a manual shutdown or idleness has paused its schedule.
-    pub paused: Option<ActivePause>,
+    /// What has paused its schedule, the pause that lasts longest first.
+    pub pauses: Vec<ActivePause>,
     /// It was shut down manually so recently that this may be a reboot.
     pub may_be_rebooting: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
@@ -98,13 +98,23 @@ impl DesiredState {
             leases: Vec::new(),
             left_alone: why_left_alone(facts, host).map(ReasonText::new),
             drained: drained.map(|mark| ReasonText::new(coded!(REASONS, "emptying", by = mark.by))),
-            paused: paused(facts, host),
+            pauses: pauses(facts, host),
             may_be_rebooting: facts
                 .shut_down_manually(host)
                 .is_some_and(|at| facts.now < at + REBOOTS_WITHIN),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
             off_for_test_wake: ways::test_wants_it_off(facts, host),
         }
+    }
+
+    /// The pause of its schedule that lasts longest.
+    pub fn paused(&self) -> Option<&ActivePause> {
+        self.pauses.first()
+    }
+
+    /// The `spot down` that is in force.
+    pub fn down(&self) -> Option<&ActivePause> {
+        self.pauses.iter().find(|pause| pause.asked())
     }
 
     /// Whether it has a reason to be on.
@@ -127,7 +137,7 @@ impl DesiredState {
 
     /// Whether a person's command decides, and not the schedule.
     pub fn commanded(&self) -> bool {
-        let is_sent_off = !self.wanted() && self.paused.as_ref().is_some_and(ActivePause::asked);
+        let is_sent_off = !self.wanted() && self.down().is_some();
         self.off_for_test_wake || is_sent_off || self.reasons.iter().any(Reason::commanded)
     }
 
@@ -173,7 +183,7 @@ impl DesiredState {
         let reasons = strongest.into_iter().chain(others).map(ReasonText::from);
         let set_aside = self.left_alone.iter().chain(&self.drained).cloned();
         let mut texts: Vec<ReasonText> = set_aside.chain(reasons).collect();
-        texts.extend(self.paused.iter().map(|pause| self.describe_pause(pause)));
+        texts.extend(self.pauses.iter().map(|pause| self.describe_pause(pause)));
         texts.extend(self.paused_by_signal.clone());
         if self.off_for_test_wake {
             texts.push(ReasonText::new(coded!(REASONS, "proving")));
@@ -191,7 +201,10 @@ impl DesiredState {
             PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
             PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
             PausedBy::Shutdown if self.may_be_rebooting => coded!(REASONS, "shut_by_hand/lately"),
-            PausedBy::Shutdown => coded!(REASONS, "shut_by_hand"),
+            PausedBy::Shutdown => match pause.drops_at().filter(|_| self.drained.is_none()) {
+                Some(at) => coded!(REASONS, "shut_by_hand/at_first", at = format!("{at:.0}")),
+                None => coded!(REASONS, "shut_by_hand"),
+            },
         };
         // While it is drained, no window wakes it.
         let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();

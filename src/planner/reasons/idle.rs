@@ -15,8 +15,9 @@ use super::facts::Facts;
 use super::lease::{active, ended};
 use super::load::{self, UseState};
 use super::outage;
+use super::pause::paused;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::{self, paused};
+use super::schedule;
 use crate::ledger::{Entry, Lease, PausedBy};
 
 /// The use of a host and its guests together, since the host became ready.

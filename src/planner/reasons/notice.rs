@@ -93,7 +93,7 @@ fn is_window_cut_short(
 /// Whether a command, a signal or idleness has paused the schedule, which takes effect at once.
 fn is_paused_on_purpose(desired: &DesiredState) -> bool {
     desired.paused_by_signal.is_some()
-        || desired.paused.as_ref().is_some_and(|pause| pause.by != PausedBy::Shutdown)
+        || desired.pauses.iter().any(|pause| pause.by != PausedBy::Shutdown)
 }
 
 fn notice(since: Timestamp, had_vote: bool) -> Reason {

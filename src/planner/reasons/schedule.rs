@@ -1,4 +1,4 @@
-//! The schedule of a host: the windows of its policies, and what pauses them.
+//! The schedule of a host: the windows of its policies.
 
 use std::time::Duration;
 
@@ -10,30 +10,16 @@ use spot_policy::{Host, Rule, ScheduledWindow};
 
 use super::backup_needs;
 use super::facts::Facts;
+use super::order::Wish;
+use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::{PausedBy, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::SHORTEST_SLEEP;
 
-/// A host that was shut down manually stays off for at most this long.
-pub const LEFT_OFF: Duration = Duration::from_secs(12 * 3600);
 /// The assumed duration of a shutdown and of a boot until they have been measured.
 const STOP_TAKES: u64 = 120;
 const BOOT_TAKES: u64 = 180;
 /// On a host that is on already, a backup server gets at least this long to start.
 const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
-
-/// A pause: the schedule of a host does not apply now.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct ActivePause {
-    pub by: PausedBy,
-    pub until: Option<Timestamp>,
-}
-
-impl ActivePause {
-    /// Whether a person's command paused the schedule.
-    pub fn asked(&self) -> bool {
-        matches!(self.by, PausedBy::Command(_))
-    }
-}
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low);
@@ -49,7 +35,7 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
     };
     // A window whose `when:` holds already is prepared like any other.
-    let prepared = signalled(facts, host).filter_map(|(rule, _, (_, next))| {
+    let prepared = signalled(facts, host).filter_map(|(rule, next)| {
         Some(window(facts, &rule.name, next.filter(|next| next.opens <= soon)?))
     });
     all.flat_map(reasons).chain(prepared).collect()
@@ -67,15 +53,15 @@ fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
     }
 }
 
-/// The rules of `host` whose `when:` counts, since when, and their open and their next window.
+/// The rules of `host` whose `when:` counts, each with its next window.
 fn signalled<'a>(
     facts: &'a Facts<'_>,
     host: &HostName,
-) -> impl Iterator<Item = (&'a Rule, Timestamp, (Option<Opening>, Option<Opening>))> {
+) -> impl Iterator<Item = (&'a Rule, Option<Opening>)> {
     let rules = facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host));
     rules.filter_map(move |rule| {
-        let verdict = facts.ledger.conditions.counting(rule.when.as_ref()?)?;
-        Some((rule, verdict.since, rule.open_at(facts.now)))
+        facts.ledger.conditions.counting(rule.when.as_ref()?)?;
+        Some((rule, rule.open_at(facts.now).1))
     })
 }
 
@@ -83,17 +69,7 @@ fn signalled<'a>(
 pub fn openings<'a>(facts: &'a Facts<'_>, host: &'a HostName) -> impl Iterator<Item = Timestamp> {
     let certain = facts.next(host).iter().map(|one| one.opening.opens);
     let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
-    certain
-        .chain(booked)
-        .chain(signalled(facts, host).filter_map(|(_, _, (_, next))| Some(next?.opens)))
-}
-
-/// When a signal last became a reason for `host`, if one is.
-fn counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
-    let since = |(rule, since, (open, _)): (&Rule, Timestamp, (Option<Opening>, _))| {
-        if rule.run.is_empty() { Some(since) } else { Some(since.max(open?.opens)) }
-    };
-    signalled(facts, host).filter_map(since).max()
+    certain.chain(booked).chain(signalled(facts, host).filter_map(|(_, next)| Some(next?.opens)))
 }
 
 /// How long before a window for backups the guests that serve them are started.
@@ -128,44 +104,12 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     if begun { rest } else { rest.max(SHORTEST_SLEEP) }.max(facts.lead(host))
 }
 
-/// Whether a person or a signal keeps `host` off. An idle host is woken for new work.
+/// Whether a person or a signal keeps `host` off against routine, such as making room for guests.
 pub fn kept_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    let manually = |paused: ActivePause| paused.by != PausedBy::Idleness;
-    facts.pausing_signal(host).is_some() || paused(facts, host).is_some_and(manually)
+    kept_off_against(facts, host, Wish::ROUTINE)
 }
 
-/// Whether the schedule of a host is paused, by `spot down` or by a manual shutdown. Without an end
-/// of its own, the pause lasts until the next window opens; one that opens within half an hour
-/// counts as open already.
-pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
-    let pause = facts.ledger.host(host).pause.as_ref()?;
-    let manually = pause.is_manual();
-    // A shutdown by hand during another pause counts, too.
-    let shut = manually || facts.shut_down_manually(host).is_some_and(|at| at > pause.since);
-    let taken = facts.ledger.policy_in_force_since();
-    // Windows of a new policy count only from the time at which that policy came into force.
-    let after = (pause.since + WINDOW_COUNTS_AS_OPEN).max(taken.unwrap_or(pause.since));
-    let next = facts.policy.next_opening(host, after, &facts.backups);
-    let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
-    // A lease that begins later is an exception to `spot down`, and ends only a manual pause.
-    let opens =
-        next.map(|(_, next)| next.opens).into_iter().chain(booked.filter(|_| manually)).min();
-    let opens = opens.and_then(|opens| opens.checked_sub(facts.lead(host)).ok());
-    let at_most = pause.since + LEFT_OFF;
-    let until = if manually {
-        Some(opens.map_or(at_most, |opens| opens.min(at_most)))
-    } else {
-        // A signal that becomes a reason to be on ends the pause, just as the opening of a window
-        // does.
-        let signalled = counts_since(facts, host).filter(|at| !shut && *at > pause.since);
-        // A host that is on only to help others has no next window.
-        let helps = facts.policy.when_full_rules(host).next().map(|_| at_most);
-        pause.until.or(signalled).or(opens).or(helps)
-    };
-    let holds =
-        until.is_none_or(|until| !facts.has_expired(until)) && !(manually && facts.enforced(host));
-    holds.then(|| ActivePause {
-        by: if shut { PausedBy::Shutdown } else { pause.by.clone() },
-        until,
-    })
+/// Whether a person or a signal keeps `host` off against a wish of its policy.
+pub(super) fn kept_off_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
+    facts.pausing_signal(host).is_some() || pause_against(facts, host, wish).is_some()
 }

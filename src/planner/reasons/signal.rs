@@ -16,9 +16,11 @@ use spot_policy::{Condition, GuestRule, GuestTraits, Policy, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
+use super::order::Wish;
 use super::outage::on_battery;
+use super::pause::condition_counts_since;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::kept_off;
+use super::schedule::kept_off_against;
 use crate::blocked;
 use crate::ledger::{ConditionRecord, Entry};
 
@@ -28,7 +30,8 @@ const REPORTED_UNREAD_AFTER: Duration = Duration::from_secs(300);
 const SELF_TEST: Duration = Duration::from_secs(90);
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    if kept_off(facts, host) {
+    let wish = condition_counts_since(facts, host).map_or(Wish::ROUTINE, Wish::demand);
+    if kept_off_against(facts, host, wish) {
         return Vec::new();
     }
     let wanted = facts.policy.signalled(host, facts.now).filter_map(|one| {

@@ -21,8 +21,9 @@ use spot_policy::{BusyWhen, Serves};
 
 use super::desired::DesiredState;
 use super::facts::{Facts, Guest};
+use super::order::Wish;
+use super::pause::pause_against;
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::paused;
 use super::{outage, timed, wake_blocks};
 
 /// Network file systems: a host that has them mounted hangs when their server is off.
@@ -117,12 +118,7 @@ pub fn reasons(
     if reasons.is_empty() || outage::suspends(facts, server) {
         return Vec::new();
     }
-    // If the storage becomes needed during a pause of its server, that ends the pause, just as the
-    // opening of a window does.
-    let pause = facts.ledger.host(server).pause.as_ref();
-    if let Some(pause) = pause.filter(|_| paused(facts, server).is_some()) {
-        reasons.retain(|reason| pause.until.is_none() && reason.since > pause.since);
-    }
+    reasons.retain(|reason| pause_against(facts, server, Wish::demand(reason.since)).is_none());
     reasons
 }
 

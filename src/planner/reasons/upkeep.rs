@@ -14,10 +14,12 @@ use spot_model::upkeep::{Certificate, CertificateIssuer};
 use spot_policy::zones;
 
 use super::facts::Facts;
+use super::order::Wish;
+use super::pause::pause_against;
 use super::reason::{Reason, ReasonSource};
 use super::{outage, schedule};
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
-use crate::ledger::{Entry, HostRecord, PausedBy, Presence};
+use crate::ledger::{Entry, HostRecord, Presence};
 
 /// Debian's cron job starts the scrub at this time on the second Sunday of a month …
 const SCRUB_AT: Time = time(0, 24, 0, 0);
@@ -65,9 +67,9 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     let Some(settings) = facts.policy.host(host).filter(|settings| settings.upkeep) else {
         return Vec::new();
     };
-    let is_on = facts.ledger.host(host).member;
-    let ahead = if is_on { schedule::soon(facts, host, settings) } else { Duration::ZERO };
-    let must_stay_off = schedule::kept_off(facts, host)
+    let stays_on = facts.ledger.host(host).member && !schedule::kept_off(facts, host);
+    let ahead = if stays_on { schedule::soon(facts, host, settings) } else { Duration::ZERO };
+    let must_stay_off = facts.pausing_signal(host).is_some()
         || outage::keeps_off(facts, host)
         || facts.policy.quiet_now(host, facts.now).is_some();
     let mut windows = next_windows(facts, host);
@@ -109,7 +111,7 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
 
 /// The time `from`, or the end of the pause and the quiet hours that cover it.
 fn first_allowed(facts: &Facts<'_>, host: &HostName, from: Timestamp) -> Option<Timestamp> {
-    let pause = schedule::paused(facts, host).filter(|pause| pause.by != PausedBy::Idleness);
+    let pause = pause_against(facts, host, Wish::demand(from));
     let from = pause.map_or(Some(from), |pause| pause.until)?.max(from);
     facts.policy.quiet_now(host, from).map_or(Some(from), |quiet| quiet.closes)
 }

@@ -2,7 +2,7 @@
 //! missing.
 //!
 //! `plan/placement/pool/voters.rs` chooses the voters and journals its choice. This file follows
-//! that choice, and where it lacks votes takes further hosts by their `Rank`. So it works with
+//! that choice, and where it lacks votes takes further hosts by their `Preference`. So it works with
 //! little data: after a restart, and without quorum. A voter stays on because
 //! `QuorumHosts::reason` gives it a reason to.
 //!
@@ -20,8 +20,11 @@ use spot_policy::Rescue;
 use super::cost::costs;
 use super::facts::Facts;
 use super::lease;
+use super::order::Wish;
+use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::schedule::{kept_off, paused};
+use super::schedule::kept_off;
+use super::wake_blocks::is_set_aside_against;
 use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
@@ -49,7 +52,7 @@ pub struct QuorumHosts {
 
 /// The order in which hosts are taken for their votes.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
+enum Preference {
     /// It is always on, or `quorum.voters` names it.
     Fixed,
     /// The journal names it as a voter.
@@ -129,7 +132,7 @@ fn is_there_to_stay(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp)
         && (was_called || facts.now > needed_since + STAND_IN_GETS_GUESTS_AFTER)
 }
 
-/// The first available hosts by their `Rank` that have the needed votes together.
+/// The first available hosts by their `Preference` that have the needed votes together.
 pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     // Until the votes are known, the gate keeps all hosts on.
     let Some(needed) = needed_votes(facts) else { return QuorumHosts::default() };
@@ -147,7 +150,7 @@ pub(crate) fn quorum_hosts(facts: &Facts<'_>) -> QuorumHosts {
     let reliable = fixed.into_iter().filter(|host| vote_is_expected(facts, host));
     let open_votes = needed.saturating_sub(total_votes(facts, reliable));
     let usual = take_until_quorate(facts, &available, needed);
-    available.sort_by_cached_key(|host| rank(facts, host));
+    available.sort_by_cached_key(|host| preference(facts, host));
     let may_wake = facts.policy.quorum().rescue == Rescue::Wake;
     let (hosts, reported_only) = take_until_quorate(facts, &available, needed)
         .into_iter()
@@ -252,25 +255,27 @@ fn is_fixed(facts: &Facts<'_>, host: &HostName) -> bool {
     facts.is_always_on(host) || facts.policy.quorum().voters.contains(host)
 }
 
-fn rank(facts: &Facts<'_>, host: &HostName) -> Rank {
+fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
     let record = facts.ledger.host(host);
     let member = record.member;
     if is_fixed(facts, host) {
-        Rank::Fixed
+        Preference::Fixed
     } else if member && facts.ledger.power_off_progress(host).is_requested() {
-        Rank::Off
+        Preference::Off
     } else if sent_off(facts, host) {
         match member {
-            true if record.came_up > record.down_since() => Rank::StartedInPause,
-            true => Rank::SentOff,
-            false => Rank::Off,
+            true if record.came_up > record.down_since() => Preference::StartedInPause,
+            true => Preference::SentOff,
+            false => Preference::Off,
         }
+    } else if !member && pause_against(facts, host, Wish::ROUTINE).is_some() {
+        Preference::Off
     } else if facts.ledger.voters.hosts.contains(host) {
-        Rank::Chosen
+        Preference::Chosen
     } else if member {
-        Rank::On
+        Preference::On
     } else {
-        Rank::Off
+        Preference::Off
     }
 }
 
@@ -312,9 +317,8 @@ fn is_available(facts: &Facts<'_>, host: &HostName) -> bool {
 
 fn may_be_woken_for_votes(facts: &Facts<'_>, host: &HostName) -> bool {
     let can_wake = facts.policy.host(host).is_some_and(|settings| settings.can_wake());
-    let may_be_under_repair =
-        facts.shut_down_manually(host).is_some() && paused(facts, host).is_some();
-    let is_left_off = facts.ledger.host(host).mark.is_some() || may_be_under_repair;
+    let is_left_off = is_set_aside_against(facts, host, Wish::QUORUM)
+        || pause_against(facts, host, Wish::QUORUM).is_some();
     // Whether a QDevice votes is read after the first look.
     let need_is_known = facts.ledger.device.is_some() || facts.seen.quorate == Some(false);
     can_wake && !is_left_off && need_is_known

@@ -3,18 +3,19 @@
 use spot_model::HostName;
 
 use super::facts::Facts;
+use super::order::{Rank, Wish, wins};
 use super::reason::{Reason, Urgency};
-use super::schedule::{ActivePause, paused};
 use super::{May, blocked, outage};
-use crate::ledger::PausedBy;
 
 pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
-    let asked_after = |at| reasons.iter().any(|reason| reason.commanded() && reason.since > at);
-    if facts.ledger.host(host).drained().is_some_and(|drained| !asked_after(drained.since)) {
+    let requests = reasons.iter().filter(|reason| reason.commanded());
+    let asked_at = requests.map(|reason| reason.since).max();
+    let wish = asked_at.map_or(Wish::ROUTINE, Wish::request);
+    if facts.ledger.host(host).drained().is_some() && is_set_aside_against(facts, host, wish) {
         return blocked!("off_while_emptied", host).lasting();
     }
     // The UPS client shut the host down on low battery. Only a request made after that may wake it.
-    if outage::shut_down(facts, host).is_some_and(|at| !asked_after(at)) {
+    if outage::shut_down(facts, host).is_some_and(|at| asked_at <= Some(at)) {
         return blocked!("off_on_battery", host).temporary();
     }
     let by_schedule = |reason: &Reason| reason.source.urgency() <= Urgency::Scheduled;
@@ -31,14 +32,11 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     quiet.map_or(Ok(()), |quiet| blocked!("quiet", host).until(quiet.closes).temporary())
 }
 
-/// The pause by which a person keeps a host off, so that neither a door nor a guest wakes it.
-pub fn pause_against_use(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+/// Whether a freeze or a drain keeps `host` from being woken for `wish`.
+pub(super) fn is_set_aside_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> bool {
     let record = facts.ledger.host(host);
-    let has_named_end = record.pause.as_ref().is_some_and(|pause| pause.until.is_some());
-    paused(facts, host).filter(|pause| match pause.by {
-        PausedBy::Shutdown => true,
-        // A `spot down` without an end applied only to the users of that time.
-        PausedBy::Command(_) => has_named_end,
-        PausedBy::Idleness => false,
-    })
+    let marks = [(Rank::Freeze, record.frozen()), (Rank::Drain, record.drained())];
+    marks
+        .into_iter()
+        .any(|(rank, mark)| mark.is_some_and(|mark| !wins(wish, Wish { rank, since: mark.since })))
 }

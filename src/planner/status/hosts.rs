@@ -209,9 +209,7 @@ impl LeaseView {
             by: lease.by.clone(),
             guest: lease.guest,
         };
-        // For a host that is off because somebody shut it down, its reasons say so.
-        let pause = record.pause.iter().filter(|pause| record.member || !pause.is_manual());
-        let pause = pause.map(|pause| LeaseView {
+        let pause = record.pause.iter().map(|pause| LeaseView {
             wants: Wants::Off,
             until: pause.until,
             because: None,

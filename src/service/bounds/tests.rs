@@ -32,7 +32,7 @@ policies:
 enum Given {
     LeaseUntil(u8),
     DownAt(u8),
-    ShutDownManually,
+    PausedByIdleness,
     DrainedAt(u8),
     Frozen,
     TestWake,
@@ -62,7 +62,7 @@ const CASES: &[Case] = &[
     ("idle", &[DrainedAt(10), TestWake], Err(StaysOn::Drained)),
     ("idle", &[DownAt(9), DrainedAt(10)], Err(StaysOn::Drained)),
     ("idle", &[DownAt(10), DrainedAt(10)], Err(StaysOn::Drained)),
-    ("idle", &[DrainedAt(10), ShutDownManually], Err(StaysOn::Drained)),
+    ("idle", &[DrainedAt(10), PausedByIdleness], Err(StaysOn::Drained)),
     ("idle", &[DrainedAt(10), DownAt(11)], Ok(())),
     ("idle", &[LeaseUntil(12)], Ok(())),
     ("idle", &[LeaseUntil(13)], Err(StaysOn::Leased)),
@@ -83,7 +83,7 @@ const CASES: &[Case] = &[
     ("watched", &[Nas], Ok(())),
     ("office", &[], Err(StaysOn::Scheduled)),
     ("office", &[DownAt(11)], Ok(())),
-    ("office", &[ShutDownManually], Ok(())),
+    ("office", &[PausedByIdleness], Ok(())),
     ("office", &[DEAR], Ok(())),
     ("idle", &[Holds("builds > 0", "3")], Err(StaysOn::Scheduled)),
     ("archive", &[], Err(StaysOn::BackupTimeUnknown)),
@@ -91,7 +91,7 @@ const CASES: &[Case] = &[
     ("archive", &[Job("attic", Some(23))], Ok(())),
     ("archive", &[Job("cellar", None)], Ok(())),
     ("untested", &[], Err(StaysOn::WakeUnproven)),
-    ("untested", &[ShutDownManually], Err(StaysOn::WakeUnproven)),
+    ("untested", &[PausedByIdleness], Err(StaysOn::WakeUnproven)),
     ("untested", &[DownAt(11)], Ok(())),
     ("untested", &[TestWake], Ok(())),
     ("untested", &[WakeSeen], Ok(())),
@@ -132,8 +132,8 @@ fn arrange(
         DownAt(hour) => {
             record.pause = Some(Pause { by: PausedBy::Command(by), since: at(hour), until: None })
         }
-        ShutDownManually => {
-            record.pause = Some(Pause { by: PausedBy::Shutdown, since: at(11), until: None })
+        PausedByIdleness => {
+            record.pause = Some(Pause { by: PausedBy::Idleness, since: at(11), until: None })
         }
         DrainedAt(hour) => {
             record.mark = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })

@@ -11,7 +11,8 @@ use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use spot_planner::plan::constraints::unstartable::why_unstartable;
 use spot_planner::reasons::identity::guest_named;
-use spot_planner::reasons::wake_blocks::pause_against_use;
+use spot_planner::reasons::order::Wish;
+use spot_planner::reasons::pause::pause_against;
 use spot_planner::reasons::{Blocked, blocked};
 
 use super::{CommandContext, CommandReply, GuestRef, LeaseRequest};
@@ -175,7 +176,8 @@ impl CommandContext<'_> {
         if record.member || self.asked_for(host).next().is_some() {
             return Ok(());
         }
-        let Some(paused) = self.facts().and_then(|facts| pause_against_use(&facts, host)) else {
+        let wish = Wish::demand(self.now.civil);
+        let Some(paused) = self.facts().and_then(|facts| pause_against(&facts, host, wish)) else {
             return Ok(());
         };
         let until = paused.until.map_or(String::new(), |until| format!("{until:.0}"));

@@ -7,7 +7,7 @@ use spot_messages::{Text, cause, exactly, reason, reply};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
-use spot_planner::reasons::{ActivePause, paused};
+use spot_planner::reasons::{ActivePause, pauses};
 use spot_policy::{Host, LONGEST_LEASE};
 
 use super::progress::up_id;
@@ -145,7 +145,7 @@ impl CommandContext<'_> {
         let (record, from) = (self.ledger.host(name), format!("{:.0}", lease.since));
         // `spot release` would end the pause or the user's current lease before this one, so the
         // reply differs.
-        let first = record.pause.is_some() || record.leases.iter().any(|one| one.by == lease.by);
+        let first = record.is_paused() || record.leases.iter().any(|one| one.by == lease.by);
         let said = match first {
             true => reply!("up/later/too", host = name, from, until),
             false => reply!("up/later", host = name, from, until),
@@ -186,7 +186,7 @@ impl CommandContext<'_> {
     /// The end of a `spot down` that continues after a lease until `end`.
     fn paused_until(&self, name: &HostName, end: Timestamp) -> Option<String> {
         let facts = self.facts()?;
-        let paused = paused(&facts, name).filter(ActivePause::asked)?;
+        let paused = pauses(&facts, name).into_iter().find(ActivePause::asked)?;
         let paused = Some(paused).filter(|paused| paused.until.is_none_or(|until| until > end))?;
         Some(paused.until.map_or(String::new(), |until| format!(" until {until:.0}")))
     }

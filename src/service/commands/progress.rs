@@ -257,7 +257,7 @@ impl TurnSnapshot<'_> {
             }
             let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
 
-            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = &desired.paused
+            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = desired.down()
                 && let Some(since) = record.down_since()
             {
                 all.push(whole(CommandWant::Down, Some(by), since));

@@ -210,7 +210,7 @@ fn only_entries_of_earlier_versions_are_judged_again() {
     let paused_after = |change: &str| {
         let update = format!("UPDATE entries SET entry = {change}");
         store.journal.connection.execute(&update, []).unwrap();
-        store.journal.replay().unwrap().host(&host).pause.is_some()
+        store.journal.replay().unwrap().host(&host).manual_shutdown().is_some()
     };
     assert!(paused_after("entry"));
     // As if a version with other rules had written it.

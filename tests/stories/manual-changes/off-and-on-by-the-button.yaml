@@ -1,4 +1,4 @@
-# host3 is shut down by its button, woken for 40 minutes, and switched on by its button two hours later: the schedule
+# host3 is shut down by its button, woken, and shut down again. When it is switched on by its button, the schedule
 # applies again.
 home: reference
 policy:
@@ -15,7 +15,9 @@ begins: Mon 07:30
 events:
   - { at: "Mon 10:00", press: host3 }
   - { at: "Mon 11:00", up: host3, for: 40m, by: anna }
+  - { at: "Mon 11:30", press: host3 }
   - { at: "Mon 13:00", press: host3 }
 ends: Mon 23:30
 expect:
+  - { from: "Mon 11:35", until: "Mon 12:59", off: [host3] }
   - { from: "Mon 13:10", until: "Mon 22:55", on: [host3] }

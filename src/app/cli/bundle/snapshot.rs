@@ -89,8 +89,9 @@ pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> B
     for (host, record) in &ledger.hosts {
         let leases = record.leases.iter();
         taken.extend(leases.map(|one| (host, Wants::On, one.until, one.guest, one.origin)));
-        let pause = record.pause.iter();
-        taken.extend(pause.map(|one| (host, Wants::Off, one.until, None, LeaseOrigin::Requested)));
+        let pause = record.pause.as_ref().map(|pause| pause.until);
+        let pause = pause.or(record.manual_shutdown().map(|_| None));
+        taken.extend(pause.map(|until| (host, Wants::Off, until, None, LeaseOrigin::Requested)));
     }
     let renamed = all(taken.iter().map(|(host, ..)| *host).collect());
     let taken = taken.into_iter().zip(renamed).map(|((_, wants, until, guest, origin), host)| {

@@ -12,9 +12,10 @@ use crate::ledger::{GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::dependencies::UnknownNeed;
+use crate::reasons::order::Wish;
 use crate::reasons::originals::original_of;
+use crate::reasons::pause::pause_against;
 use crate::reasons::storage::served_by_guest;
-use crate::reasons::wake_blocks::pause_against_use;
 use crate::reasons::{Blocked, Blocker, Facts, Guest, May, blocked, for_guest, outage, timed};
 
 /// The owner is told of a needed guest that is not ready this long after its start.
@@ -158,7 +159,9 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
         Some(cause!("host/not_for_guest"))
     } else if outage::against_use(ctx, host, Some(needed)).is_some() {
         Some(cause!("host/on_battery"))
-    } else if !ctx.ledger.host(host).member && pause_against_use(ctx, host).is_some() {
+    } else if !ctx.ledger.host(host).member
+        && pause_against(ctx, host, Wish::demand(ctx.now)).is_some()
+    {
         Some(cause!("host/switched_off"))
     } else {
         None

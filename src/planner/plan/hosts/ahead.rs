@@ -153,7 +153,7 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     }
     let boot = boots_in(record, settings);
     // No wake is announced for a window that opens during a pause.
-    let paused = ctx.desired_state(host).and_then(|desired| desired.paused.as_ref());
+    let paused = ctx.desired_state(host).and_then(|desired| desired.paused());
     let follows = |opens| paused.is_none_or(|it| it.until.is_some_and(|until| until <= opens));
     let window = ctx.next_opening(host).filter(|it| follows(it.opening.opens));
     let window = window.map(|it| (it.opening.opens, it.policy.to_owned()));

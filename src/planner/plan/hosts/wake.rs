@@ -17,7 +17,9 @@ use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
-use crate::reasons::{DesiredState, May, Reason, ReasonSource, Urgency, blocked, wake_blocks};
+use crate::reasons::{
+    DesiredState, May, Reason, ReasonSource, Urgency, Wish, blocked, pause_against, wake_blocks,
+};
 
 #[derive(Default)]
 pub struct WakeOutput {
@@ -92,10 +94,9 @@ fn leaving(host: &HostName, with: String) -> StageOutput {
 /// it was shut down manually.
 pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let can_wake = ctx.policy.host(host).is_some_and(Host::can_wake);
-    let desired = ctx.desired_state(host);
-    let asked = desired.is_some_and(|desired| desired.reasons.iter().any(Reason::commanded));
-    let shut = desired.is_some_and(|desired| desired.paused.is_some()) && !asked;
-    ctx.is_always_on(host) && (!can_wake || shut)
+    let request = ctx.reasons(host).iter().find(|reason| reason.commanded());
+    let wish = request.map_or(Wish::QUORUM, |request| Wish::request(request.since));
+    ctx.is_always_on(host) && (!can_wake || pause_against(ctx, host, wish).is_some())
 }
 
 /// Whether a lost standalone host may be open for repair: a manual shutdown between two looks

@@ -14,7 +14,10 @@ use crate::plan::constraints::copies;
 use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
-use crate::reasons::{Blocked, Guest, GuestScope, Reason, blocked, cheapest, signal, timed};
+use crate::reasons::{
+    ActivePause, Blocked, Guest, GuestScope, Reason, Wish, blocked, cheapest, pause_against,
+    signal, timed,
+};
 
 /// A request that takes longer is reported.
 const SLOW_REQUEST: Duration = Duration::from_secs(3600);
@@ -113,7 +116,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("low_absent", host));
     }
     // Its schedule would keep it on.
-    let paused = ctx.desired_state(host).and_then(|desired| desired.paused.as_ref());
+    let paused = ctx.desired_state(host).and_then(|desired| desired.paused());
     if let Some(paused) =
         paused.filter(|paused| paused.by == PausedBy::Shutdown && !ctx.wanted(host))
         && !ctx.open(host).is_empty()
@@ -121,13 +124,27 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let drained = ctx.drained_by_command(host);
         blocked.push(if drained {
             blocked!("off_while_emptied", host)
-        } else if ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
-            blocked!("shut_by_hand/lately", host).until(paused.until)
         } else {
-            blocked!("shut_by_hand", host).until(paused.until)
+            shut_down_manually(ctx, host, paused)
         });
     }
     blocked
+}
+
+/// Says when a host that was shut down manually can be switched on again.
+fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Blocked {
+    let mut ends = match pause.until {
+        Some(until) => format!("spot wakes it again at {until:.0}"),
+        None => "no wake is scheduled".to_owned(),
+    };
+    if let Some(at) = pause.drops_at() {
+        ends += &format!(". From {at:.0}, the quorum or new demand such as a door can wake it");
+    }
+    let block = match ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting) {
+        true => blocked!("shut_by_hand/lately", host, ends),
+        false => blocked!("shut_by_hand", host, ends),
+    };
+    block.until(pause.until)
 }
 
 fn was_lost_in_power_cut(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -259,7 +276,7 @@ fn votes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let in_vain = ctx.quorum_hosts.in_vain.then(|| {
         let votes = ctx.ledger.votes.as_ref().map(|(_, votes)| votes);
         let mut hosts = votes.into_iter().flatten().filter(|(_, votes)| **votes > 0);
-        match hosts.find(|(host, _)| ctx.shut_down_manually(host).is_some()) {
+        match hosts.find(|(host, _)| pause_against(ctx, host, Wish::QUORUM).is_some()) {
             Some((host, _)) => blocked!("rescue_impossible/by_hand", host),
             None => blocked!("rescue_impossible"),
         }

@@ -225,8 +225,8 @@ fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let (record, Some(desired)) = (ctx.ledger.host(host), ctx.desired_state(host)) else {
         return true;
     };
-    let is_sent_off = desired.paused.as_ref().is_some_and(|pause| pause.asked())
-        && record.down_since() >= record.booted.max(record.came_up);
+    let is_sent_off =
+        desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
     let own_end = postponed.or(watch_of(ctx, host).own_reason_at);
     let rests = ctx.pausing_signal(host).is_some_and(|(_, _, rest)| own_end <= Some(rest.since));

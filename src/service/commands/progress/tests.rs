@@ -55,8 +55,12 @@ impl Home {
     /// Of the same home with a pause by anna.
     fn paused() -> Home {
         let mut home = Home::new(&[down()]);
-        home.desired().paused =
-            Some(ActivePause { by: PausedBy::Command("anna".into()), until: None });
+        home.desired().pauses = vec![ActivePause {
+            by: PausedBy::Command("anna".into()),
+            rank: spot_planner::reasons::Rank::Down,
+            since: Timestamp::UNIX_EPOCH,
+            until: None,
+        }];
         home
     }
 

@@ -1,6 +1,5 @@
 //! Stopped guests that should run again, and lie on a host that is off: `spot` had stopped them, or
-//! the host was lost, or was shut down half a day ago. It is woken for them once: they start or
-//! move, and it sleeps again.
+//! the host was lost. It is woken for them once: they start or move, and it sleeps again.
 
 use std::time::Duration;
 
@@ -12,7 +11,7 @@ use crate::ledger::StopCause;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::capacity::{Reservations, has_room};
 use crate::plan::placement::evacuation::may_stop;
-use crate::reasons::schedule::{LEFT_OFF, kept_off};
+use crate::reasons::schedule::kept_off;
 use crate::reasons::{Guest, GuestScope, Reason, ReasonSource};
 
 /// A host that was woken for a stopped guest stays on for it this long at most.
@@ -51,9 +50,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
     let stopped_with_host = cause == StopCause::WithHost;
     // Once the host is back, a guest that does not start does not keep it on.
     let is_due = match (record.off, record.came_up) {
-        (Some(off), _) if stopped_with_host => {
-            off.is_unwanted() || (off.is_manual() && off.at + LEFT_OFF <= ctx.now)
-        }
+        (Some(off), _) if stopped_with_host => off.is_unwanted(),
         (Some(off), _) => off.at < since,
         (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };

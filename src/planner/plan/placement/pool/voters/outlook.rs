@@ -19,7 +19,7 @@ use crate::plan::placement::pool::stay::{
 };
 use crate::reasons::ReasonSource;
 use crate::reasons::cost::{costs, saves_enough, weighted};
-use crate::reasons::schedule::paused;
+use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
 
 /// An outlook ends after this many edges of windows and leases.

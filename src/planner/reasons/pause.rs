@@ -1,0 +1,125 @@
+//! What pauses the schedule of a host: `spot down`, a manual shutdown, or idleness. Each has its
+//! own end, and its line in the [order](super::order).
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::HostName;
+use spot_policy::Rule;
+
+use super::facts::Facts;
+use super::order::{Rank, Wish, wins};
+use crate::ledger::{PausedBy, WINDOW_COUNTS_AS_OPEN};
+
+/// For this long after a manual shutdown, a host may be open for repair.
+const LEFT_OFF: Duration = Duration::from_hours(12);
+
+/// A pause: the schedule of a host does not apply now.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ActivePause {
+    pub by: PausedBy,
+    pub rank: Rank,
+    pub since: Timestamp,
+    pub until: Option<Timestamp>,
+}
+
+impl ActivePause {
+    /// Whether a person's command paused the schedule.
+    pub fn asked(&self) -> bool {
+        matches!(self.by, PausedBy::Command(_))
+    }
+
+    /// Its end, or the end of time.
+    pub fn end(&self) -> Timestamp {
+        self.until.unwrap_or(Timestamp::MAX)
+    }
+
+    /// When a manual shutdown drops to the line of `spot down`, unless it ends before that.
+    pub fn drops_at(&self) -> Option<Timestamp> {
+        Some(self.since + LEFT_OFF).filter(|at| self.rank == Rank::Shutdown && *at < self.end())
+    }
+
+    /// This pause, cut to the time for which it wins against `wish`.
+    fn against(self, wish: Wish) -> Option<ActivePause> {
+        let loses_as = |rank| wins(wish, Wish { rank, since: self.since });
+        let until = self.drops_at().filter(|_| loses_as(Rank::Down)).or(self.until);
+        (!loses_as(self.rank)).then_some(ActivePause { until, ..self })
+    }
+}
+
+/// The pauses of `host` that are in force, the one that lasts longest first.
+pub fn pauses(facts: &Facts<'_>, host: &HostName) -> Vec<ActivePause> {
+    let mut all = Vec::from_iter(manual_shutdown(facts, host));
+    all.extend(down_or_idle(facts, host));
+    all.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
+    all
+}
+
+/// The pause of `host` that lasts longest.
+pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+    pauses(facts, host).into_iter().next()
+}
+
+/// The pause that keeps `host` off against `wish`. Its `until` is when the wish gets through.
+pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<ActivePause> {
+    let winners = pauses(facts, host).into_iter().filter_map(|pause| pause.against(wish));
+    winners.max_by_key(ActivePause::end)
+}
+
+/// A manual shutdown lasts until the next window or backup, or until the host is on again.
+pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+    let record = facts.ledger.host(host);
+    let since = record.manual_shutdown().filter(|_| !facts.enforced(host))?;
+    let drops_at = since + LEFT_OFF;
+    // A booking and `tier: low` have the host on again at a time that is known now.
+    let booked = record.bookings.iter().filter_map(|booked| wake_for(facts, host, booked.since));
+    let on_again = booked.chain(facts.is_always_on(host).then_some(drops_at));
+    let until = on_again.chain(next_window(facts, host, since)).min();
+    let rank = if facts.has_expired(drops_at) { Rank::Down } else { Rank::Shutdown };
+    let pause = ActivePause { by: PausedBy::Shutdown, rank, since, until };
+    (!facts.has_expired(pause.end())).then_some(pause)
+}
+
+/// Without a named end, these last until the next window or backup, or until a condition becomes
+/// true.
+pub(crate) fn down_or_idle(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+    let pause = facts.ledger.host(host).pause.as_ref()?;
+    let rank = match (pause.asked(), pause.until) {
+        (true, Some(_)) => Rank::TimedDown,
+        (true, None) => Rank::Down,
+        // Idleness ends only the open windows.
+        (false, _) => Rank::Routine,
+    };
+    let since = pause.since;
+    let signalled = condition_counts_since(facts, host).filter(|at| *at > since);
+    // A host that is on only to help others has no next window.
+    let helps = facts.policy.when_full_rules(host).next().map(|_| since + LEFT_OFF);
+    let until = pause.until.or(signalled).or_else(|| next_window(facts, host, since)).or(helps);
+    let pause = ActivePause { by: pause.by.clone(), rank, since, until };
+    (!facts.has_expired(pause.end())).then_some(pause)
+}
+
+/// When `host` is woken for the first window or backup after a pause that began at `since`. One
+/// that opens within half an hour counts as open already.
+fn next_window(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Timestamp> {
+    // Windows of a new policy count only from the time at which that policy came into force.
+    let in_force = facts.ledger.policy_in_force_since().unwrap_or(since);
+    let after = (since + WINDOW_COUNTS_AS_OPEN).max(in_force);
+    let (_, next) = facts.policy.next_opening(host, after, &facts.backups)?;
+    wake_for(facts, host, next.opens)
+}
+
+fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {
+    opens.checked_sub(facts.lead(host)).ok()
+}
+
+/// When a `when:` last became a reason for `host`, if one is.
+pub(super) fn condition_counts_since(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
+    let counts_since = |rule: &Rule| {
+        let since = facts.ledger.conditions.counting(rule.when.as_ref()?)?.since;
+        let (open, _) = rule.open_at(facts.now);
+        if rule.run.is_empty() { Some(since) } else { Some(since.max(open?.opens)) }
+    };
+    let rules = facts.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
+    rules.filter_map(counts_since).max()
+}
