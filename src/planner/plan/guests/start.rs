@@ -22,9 +22,8 @@ use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
-use crate::plan::placement::pool::belongs_elsewhere;
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, May, ReasonSource, lease, outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -39,8 +38,6 @@ const STARTS_AT_ONCE: usize = 4;
 /// After the power button a hibernated guest waits for this long: the owner may only be changing a
 /// disk, and a shutdown of the host would lose what the guest had saved.
 const HIBERNATED_WAITS: Duration = Duration::from_mins(20);
-/// A host that has come up unneeded is off again within this time, or something keeps it on.
-const OFF_AGAIN_WITHIN: Duration = Duration::from_mins(45);
 
 /// A stopped guest that should run.
 pub struct PendingStart<'a> {
@@ -128,28 +125,13 @@ fn needs_no_new_reason(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let stopped_in_this_boot = host.off.is_none()
         && guest.record.last.as_ref().is_some_and(|last| Some(last.at) >= host.came_up);
     match guest.record.stopped().map(|(_, how)| how) {
-        Some(StopCause::WithHost) => !has_missed_its_hours(ctx, guest),
+        Some(StopCause::WithHost) => true,
         // It may have given its PCI card to the guest for which the host is on.
         Some(StopCause::ByPolicy) => !pci_cards::left_over(ctx, guest),
         Some(StopCause::ShutDown | StopCause::Hibernated | StopCause::Died) | None => {
             stopped_in_this_boot || guest.has_schedule()
         }
     }
-}
-
-/// Whether a guest that sleeps with its host has been down for long, and that host is on only for
-/// an errand or is about to go off again. This follows a power cut or a manual shutdown.
-fn has_missed_its_hours(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    use ReasonSource::{Fetch, Notice, Upkeep};
-    let host = &guest.host;
-    let mut reasons = ctx.reasons(host).iter();
-    let came_up = ctx.ledger.host(host).since;
-    guest.may_sleep_with_host()
-        && !guest.has_schedule()
-        && !belongs_elsewhere(ctx, guest)
-        && guest.record.stopped().is_some_and(|(last, _)| last.at + SHORT_STAY < ctx.now)
-        && reasons.all(|it| matches!(it.source, Fetch | Notice | Upkeep) || it.for_backups())
-        && (ctx.wanted(host) || came_up.is_some_and(|at| ctx.waits_until(at + OFF_AGAIN_WITHIN)))
 }
 
 /// A guest that was stopped for a migration that failed is started again, and so keeps its host on.

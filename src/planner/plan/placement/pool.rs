@@ -23,7 +23,6 @@ use spot_messages::{coded, list};
 use spot_model::{HostName, Tier};
 
 use self::choice::PoolChoice;
-pub use self::fetch::belongs_elsewhere;
 pub use self::hysteresis::NeedTimer;
 use self::hysteresis::PoolNeed;
 pub use self::night::Carrier;

@@ -60,7 +60,7 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
 }
 
 /// Whether a host that a guest prefers is on.
-pub fn belongs_elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+fn belongs_elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let is_on = |other: &HostName| *other != guest.host && ctx.open_to_guests(other);
     !guest.pinned() && guest.preferred_hosts().iter().any(is_on)
 }
