@@ -15,4 +15,5 @@ events:
 ends: Sun 10:40
 expect:
   - { from: "Sun 08:30", until: "Sun 10:19", saved: [170] }
+  - { at: "Sun 10:10", told: [170] }
   - { from: "Sun 10:25", running: { 170: host2 } }

@@ -93,6 +93,7 @@ pub fn place(ctx: &PlanContext<'_>, promised: &mut Reservations) -> StageOutput 
                 None => starts.entry(&guest.seen.host).or_default().push(pending),
             }
         } else {
+            output.blocked.extend(start::report_hibernated(ctx, guest));
             spare.extend(preempt::wanted(ctx, guest));
         }
     }

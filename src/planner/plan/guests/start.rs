@@ -8,7 +8,8 @@
 
 use std::time::Duration;
 
-use spot_messages::cause;
+use jiff::Timestamp;
+use spot_messages::{cause, text};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
@@ -148,17 +149,35 @@ fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// Whether the host of a guest stays on for more than half an hour because a person switched it on
 /// or uses its door. That moves no guest there, but those that `spot` stopped on it run again.
 fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.waits_until(at))
+}
+
+fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
     let host = &guest.host;
     let leases: Vec<&Lease> =
         lease::unsuspended(ctx, host).filter(|lease| is_long_use_of_host(ctx, lease)).collect();
     if leases.is_empty() || ctx.ledger.test_wakes.contains_key(host) {
-        return false;
+        return None;
     }
     let record = ctx.ledger.host(host);
     let hibernated = matches!(guest.record.stopped(), Some((_, StopCause::Hibernated)));
     let only_by_button = leases.iter().all(|lease| lease.origin.is_manual());
     let on_since = record.booted.max(record.came_up).filter(|_| hibernated && only_by_button);
-    on_since.is_none_or(|since| !ctx.waits_until(since + HIBERNATED_WAITS))
+    Some(on_since.map_or(ctx.now, |since| since + HIBERNATED_WAITS))
+}
+
+/// Says why a hibernated guest does not resume right after the power button.
+pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let (vmid, host) = (guest.vmid, &guest.host);
+    if !ctx.should_run(guest) || guest.preemptible() || !ctx.open_to_guests(host) {
+        return None;
+    }
+    let at = starts_for_use_at(ctx, guest).filter(|at| ctx.now < *at)?;
+    let why = format!(
+        "{host} was just switched on manually, and if you shut it down again, a guest that had \
+         resumed would lose its saved state"
+    );
+    Some(waits(vmid, host, why).remedy(text!(CAUSES, "remedy/resume", vmid)).until(Some(at)))
 }
 
 fn is_long_use_of_host(ctx: &PlanContext<'_>, lease: &Lease) -> bool {
