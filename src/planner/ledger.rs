@@ -58,7 +58,8 @@ pub use declined::DeclinedPowerOff;
 pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{
-    NOTICE_BEFORE_SLEEP, QUICK_RESTART, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
+    NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN, SHORT_STAY, SHORTEST_SLEEP,
+    WINDOW_COUNTS_AS_OPEN,
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
@@ -66,9 +67,7 @@ pub use entry::{BootCause, Entry, LeaveCause, Postponement, Sending, StopCause, 
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
-pub use guest::{
-    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RESTART_WITHIN,
-};
+pub use guest::{BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent};
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{

@@ -12,13 +12,12 @@
 //! - `policy_updates`: the source of policies is read again at the start.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_model::{Here, HostName, Mode, Observation};
-use spot_planner::ledger::{Entry, Ledger, QUICK_RESTART};
+use spot_planner::ledger::{Entry, Ledger, NOTICE_BEFORE_SLEEP, QUICK_RESTART};
 use spot_planner::plan::NeedTimer;
 use spot_planner::reasons::AnnouncedEnd;
 use spot_policy::Policy;
@@ -27,9 +26,6 @@ use super::Service;
 use super::signals::SignalHistory;
 use super::timekeeping::ClockRecord;
 use crate::journal::{JournalError, JournalStore};
-
-/// An end within this time after the last sign of life had been announced, half an hour ahead.
-const ANNOUNCED_AHEAD: Duration = Duration::from_mins(36);
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
@@ -172,7 +168,8 @@ impl Absence<'_> {
     /// The end of `host` that still counts as announced. Without one, the host gets half an hour of
     /// notice before it goes off.
     fn announced_end(&self, host: &HostName, saved: &Timers) -> Option<AnnouncedEnd> {
-        if self.now <= self.alive + ANNOUNCED_AHEAD && saved.ends.contains_key(host) {
+        // The previous service has given notice of every end within this time.
+        if self.now <= self.alive + NOTICE_BEFORE_SLEEP && saved.ends.contains_key(host) {
             return saved.ends.get(host).copied();
         }
         let needs_no_notice = self.window_has_closed(host) || self.was_emptied(host);

@@ -17,15 +17,13 @@ use super::effects::in_same_outage;
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
-    OffRecord,
+    OffRecord, RESTART_WITHIN,
 };
 use crate::reasons::votes::{QUORUM_FORMS_WITHIN, quorum_hosts};
 use crate::reasons::{
     Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
 };
 
-/// A host that was off for no longer has only been rebooted or interrupted.
-const SHORT_BREAK: Duration = Duration::from_mins(10);
 /// A host that boots this soon after a packet, or after its socket was restored, was woken by that.
 const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
@@ -136,7 +134,7 @@ fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
 /// between the last sign that it was `alive` and when it `booted`, it lost power, or was off for
 /// longer than a reboot takes.
 pub fn own_outage(was_killed: bool, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
-    let reboot = !was_killed && booted <= alive + SHORT_BREAK;
+    let reboot = !was_killed && booted <= alive + RESTART_WITHIN;
     // After an orderly stop, the time of the power cut is unknown.
     let from = if was_killed { alive } else { booted };
     (alive < booted && !reboot).then_some(Entry::PowerWasOut { from, until: booted })
@@ -224,7 +222,7 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
 }
 
 fn was_a_short_break(off: OffRecord, booted: Timestamp) -> bool {
-    booted <= off.gone(booted) + SHORT_BREAK
+    booted <= off.gone(booted) + RESTART_WITHIN
 }
 
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {

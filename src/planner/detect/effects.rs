@@ -234,14 +234,16 @@ fn end_of(lease: &Lease) -> Timestamp {
 
 /// Whoever asks for a running guest without naming an end has brought it up anew.
 fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
-    let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Requested)?;
+    let is_open_request = !matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::Start);
+    let guest = lease.guest.filter(|_| is_open_request)?;
     let record = ledger.guest(guest);
     let used = record.brought_up.is_some_and(|it| it.used);
     record.runs().map(|_| Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
 }
 
 /// Whether a person is behind the start of a guest: they started it, or it came up during a lease
-/// for it or its host whose end nobody named. One that stopped with its host stays what it was.
+/// for it or its host whose end nobody named. One that stopped with its host, or was only restarted,
+/// stays what it was.
 fn brought_up_by_start(
     ledger: &Ledger,
     at: Timestamp,
@@ -257,6 +259,7 @@ fn brought_up_by_start(
     let has_open_lease = without_end.iter().any(|lease| lease.guest.is_none_or(|it| it == guest));
     let brought = match record.stopped() {
         _ if has_named_end => None,
+        _ if by_others && record.is_restarted_at(at) => record.brought_up,
         _ if by_others || has_open_lease => Some(BroughtUp { at, used: false }),
         Some((_, StopCause::WithHost)) => record.brought_up,
         Some(_) | None => None,

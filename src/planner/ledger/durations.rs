@@ -17,6 +17,10 @@ pub const WINDOW_COUNTS_AS_OPEN: Duration = Duration::from_mins(30);
 
 /// A host is not powered off for less than this time.
 pub const SHORTEST_SLEEP: Duration = Duration::from_mins(30);
+
+/// A host or guest that is back within this time has only been restarted.
+pub const RESTART_WITHIN: Duration = Duration::from_mins(10);
+
 /// Timers go on after an absence of at most this long, counted from the last sign of life, which is
 /// up to five minutes older than the end of a service.
 pub const QUICK_RESTART: Duration = Duration::from_mins(10);

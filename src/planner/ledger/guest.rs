@@ -5,20 +5,17 @@
 //! every guest is kept, whether `spot` caused it or not.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
+use super::RESTART_WITHIN;
 use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
 use super::harm::Harm;
 use super::learned::LastMigration;
 use super::not_moved::NotMoved;
-
-/// A guest that a person stops and starts again within this time has only been restarted.
-pub const RESTART_WITHIN: Duration = Duration::from_mins(15);
 
 /// The last thing that happened to a guest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -146,10 +143,15 @@ impl GuestRecord {
         self.last.as_ref().filter(|last| last.what == GuestState::Runs)
     }
 
+    /// Whether a person who starts it `at` this time only restarts it.
+    pub fn is_restarted_at(&self, at: Timestamp) -> bool {
+        self.earlier_run.is_some_and(|run| at <= run.ended + RESTART_WITHIN)
+    }
+
     /// The run that its present one continues, if a person has only restarted it.
     pub fn continued_run(&self) -> Option<EarlierRun> {
         let started = self.runs().filter(|_| self.started_manually)?.at;
-        self.earlier_run.filter(|run| started <= run.ended + RESTART_WITHIN)
+        self.earlier_run.filter(|_| self.is_restarted_at(started))
     }
 
     /// When its present run began, and whether a person started that. Restarts do not count.

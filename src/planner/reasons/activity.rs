@@ -177,6 +177,7 @@ pub fn burst_watch(
 ) -> Option<(Timestamp, Unwatched)> {
     let delays_ends = use_settings(guest).is_some()
         || guest.record.brought_up.is_some()
+        || guest.record.continued_run().is_some()
         || idle_rule(facts, &guest.host).is_some();
     if !delays_ends || thresholds(facts, guest).is_none() {
         return None;

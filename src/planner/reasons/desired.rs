@@ -2,7 +2,6 @@
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
@@ -13,10 +12,7 @@ use super::facts::Facts;
 use super::pause::{ActivePause, pauses};
 use super::reason::{GuestScope, Reason};
 use super::{signal, ways};
-use crate::ledger::{Entry, HostRecord, Lease, PausedBy, Wants};
-
-/// A host that is rebooted is back within this time.
-const REBOOTS_WITHIN: Duration = Duration::from_mins(10);
+use crate::ledger::{Entry, HostRecord, Lease, PausedBy, RESTART_WITHIN, Wants};
 
 /// Everything that decides whether one host is on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -101,7 +97,7 @@ impl DesiredState {
             pauses: pauses(facts, host),
             may_be_rebooting: facts
                 .shut_down_manually(host)
-                .is_some_and(|at| facts.now < at + REBOOTS_WITHIN),
+                .is_some_and(|at| facts.now < at + RESTART_WITHIN),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
             off_for_test_wake: ways::test_wants_it_off(facts, host),
         }

@@ -59,11 +59,16 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     }
     let only_sends_since = only_sends_since(facts, guest);
     let host_waits = idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
-    let waits = settings.is_some() || sleep.is_saving || host_waits;
+    let waits = settings.is_some() || sleep.is_saving || host_waits || was_restarted(facts, guest);
     let usual = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
     let limit = usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))?;
     let for_sending = only_sends_since.map(|since| since.max(sleep.due) + USUAL_WAIT_AT_MOST);
     Some(for_sending.map_or(limit, |end| end.min(limit)))
+}
+
+/// Whether a person has restarted a guest lately, and so may be working with it.
+fn was_restarted(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    guest.record.continued_run().is_some_and(|run| facts.now < run.ended + LONGEST)
 }
 
 /// Since when a guest is in use only by what it sends. That may be a sync job, so it does not get
