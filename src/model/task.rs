@@ -15,7 +15,7 @@ pub enum TaskStarter {
     Person,
     /// Another API token.
     Program,
-    /// PVE itself, while a host boots or shuts down.
+    /// PVE itself: while a host boots or shuts down, or in its daily update.
     System,
 }
 

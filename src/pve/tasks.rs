@@ -90,12 +90,13 @@ pub fn seen(
     let id = if entry.id.is_empty() { upid.id } else { &entry.id };
     let what = what(upid.kind);
     let whole_host = matches!(what, TaskKind::StartAll | TaskKind::StopAll);
+    let is_daily_update = matches!(upid.kind, "aptupdate" | "acmerenew");
     Ok(ObservedTask {
         host: host(upid.node),
         starter: match user {
             user if user == token => TaskStarter::Us,
             user if user.contains('!') => TaskStarter::Program,
-            "root@pam" if whole_host => TaskStarter::System,
+            "root@pam" if whole_host || is_daily_update => TaskStarter::System,
             _ => TaskStarter::Person,
         },
         kind: what,

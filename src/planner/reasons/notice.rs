@@ -1,9 +1,9 @@
 //! No host goes off unannounced: if its last reason ends earlier than was announced, it stays on
-//! for another half hour.
+//! for another half hour. It does the same after a person's task has outlasted that end.
 
 use jiff::Timestamp;
 use spot_messages::coded;
-use spot_model::HostName;
+use spot_model::{HostName, ObservedTask, TaskKind, TaskStarter};
 
 use super::desired::{AnnouncedEnd, DesiredState};
 use super::facts::Facts;
@@ -31,6 +31,10 @@ pub(super) fn announce_end(
     if facts.is_leaving(host) || (announced_end_has_come && desired.left_alone.is_some()) {
         return ends_at(Some(facts.now));
     }
+    if let Some(ended) = end_of_late_task(facts, host, desired, known) {
+        desired.reasons.push(notice(ended, false));
+        return known;
+    }
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
         return known;
     }
@@ -41,6 +45,37 @@ pub(super) fn announce_end(
         desired.reasons.push(notice(since, had_vote));
     }
     AnnouncedEnd { notice: Some(since), ..known }
+}
+
+/// When the last task of a person ended for which the sleep of `host` has waited, if that was less
+/// than half an hour ago. They may want to go on, for example by starting a restored guest.
+fn end_of_late_task(
+    facts: &Facts<'_>,
+    host: &HostName,
+    desired: &DesiredState,
+    known: AnnouncedEnd,
+) -> Option<Timestamp> {
+    let record = facts.ledger.host(host);
+    if !record.member || desired.commanded_off(record) || desired.paused_by_signal.is_some() {
+        return None;
+    }
+    let mut due = known.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(known.at)?;
+    let tasks = facts.seen.tasks.iter().filter(|task| task.host == *host && is_manual_work(task));
+    let mut tasks = Vec::from_iter(tasks.filter_map(|task| Some((task.started, task.ended_at?))));
+    tasks.sort();
+    let mut last = None;
+    for (started, ended) in tasks {
+        if (started..ended).contains(&due) {
+            (last, due) = (Some(ended), ended + NOTICE_BEFORE_SLEEP);
+        }
+    }
+    last.filter(|_| facts.now < due)
+}
+
+/// Backup jobs and the HA manager also act as root, so their kinds of task do not count.
+fn is_manual_work(task: &ObservedTask) -> bool {
+    task.starter == TaskStarter::Person
+        && matches!(task.kind, TaskKind::Restore | TaskKind::Console | TaskKind::Other)
 }
 
 /// The announced end of a host that has the vote in place of a cheaper one: that of its own
