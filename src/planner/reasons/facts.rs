@@ -9,7 +9,9 @@ use spot_model::request::Move;
 use spot_model::{
     BackupRun, GuestFacts, HostName, Observation, ObservedGuest, RunState, Tier, Vmid,
 };
-use spot_policy::{Condition, GuestRule, GuestTraits, Host, Policy, Rule, ScheduledWindow};
+use spot_policy::{
+    Condition, GuestRule, GuestTraits, Host, Policy, RestWhen, Rule, ScheduledWindow,
+};
 
 use super::dependencies::Dependencies;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger};
@@ -206,9 +208,30 @@ impl<'a> Facts<'a> {
         &self,
         host: &HostName,
     ) -> Option<(&'a Rule, &'a Condition, &'a ConditionRecord)> {
-        let (ledger, mut resting) = (self.ledger, self.policy.rest_conditions(host));
-        resting
-            .find_map(|(rule, rest)| Some((rule, &rest.is, ledger.conditions.counting(&rest.is)?)))
+        let counting = |(rule, rest): (&'a Rule, &'a RestWhen)| {
+            Some((rule, &rest.is, self.ledger.conditions.counting(&rest.is)?))
+        };
+        self.rest_conditions(host).find_map(counting)
+    }
+
+    /// The `rest_when:` of `host` that apply to it. One that has ceased to hold counts for a while,
+    /// to keep a host off. It begins no new shutdown then.
+    pub(super) fn rest_conditions(
+        &self,
+        host: &HostName,
+    ) -> impl Iterator<Item = (&'a Rule, &'a RestWhen)> {
+        let is_up =
+            || self.ledger.host(host).member && !self.ledger.power_off_progress(host).is_active();
+        self.policy
+            .rest_conditions(host)
+            .filter(move |(_, rest)| !(self.has_ceased(&rest.is) && is_up()))
+    }
+
+    /// Whether a condition still counts, although the last reading no longer fulfils it.
+    pub(super) fn has_ceased(&self, condition: &Condition) -> bool {
+        let last = self.seen.signals.get(&condition.signal).and_then(|signal| signal.last.as_ref());
+        last.is_some_and(|(reading, _)| condition.holds(reading) == Some(false))
+            && self.ledger.conditions.counting(condition).is_some()
     }
 
     /// Whether `host` is being emptied or powered off.

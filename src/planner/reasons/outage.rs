@@ -32,7 +32,7 @@ pub fn affecting<'a>(
     };
     let guests =
         guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
-    let all = facts.policy.rest_conditions(host).chain(guests);
+    let all = facts.rest_conditions(host).chain(guests);
     all.filter_map(outage).max_by_key(|outage| outage.over_leases)
 }
 

@@ -61,7 +61,11 @@ pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let started = guest.record.runs().filter(|_| guest.record.started_manually);
+        let is_up = guest.status.may_run()
+            && facts.seen.is_member(&guest.host)
+            && !facts.ledger.has_request_for(guest.vmid);
         let exempt = started.is_some_and(|last| last.at >= since)
+            || (is_up && facts.has_ceased(&rest.is))
             || (!rest.over_leases && asked(facts, guest));
         (!exempt).then(|| reason!("timed/rested", policy = rule.name, condition = rest.is))
     })
