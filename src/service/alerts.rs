@@ -442,6 +442,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         guests().filter(|guest| is_stopped(guest)).filter(|guest| match reason.code {
             // Whoever asked for the lease was told its end, so it matters only to a guest in use.
             ReasonCode::LeaseAwake => guest.in_use.is_some(),
+            ReasonCode::Notice => guest.in_use.is_some() || host.was_asked_for,
             ReasonCode::Knock => guest.in_use.is_some() || may_be_used_unseen(guest, host),
             _ => !ceased(reason) || is_busy(guest),
         });

@@ -268,6 +268,7 @@ impl OfflineState {
         let state = HostState::from(record.presence());
         let leases = LeaseView::all(&active_with_ends(facts, name), record);
         HostView {
+            was_asked_for: false,
             name: name.clone(),
             node: None,
             tier: None,

@@ -332,7 +332,11 @@ impl Ledger {
                 (record.came_up, record.woken) = (Some(came), woken);
             }
             Effect::Pause(..) => {}
-            Effect::Leases(host, leases) => self.host_mut(&host).leases = leases,
+            Effect::Leases(host, leases) => {
+                let record = self.host_mut(&host);
+                record.was_asked_for |= !leases.is_empty();
+                record.leases = leases;
+            }
             Effect::LeftWith(host, version) => {
                 self.host_mut(&host).config_version_at_leave = version;
             }

@@ -194,6 +194,9 @@ pub struct HostRecord {
     /// The leases of jobs that ran out since a person last switched it off; the newest last.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub lapsed: Vec<Lease>,
+    /// It has had a lease since `spot` last powered it off.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub was_asked_for: bool,
     /// Leases that begin later.
     pub bookings: Vec<Lease>,
     /// Leases that others ended, as of the last time that happened.
@@ -410,6 +413,7 @@ impl HostRecord {
             Entry::HostLeft { seconds, leaving, .. } => {
                 if *leaving == LeaveCause::BySpot {
                     keep(&mut self.power_offs, at);
+                    self.was_asked_for = !self.leases.is_empty();
                 }
                 (self.member, self.since) = (false, Some(at));
                 (self.answering, self.ready, self.expected, self.declined) = Default::default();

@@ -44,6 +44,9 @@ pub struct HostView {
     /// The last leases that other people ended.
     #[serde(default)]
     pub ended: Vec<EndedLease>,
+    /// A person has asked for it or its guests since its last sleep. Only notifications use this.
+    #[serde(skip)]
+    pub was_asked_for: bool,
     /// Guests that run on it.
     pub guests: Vec<Vmid>,
     pub frozen: bool,
@@ -263,6 +266,7 @@ impl StatusInputs<'_> {
             lease: leases.first().cloned(),
             leases,
             ended: record.ended.clone(),
+            was_asked_for: record.was_asked_for,
             guests: self
                 .seen
                 .guests_on(name)

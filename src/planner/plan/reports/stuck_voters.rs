@@ -10,6 +10,8 @@ use crate::plan::constraints::target::has_machine_version;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{held_by_obstacle, may_stop, why_it_stays};
 use crate::plan::placement::pool::{LastingObstacle, lasting_obstacle};
+use crate::reasons::schedule::kept_off;
+use crate::reasons::votes::votes_of;
 use crate::reasons::{Blocked, Guest, ReasonSource, wake_card};
 
 /// What would block the sleep of each such host that has no other reason to be on.
@@ -17,6 +19,7 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> V
     let idle = outlook.stuck_voters().chain(outlook.unrelieved_voters(ctx)).filter(|host| {
         ctx.seen.is_member(host)
             && ctx.reasons(host).iter().all(|reason| matches!(reason.source, ReasonSource::Votes))
+            && others_could_vote(ctx, host)
     });
     ctx.with_freshness(Freshness::CachedOnly, || {
         let carriers = ctx.policy.hosts().keys().filter(|host| only_carries_guests(ctx, host));
@@ -24,6 +27,13 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, outlook: &VoteOutlook) -> V
         let outdated = carried.filter_map(|guest| awaits_update(ctx, guest));
         idle.filter_map(|host| obstacle(ctx, host)).chain(outdated).collect()
     })
+}
+
+/// Whether the hosts that nobody keeps off have enough votes without `host`.
+fn others_could_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let quorum = &ctx.quorum_hosts;
+    let others = quorum.candidates.iter().filter(|other| *other != host && !kept_off(ctx, other));
+    others.map(|other| votes_of(ctx, other)).sum::<u32>() >= quorum.open_votes
 }
 
 /// `None` for a tag or a need, which the owner has chosen. The list of problems judges the rules of
