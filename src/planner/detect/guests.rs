@@ -19,7 +19,8 @@ use spot_model::{
 use super::outcome::{failed_at, gone};
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::{
-    AttemptKind, Entry, GuestRecord, GuestState, LastGuestEvent, LeaveCause, Ledger, StopCause,
+    AttemptKind, Entry, FOLLOWS_WITHIN, GuestRecord, GuestState, LastGuestEvent, LeaveCause,
+    Ledger, StopCause,
 };
 use crate::reasons::{Facts, Guest, timed};
 
@@ -31,8 +32,6 @@ const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
 const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// A failed start at boot that is older than this when it is first seen is left to the owner.
 const RETRIED_WITHIN: Duration = Duration::from_secs(3600);
-/// Guests that the HA manager moves along with one of ours arrive within this time.
-const ALONG_WITHIN: Duration = Duration::from_secs(900);
 
 impl ChangeDetector<'_> {
     pub(super) fn note_guests(&mut self) {
@@ -443,7 +442,7 @@ impl ChangeDetector<'_> {
         let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
         let along = observed.ha.is_some()
             && placed.any(|other| {
-                other.from == from && other.to == to && self.at < other.at + ALONG_WITHIN
+                other.from == from && other.to == to && self.at < other.at + FOLLOWS_WITHIN
             });
         let (bytes, seconds, beside) = (None, None, 0);
         Some(if along {

@@ -18,6 +18,12 @@ pub const WINDOW_COUNTS_AS_OPEN: Duration = Duration::from_mins(30);
 /// A host is not powered off for less than this time.
 pub const SHORTEST_SLEEP: Duration = Duration::from_mins(30);
 
+/// The pool moves guests to save power only if it expects the saving to last this long.
+pub const SAVING_LASTS: Duration = Duration::from_hours(2);
+
+/// Guests that the HA manager moves along with one of ours arrive within this time.
+pub const FOLLOWS_WITHIN: Duration = Duration::from_mins(15);
+
 /// A host or guest that is back within this time has only been restarted.
 pub const RESTART_WITHIN: Duration = Duration::from_mins(10);
 

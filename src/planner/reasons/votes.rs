@@ -29,8 +29,6 @@ use crate::ledger::{AttemptKind, LeaveCause, SHORT_STAY};
 
 /// Hosts that come up together reach quorum within this time.
 pub(crate) const QUORUM_FORMS_WITHIN: Duration = Duration::from_secs(120);
-/// A stand-in may be needed only for minutes, so it gets guests only after this time.
-const STAND_IN_GETS_GUESTS_AFTER: Duration = SHORT_STAY;
 
 /// The hosts that are on for the cluster's quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -128,8 +126,7 @@ fn is_there_to_stay(facts: &Facts<'_>, host: &HostName, needed_since: Timestamp)
     let joined = facts.ledger.host(host).since;
     let was_called = joined.is_some_and(|at| facts.ledger.voters.starts_since(host, at) > 0);
     // Until it is known whether a QDevice votes, no guest moves for a vote.
-    facts.ledger.device.is_some()
-        && (was_called || facts.now > needed_since + STAND_IN_GETS_GUESTS_AFTER)
+    facts.ledger.device.is_some() && (was_called || facts.now > needed_since + SHORT_STAY)
 }
 
 /// The first available hosts by their `Preference` that have the needed votes together.

@@ -5,19 +5,15 @@
 //! their own: that would separate them, and the HA manager would move them back.
 
 use std::collections::BTreeSet;
-use std::time::Duration;
 
 use spot_messages::cause;
 use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 
 use super::migratable::migratable;
+use crate::ledger::FOLLOWS_WITHIN;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Blocker, Guest, May};
-
-/// For this long after one of them has moved, the others count as on their way. (The HA manager
-/// starts all of them in one round; the largest arrives last.)
-const FOLLOWS_WITHIN: Duration = Duration::from_secs(900);
 
 /// The running guests that move when this guest does.
 pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {

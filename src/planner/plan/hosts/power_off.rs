@@ -36,8 +36,6 @@ use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage, wake_card};
 
-/// A pause is named as the cause of a power-off only while it is this new.
-const PAUSE_EXPLAINS_FOR: Duration = Duration::from_mins(30);
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
 const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);
 /// A power-off that takes longer is reported.
@@ -245,9 +243,9 @@ fn next_step(
         let drain = drain.planned(host, &because);
         return (StageOutput::moving(rest, because, vec![]).and(drain), PowerOffStep::Goes);
     }
-    // A pause is named as the cause of a power-off only during its first half hour.
-    let paused = ctx.ledger.host(host).pause.as_ref();
-    let explains = paused.is_none_or(|pause| ctx.now < pause.since + PAUSE_EXPLAINS_FOR);
+    // A pause from before the host came up is not the cause of this power-off.
+    let record = ctx.ledger.host(host);
+    let explains = record.pause.as_ref().is_none_or(|pause| Some(pause.since) >= record.came_up);
     // A drain alone switches nothing off, so it is not named as the cause.
     let told = DesiredState { drained: None, ..desired.clone() }
         .texts()

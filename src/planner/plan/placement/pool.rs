@@ -30,14 +30,13 @@ pub use self::stay::{LastingObstacle, TURN_LASTS, lasting_obstacle, may_end_earl
 pub use self::voters::VoteOutlook;
 use super::capacity::{SHOWN_WITHIN, arriving};
 use super::postponement;
+use crate::ledger::SAVING_LASTS;
 use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::state::HostState;
 use crate::reasons::in_use::SleepWatch;
 use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
-/// A host whose reasons end sooner is no place to gather guests on, nor worth an exchange.
-const GATHERING_NEEDS: Duration = Duration::from_hours(2);
 /// While hosts carry guests, they are chosen again at this interval …
 const CHOSEN_EVERY: Duration = Duration::from_secs(60);
 /// … and the outlook for the night at this one.
@@ -175,7 +174,7 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         (pool.choice, pool.chosen) = (PoolChoice::default(), Some(ctx.now));
     } else if !choice_stands || !without_reason.is_subset(&pool.choice.without_reason) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
-            choice::choose_carriers(ctx, |host| ctx.lasts(host, GATHERING_NEEDS))
+            choice::choose_carriers(ctx, |host| ctx.lasts(host, SAVING_LASTS))
         });
         (pool.choice, pool.chosen) = (PoolChoice { without_reason, ..choice }, Some(ctx.now));
     }

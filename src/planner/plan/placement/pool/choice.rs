@@ -13,7 +13,7 @@ use spot_policy::{Host, Inhibitor};
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{is_on_for_pool, may_start};
 use super::overflow::{helper_rules, margin_without};
-use crate::ledger::AttemptKind;
+use crate::ledger::{AttemptKind, SAVING_LASTS};
 use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::capacity::{Candidate, Reservations, demand};
@@ -30,9 +30,7 @@ use crate::reasons::{Blocker, CarriedGuests, Guest};
 const LASTING_BLOCK: Duration = Duration::from_mins(30);
 /// A host that is going off, or was told to, stays only if no other set is enough.
 const COST_OF_GOING_OFF: u64 = 1 << 40;
-/// Hosts are exchanged only if that saves enough for this long at least …
-const EXCHANGE_LASTS: Duration = Duration::from_hours(2);
-/// … and a host is woken for that at most once in this time, because its room is only estimated.
+/// Hosts are exchanged at most once in this time.
 const EXCHANGED_EVERY: Duration = Duration::from_hours(12);
 
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -203,7 +201,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let ctx = self.ctx;
         let allows_exchange = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
             (true, false) => {
-                let soon = openings(ctx, host).any(|opens| opens < ctx.now + EXCHANGE_LASTS);
+                let soon = openings(ctx, host).any(|opens| opens < ctx.now + SAVING_LASTS);
                 !ctx.wanted(host) && !soon && is_uninhibited(ctx, host)
             }
             (false, true) if !ctx.seen.is_member(host) => {

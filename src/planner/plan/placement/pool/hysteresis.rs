@@ -11,7 +11,7 @@ use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
-use crate::ledger::Entry;
+use crate::ledger::{Entry, SAVING_LASTS};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
@@ -21,8 +21,6 @@ use crate::reasons::{Blocked, blocked};
 const EXCHANGE_AFTER: Duration = Duration::from_mins(5);
 /// Room counts when it has lasted for this long. If it is expected to last, guests move then.
 const ROOM_COUNTS_AFTER: Duration = Duration::from_mins(10);
-/// Room that usually lasts this long is worth moving guests and another start.
-const WORTH_GATHERING: Duration = Duration::from_hours(2);
 /// Otherwise it must outlast a lunch break, and the usual break by a few minutes.
 const SHORTEST_BREAK: Duration = Duration::from_mins(65);
 const BEYOND_USUAL_BREAK: Duration = Duration::from_mins(5);
@@ -154,8 +152,7 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
     let (began, ends) = local_day(ctx, room_since);
-    let needed =
-        if has_starts_left(ctx, host, began) { room_since + WORTH_GATHERING } else { ends };
+    let needed = if has_starts_left(ctx, host, began) { room_since + SAVING_LASTS } else { ends };
     match usual {
         Some(usual) if room_since + usual >= needed => room_since + ROOM_COUNTS_AFTER,
         Some(_) | None if needed == ends => ends.max(room_since + SHORTEST_BREAK),
