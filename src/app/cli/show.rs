@@ -202,7 +202,7 @@ fn should(host: &HostView) -> &'static str {
     }
 }
 
-/// The strongest reason, and the progress of a wake.
+/// The progress of a wake, the strongest reason, and the other instructions that are in force.
 fn why_briefly(console: &Console, host: &HostView) -> String {
     let mut parts = Vec::new();
     if let Some(wake) = &host.wake {
@@ -212,6 +212,8 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
     let reasons = host.reasons.first().into_iter().chain(host.kept_on_by());
     let reasons = reasons.map(|shown| reason(console, shown));
     parts.extend(reasons.reduce(|to_go_off, obstacle| format!("{to_go_off}, but {obstacle}")));
+    let instructions = host.reasons.iter().skip(1).filter(|other| is_instruction(other));
+    parts.extend(instructions.map(|shown| reason(console, shown)));
     parts.extend(host.ahead.iter().map(|ahead| console.localised(&plain(&ahead.sentence))));
     if host.testing_wake
         && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
@@ -221,10 +223,22 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
     parts.join("; ")
 }
 
+/// Whether it is a person's instruction to keep a host off, empty or as it is.
+fn is_instruction(reason: &ReasonView) -> bool {
+    use ReasonCode::{Emptying, Frozen, LeaseRest, ShutByHand};
+    matches!(reason.code, Emptying | Frozen | LeaseRest | ShutByHand)
+}
+
 fn reason(console: &Console, reason: &ReasonView) -> String {
     let from = reason.since.filter(|_| reason.code == ReasonCode::Ahead);
     let from = from.map_or(String::new(), |at| format!(", from {}", console.when(at)));
-    let until = reason.until.map_or(String::new(), |at| format!(", until {}", console.when(at)));
+    let until = match reason.until {
+        Some(at) => format!(", until {}", console.when(at)),
+        None if is_instruction(reason) => {
+            format!(", until you run {}", console.text(&reason.remedy))
+        }
+        None => String::new(),
+    };
     format!("{}{from}{until}", console.localised(&plain(&reason.sentence)))
 }
 

@@ -15,6 +15,19 @@ fn no_wake_is_announced_for_a_window_that_is_paused() {
 }
 
 #[test]
+fn each_instruction_shows_its_end() {
+    let home = Home::of(WORLD, POLICY);
+    let _service = home.service();
+    for command in [&["down", "host2", "--for", "20h"][..], &["freeze", "host2"]] {
+        let (code, out, err) = home.spot(command);
+        assert_eq!(code, 0, "{out}{err}");
+    }
+    let out = Vec::from_iter(home.spot(&["status"]).1.split_whitespace()).join(" ");
+    assert!(out.contains("froze it, until you run spot unfreeze host2"), "{out}");
+    assert!(out.contains("switched it off, until "), "{out}");
+}
+
+#[test]
 fn equal_votes_are_a_limit_and_no_fault() {
     let world = WORLD.replace("votes: 3", "votes: 1").replacen(", state: off", "", 1);
     let home = Home::of(&world, POLICY);
