@@ -53,7 +53,7 @@ exceptions! {
     STOPPED_BY_OWNER [UsesFailed, BackupsLost] "concepts.md"
         "A guest that you stopped stays off"
     SHUT_DOWN_BY_OWNER [UsesFailed, BackupsLost] "concepts.md"
-        "leaves it off until its next window, 12 hours at most"
+        "keeps it off, because you may be working on its hardware"
     COMMAND_COMES_FIRST [UsesFailed, BackupsLost] "concepts.md"
         "`spot drain`, the guest's own `run:` window, `preemptible` and an outage come first."
 }
