@@ -4,6 +4,8 @@
 //! `PENDING` lists the stories that are known to fail, one per line. The list may only become
 //! shorter: a listed story that passes is an error until it is removed.
 
+#[path = "stories/order.rs"]
+mod order;
 #[path = "../remedies/carry_out.rs"]
 mod remedies;
 
@@ -34,6 +36,7 @@ fn main() {
     }));
     trials.extend(files::all().into_iter().filter_map(with_other_doors));
     trials.extend(remedies::trials());
+    trials.extend(order::trials());
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
         at % SAMPLE_EVERY == 0 || changed.contains(&format!("/{name}.yaml"))

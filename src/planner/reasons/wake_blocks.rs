@@ -1,5 +1,6 @@
 //! Why a host that is off is left off, although it has reasons to be on.
 
+use spot_messages::ReasonCode;
 use spot_model::HostName;
 
 use super::facts::Facts;
@@ -9,8 +10,10 @@ use super::{May, blocked, outage};
 
 pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
     let requests = reasons.iter().filter(|reason| reason.commanded());
-    let asked_at = requests.map(|reason| reason.since).max();
-    let wish = asked_at.map_or(Wish::ROUTINE, Wish::request);
+    let asked_at = requests.clone().map(|reason| reason.since).max();
+    // Any device may send a wake-up packet, so only a command counts against a drain.
+    let commands = requests.filter(|reason| reason.code != ReasonCode::Knock);
+    let wish = commands.map(|reason| reason.since).max().map_or(Wish::ROUTINE, Wish::request);
     if facts.ledger.host(host).drained().is_some() && is_set_aside_against(facts, host, wish) {
         return blocked!("off_while_emptied", host).lasting();
     }
