@@ -38,11 +38,6 @@ use crate::journal::Journal;
 
 /// A problem that is found again within this time after its end is still the same one.
 pub(crate) const SETTLED: Duration = Duration::from_mins(2);
-/// The hours that a host loses go on counting across a reason of this length, such as the minutes
-/// in which the load of its guests is measured.
-const BRIEF_REASON: Duration = Duration::from_mins(15);
-/// A longer reason, such as a backup, only pauses that count, unless it lasts as long as this.
-const LONG_REASON: Duration = Duration::from_hours(2);
 /// Problems that would be raised within this time of each other are raised together.
 pub(crate) const TAKEN_ALONG: Duration = Duration::from_mins(10);
 /// A symptom has this long to pass after its cause has.
@@ -65,6 +60,9 @@ struct Tracked {
     /// The part of the time since it began that does not count towards its delay.
     #[serde(default)]
     paused: Duration,
+    /// Since when its host has lost no time, because it has a reason to be on.
+    #[serde(default)]
+    paused_since: Option<Timestamp>,
     #[serde(default)]
     told: ToldCauses,
     #[serde(skip)]
@@ -83,19 +81,15 @@ impl Tracked {
 
     /// Its pauses, if it is found again `now`.
     fn paused_by(&self, now: Timestamp) -> Duration {
-        let pause = self.ended.map(|(at, _)| now.duration_since(at).unsigned_abs());
-        self.paused + pause.filter(|pause| *pause > BRIEF_REASON).unwrap_or_default()
+        let pause = self.paused_since.map(|since| now.duration_since(since).unsigned_abs());
+        self.paused + pause.unwrap_or_default()
     }
 
-    /// How soon after its end it must be found again to be the same problem.
-    fn same_within(&self, status: &Status) -> Duration {
-        if !symptoms::counts_lost_hours(&self.problem) || self.proof == Proof::CardWorks {
-            SETTLED
-        } else if host_of(&self.problem, status).is_none_or(|host| host.state.is_down()) {
-            Duration::ZERO
-        } else {
-            LONG_REASON
-        }
+    /// Whether it is raised by the hours that its host has lost since it was last off.
+    fn adds_up(&self) -> bool {
+        matches!(self.problem.code, BlockCode::StaysOn | BlockCode::Unproven)
+            && self.problem.raised.is_none()
+            && self.proof != Proof::CardWorks
     }
 
     fn is_due_by(&self, time: Timestamp) -> bool {
@@ -136,8 +130,8 @@ pub struct ProblemList {
 }
 
 /// A problem, its severity, when it was raised, whether it is accepted, the day it was last found,
-/// and its pauses.
-type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64, Duration);
+/// and the beginning of its pause.
+type Revision = (AlertKey, Severity, Option<Timestamp>, bool, i64, Option<Timestamp>);
 
 impl ProblemList {
     /// Takes the list over from the previous service. After a longer absence, delays begin anew.
@@ -167,7 +161,7 @@ impl ProblemList {
         policy: Option<&Policy>,
     ) {
         for tracked in self.tracked.values_mut() {
-            tracked.is_found &= symptoms::lasts_until_window(&tracked.problem, status);
+            tracked.is_found = false;
         }
         // Of two alerts with the same key, the later one sets the delay.
         for alert in alerts::states(status).into_iter().chain(findings) {
@@ -243,6 +237,7 @@ impl ProblemList {
             cause,
             due: recovered.max(problem.since + paused + after),
             paused,
+            paused_since: None,
             last_found: status.at,
             told,
             is_found: true,
@@ -276,7 +271,14 @@ impl ProblemList {
                 );
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
-            tracked.ended.is_none_or(|(at, _)| status.at < at + tracked.same_within(status))
+            match tracked.ended {
+                None => true,
+                Some((at, _)) if tracked.adds_up() => {
+                    tracked.paused_since.get_or_insert(at);
+                    host_of(&tracked.problem, status).is_some_and(|host| !host.state.is_down())
+                }
+                Some((at, _)) => status.at < at + SETTLED,
+            }
         });
     }
 
@@ -336,9 +338,16 @@ impl ProblemList {
 
     fn revisions(&self) -> (Vec<Revision>, SymptomCounts) {
         let revisions =
-            self.worth_saving().map(|(key, Tracked { problem, last_found, paused, .. })| {
+            self.worth_saving().map(|(key, Tracked { problem, last_found, paused_since, .. })| {
                 let day = last_found.as_second() / 86_400;
-                (key.clone(), problem.severity, problem.raised, problem.accepted, day, *paused)
+                (
+                    key.clone(),
+                    problem.severity,
+                    problem.raised,
+                    problem.accepted,
+                    day,
+                    *paused_since,
+                )
             });
         (revisions.collect(), self.counts.completed())
     }

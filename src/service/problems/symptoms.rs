@@ -10,7 +10,7 @@ use spot_model::{HostName, Observation, Vmid};
 use spot_planner::ledger::{Ledger, Wants};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::{Blocked, blocked};
-use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Problem, Status};
+use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status};
 use spot_policy::Policy;
 
 use super::counts::SymptomCounts;
@@ -126,23 +126,6 @@ impl Outcomes<'_> {
 
 fn quoted(cause: Option<&BlockView>) -> String {
     cause.map_or_else(String::new, |cause| format!("; {}", cause.sentence))
-}
-
-/// Whether a finding is to be raised once its host has stayed on for long enough.
-pub(super) fn counts_lost_hours(problem: &Problem) -> bool {
-    matches!(problem.code, BlockCode::StaysOn | BlockCode::Unproven) && problem.raised.is_none()
-}
-
-/// No sleep is tried in the last half hour before a window. A host that could not sleep until then
-/// loses that time too.
-pub(super) fn lasts_until_window(problem: &Problem, status: &Status) -> bool {
-    counts_lost_hours(problem)
-        && host_of(problem, status).is_some_and(|host| {
-            let mut reasons = host.reasons.iter();
-            is_ready(host)
-                && !host.reasons.is_empty()
-                && reasons.all(|reason| reason.code == ReasonCode::Ahead)
-        })
 }
 
 pub(super) fn is_ready(host: &HostView) -> bool {
