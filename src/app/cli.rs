@@ -117,13 +117,13 @@ pub enum ClusterCommand {
     /// Switch hosts on and keep them on for a while
     #[command(visible_aliases = ["wake", "on"])]
     Up(UpArgs),
-    /// Switch hosts off until their next window
+    /// Switch hosts off, now or later, or stop a guest
     #[command(visible_aliases = ["sleep", "off"])]
     Down(DownArgs),
-    /// Undo `spot down`, and restore the leases that it ended
-    Undo(HostArgs),
-    /// End your `spot up`, `spot down` or `spot drain` of a host
-    Release(HostArgs),
+    /// Take back your `spot up`, `spot down` or `spot drain`, or a booking
+    Undo(UndoArgs),
+    /// Like `spot undo`, but restore no leases that `spot down` ended
+    Release(UndoArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]
     Drain(DrainArgs),
@@ -205,10 +205,18 @@ pub struct DrainArgs {
 }
 
 #[derive(Debug, Args)]
+#[command(group(clap::ArgGroup::new("end").args(["length", "until"])))]
 pub struct DownArgs {
-    /// Hosts, as their policy names them
-    #[arg(value_name = "HOST", required = true, value_parser = parse::host)]
+    /// Hosts, as their policy names them; without an end they stay off until their next window
+    #[arg(value_name = "HOST", required_unless_present = "guest", value_parser = parse::host)]
     pub hosts: Vec<HostName>,
+    /// Shut down this guest, which spot has started on request, and end the request
+    #[arg(long, value_name = "GUEST", value_parser = parse::guest)]
+    #[arg(conflicts_with_all = ["hosts", "from", "length", "until"])]
+    pub guest: Option<GuestRef>,
+    /// Book the hosts to be off from this later time, written like --until; needs --for or --until
+    #[arg(long, value_name = "TIME", requires = "end")]
+    pub from: Option<String>,
     #[command(flatten)]
     pub lease: LeaseArgs,
     /// Do not wait for the result; the service continues in the background
@@ -225,6 +233,16 @@ pub struct LeaseArgs {
     /// The end: 18:00, "tomorrow 8:00", "Sat 09:00", "2026-11-24 07:30", or an RFC 3339 time
     #[arg(long, value_name = "TIME")]
     pub until: Option<String>,
+}
+
+#[derive(Debug, Args)]
+pub struct UndoArgs {
+    /// Hosts, as their policy names them
+    #[arg(value_name = "HOST", required = true, value_parser = parse::host)]
+    pub hosts: Vec<HostName>,
+    /// Cancel only the booking that begins at this time; `now` means the one that has begun
+    #[arg(long, value_name = "TIME")]
+    pub from: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -493,8 +511,8 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         ClusterCommand::History(args) => query::history(service, args).await,
         ClusterCommand::Up(args) => up_drain::up(cli, service, args).await,
         ClusterCommand::Down(args) => ask(change::down(service, args)?, !args.no_wait).await,
-        ClusterCommand::Undo(HostArgs { host }) => {
-            ask(Command::Undo { host: host.clone() }, false).await
+        ClusterCommand::Undo(args) => {
+            change::take_back(cli, service, args, |host| Command::Undo { host }).await
         }
         ClusterCommand::Drain(args) => up_drain::drain(cli, service, args).await,
         ClusterCommand::TestWake(HostWaitArgs { host, no_wait }) => {
@@ -503,8 +521,8 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         ClusterCommand::Undrain(HostArgs { host }) => {
             ask(Command::Undrain { host: host.clone() }, false).await
         }
-        ClusterCommand::Release(HostArgs { host }) => {
-            ask(Command::Release { host: host.clone() }, false).await
+        ClusterCommand::Release(args) => {
+            change::take_back(cli, service, args, |host| Command::Release { host }).await
         }
         ClusterCommand::Freeze(HostArgs { host }) => {
             ask(Command::Freeze { host: host.clone() }, false).await

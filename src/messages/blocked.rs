@@ -642,7 +642,7 @@ pub const ROWS: &[Row] = &[
     (
         "backup_held_off/paused",
         "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
-        "[spot release {host}] lets it be woken for the backup",
+        "[spot undo {host}] lets it be woken for the backup",
     ),
     (
         "backup_held_off/rested",

@@ -48,7 +48,6 @@ pub const ROWS: &[Row] = &[
     ("ha_unseen", "the HA manager does not see {target} online yet", ""),
     ("in_state", "it is {status} and can neither be moved nor stopped", ""),
     ("keep_awake", "its rule says `otherwise: keep-awake`", ""),
-    ("lease/replaced", "a newer lease replaced it", ""),
     ("lies_off", "it cannot move to {on} from {host}, which {off}", ""),
     ("locked", "it is locked ({lock})", ""),
     ("memory_needed", "other guests need the memory more", ""),

@@ -211,6 +211,7 @@ codes! {
         Knock "knock"
         LeaseAwake "lease_awake"
         LeaseRest "lease_rest"
+        BookedOff "booked_off"
         NeededGuest "needed_guest"
         NextVoter "next_voter"
         Nothing "nothing"
@@ -254,6 +255,7 @@ impl ReasonCode {
                 | NeededGuest
                 | Idle
                 | LeaseRest
+                | BookedOff
                 | Emptying
                 | Frozen
                 | Proving
@@ -266,7 +268,7 @@ impl ReasonCode {
     /// Whether it speaks for the host being off.
     pub fn keeps_off(&self) -> bool {
         use ReasonCode::*;
-        matches!(self, LeaseRest | ShutByHand | Idle | Rested)
+        matches!(self, LeaseRest | BookedOff | ShutByHand | Idle | Rested)
     }
 
     /// Whether the host stays on because somebody used it or asked for it, until a certain time.

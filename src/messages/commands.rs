@@ -49,11 +49,6 @@ pub const ROWS: &[Row] = &[
     ("ended/see", "spot history --host {host} shows what happened", ""),
     ("not_done", "Not done: {why}", ""),
     ("not_done/yet", "Not done yet: {why}", ""),
-    (
-        "goes_on",
-        "The service carries on with your command: see spot status. To undo the command: {undo}",
-        "",
-    ),
     ("all/unknown", "the service does not know the hosts yet; `spot status` says why", ""),
     ("all/on", "All hosts are on, and spot switches none of them off.", ""),
     (

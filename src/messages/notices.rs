@@ -73,11 +73,6 @@ pub const ROWS: &[Row] = &[
         "if it is still needed, run spot up {host}",
     ),
     ("still_open", "still open since {since}: {sentence}", ""),
-    (
-        "still_open/accept",
-        "to stop these reminders, add this to the policy: `accept: [{item}]`",
-        "",
-    ),
     ("hour/keep", "Keep {host} on for another hour", ""),
     ("hour/wake", "Wake {host} for an hour", ""),
     ("hour/log", "a notification about {host} is sent without its link: {why}", ""),

@@ -14,7 +14,7 @@ pub const ROWS: &[Row] = &[
     (
         "lease_awake",
         "lease of {by}{because}",
-        "[spot release {host}, with --yes if the lease is not yours]",
+        "[spot undo {host}, with --yes if the lease is not yours]",
     ),
     ("lease_awake/guest", "lease of {by} for guest {guest}{because}", ""),
     ("signal", "{signal} is {reading}, read {ago} ago (policy {policy})", "[spot down {host}]"),
@@ -68,7 +68,7 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),
-    ("knock", "{by} sent it a magic packet", "[spot release {host} --yes]"),
+    ("knock", "{by} sent it a magic packet", "[spot undo {host} --yes]"),
     (
         "knock/guest",
         "{by} sent a packet for guest {guest}{called}. The host stays on until {idle} after that guest is shut down",
@@ -150,7 +150,7 @@ pub const ROWS: &[Row] = &[
         "it is no longer needed, and spot waits half an hour before it powers it off",
         "[spot down {host}]",
     ),
-    ("proving", "a test wake is running", "[spot release {host}]"),
+    ("proving", "a test wake is running", "[spot undo {host}]"),
     ("frozen", "{by} froze it", "[spot unfreeze {host}]"),
     (
         "maintenance",
@@ -158,7 +158,8 @@ pub const ROWS: &[Row] = &[
         "`ha-manager crm-command node-maintenance disable {host}`",
     ),
     ("emptying", "{by} drained it", "[spot undrain {host}]"),
-    ("lease_rest", "{by} switched it off", "[spot release {host}]"),
+    ("lease_rest", "{by} switched it off", "[spot undo {host}]"),
+    ("booked_off", "{by} booked it to be off", "[spot undo {host} --from now]"),
     ("lease_rest/on", "its schedule was paused by {by}", ""),
     ("shut_by_hand", "it was shut down manually", "[spot up {host}]"),
     (

@@ -201,6 +201,9 @@ const fn offer(text: &str, mut from: usize) -> Option<(usize, usize, Verb, bool)
 }
 
 const fn verb(text: &[u8], at: usize) -> Verb {
+    if after(text, at, "undo {host} --from").is_some() {
+        return Verb::CancelBooking;
+    }
     let mut one = 0;
     while one < Verb::ALL.len() {
         if let Some(at) = after(text, at, Verb::ALL[one].typed())

@@ -21,6 +21,9 @@ pub enum Verb {
     Up,
     Down,
     Release,
+    Undo,
+    /// `spot undo HOST --from TIME`
+    CancelBooking,
     Drain,
     Undrain,
     Freeze,
@@ -29,9 +32,9 @@ pub enum Verb {
 }
 
 impl Verb {
-    pub const ALL: [Verb; 8] = {
+    pub const ALL: [Verb; 9] = {
         use Verb::*;
-        [Up, Down, Release, Drain, Undrain, Freeze, Unfreeze, TestWake]
+        [Up, Down, Release, Undo, Drain, Undrain, Freeze, Unfreeze, TestWake]
     };
 
     /// Its name on the command line.
@@ -40,6 +43,7 @@ impl Verb {
             Verb::Up => "up",
             Verb::Down => "down",
             Verb::Release => "release",
+            Verb::Undo | Verb::CancelBooking => "undo",
             Verb::Drain => "drain",
             Verb::Undrain => "undrain",
             Verb::Freeze => "freeze",

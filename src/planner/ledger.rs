@@ -34,6 +34,7 @@ mod lease;
 pub mod legacy;
 mod links;
 mod not_moved;
+mod off_booking;
 mod off_times;
 mod on_cause;
 mod on_periods;
@@ -67,7 +68,9 @@ pub use entry::{BootCause, Entry, LeaveCause, Postponement, Sending, StopCause, 
 pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
-pub use guest::{BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent};
+pub use guest::{
+    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, StopRequest,
+};
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
@@ -80,6 +83,7 @@ pub use learned::{ExpectedWake, LastMigration};
 pub use lease::{Lease, LeaseOrigin, job_holder};
 pub use links::{HourLink, HourLinks};
 pub use not_moved::NotMoved;
+pub use off_booking::OffBooking;
 pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
 use serde::{Deserialize, Serialize};

@@ -457,6 +457,7 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         }
         edges.extend(ctx.open(host).iter().filter_map(|window| window.opening.closes));
         edges.extend(desired.reasons.iter().filter_map(|reason| reason.until));
+        edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));
     }
     edges.into_iter().for_each(|at| _ = ctx.waits_until(at));

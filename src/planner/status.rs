@@ -6,6 +6,8 @@
 
 mod agenda;
 mod backup_runs;
+mod booking_preview;
+mod bookings;
 pub mod cluster_history;
 mod command_preview;
 mod commands;
@@ -27,6 +29,8 @@ pub mod week;
 use std::collections::BTreeSet;
 
 pub use agenda::{Agenda, QuietView, WindowView};
+pub use booking_preview::booking_effects;
+pub use bookings::BookingView;
 pub use cluster_history::ClusterHistory;
 pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};
 pub use commands::{CommandState, CommandView, CommandWant};
@@ -109,6 +113,9 @@ pub struct Status {
     /// Leases that begin later; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub booked: Vec<WindowView>,
+    /// The times in which hosts are booked to be on or off; absent where there are none.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bookings: Vec<BookingView>,
     pub undertakings: Vec<UndertakingView>,
     /// What people and programs asked for: commands that still count, and those that ended in the
     /// last ten minutes. Null until the service has made its first plan.
@@ -261,6 +268,12 @@ pub struct WhyView {
     pub undertakings: Vec<UndertakingView>,
     /// What is blocked in the whole cluster, which affects this host too.
     pub holds: Vec<BlockView>,
+    /// Its problems, and those of the whole cluster.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub problems: Vec<Problem>,
+    /// The times in which it is booked to be on or off.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bookings: Vec<BookingView>,
     /// What would change its state, one sentence each.
     pub changes: Vec<Text>,
     /// The next window for it; `null` if there is none or no policy is known.
@@ -339,6 +352,7 @@ impl Status {
             guests: guests(policy, seen, (ledger, plan)),
             doors: doors(seen, ledger, plan),
             booked: booked(ledger),
+            bookings: BookingView::all(ledger),
             undertakings: undertakings(ledger, seen),
             commands: None,
             problems: Vec::new(),
@@ -374,6 +388,18 @@ impl Status {
             host: shown.clone(),
             undertakings: self.undertakings.iter().filter(about).cloned().collect(),
             holds: self.holds.iter().filter(everywhere).cloned().collect(),
+            problems: self
+                .problems
+                .iter()
+                .filter(|problem| problem.host.as_ref().is_none_or(|about| about == host))
+                .cloned()
+                .collect(),
+            bookings: self
+                .bookings
+                .iter()
+                .filter(|booking| booking.host == *host)
+                .cloned()
+                .collect(),
             changes: released.chain(shown.ends()).collect(),
             next_window: None,
             night: self.night.iter().find(|one| one.host == *host).cloned(),

@@ -53,7 +53,14 @@ pub(super) fn together(
     let drafts = || pages.iter().map(|page| &page.draft);
     let guests = drafts().flat_map(|draft| &draft.guests).map(|draft| draft.rule.clone());
     let rules = drafts().flat_map(|draft| &draft.rules).map(|draft| draft.rule.clone());
+    let files = pages.iter().flat_map(|page| {
+        page.draft
+            .rules
+            .iter()
+            .map(|draft| (draft.rule.name.clone(), page.reader.file().to_owned()))
+    });
     let policy = Policy {
+        rule_files: crate::RuleFiles(files.collect()),
         guests: guests.collect(),
         rules: rules.collect(),
         quorum: quorum.unwrap_or_default(),

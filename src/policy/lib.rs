@@ -75,6 +75,18 @@ pub struct Policy {
     pub migrations: Migrations,
     pub accepted: Vec<AcceptedProblem>,
     pub zone: Option<TimeZone>,
+    pub rule_files: RuleFiles,
+}
+
+/// The file in which each named policy stands.
+#[derive(Clone, Debug, Default)]
+pub struct RuleFiles(pub BTreeMap<String, String>);
+
+/// Moving a policy into another file changes nothing.
+impl PartialEq for RuleFiles {
+    fn eq(&self, _: &RuleFiles) -> bool {
+        true
+    }
 }
 
 impl Policy {

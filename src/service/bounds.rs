@@ -140,9 +140,14 @@ impl HostFacts<'_> {
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
     }
 
-    /// Idleness pauses the schedule, and so does a `rest_when` while it holds.
+    /// Idleness pauses the schedule, and so do a booking and a `rest_when` while it holds.
     fn schedule_is_suspended(&self) -> bool {
         self.record.pause.is_some()
+            || self
+                .record
+                .off_bookings
+                .iter()
+                .any(|off| off.from <= self.now && self.now < off.until)
             || self.policy.rest_conditions(self.name).any(|(_, rest)| self.holds(&rest.is))
     }
 
@@ -226,7 +231,11 @@ pub fn bounds(
         backups_ignored: ignoring(policy, Inhibitor::Backups),
         locks_ignored: ignoring(policy, Inhibitor::Locks),
         commanded: commanded.hosts,
-        commanded_guests: commanded.guests,
+        commanded_guests: commanded
+            .guests
+            .into_iter()
+            .chain(guests::stopped_by_command(ledger, &dependencies, now))
+            .collect(),
         left_for_test: commands::left_for_test(ledger),
         here: settings.here.clone(),
         qnetd_on: services::qnetd_on(policy, seen),

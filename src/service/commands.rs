@@ -14,6 +14,7 @@ macro_rules! refused {
 }
 
 mod another_hour;
+mod booking;
 mod door;
 mod drain_freeze;
 mod failed_hooks;
@@ -22,6 +23,7 @@ mod job;
 mod knock;
 mod lease;
 mod progress;
+mod stop_guest;
 mod undo;
 
 use std::collections::BTreeSet;
@@ -71,7 +73,11 @@ pub(super) struct Requester<'a> {
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum ReleaseScope {
     All,
-    Own { repeatable: bool },
+    Own {
+        repeatable: bool,
+    },
+    /// `spot undo`: the user's own, and all after a confirmation. It cancels no booking.
+    Undo,
 }
 
 /// The entries to journal, and the sentences of the reply.
@@ -81,6 +87,8 @@ pub(super) struct Accepted {
     pub sentences: Vec<Text>,
     /// The sentences that name other users who need the host.
     pub others: Vec<Text>,
+    /// How to take the command back. A preview leaves this out.
+    pub afterwards: Vec<Text>,
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,
     /// What can be undone once the entries are journaled.
@@ -111,6 +119,7 @@ impl Accepted {
         self.entries.extend(more.entries);
         self.sentences.extend(more.sentences);
         self.others.extend(more.others);
+        self.afterwards.extend(more.afterwards);
         self.downs.extend(more.downs);
     }
 }
@@ -170,6 +179,13 @@ impl CommandContext<'_> {
                 self.each(hosts, |name, host| self.down(name, host, end, asker, *leave_others))?
             }
             Command::Drain { host, leave_others } => self.drain(host, asker, *leave_others)?,
+            Command::BookOff { hosts, from, until, for_seconds } => {
+                self.book_off(hosts, *from, (*until, *for_seconds), by)?
+            }
+            Command::CancelBooking { host, from, key } => {
+                self.cancel_booking(host, *from, key.as_deref(), asker)?
+            }
+            Command::StopGuest { guest } => self.stop_guest(self.number(guest)?, asker)?,
             Command::Undo { host } => self.undo(host, asker)?,
             Command::Undrain { host } => self.undrain(host, by, |_| true)?,
             Command::Release { host } => self.release(host, asker, ReleaseScope::All)?,
@@ -200,11 +216,12 @@ impl CommandContext<'_> {
             ask,
             Command::Up { .. }
                 | Command::Down { .. }
-                | Command::Undo { .. }
+                | Command::StopGuest { .. }
                 | Command::Drain { .. }
                 | Command::TestWake { .. }
         );
-        if self.mode == Mode::DryRun && acts && !asker.confirmed {
+        let restores_leases = matches!(ask, Command::Undo { host } if self.downs.undoable(host, self.ledger).is_some());
+        if self.mode == Mode::DryRun && (acts || restores_leases) && !asker.confirmed {
             let what = granted.sentences.join("; ");
             return Err(CommandReply::Confirm { sentence: reply!("dry", what).into() });
         }
@@ -409,7 +426,9 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let (record, by) = (self.ledger.host(name), asker.by);
         let host = || name.clone();
-        let may_end = |began: &str| scope == ReleaseScope::All || began == by;
+        let ends_all =
+            scope == ReleaseScope::All || (scope == ReleaseScope::Undo && asker.confirmed);
+        let may_end = |began: &str| ends_all || began == by;
         if record.drained().is_some_and(|drain| may_end(&drain.by)) {
             return self.undrain(name, by, may_end);
         }
@@ -440,16 +459,14 @@ impl CommandContext<'_> {
             self.known_host(name)?;
             return Ok(Accepted::said(reply!("release/nothing", by, host = name)));
         }
-        if granted.entries.is_empty() && !record.bookings.is_empty() {
+        if granted.entries.is_empty() && !record.bookings.is_empty() && scope != ReleaseScope::Undo
+        {
             let own = record.bookings.iter().any(|one| one.by == by);
             if own || others.is_empty() {
                 return self.cancel_later_leases(name, asker, own);
             }
         }
-        for booked in record.bookings.iter().filter(|one| one.by == by) {
-            let from = format!("{:.0}", booked.since);
-            granted.sentences.push(reply!("release/later", host = name, from));
-        }
+        granted.sentences.extend(self.standing_bookings(name));
         if !others.is_empty() && asker.confirmed {
             granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.names(reply!("others/end", leases = told));
@@ -463,6 +480,10 @@ impl CommandContext<'_> {
             let is_testing = self.ledger.test_wakes.contains_key(name);
             if record.drained().is_some() || record.is_paused() || is_testing {
                 return Err(refused!("not_yours", by, host = name));
+            }
+            if let Some(remedy) = self.standing_bookings(name).into_iter().next() {
+                let sentence = format!("{name} has only bookings, which are cancelled one by one");
+                return Err(CommandReply::Refused { sentence, remedy });
             }
             return Err(refused!("nothing_to_end", host = name));
         }

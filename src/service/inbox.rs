@@ -50,7 +50,30 @@ pub enum Command {
         #[serde(default, skip_serializing_if = "is_default")]
         leave_others: bool,
     },
-    /// Restores what the last `Down` took away, as long as its host is still on.
+    /// Keeps hosts off from a later time on. One of the two ends is required.
+    BookOff {
+        hosts: Vec<HostName>,
+        from: Timestamp,
+        #[serde(default)]
+        until: Option<Timestamp>,
+        #[serde(default)]
+        for_seconds: Option<u64>,
+    },
+    /// Cancels one booking: that which begins in the minute of `from`, or else the present one.
+    CancelBooking {
+        host: HostName,
+        #[serde(default)]
+        from: Option<Timestamp>,
+        /// Tells bookings apart that begin together; otherwise the user's own goes first.
+        #[serde(default)]
+        key: Option<String>,
+    },
+    /// Shuts down a guest that `spot` has started on request, and ends the requests for it.
+    StopGuest {
+        guest: GuestRef,
+    },
+    /// Takes back the user's commands for a host, but no booking. While the host is still on, it
+    /// restores what the last `Down` took away.
     Undo {
         host: HostName,
     },
@@ -172,6 +195,9 @@ impl Command {
                 Some(self)
             }
             Command::Up { .. }
+            | Command::BookOff { .. }
+            | Command::CancelBooking { .. }
+            | Command::StopGuest { .. }
             | Command::Undo { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }
@@ -193,10 +219,12 @@ impl Command {
     /// The hosts that it empties, or would empty.
     pub fn hosts_to_drain(&self) -> &[HostName] {
         match self {
-            Command::Down { hosts, .. } => hosts,
+            Command::Down { hosts, .. } | Command::BookOff { hosts, .. } => hosts,
             Command::Drain { host, .. } | Command::TestWake { host } => std::slice::from_ref(host),
             Command::Preview { of } => of.hosts_to_drain(),
             Command::Up { .. }
+            | Command::CancelBooking { .. }
+            | Command::StopGuest { .. }
             | Command::Undo { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }

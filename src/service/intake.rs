@@ -7,8 +7,8 @@ use spot_messages::{BlockCode, Text, advice};
 use spot_model::{HostName, Knock, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
-use spot_planner::reasons::end_now;
-use spot_planner::status::{CommandPreview, PlanView, Status, mode_word};
+use spot_planner::reasons::{Facts, end_now};
+use spot_planner::status::{CommandPreview, PlanView, Status, booking_effects, mode_word};
 use spot_planner::{detect, plan};
 
 use super::commands::{Accepted, CommandContext, Requester, confirmations, questions_to_refresh};
@@ -143,7 +143,8 @@ impl<S: Backend> Service<S> {
             granted
         });
         let said = match judged {
-            Ok(Accepted { entries, sentences, follow, downs, .. }) => {
+            Ok(Accepted { entries, mut sentences, afterwards, follow, downs, .. }) => {
+                sentences.extend(afterwards);
                 match self.store.record(now, &entries) {
                     Ok(()) => {
                         end_now(&mut self.previous_turn.ends, &entries, now.civil);
@@ -168,7 +169,20 @@ impl<S: Backend> Service<S> {
         now: Moment,
     ) -> Result<Accepted, CommandReply> {
         let asker = Requester { by: &submission.by, confirmed: submission.confirmed };
-        self.context(seen, now).evaluate(&submission.command, asker)
+        let mut granted = self.context(seen, now).evaluate(&submission.command, asker)?;
+        let needs_plan = |entry: &Entry| {
+            matches!(entry, Entry::OffBooked { .. } | Entry::GuestStopRequested { .. })
+        };
+        if granted.entries.iter().any(needs_plan)
+            && let Some(policy) = self.policy()
+            && let Some(after) = self.foresee(&granted.entries, seen, now)?
+        {
+            let facts = Facts::new(policy, seen, &after.ledger, now.civil);
+            for entry in &granted.entries {
+                granted.sentences.extend(foreseen_effects(&facts, &after.plan, entry)?);
+            }
+        }
+        Ok(granted)
     }
 
     /// A command is refused if the token can only read. The rights may just have been granted, so
@@ -193,6 +207,7 @@ impl<S: Backend> Service<S> {
             | Command::Job { step: JobStep::Lease { guest, .. }, .. } => {
                 seen.guests.get(&context.number(guest.as_ref()?).ok()?)
             }
+            Command::StopGuest { guest } => seen.guests.get(&context.number(guest).ok()?),
             _ => None,
         });
         let hosts = guests.map(|guest| &guest.host).filter(|host| seen.is_member(host));
@@ -279,6 +294,32 @@ impl<S: Backend> Service<S> {
         end_now(&mut before.ends, entries, now.civil);
         let plan = plan::plan(policy, seen, &ledger, now, &before);
         Ok(Some(Foreseen { ledger, before, plan }))
+    }
+}
+
+/// What only the plan knows: what a booking affects, and whether a guest can be shut down.
+fn foreseen_effects(
+    facts: &Facts<'_>,
+    plan: &Plan,
+    entry: &Entry,
+) -> Result<Vec<Text>, CommandReply> {
+    match entry {
+        Entry::OffBooked { host, booking } => {
+            Ok(booking_effects(facts, plan, host, booking).into_iter().map(Text::from).collect())
+        }
+        Entry::GuestStopRequested { guest, .. } => {
+            let obstacle = plan.blocked.iter().find(|block| {
+                block.guest == Some(*guest)
+                    && matches!(block.code, BlockCode::GuestRunsOn | BlockCode::StillNeeded)
+            });
+            obstacle.map_or(Ok(Vec::new()), |block| {
+                Err(CommandReply::Refused {
+                    sentence: block.sentence.clone(),
+                    remedy: block.remedy.clone(),
+                })
+            })
+        }
+        _ => Ok(Vec::new()),
     }
 }
 

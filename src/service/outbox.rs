@@ -12,16 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, events};
+use super::problems::{SETTLED, TAKEN_ALONG};
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
 use spot_messages::phrase;
 use spot_planner::status::{Problem, Status};
-use spot_policy::AcceptedProblem;
-
-use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, events};
-use super::problems::{SETTLED, TAKEN_ALONG};
 
 /// How often the warnings that are still open are named.
 const REMINDED_EVERY: Duration = Duration::from_hours(7 * 24);
@@ -354,9 +352,9 @@ impl Outbox {
 
 /// A problem in the weekly message, with its remedy and the line of the policy that accepts it.
 fn still_open(problem: &Problem) -> (String, String) {
-    let Problem { code, since, sentence, remedy, .. } = problem;
-    let item = AcceptedProblem { code: code.to_string(), subject: problem.subjects().next() };
-    let accept = phrase!(NOTICES, "still_open/accept", item);
+    let Problem { since, sentence, remedy, .. } = problem;
+    let accept =
+        format!("to stop these reminders, add this to the policy: `{}`", problem.accept_line());
     let remedy = if remedy.is_empty() { accept } else { format!("{remedy}; {accept}") };
     (phrase!(NOTICES, "still_open", since = format!("{since:.0}"), sentence), remedy)
 }

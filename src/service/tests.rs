@@ -337,7 +337,8 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         assert!(said(asked).ends_with(lease));
         assert_eq!(kept(&home), before);
         assert!(!report.status().commands.iter().flatten().any(|one| one.undoable));
-        assert!(said(home.ask(undo()).await.0).ends_with("can be undone\n    spot up host3"));
+        assert!(said(home.ask(undo()).await.0).starts_with("refused"));
+        assert_eq!(kept(&home), before, "what others began is not taken back");
     }
 }
 

@@ -484,6 +484,8 @@ impl ScenarioRun {
     fn edge_passes(&mut self, ledger: &Ledger, now: Timestamp) -> bool {
         let edges = ledger.hosts.values().flat_map(|host| {
             let ends = host.leases.iter().filter_map(|lease| lease.until);
+            let booked_off = host.off_bookings.iter().flat_map(|off| [off.from, off.until]);
+            let ends = ends.chain(booked_off);
             let beginnings = host.bookings.iter().map(|lease| lease.since);
             ends.chain(beginnings).chain(host.pause.as_ref().and_then(|pause| pause.until))
         });

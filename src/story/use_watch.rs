@@ -118,7 +118,8 @@ fn is_scheduled(policy: &Policy, ledger: &Ledger, host: &HostName, now: Timestam
     let record = ledger.host(host);
     let mut leases = record.leases.iter().filter(|lease| lease.origin == LeaseOrigin::Requested);
     let is_leased = leases.any(|lease| lease.guest.is_none() && lease.until > Some(now));
-    let is_open = policy.scheduled(host, now, &[]).next().is_some();
+    let is_open = policy.scheduled(host, now, &[]).next().is_some()
+        && !record.off_bookings.iter().any(|off| off.covers(now));
     (is_leased || is_open) && !record.is_paused() && !rests(policy, ledger, host)
 }
 
@@ -161,6 +162,7 @@ fn is_overridden(
     let record = ledger.host(host);
     let is_sent_off = record.down_since().is_some()
         || record.drained().is_some()
+        || ledger.guest(traits.vmid).stop_request.is_some()
         || ledger.test_wakes.contains_key(host);
     let is_fetched = ledger.leases().any(|(on, it)| on != host && it.guest == Some(traits.vmid));
     let mut own_rests = policy.guest_rest_conditions(traits);

@@ -184,6 +184,35 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
 }
 
 #[test]
+fn a_token_books_a_holiday_and_stops_a_guest() {
+    let home = Home::start();
+    let post = |path: &str, token| home.send("post", &format!("/api/v1/{path}"), token, "");
+    let bookings = || home.get("/api/v1/status", READER).json()["bookings"].clone();
+    let holiday = "hosts/host3/down?from=2026-12-24&until=2027-01-04";
+    assert_eq!(post(&format!("{holiday}&preview"), ANNA).json()["said"], "shown");
+    assert_eq!(post("hosts/host3/down?from=2026-01-01&for=1h", ANNA).status, 400);
+    assert_eq!(post("hosts/host3/down?from=2026-12-24&until=2026-12-20", ANNA).status, 400);
+    assert_eq!(post("hosts/host3/down?from=2026-12-24", ANNA).status, 409);
+    assert!(bookings().is_null());
+    for _ in 0..2 {
+        assert_eq!(post(holiday, ANNA).status, 200);
+    }
+    assert_eq!(post("hosts/host3/release", ANNA).status, 200);
+    assert_eq!(post("hosts/host3/undo?from=2026-12-24", CI).status, 409);
+    assert_eq!(bookings()[0]["until"], "2027-01-03T23:00:00Z");
+    assert_eq!(post("hosts/host3/undo?from=2026-12-24", ANNA).status, 200);
+    assert!(bookings().is_null());
+
+    assert_eq!(post("guests/games/up?wait=2m", ANNA).status, 200);
+    assert_eq!(post("guests/games/down", READER).status, 403);
+    assert_eq!(post("guests/games/down", CI).status, 428);
+    assert_eq!(post("guests/202/down?yes", ANNA).status, 409);
+    let stopped = post("guests/games/down?wait=2m", ANNA);
+    assert_eq!(stopped.json()["commands"][0]["state"], "done", "{}", stopped.body);
+    assert_eq!(holders(&home, "host2"), [""; 0]);
+}
+
+#[test]
 fn a_token_releases_only_what_it_began() {
     let home = Home::start();
     let post = |command: &str, token| {
@@ -224,7 +253,7 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
     assert_eq!(holders(&home, "host3"), ["anna"]);
     for arguments in [
         &["down", "host1"][..],
-        &["undo", "host3"],
+        &["undo", "host2"],
         &["why", "host9"],
         &["unfreeze", "host3"],
         &["agenda", "--from", "2026-12-01", "--days", "2"],

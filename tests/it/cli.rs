@@ -5,6 +5,7 @@
 
 mod announced;
 mod another_hour;
+mod bookings;
 mod guests_in_use;
 mod one_subject;
 mod outlook;
@@ -347,7 +348,7 @@ fn ctrl_c_leaves_the_work_to_the_service() {
     let (code, said) = up.ends();
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("The service carries on"), "{said}");
-    assert!(said.contains("release host3"), "{said}");
+    assert!(said.contains("undo host3"), "{said}");
     service.says("host3 is ready");
 
     // Only `undo` brings back the lease that a `down` has ended.

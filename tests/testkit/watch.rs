@@ -123,6 +123,9 @@ impl Watch {
             | Command::ReleaseOwn { .. }
             | Command::AnotherHour { .. }
             | Command::ReleaseGuest { .. }
+            | Command::BookOff { .. }
+            | Command::CancelBooking { .. }
+            | Command::StopGuest { .. }
             | Command::MakeLink { .. }
             | Command::UseLink { .. }
             | Command::Job { .. }

@@ -107,6 +107,7 @@ fn begins(args: &AgendaArgs, zone: Option<&TimeZone>) -> Option<Timestamp> {
 pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     let doors: String =
         agenda.doors.iter().map(|door| format!("\n{}\n", plain(&door.describe()))).collect();
+    let doors = doors + &super::show::bookings(console, &agenda.bookings);
     let doors = doors + &super::show::night(console, &agenda.night);
     let doors = doors + &super::show::voters(console, &agenda.voters);
     let planned = agenda.hours.iter().filter(|hours| !hours.periods.is_empty());

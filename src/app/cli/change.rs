@@ -8,7 +8,7 @@ use jiff::tz::TimeZone;
 use spot_model::HostName;
 use spot_service::{Command, CommandReply};
 
-use super::{Cli, DownArgs, LeaseArgs, UpArgs, without_service};
+use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, without_service};
 use crate::client;
 use crate::client::command::{Submitted, confirm_and_submit, follow, print_reply, submit};
 use crate::client::target::Target;
@@ -55,8 +55,41 @@ pub fn up(service: Target<'_>, args: &UpArgs, hosts: Vec<HostName>) -> anyhow::R
 }
 
 pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {
-    let LeaseTerm { until, for_seconds, .. } = lease_term(service, None, &args.lease)?;
-    Ok(Command::Down { hosts: args.hosts.clone(), until, for_seconds, leave_others: false })
+    if let Some(guest) = args.guest.clone() {
+        return Ok(Command::StopGuest { guest });
+    }
+    let LeaseTerm { from, until, for_seconds } =
+        lease_term(service, args.from.as_ref(), &args.lease)?;
+    let hosts = args.hosts.clone();
+    Ok(match args.from {
+        Some(_) => {
+            Command::BookOff { hosts, from: from.unwrap_or_else(crate::now), until, for_seconds }
+        }
+        None => Command::Down { hosts, until, for_seconds, leave_others: false },
+    })
+}
+
+/// `spot undo` and `spot release`. A refusal for one host does not keep it from the others.
+pub async fn take_back(
+    cli: &Cli,
+    service: Target<'_>,
+    args: &UndoArgs,
+    plain: fn(HostName) -> Command,
+) -> anyhow::Result<Exit> {
+    let now = || crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
+    let booking = args.from.as_ref().map(|text| parse::booking(text, &now()));
+    let booking = booking.transpose().map_err(anyhow::Error::msg)?;
+    let mut exit = Exit::Success;
+    for host in args.hosts.iter().cloned() {
+        let command = match booking {
+            Some(from) => Command::CancelBooking { host, from, key: None },
+            None => plain(host),
+        };
+        if execute(cli, service, command, false).await? != Exit::Success {
+            exit = Exit::Failure;
+        }
+    }
+    Ok(exit)
 }
 
 /// Sends the command to the service; with `wait`, waits until it is done.

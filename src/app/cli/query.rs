@@ -208,6 +208,7 @@ impl OfflineState {
             at: self.ledger.noted_at.unwrap_or_else(crate::now),
             mode: self.mode.clone(),
             booked: spot_planner::status::booked(&self.ledger),
+            bookings: spot_planner::status::BookingView::all(&self.ledger),
             policy: PolicyView::remembered(&self.ledger),
             quorate: None,
             standalone: self.ledger.inventory.is_some(),
@@ -257,6 +258,7 @@ impl OfflineState {
                 rule: None,
                 in_use: None,
                 needs: Vec::new(),
+                started_on_request: false,
                 needed_by: Vec::new(),
             })
         };

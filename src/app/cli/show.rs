@@ -4,9 +4,10 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode, Text, advice, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
-    BlockView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView, GuestView,
-    HostView, ModeCode, MoveView, PeriodSavings, PlanView, Problem, Purpose, ReasonView, RunCode,
-    Savings, StateCode, Status, UndertakingView, VoterView, VotesView, WhyView, WindowView,
+    BlockView, BookingView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView,
+    GuestView, HostView, ModeCode, MoveView, PeriodSavings, PlanView, Problem, Purpose, ReasonView,
+    RunCode, Savings, StateCode, Status, UndertakingView, VoterView, VotesView, WhyView,
+    WindowView,
 };
 
 use crate::terminal::hints::adapt_commands;
@@ -25,7 +26,7 @@ pub fn status_seen(console: &Console, status: &Status, seen: Timestamp) -> Strin
     out += &hosts(console, status);
     out += &guests(console, status);
     out += &under_way(console, &status.undertakings);
-    out += &booked(console, &status.booked);
+    out += &bookings(console, &status.bookings);
     out += &voters(console, &VoterView::all(&status.hosts));
     out += &commands(console, status.commands.as_deref().unwrap_or_default());
     out += &held(console, &Vec::from_iter(status.current_blocks().cloned()));
@@ -225,8 +226,8 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
 
 /// Whether it is a person's instruction to keep a host off, empty or as it is.
 fn is_instruction(reason: &ReasonView) -> bool {
-    use ReasonCode::{Emptying, Frozen, LeaseRest, ShutByHand};
-    matches!(reason.code, Emptying | Frozen | LeaseRest | ShutByHand)
+    use ReasonCode::{BookedOff, Emptying, Frozen, LeaseRest, ShutByHand};
+    matches!(reason.code, BookedOff | Emptying | Frozen | LeaseRest | ShutByHand)
 }
 
 fn reason(console: &Console, reason: &ReasonView) -> String {
@@ -321,14 +322,31 @@ pub fn under_way(console: &Console, undertakings: &[UndertakingView]) -> String 
     heading(console, "UNDER WAY") + &table(console, &rows)
 }
 
-fn booked(console: &Console, booked: &[WindowView]) -> String {
-    let row = |one: &WindowView| {
-        let until = one.closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-        let when = format!("from {}{until}", console.when(one.opens));
-        vec![format!("  {}", plain(one.host.as_str())), when, plain(&one.policy)]
-    };
-    let rows: Vec<Vec<String>> = booked.iter().map(row).collect();
-    if rows.is_empty() { String::new() } else { heading(console, "LATER") + &table(console, &rows) }
+/// Each booking, with the command that cancels it.
+pub fn bookings(console: &Console, bookings: &[BookingView]) -> String {
+    let mut out = String::new();
+    for booking in bookings {
+        let (BookingView { host, by, from, until, .. }, state) = (booking, booking.state());
+        let guest = booking.guest.map_or(String::new(), |guest| format!(" for guest {guest}"));
+        let line = format!("{host} {state}{guest} from {from:.0} until {until:.0}, booked by {by}");
+        let beginning = booking.typed_beginning(Some(console.local(*from).time_zone()));
+        let cancel = adapt_commands(&format!("to cancel: spot undo {host} --from {beginning}"));
+        out += &console.wrapped("  ", "    ", &console.localised(&plain(&line)));
+        out += &format!("\n    {}\n", console.style(Style::Dim, &cancel));
+    }
+    if out.is_empty() { out } else { heading(console, "BOOKINGS") + &out }
+}
+
+/// The problems that are not accepted, each with the line that accepts it. That line is never
+/// wrapped, so that it can be copied.
+pub fn acceptable(console: &Console, problems: &[Problem]) -> String {
+    let mut out = String::new();
+    for problem in problems.iter().filter(|problem| !problem.accepted) {
+        out += &console.wrapped("  ", "  ", &console.text(&problem.sentence.as_str().into()));
+        out += "\n    To get no more notifications about it, add this line to the policy:";
+        out += &format!("\n      {}\n", plain(&problem.accept_line()));
+    }
+    if out.is_empty() { out } else { heading(console, "PROBLEMS") + &out }
 }
 
 /// What was asked for and is not done, or no longer.
@@ -566,6 +584,8 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     out += &under_way(console, &why.undertakings);
     let holds: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
     out += &held(console, &holds);
+    out += &acceptable(console, &why.problems);
+    out += &bookings(console, &why.bookings);
     out += &night(console, why.night.as_slice());
     let changes: Vec<String> = host.ends().map(|end| console.text(&end)).collect();
     if !changes.is_empty() {
@@ -607,6 +627,7 @@ mod tests {
             rule: None,
             in_use: None,
             needs: Vec::new(),
+            started_on_request: false,
             needed_by: Vec::new(),
         }
     }

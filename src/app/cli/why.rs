@@ -5,7 +5,8 @@ use serde::Serialize;
 use spot_messages::{advice, list, phrase};
 use spot_model::{HostName, RunState};
 use spot_planner::status::{
-    BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, RunCode, Status, UndertakingView,
+    BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, Problem, RunCode, Status,
+    UndertakingView,
 };
 
 use super::{narrow, show};
@@ -24,6 +25,8 @@ struct GuestReport<'s> {
     /// Its migration, if one is under way.
     undertakings: Vec<UndertakingView>,
     holds: Vec<BlockView>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    problems: Vec<Problem>,
     forecasts: Vec<ForecastView>,
 }
 
@@ -45,6 +48,12 @@ pub fn guest(
         guest,
         undertakings: status.undertakings.iter().filter(moves_it).cloned().collect(),
         holds: status.holds.iter().filter(|one| one.guest == Some(guest.vmid)).cloned().collect(),
+        problems: status
+            .problems
+            .iter()
+            .filter(|it| it.guest == Some(guest.vmid))
+            .cloned()
+            .collect(),
         forecasts: status.forecasts.iter().filter(|one| one.guest == guest.vmid).cloned().collect(),
     };
     if form.json {
@@ -101,6 +110,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     }
     out + &show::under_way(console, &report.undertakings)
         + &show::held(console, &report.holds)
+        + &show::acceptable(console, &report.problems)
         + &show::ahead(console, &report.forecasts)
 }
 

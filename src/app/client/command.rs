@@ -16,7 +16,7 @@ use jiff::Timestamp;
 use spot_messages::{Text, advice, phrase, reply};
 use spot_model::HostName;
 use spot_planner::status::{
-    CommandPreview, CommandView, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
+    CommandPreview, CommandWant, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
 };
 use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
 use spot_service::{Command, CommandReply};
@@ -449,12 +449,15 @@ impl ProgressPrinter {
 
     /// Says how a command can be undone that the service continues to carry out.
     fn print_undo_hint(&self) {
-        // Only `undo` brings back the leases that a `down` has ended.
-        let undo = |one: &CommandView| {
-            format!("spot {} {}", if one.undoable { "undo" } else { "release" }, one.host)
+        let commands = self.progress.commands().filter(|it| it.want != CommandWant::StopGuest);
+        let hosts = Vec::from_iter(commands.map(|command| command.host.as_str()));
+        let undo = match hosts.is_empty() {
+            true => String::new(),
+            false => format!(" To take it back: spot undo {}", hosts.join(" ")),
         };
-        let undo: Vec<String> = self.progress.commands().map(undo).collect();
-        output::remark(&phrase!(COMMANDS, "goes_on", undo = undo.join(" && ")));
+        output::remark(&format!(
+            "The service carries on with your command: see spot status.{undo}"
+        ));
     }
 
     /// Removes the overwritten line.

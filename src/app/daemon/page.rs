@@ -93,8 +93,12 @@ fn page(
         proxies: page.proxies.clone(),
         zone: TimeZone::system(),
     };
-    let parsers =
-        web::ValueParsers { time: parse::time, duration: parse::duration, guest: parse::guest };
+    let parsers = web::ValueParsers {
+        time: parse::time,
+        booking: parse::booking,
+        duration: parse::duration,
+        guest: parse::guest,
+    };
     let api = web::Api { control: control.clone(), tokens, parsers };
     let web = web::Web::new(feed, settings).with_api(api);
     match pushes {

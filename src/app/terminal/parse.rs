@@ -143,6 +143,15 @@ pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
     time_on(flag, text, crate::now().to_zoned(now.time_zone().clone()).date(), now)
 }
 
+/// The beginning of a booking, which may have passed. `None` stands for the word `now`.
+pub fn booking(text: &str, now: &Zoned) -> Result<Option<Timestamp>, String> {
+    if text == "now" {
+        return Ok(None);
+    }
+    let long_ago = Timestamp::UNIX_EPOCH.to_zoned(now.time_zone().clone());
+    time("from", text, now).or_else(|_| time("from", text, &long_ago)).map(Some)
+}
+
 /// `now` may be the later beginning of a lease; `tomorrow` still counts from `today`.
 fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
     let at = match (time_of_day(text), ComingDay::with_time(text)) {
@@ -159,9 +168,10 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
     };
     match at {
         Some(at) if at > now.timestamp() => Ok(at),
-        Some(_) => {
-            Err(format!("--{flag} {text} is not after {}", now.strftime("%a %Y-%m-%d %H:%M")))
-        }
+        Some(_) => Err(format!(
+            "--{flag} {text} is not after {}: give a later time",
+            now.strftime("%a %Y-%m-%d %H:%M")
+        )),
         None => Err(format!(
             "--{flag} {text}: write a time such as 18:00, a day and time such as \
              `tomorrow 8:00`, `Sat 09:00` or `2026-11-24 07:30`, or a timestamp such as 2026-11-24T06:30:00Z"

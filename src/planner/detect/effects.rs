@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::cause;
-use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::undertaking::{InFlight, OutOfOrder, Outcome, UndertakingEvent};
 use spot_model::{HostName, Vmid};
 
@@ -86,7 +86,11 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             [leases_with(ledger, host, lease)].into_iter().chain(asked).collect()
         }
         Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
-            Vec::from_iter(brought_up_by_start(ledger, at, (*guest, host), *by_others))
+            let on_request = !by_others && is_started_on_request(ledger, at, *guest, host);
+            let changed = (on_request != ledger.guest(*guest).started_on_request)
+                .then_some(Effect::StartedOnRequest(*guest, on_request));
+            let brought_up = brought_up_by_start(ledger, at, (*guest, host), *by_others);
+            brought_up.into_iter().chain(changed).collect()
         }
         Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
             let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
@@ -265,6 +269,24 @@ fn brought_up_by_start(
         Some(_) | None => None,
     };
     (brought != record.brought_up).then_some(Effect::BroughtUp(guest, brought))
+}
+
+/// Whether `spot` has started a guest, or woken its host, because somebody asked for that guest.
+/// A request for one that ran already, or that returns after a power cut, does not count: anybody
+/// can make such a request for the router.
+fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &HostName) -> bool {
+    let (record, its_host) = (ledger.guest(guest), ledger.host(host));
+    if record.runs().is_some() || matches!(record.stopped(), Some((_, StopCause::WithHost))) {
+        return record.started_on_request;
+    }
+    let is_spots_start = ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
+    let mut requests = ledger.leases().map(|(_, lease)| lease).filter(|lease| {
+        lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && at < end_of(lease)
+    });
+    requests.any(|lease| {
+        let was_stopped = Some(lease.since) >= record.last_event_at() || record.started_on_request;
+        was_stopped && (is_spots_start || (its_host.woken && its_host.since >= Some(lease.since)))
+    })
 }
 
 /// Notes whether a guest that `spot` took from `host` left for a test wake.

@@ -18,6 +18,7 @@ pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
         entries.extend(ended_leases(facts, host, &quiet_doors));
         entries.extend(ended_pause(facts, host));
         entries.extend(ended_shutdown(facts, host));
+        entries.extend(ended_bookings(facts, host));
     }
     let test_wakes = facts.ledger.test_wakes.iter();
     entries.extend(test_wakes.filter_map(|(host, since)| ended_test_wake(facts, host, *since)));
@@ -71,6 +72,14 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
 fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     (facts.ledger.host(host).pause.is_some() && pause::down_or_idle(facts, host).is_none())
         .then(|| Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") })
+}
+
+fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+    let over =
+        facts.ledger.host(host).off_bookings.iter().filter(|off| facts.has_expired(off.until));
+    let ended =
+        |booking| Entry::OffBookingEnded { host: host.clone(), booking, why: reason!("over/time") };
+    over.cloned().map(ended).collect()
 }
 
 fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {

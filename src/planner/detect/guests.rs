@@ -474,6 +474,10 @@ impl ChangeDetector<'_> {
     }
 
     fn stopped(&self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) -> Entry {
+        let command = self.ledger.guest(guest).stop_request.as_ref();
+        if let Some(stop) = command.filter(|stop| self.at < stop.expires() + LATE_STOP_WITHIN) {
+            return Entry::GuestLeftAlone { guest, why: format!("{} stopped it", stop.by) };
+        }
         let beside = self.ran_beside(guest, &host);
         let not_moved = self.ledger.guest(guest).not_moved.clone().filter(|_| how.is_for_drain());
         Entry::GuestStopped { guest, kind, host, how, beside, not_moved }

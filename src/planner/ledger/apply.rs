@@ -14,7 +14,7 @@ use spot_model::{HostName, Hours, Vmid};
 use super::effect::Effect;
 use super::entry::{Entry, StopCause};
 use super::failure::AttemptKind;
-use super::guest::{GuestRecord, GuestState, Home};
+use super::guest::{GuestRecord, GuestState, Home, StopRequest};
 use super::host::HostRecord;
 use super::learned::{LastMigration, keep};
 use super::lease::{Lease, LeaseOrigin};
@@ -45,6 +45,12 @@ impl Ledger {
         self.uses.apply(at, entry);
         self.cut_sockets.apply(entry);
         self.evictions.apply(at, entry);
+        if let Entry::LeaseOrPause { guest: Some(guest), origin, .. } = entry
+            && origin.asked()
+            && self.guest(*guest).stop_request.is_some()
+        {
+            self.guest_mut(*guest).stop_request = None;
+        }
         if let Entry::GuestMoved { guest, from: source, .. }
         | Entry::GuestStopped { guest, host: source, .. } = entry
             && self.draining(source)
@@ -72,6 +78,8 @@ impl Ledger {
             | Entry::RebootNoLongerExpected { host }
             | Entry::LeaseBooked { host, .. }
             | Entry::BookingEnded { host, .. }
+            | Entry::OffBooked { host, .. }
+            | Entry::OffBookingEnded { host, .. }
             | Entry::ScheduleResumed { host, .. }
             | Entry::ShutdownEnded { host, .. }
             | Entry::DrainRequested { host, .. }
@@ -207,6 +215,13 @@ impl Ledger {
                 if let Some(host) = record.last.as_ref().map(|last| last.host.clone()) {
                     record.happened(at, &host, GuestState::Off);
                 }
+            }
+            Entry::GuestStopRequested { guest, by, .. } => {
+                let record = self.guest_mut(*guest);
+                record.stop_request = Some(StopRequest { by: by.clone(), since: at });
+                record.brought_up = None;
+                record.failures.remove(&AttemptKind::Guest);
+                record.failures.remove(&AttemptKind::Stop);
             }
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
@@ -351,6 +366,9 @@ impl Ledger {
                 }
             }
             Effect::BroughtUp(guest, brought) => self.guest_mut(guest).brought_up = brought,
+            Effect::StartedOnRequest(guest, is_so) => {
+                self.guest_mut(guest).started_on_request = is_so
+            }
             Effect::LeftForTest(guest, host) => {
                 self.guest_mut(guest).left_for_test = host.map(|host| (host, at));
             }

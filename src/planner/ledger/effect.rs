@@ -33,6 +33,7 @@ pub enum Effect {
     /// These guests stopped with their host.
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
     BroughtUp(Vmid, Option<BroughtUp>),
+    StartedOnRequest(Vmid, bool),
     /// The host for whose test wake a guest was moved or stopped.
     LeftForTest(Vmid, Option<HostName>),
     /// A VM did not survive its migration to this host.

@@ -22,6 +22,7 @@ use super::inventory::Inventory;
 use super::lease::{Lease, LeaseOrigin};
 use super::links::HourLink;
 use super::not_moved::NotMoved;
+use super::off_booking::OffBooking;
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -193,6 +194,23 @@ pub enum Entry {
         from: Timestamp,
         guest: Option<Vmid>,
         why: String,
+    },
+    /// `spot down --from`.
+    OffBooked {
+        host: HostName,
+        booking: OffBooking,
+    },
+    /// It is over, or was cancelled.
+    OffBookingEnded {
+        host: HostName,
+        booking: OffBooking,
+        why: String,
+    },
+    /// `spot down --guest`.
+    GuestStopRequested {
+        guest: Vmid,
+        host: HostName,
+        by: String,
     },
     /// Ends one lease; with neither `by` nor `guest`, all leases of the host and the pause of its
     /// schedule.

@@ -17,6 +17,9 @@ use super::harm::Harm;
 use super::learned::LastMigration;
 use super::not_moved::NotMoved;
 
+/// How long `spot down --guest` waits for something that is in its way, such as a lock.
+const STOP_REQUEST_LASTS: Duration = Duration::from_mins(5);
+
 /// The last thing that happened to a guest.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LastGuestEvent {
@@ -64,6 +67,20 @@ pub struct EarlierRun {
     pub ended: Timestamp,
 }
 
+/// `spot down --guest`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct StopRequest {
+    pub by: String,
+    pub since: Timestamp,
+}
+
+impl StopRequest {
+    /// When it is given up if the shutdown has not begun. A later one would surprise the user.
+    pub fn expires(&self) -> Timestamp {
+        self.since + STOP_REQUEST_LASTS
+    }
+}
+
 /// What is remembered of a guest.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -82,6 +99,12 @@ pub struct GuestRecord {
     pub addresses: BTreeMap<std::net::Ipv4Addr, Mac>,
     /// `None`: it was never seen to run.
     pub last: Option<LastGuestEvent>,
+    /// `spot` began its last run because a person or a door asked for this very guest.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub started_on_request: bool,
+    /// The command that is to end its last run, or has ended it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub stop_request: Option<StopRequest>,
     /// Its last start was by a person or another program.
     pub started_manually: bool,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -111,6 +134,12 @@ impl GuestRecord {
     /// Whether it ran until its host went down or `spot` stopped it.
     pub fn should_run(&self) -> bool {
         self.stopped().is_some()
+    }
+
+    /// The command for which it is to be shut down now. As in PVE, that is tried only once.
+    pub fn pending_stop(&self, now: Timestamp) -> Option<&StopRequest> {
+        let is_open = self.runs().is_some() && !self.failures.contains_key(&AttemptKind::Guest);
+        self.stop_request.as_ref().filter(|stop| is_open && now < stop.expires())
     }
 
     /// When it last started or stopped; `None` if it was never seen to run.
@@ -187,6 +216,12 @@ impl GuestRecord {
 
     /// It started or stopped, so earlier failures no longer count.
     pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
+        // A guest whose host goes down before the shutdown that a person asked for stays off too.
+        let is_meant = what != GuestState::Runs && self.pending_stop(at).is_some();
+        let what = if is_meant { GuestState::Off } else { what };
+        if self.runs().is_none() || matches!(what, GuestState::Stopped { .. }) {
+            self.stop_request = None;
+        }
         self.earlier_run = match what {
             GuestState::Runs => self.earlier_run,
             GuestState::Stopped { .. } => None,

@@ -18,6 +18,7 @@ use super::failure::{AttemptKind, Failure};
 use super::hooks::HookRecord;
 use super::learned::{ExpectedWake, keep};
 use super::lease::Lease;
+use super::off_booking::OffBooking;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
 use super::upkeep::UpkeepRecord;
@@ -126,6 +127,8 @@ pub struct Pause {
 pub enum PausedBy {
     /// `spot down` of this user.
     Command(String),
+    /// `spot down --from` of this user. It is never stored as a pause.
+    Booking(String),
     /// It was shut down manually.
     Shutdown,
     Idleness,
@@ -144,7 +147,7 @@ impl From<String> for PausedBy {
 impl From<PausedBy> for String {
     fn from(by: PausedBy) -> String {
         match by {
-            PausedBy::Command(user) => user,
+            PausedBy::Command(user) | PausedBy::Booking(user) => user,
             PausedBy::Shutdown => BY_HAND.into(),
             PausedBy::Idleness => IDLE.into(),
         }
@@ -199,6 +202,9 @@ pub struct HostRecord {
     pub was_asked_for: bool,
     /// Leases that begin later.
     pub bookings: Vec<Lease>,
+    /// The times in which it is booked to be off, until they are over.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub off_bookings: Vec<OffBooking>,
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
@@ -316,6 +322,19 @@ impl HostRecord {
     pub(super) fn went_off(&mut self, off: OffRecord) {
         self.shutdown_ended &= self.off.is_some_and(|known| known.at == off.at);
         self.off = Some(off);
+    }
+
+    /// The end of the booking that keeps it off `at` that time, and of those that follow at once.
+    pub fn booked_off_until(&self, at: Timestamp) -> Option<Timestamp> {
+        let end =
+            self.off_bookings.iter().filter(|off| off.covers(at)).map(|off| off.until).max()?;
+        Some(self.booked_off_until(end).unwrap_or(end))
+    }
+
+    /// The `end` of a window that is open `at` that time, or the booking that cuts it short.
+    pub fn end_before_booking(&self, at: Timestamp, end: Timestamp) -> Timestamp {
+        let beginnings = self.off_bookings.iter().map(|off| off.from);
+        beginnings.filter(|from| *from > at).fold(end, Timestamp::min)
     }
 
     /// When a person paused its schedule with `spot down`.
@@ -444,6 +463,8 @@ impl HostRecord {
                     self.leases.iter_mut().filter(|lease| (&lease.by, lease.guest) == (by, *guest));
                 held.for_each(|lease| lease.until = Some(*until));
             }
+            Entry::OffBooked { booking, .. } => self.off_bookings.push(booking.clone()),
+            Entry::OffBookingEnded { booking, .. } => self.off_bookings.retain(|it| it != booking),
             Entry::LeaseBooked { lease, .. } => self.bookings.push(lease.clone()),
             Entry::BookingEnded { by, from, guest, .. } => {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));

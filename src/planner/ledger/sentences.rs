@@ -12,7 +12,8 @@ use spot_model::{BackupJob, Hours};
 
 use super::upkeep::{Chore, HostHealth};
 use super::{
-    BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, PausedBy, Sending, StopCause, Wants,
+    BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, OffBooking, PausedBy, Sending, StopCause,
+    Wants,
 };
 
 impl Entry {
@@ -33,6 +34,7 @@ impl Entry {
             Entry::Begun { purpose, .. } => purpose.host().to_string(),
             Entry::GuestAsked { guest, .. }
             | Entry::GuestAskOver { guest, .. }
+            | Entry::GuestStopRequested { guest, .. }
             | Entry::GuestMoved { guest, .. }
             | Entry::GuestSurvived { guest, .. }
             | Entry::GuestStartedLate { guest, .. }
@@ -142,6 +144,15 @@ impl fmt::Display for Entry {
             }
             Entry::ShutdownEnded { host, why } => {
                 format!("the manual shutdown of {host} no longer keeps it off: {why}")
+            }
+            Entry::OffBooked { host, booking: OffBooking { by, from, until } } => {
+                format!("{by} booked {host} to be off from {from:.0} until {until:.0}")
+            }
+            Entry::OffBookingEnded { host, booking: OffBooking { from, .. }, why } => {
+                format!("{host} is no longer booked to be off from {from:.0}: {why}")
+            }
+            Entry::GuestStopRequested { guest, by, .. } => {
+                format!("{by} asked spot to shut down guest {guest}")
             }
             Entry::ScheduleResumed { host, why } => entry!("schedule_resumed", host, why),
             Entry::LeaseFollowed { guest, from, to } => entry!("lease_followed", from, guest, to),

@@ -293,12 +293,13 @@ fn may_wait(rule: &GuestRule) -> bool {
 
 /// Whether `spot` may interrupt a guest, or its host sleeps when it is idle.
 pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let host_watches = idle_rule(facts, &guest.host).is_some();
-    let Some(rule) = guest.rule else { return host_watches };
+    // `spot down --guest` asks before it stops a guest in use.
+    let is_watched = idle_rule(facts, &guest.host).is_some() || guest.record.started_on_request;
+    let Some(rule) = guest.rule else { return is_watched };
     let sleeps_with_host = rule.otherwise.interrupts() && !facts.is_always_on(&guest.host);
     let restarts = rule.restart && guest.kind == GuestKind::Ct;
     let may_be_interrupted = sleeps_with_host || restarts || guest.has_schedule();
-    !rule.ignores_load() && (host_watches || may_be_interrupted || rule.in_use.is_some())
+    !rule.ignores_load() && (is_watched || may_be_interrupted || rule.in_use.is_some())
 }
 
 /// The record of a guest by the journal, with a spike for which a sleep still waits.

@@ -71,6 +71,11 @@ pub struct AnnouncedEnd {
 /// Reasons that a command has just ended get no half-hour notice.
 pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], now: Timestamp) {
     for entry in entries {
+        if let Entry::OffBooked { host, booking } = entry
+            && let Some(end) = ends.get_mut(host)
+        {
+            end.at = end.at.map(|at| at.min(booking.from));
+        }
         let (Entry::ScheduleResumed { host, .. }
         | Entry::LeaseEnded { host, .. }
         | Entry::BookingEnded { host, .. }
@@ -193,6 +198,7 @@ impl DesiredState {
     fn describe_pause(&self, pause: &ActivePause) -> ReasonText {
         let text = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
+            PausedBy::Booking(by) => coded!(REASONS, "booked_off", by),
             // It is on for another reason.
             PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
             PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),

@@ -150,6 +150,33 @@ struct Windows<'a> {
     next: Vec<ScheduledWindow<'a>>,
 }
 
+/// The next window of each policy that no booking skips. One that outlasts a booking opens at the
+/// end of that booking.
+fn next_windows<'a>(
+    policy: &'a Policy,
+    ledger: &Ledger,
+    host: &HostName,
+    now: Timestamp,
+    backups: &[BackupRun],
+) -> Vec<ScheduledWindow<'a>> {
+    let record = ledger.host(host);
+    let mut next = Vec::from_iter(policy.upcoming_windows(host, now, backups));
+    if record.off_bookings.is_empty() {
+        return next;
+    }
+    for end in record.off_bookings.iter().map(|off| off.until).filter(|end| now < *end) {
+        for mut rest in policy.scheduled(host, end, &[]) {
+            rest.opening.opens = end;
+            next.push(rest);
+        }
+        next.extend(policy.upcoming_windows(host, end, backups));
+    }
+    next.retain(|window| record.booked_off_until(window.opening.opens).is_none());
+    next.sort_by_key(|window| (window.policy, window.for_backups, window.opening.opens));
+    next.dedup_by_key(|window| (window.policy, window.for_backups));
+    next
+}
+
 impl<'a> Facts<'a> {
     pub fn new(
         policy: &'a Policy,
@@ -160,7 +187,7 @@ impl<'a> Facts<'a> {
         let backups = ledger.backups.runs(now);
         let windows = |host: &'a HostName| {
             let open = policy.scheduled(host, now, &backups).collect();
-            (host, Windows { open, next: policy.upcoming_windows(host, now, &backups).collect() })
+            (host, Windows { open, next: next_windows(policy, ledger, host, now, &backups) })
         };
         let windows = policy.hosts().keys().map(windows).collect();
         let (matcher, doors) = (policy.matcher(), &seen.doors);

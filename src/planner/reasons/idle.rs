@@ -15,7 +15,7 @@ use super::facts::Facts;
 use super::lease::{active, ended};
 use super::load::{self, UseState};
 use super::outage;
-use super::pause::paused;
+use super::pause::pauses;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule;
 use crate::ledger::{Entry, Lease, PausedBy};
@@ -53,7 +53,7 @@ pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
     let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
-        paused(facts, host).is_some_and(|pause| pause.asked()) || outage::suspends(facts, host);
+        pauses(facts, host).iter().any(|pause| pause.asked()) || outage::suspends(facts, host);
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::Use, coded!(REASONS, "at_work"), since);
     let lasts = until.is_none_or(|until| facts.now < until);

@@ -1,5 +1,5 @@
-//! What pauses the schedule of a host: `spot down`, a manual shutdown, or idleness. Each has its
-//! own end, and its line in the [order](super::order).
+//! What pauses the schedule of a host: `spot down`, a booking, a manual shutdown, or idleness.
+//! Each has its own end, and its line in the [order](super::order).
 
 use std::time::Duration;
 
@@ -29,6 +29,11 @@ impl ActivePause {
         matches!(self.by, PausedBy::Command(_))
     }
 
+    /// Whether a person has told `spot` to keep the host off, now or in advance.
+    pub fn is_instruction(&self) -> bool {
+        matches!(self.by, PausedBy::Command(_) | PausedBy::Booking(_))
+    }
+
     /// Its end, or the end of time.
     pub fn end(&self) -> Timestamp {
         self.until.unwrap_or(Timestamp::MAX)
@@ -51,6 +56,7 @@ impl ActivePause {
 pub fn pauses(facts: &Facts<'_>, host: &HostName) -> Vec<ActivePause> {
     let mut all = Vec::from_iter(manual_shutdown(facts, host));
     all.extend(down_or_idle(facts, host));
+    all.extend(booked(facts, host));
     all.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
     all
 }
@@ -64,6 +70,18 @@ pub fn paused(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
 pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<ActivePause> {
     let winners = pauses(facts, host).into_iter().filter_map(|pause| pause.against(wish));
     winners.max_by_key(ActivePause::end)
+}
+
+/// A booking ranks like `spot down --for`. Unlike that command, it interrupts nobody.
+fn booked(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
+    let record = facts.ledger.host(host);
+    let booking = record
+        .off_bookings
+        .iter()
+        .find(|booking| booking.from <= facts.now && !facts.has_expired(booking.until))?;
+    let (by, until) =
+        (PausedBy::Booking(booking.by.clone()), record.booked_off_until(booking.from));
+    Some(ActivePause { by, rank: Rank::TimedDown, since: booking.from, until })
 }
 
 /// A manual shutdown lasts until the next window or backup, or until the host is on again.

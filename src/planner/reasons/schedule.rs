@@ -31,23 +31,24 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let reasons = |one: &ScheduledWindow<'_>| {
         let guests =
             if one.for_backups { serving(facts, host, one) } else { vec![GuestScope::All] };
-        let window = window(facts, one.policy, one.opening);
+        let window = window(facts, host, one.policy, one.opening);
         guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
     };
     // A window whose `when:` holds already is prepared like any other.
     let prepared = signalled(facts, host).filter_map(|(rule, next)| {
-        Some(window(facts, &rule.name, next.filter(|next| next.opens <= soon)?))
+        Some(window(facts, host, &rule.name, next.filter(|next| next.opens <= soon)?))
     });
     all.flat_map(reasons).chain(prepared).collect()
 }
 
-fn window(facts: &Facts<'_>, policy: &str, opening: Opening) -> Reason {
+fn window(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
     let (source, sentence) = match opening.opens <= facts.now {
         true => (ReasonSource::Window, coded!(REASONS, "window", policy)),
         false => (ReasonSource::Ahead, coded!(REASONS, "ahead", policy)),
     };
+    let (record, from) = (facts.ledger.host(host), opening.opens.max(facts.now));
     Reason {
-        until: opening.closes,
+        until: opening.closes.map(|closes| record.end_before_booking(from, closes)),
         guests: GuestScope::All,
         ..Reason::new(source, sentence, opening.opens)
     }
@@ -61,7 +62,9 @@ fn signalled<'a>(
     let rules = facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host));
     rules.filter_map(move |rule| {
         facts.ledger.conditions.counting(rule.when.as_ref()?)?;
-        Some((rule, rule.open_at(facts.now).1))
+        let counts =
+            |next: &Opening| facts.ledger.host(host).booked_off_until(next.opens).is_none();
+        Some((rule, rule.open_at(facts.now).1.filter(counts)))
     })
 }
 

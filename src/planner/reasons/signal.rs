@@ -43,7 +43,9 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
             false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
         };
         let reason = Reason::new(ReasonSource::Signal { holds }, sentence, verdict.since);
-        Some(Reason { until: one.closes, guests: GuestScope::All, ..reason })
+        let until =
+            one.closes.map(|end| facts.ledger.host(host).end_before_booking(facts.now, end));
+        Some(Reason { until, guests: GuestScope::All, ..reason })
     });
     wanted.collect()
 }

@@ -1,5 +1,5 @@
 //! Guests that a policy stops and starts itself: by the clock (`run:` of their rule), or while a
-//! `rest_when` holds for them.
+//! `rest_when` holds for them. `spot down --guest` stops a guest in the same way.
 //!
 //! What a person starts meanwhile goes on: until the next window ends, or through the outage.
 
@@ -20,7 +20,9 @@ const RAN_BEFORE: Duration = Duration::from_mins(2);
 
 /// Why a guest is to be down now, if it is.
 pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    rested(facts, guest).or_else(|| closed(facts, guest))
+    let command = guest.record.pending_stop(facts.now);
+    let command = command.map(|stop| format!("{} asked for it", stop.by));
+    command.or_else(|| rested(facts, guest)).or_else(|| closed(facts, guest))
 }
 
 /// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,

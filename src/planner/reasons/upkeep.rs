@@ -113,6 +113,7 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
 fn first_allowed(facts: &Facts<'_>, host: &HostName, from: Timestamp) -> Option<Timestamp> {
     let pause = pause_against(facts, host, Wish::demand(from));
     let from = pause.map_or(Some(from), |pause| pause.until)?.max(from);
+    let from = facts.ledger.host(host).booked_off_until(from).unwrap_or(from);
     facts.policy.quiet_now(host, from).map_or(Some(from), |quiet| quiet.closes)
 }
 

@@ -21,7 +21,7 @@ use super::cost::costs;
 use super::facts::Facts;
 use super::lease;
 use super::order::Wish;
-use super::pause::{pause_against, paused};
+use super::pause::{pause_against, pauses};
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off;
 use super::wake_blocks::is_set_aside_against;
@@ -230,9 +230,9 @@ pub fn votes_of(facts: &Facts<'_>, host: &HostName) -> u32 {
     facts.ledger.votes.as_ref().and_then(|(_, votes)| votes.get(host)).copied().unwrap_or(0)
 }
 
-/// Whether a person has sent `host` off with `spot down`, and no lease keeps it on.
+/// Whether a person has sent `host` off with `spot down` or a booking, and no lease keeps it on.
 pub fn sent_off(facts: &Facts<'_>, host: &HostName) -> bool {
-    paused(facts, host).is_some_and(|paused| paused.asked())
+    pauses(facts, host).iter().any(|pause| pause.is_instruction())
         && lease::unsuspended(facts, host).next().is_none()
 }
 
@@ -261,7 +261,9 @@ fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
         Preference::Off
     } else if sent_off(facts, host) {
         match member {
-            true if record.came_up > record.down_since() => Preference::StartedInPause,
+            true if pauses(facts, host).iter().all(|pause| record.came_up > Some(pause.since)) => {
+                Preference::StartedInPause
+            }
             true => Preference::SentOff,
             false => Preference::Off,
         }

@@ -16,7 +16,7 @@ use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
 
 use super::backup_runs::later_runs;
 use super::week::{HostHours, Outlook};
-use super::{CarrierView, DoorView, Published, VERSION, VoterView};
+use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::ledger::Lease;
 use crate::reasons::upkeep::UpkeepWindow;
 
@@ -58,6 +58,9 @@ pub struct Agenda {
     /// for an agenda that lies within the next 31 days.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hours: Vec<HostHours>,
+    /// The bookings that reach into these days.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub bookings: Vec<BookingView>,
 }
 
 /// One such rule for one host.
@@ -213,6 +216,8 @@ impl Agenda {
     /// Adds the hours in which each host will be on.
     pub fn with_hours(mut self, published: &Published) -> Agenda {
         let (status, end) = (&published.status, self.end());
+        let bookings = status.bookings.iter().filter(|it| it.from < end && self.at < it.until);
+        self.bookings = bookings.cloned().collect();
         let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
         let Some(days) = days.filter(|_| status.at <= self.at && self.cut_at.is_none()) else {
             return self;
@@ -288,6 +293,7 @@ impl Agenda {
             on_demand,
             night: Vec::new(),
             voters: Vec::new(),
+            bookings: Vec::new(),
             hours: Vec::new(),
         }
     }

@@ -15,7 +15,7 @@ pub struct CommandView {
     /// `null`: not known any more, after a restart of the service.
     pub by: Option<String>,
     pub host: HostName,
-    /// The guest that should run there.
+    /// The guest that should run or stop there.
     pub guest: Option<Vmid>,
     pub since: Timestamp,
     pub state: CommandState,
@@ -42,6 +42,7 @@ pub enum CommandWant {
     Down,
     Drain,
     TestWake,
+    StopGuest,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -51,6 +51,9 @@ pub struct GuestView {
     /// Set while it is in use, if `spot` might stop it or its host has `idle:`.
     #[serde(default)]
     pub in_use: Option<GuestUse>,
+    /// It runs because somebody asked `spot` for it, so `spot down --guest` may stop it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub started_on_request: bool,
     /// The guests that it needs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub needs: Vec<Vmid>,
@@ -296,6 +299,8 @@ impl GuestView {
             put_away: None,
             left_off: None,
             asked: None,
+            started_on_request: record
+                .is_some_and(|it| it.started_on_request && it.runs().is_some()),
             in_use: None,
             rule: rule.map(GuestRuleView::from),
             needs: Vec::new(),

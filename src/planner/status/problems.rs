@@ -5,6 +5,7 @@ use serde::{Deserialize, Serialize};
 pub use spot_messages::problems::{AlertKind, Severity};
 use spot_messages::{BlockCode, Text};
 use spot_model::{Gap, HostName, ObservationPart, Vmid};
+use spot_policy::AcceptedProblem;
 
 use super::Status;
 
@@ -34,6 +35,12 @@ impl Problem {
     /// Whether the owner should do something about it.
     pub fn needs_attention(&self) -> bool {
         self.severity >= Severity::Warning && !self.accepted
+    }
+
+    /// The line of a policy that accepts it.
+    pub fn accept_line(&self) -> String {
+        let item = AcceptedProblem { code: self.code.to_string(), subject: self.subjects().next() };
+        format!("accept: [{item}]")
     }
 
     /// What it is about, the most specific first. A problem of the whole cluster has no subject.

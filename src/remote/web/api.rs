@@ -44,6 +44,7 @@ pub(super) fn routes() -> Router<Web> {
         .route("/api/v1/hosts/{host}", get(reading::host))
         .route("/api/v1/hosts/{host}/{command}", post(commands::for_host))
         .route("/api/v1/guests/{guest}/up", post(commands::for_guest))
+        .route("/api/v1/guests/{guest}/down", post(commands::stop_guest))
         .route("/api/v1/control", post(relay::control))
         .method_not_allowed_fallback(wrong_method)
         .route("/api/{*rest}", any(unknown))

@@ -26,7 +26,7 @@ impl From<Verb> for HostAction {
         match verb {
             Verb::Up => HostAction::Up,
             Verb::Down => HostAction::Down,
-            Verb::Release => HostAction::Release,
+            Verb::Release | Verb::Undo | Verb::CancelBooking => HostAction::Release,
             Verb::Drain => HostAction::Drain,
             Verb::Undrain => HostAction::Undrain,
             Verb::Freeze => HostAction::Freeze,
@@ -38,7 +38,8 @@ impl From<Verb> for HostAction {
 
 impl HostAction {
     pub(super) fn all() -> impl Iterator<Item = HostAction> {
-        Verb::ALL.into_iter().map(HostAction::from).chain([HostAction::Undo])
+        use HostAction::*;
+        [Up, Down, Release, Drain, Undrain, Freeze, Unfreeze, TestWake, Undo].into_iter()
     }
 
     /// The name in URLs.

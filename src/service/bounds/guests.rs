@@ -42,6 +42,7 @@ pub(super) fn guest_bounds(
         }
     }
     bounds.may_stop.extend(rested(policy, seen, ledger, false));
+    bounds.may_stop.extend(stopped_by_command(ledger, dependencies, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
     bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
@@ -52,6 +53,24 @@ pub(super) fn guest_bounds(
         .may_start
         .extend(dependencies.all_needed().filter(|vmid| !was_stopped_by_others(*vmid, ledger)));
     bounds
+}
+
+/// The guests that `spot down --guest` may stop now: `spot` started them on request, and neither a
+/// running guest nor a storage needs them.
+pub(super) fn stopped_by_command(
+    ledger: &Ledger,
+    dependencies: &Dependencies,
+    now: Timestamp,
+) -> Vec<Vmid> {
+    let is_needed = |guest: Vmid| {
+        dependencies.users_of(guest).any(|user| ledger.guest(user).runs().is_some())
+            || dependencies.servers().any(|(_, server)| server == guest)
+    };
+    let commanded = ledger.guests.iter().filter(|(_, record)| {
+        record.started_on_request
+            && record.stop_request.as_ref().is_some_and(|stop| now < stop.expires())
+    });
+    commanded.map(|(vmid, _)| *vmid).filter(|vmid| !is_needed(*vmid)).collect()
 }
 
 fn was_stopped_by_others(guest: Vmid, ledger: &Ledger) -> bool {

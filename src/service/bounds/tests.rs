@@ -4,7 +4,9 @@ use std::time::Duration;
 
 use serde_json::json;
 use spot_model::{MachineInfo, Moment, Signal, StampedAnswer};
-use spot_planner::ledger::{Entry, HoldRecord, HostHold, LeaseOrigin, PausedBy, Wants};
+use spot_planner::ledger::{
+    Entry, HoldRecord, HostHold, LeaseOrigin, OffBooking, PausedBy, StopRequest, Wants,
+};
 use spot_policy::text::{PolicyFile, read};
 
 use self::Given::*;
@@ -33,6 +35,7 @@ enum Given {
     LeaseUntil(u8),
     DownAt(u8),
     PausedByIdleness,
+    BookedOff(u8, u8),
     DrainedAt(u8),
     Frozen,
     TestWake,
@@ -85,6 +88,10 @@ const CASES: &[Case] = &[
     ("office", &[DownAt(11)], Ok(())),
     ("office", &[PausedByIdleness], Ok(())),
     ("office", &[DEAR], Ok(())),
+    ("office", &[BookedOff(12, 13)], Ok(())),
+    ("office", &[BookedOff(11, 12), BookedOff(13, 14)], Err(StaysOn::Scheduled)),
+    ("office", &[BookedOff(11, 14), LeaseUntil(13)], Err(StaysOn::Leased)),
+    ("untested", &[BookedOff(11, 14)], Err(StaysOn::WakeUnproven)),
     ("idle", &[Holds("builds > 0", "3")], Err(StaysOn::Scheduled)),
     ("archive", &[], Err(StaysOn::BackupTimeUnknown)),
     ("archive", &[Job("attic", None)], Err(StaysOn::BackupTimeUnknown)),
@@ -115,6 +122,39 @@ fn a_host_may_go_off_only_if_nothing_keeps_it_on() {
     }
 }
 
+#[test]
+fn the_gate_lets_a_command_stop_only_an_unneeded_guest_that_was_started_on_request() {
+    use spot_model::{GuestKind, ObservedGuest, RunState};
+    for (rule, started_on_request, hour, may_stop) in [
+        ("{ match: { vmid: 200 }, pinned: true }", true, 12, true),
+        ("{ match: { vmid: 200 }, pinned: true }", false, 12, false),
+        ("{ match: { vmid: 200 }, pinned: true }", true, 11, false),
+        ("{ match: { vmid: 200 }, serves: tank }", true, 12, false),
+        ("{ match: { vmid: 201 }, needs: 200 }", true, 12, false),
+    ] {
+        let text = format!("{POLICY}guests: [{rule}]");
+        let policy = read(&[PolicyFile { name: "home.yaml".into(), text }]).policy.unwrap();
+        let mut seen = Observation::blank(Moment { civil: at(12), monotonic: Duration::ZERO });
+        let mut ledger = Ledger::default();
+        for guest in [Vmid(200), Vmid(201)] {
+            seen.guests.insert(
+                guest,
+                ObservedGuest::plain(GuestKind::Vm, "idle".into(), RunState::Running),
+            );
+            let (why, host) = (String::new(), Some("idle".into()));
+            ledger
+                .write(at(10), &Entry::GuestRunning { guest, why, by_others: false, host }, &[])
+                .unwrap();
+        }
+        let record = ledger.guests.get_mut(&Vmid(200)).unwrap();
+        record.started_on_request = started_on_request;
+        record.stop_request = Some(StopRequest { by: "anna".into(), since: at(hour) });
+        let dependencies = Dependencies::of(&policy, &seen, &ledger);
+        let found = guests::guest_bounds(&policy, &seen, &ledger, &dependencies, at(12));
+        assert_eq!(found.may_stop.contains(&Vmid(200)), may_stop, "{rule} at {hour}");
+    }
+}
+
 fn at(hour: u8) -> Timestamp {
     format!("2026-11-23T{hour:02}:00:00Z").parse().unwrap()
 }
@@ -134,6 +174,9 @@ fn arrange(
         }
         PausedByIdleness => {
             record.pause = Some(Pause { by: PausedBy::Idleness, since: at(11), until: None })
+        }
+        BookedOff(from, until) => {
+            record.off_bookings.push(OffBooking { by, from: at(from), until: at(until) })
         }
         DrainedAt(hour) => {
             record.mark = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })

@@ -111,7 +111,7 @@ impl CommandContext<'_> {
         }
         match self.facts().and_then(|facts| paused(&facts, host)).map(|pause| pause.by) {
             Some(PausedBy::Command(_) | PausedBy::Shutdown) => Err(refused!("hour/paused", host)),
-            Some(PausedBy::Idleness) | None => Ok(()),
+            Some(PausedBy::Booking(_) | PausedBy::Idleness) | None => Ok(()),
         }
     }
 }

@@ -182,6 +182,7 @@ impl CommandContext<'_> {
         };
         let until = paused.until.map_or(String::new(), |until| format!("{until:.0}"));
         Err(match &paused.by {
+            PausedBy::Booking(by) => refused!("door/booked", host, by, until),
             PausedBy::Command(by) => refused!("door/paused", host, by, until),
             PausedBy::Shutdown | PausedBy::Idleness => refused!("door/by_hand", host, until),
         })

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, cause, exactly, reason, reply};
+use spot_messages::{Text, exactly, reason, reply};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
@@ -15,9 +15,8 @@ use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
 
 /// A later lease that begins within this time is asked about in an outage, like one for now.
 const BEGINS_SOON: Duration = Duration::from_mins(30);
-/// How far ahead a lease may begin, and how many such leases a host may have.
+/// How far ahead a booking may begin.
 const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
-const BOOKINGS: usize = 50;
 
 impl CommandContext<'_> {
     /// The end of a lease, if the command gives one.
@@ -93,7 +92,7 @@ impl CommandContext<'_> {
             let confirmed = lease_request.confirmed || waits;
             let warning = soon.then(|| self.despite_outage(name, guest, confirmed)).transpose()?;
             let warning = waits.then(|| reply!("outage/later", host = name)).or(warning.flatten());
-            let mut booked = self.book_later_lease(name, lease)?;
+            let mut booked = self.book_on(name, lease)?;
             booked.sentences.splice(..0, warning);
             return Ok(booked);
         }
@@ -134,29 +133,6 @@ impl CommandContext<'_> {
         }
         granted.entries.push(lease.granted(name));
         Ok(granted.followed(up_id(name, guest, lease_request.by)))
-    }
-
-    /// Notes a lease that begins later. It replaces one of the same user for the same time.
-    fn book_later_lease(&self, name: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
-        if self.ledger.host(name).bookings.len() >= BOOKINGS {
-            return Err(refused!("up/many", host = name, most = BOOKINGS));
-        }
-        let until = lease.until.map_or(String::new(), |until| format!("{until:.0}"));
-        let (record, from) = (self.ledger.host(name), format!("{:.0}", lease.since));
-        // `spot release` would end the pause or the user's current lease before this one, so the
-        // reply differs.
-        let first = record.is_paused() || record.leases.iter().any(|one| one.by == lease.by);
-        let said = match first {
-            true => reply!("up/later/too", host = name, from, until),
-            false => reply!("up/later", host = name, from, until),
-        };
-        let same =
-            |one: &&Lease| (&one.by, one.since, one.guest) == (&lease.by, lease.since, lease.guest);
-        let replaced = self.ledger.host(name).bookings.iter().filter(same);
-        let mut entries: Vec<Entry> =
-            replaced.map(|one| one.unbooked(name, cause!("lease/replaced"))).collect();
-        entries.push(Entry::LeaseBooked { host: name.clone(), lease });
-        Ok(Accepted { entries, ..Accepted::said(said) })
     }
 
     /// In an outage a lease needs a confirmation, and is refused if the policy overrides leases.

@@ -8,6 +8,7 @@
 mod remains;
 mod starts;
 mod step;
+mod stop;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -53,11 +54,16 @@ pub(super) fn up_id(host: &HostName, guest: Option<Vmid>, by: &str) -> String {
     }
 }
 
+pub(super) fn stop_id(guest: Vmid) -> String {
+    format!("stop {guest}")
+}
+
 pub(super) fn host_id(want: CommandWant, host: &HostName) -> String {
     let word = match want {
         CommandWant::Up => "up",
         CommandWant::Down => "down",
         CommandWant::Drain => "drain",
+        CommandWant::StopGuest => "stop",
         CommandWant::TestWake => "test-wake",
     };
     format!("{word} {host}")
@@ -155,6 +161,10 @@ impl ProgressTracker {
         busy: &BTreeSet<HostName>,
         one: CommandView,
     ) -> CommandView {
+        if let (CommandWant::StopGuest, Some(guest)) = (one.want, one.guest) {
+            self.look_at(turn.now + READ_WITHIN);
+            return turn.progress_of_stop(one, guest);
+        }
         let calm = !busy.contains(&one.host);
         let settled = calm && !self.busy.contains(&one.host);
         let mut unconfirmed = confirmations(&one.host, turn.seen);
@@ -275,6 +285,15 @@ impl TurnSnapshot<'_> {
                 all.push(whole(CommandWant::TestWake, by, *since));
             }
         }
+        for (guest, record) in &self.ledger.guests {
+            if let (Some(stop), Some(last)) = (&record.stop_request, &record.last)
+                && (self.now < stop.since + SHOWN_FOR
+                    || self.ledger.undertaking(&Move::Stop(*guest, last.host.clone())).is_some())
+            {
+                let (id, want) = (stop_id(*guest), CommandWant::StopGuest);
+                all.push(command(id, want, Some(&stop.by), &last.host, Some(*guest), stop.since));
+            }
+        }
         all.into_iter().map(|one| (one.id.clone(), one)).collect()
     }
 
@@ -345,7 +364,7 @@ impl TurnSnapshot<'_> {
                 })?
             }
             // A test wake ends with a journal entry of its own.
-            (CommandWant::TestWake, _) => return None,
+            (CommandWant::TestWake | CommandWant::StopGuest, _) => return None,
         };
         Some(GoalReached { sentence, at_once })
     }
@@ -486,6 +505,11 @@ impl TurnSnapshot<'_> {
 
     /// The result of a command that is no longer active, taken from the entry that ended it.
     fn ended(&self, one: CommandView) -> CommandView {
+        if let (CommandWant::StopGuest, Some(guest)) = (one.want, one.guest)
+            && self.ledger.guest(guest).stop_request.is_some()
+        {
+            return self.progress_of_stop(one, guest);
+        }
         let host = &one.host;
         let proven = self.ledger.host(host).proven_at.is_some_and(|proven| proven >= one.since);
         if one.want == CommandWant::TestWake && proven {

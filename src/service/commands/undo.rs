@@ -1,4 +1,5 @@
-//! Undoing a `down`: the leases that it ended stand again, and so does the pause that it replaced.
+//! `spot undo` takes back the user's commands for a host. After a `down`, the leases that it ended
+//! stand again, and so does the pause that it replaced.
 //!
 //! What it took away is kept in memory: an undo is offered only for the minutes in which a host is
 //! on its way off, and after a restart in these its user keeps the host on with a new lease.
@@ -11,7 +12,7 @@ use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, Pause};
 use spot_planner::reasons::paused;
 
-use super::{Accepted, CommandContext, CommandReply, Requester};
+use super::{Accepted, CommandContext, CommandReply, ReleaseScope, Requester};
 
 /// What a `down` took away from its host.
 #[derive(Clone, Debug)]
@@ -74,11 +75,11 @@ impl CommandContext<'_> {
         host: &HostName,
         asker: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
+        let Some(taken) = self.downs.undoable(host, self.ledger) else {
+            return self.release(host, asker, ReleaseScope::Undo);
+        };
         self.known_host(host)?;
         self.unfrozen(host)?;
-        let Some(taken) = self.downs.undoable(host, self.ledger) else {
-            return Err(refused!("undo/nothing", host));
-        };
         let lasts = |until: Option<Timestamp>| until.is_none_or(|until| self.now.civil < until);
         let why = reason!("over/undone", by = asker.by);
         let mut granted = Accepted::default();
@@ -89,6 +90,13 @@ impl CommandContext<'_> {
                 reply!("undo/paused", host),
             )),
             None => granted.sentences.push(reply!("release/pause", host)),
+        }
+        let own = self.ledger.host(host).leases.iter().filter(|lease| lease.by == asker.by);
+        for lease in own {
+            granted.add(Accepted::one(
+                self.end_lease(host, lease, asker.by),
+                reply!("release/lease", host),
+            ));
         }
         for lease in taken.leases.iter().filter(|lease| lasts(lease.until) && !self.is_spent(lease))
         {

@@ -17,6 +17,7 @@ use crate::times::{self, StoryCalendar};
 const ASKS: &[&str] = &[
     "up",
     "down",
+    "undo",
     "release",
     "drain",
     "undrain",
@@ -198,7 +199,7 @@ impl StoryDraft {
         let mut guest = None;
         for one in reader.list_or_one(at, "write a host or a list of hosts")? {
             let word = reader.word(&one, "write a host")?;
-            if want == "up" && word.bytes().all(|byte| byte.is_ascii_digit()) {
+            if matches!(want, "up" | "down") && word.bytes().all(|byte| byte.is_ascii_digit()) {
                 guest = Some(self.guest(reader, &one, word)?.into());
             } else {
                 hosts.push(self.host(reader, &one, true)?);
@@ -209,12 +210,24 @@ impl StoryDraft {
                 let alone = false;
                 vec![Command::Up { hosts, guest, from, until, for_seconds, because, alone }]
             }
-            "down" => {
-                let leave_others = false;
-                vec![Command::Down { hosts, until, for_seconds, leave_others }]
+            "down" if guest.is_some() => {
+                if !hosts.is_empty() || from.or(until).is_some() || for_seconds.is_some() {
+                    let help = "write one guest alone, such as `down: 130`";
+                    reader.error(&at.place(), "a guest is stopped at once and by itself", help);
+                    return None;
+                }
+                vec![Command::StopGuest { guest: guest? }]
             }
+            "down" => vec![match from {
+                Some(from) => Command::BookOff { hosts, from, until, for_seconds },
+                None => Command::Down { hosts, until, for_seconds, leave_others: false },
+            }],
             _ => {
                 let one = |host| match want {
+                    "undo" | "release" if from.is_some() => {
+                        Command::CancelBooking { host, from, key: None }
+                    }
+                    "undo" => Command::Undo { host },
                     "release" => Command::Release { host },
                     "drain" => Command::Drain { host, leave_others: false },
                     "undrain" => Command::Undrain { host },

@@ -24,6 +24,9 @@ fn doctor_shows_a_failed_wake_with_and_without_the_service() {
     let mut service = home.service();
     service.says(failed_wake);
     assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
+    let (_, why, _) = home.spot(&["why", "host2"]);
+    let line = why.lines().map(str::trim).find(|line| line.starts_with("accept:")).expect(&why);
+    assert_eq!(line, "accept: [{ problem: wake_failing, of: host2 }]");
     drop(service);
     assert_eq!(checks_that_say(&home, failed_wake), ["problems"]);
 }

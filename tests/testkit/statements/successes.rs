@@ -36,6 +36,7 @@ fn is_achieved(command: &CommandView, world: &World) -> bool {
         (CommandWant::Up, None) => {
             is_on && (is_machine || world.api_state(host) == ApiState::Answers)
         }
+        (CommandWant::StopGuest, vmid) => running.all(|guest| Some(guest.vmid) != vmid),
         (CommandWant::Down, _) => !is_on,
         (CommandWant::Drain, _) => running.next().is_none(),
         (CommandWant::TestWake, _) => is_on,

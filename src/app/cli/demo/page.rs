@@ -150,8 +150,12 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
     let token = web::ApiToken { secret: Secret::new(PASSWORD), read_only: false };
     let tokens = web::ApiTokens::default();
     tokens.replace(BTreeMap::from([("demo".to_owned(), token)]));
-    let parsers =
-        web::ValueParsers { time: parse::time, duration: parse::duration, guest: parse::guest };
+    let parsers = web::ValueParsers {
+        time: parse::time,
+        booking: parse::booking,
+        duration: parse::duration,
+        guest: parse::guest,
+    };
     web::Api { control, tokens, parsers }
 }
 

@@ -188,6 +188,9 @@ fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
 /// Whether a guest would run now if it had not been stopped. One that runs only on demand, or only
 /// while its host is on, is not missed at other times.
 fn is_missed(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    if guest.record.stop_request.is_some() {
+        return false;
+    }
     let Some(rule) = guest.rule else { return true };
     if guest.has_schedule() {
         return timed::down(ctx, guest).is_none();

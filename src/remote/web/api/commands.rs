@@ -28,9 +28,9 @@ const COMMON: [&str; 3] = ["yes", "preview", "wait"];
 /// … and each command with its own.
 const COMMANDS: [(&str, &[&str]); 9] = [
     ("up", UP),
-    ("down", &["for", "until"]),
-    ("undo", &[]),
-    ("release", &[]),
+    ("down", &["for", "until", "from"]),
+    ("undo", &["from"]),
+    ("release", &["from"]),
     ("drain", &[]),
     ("undrain", &[]),
     ("freeze", &[]),
@@ -65,11 +65,11 @@ pub(super) async fn for_host(
     let host = HostName::new(host);
     let command = match name.as_str() {
         "up" => up(&caller, vec![host], None, &options)?,
-        "down" => {
-            let now = caller.web.local_now();
-            let until = options.time("until", &caller.api.parsers, &now)?;
-            let for_seconds = seconds(&caller, &options)?;
-            Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
+        "down" => down(&caller, vec![host], &options)?,
+        "undo" | "release" if let Some(text) = options.text("from") => {
+            let from = (caller.api.parsers.booking)(text, &caller.web.local_now());
+            let from = from.map_err(|why| wrong("from", why.trim_start_matches("--")))?;
+            Command::CancelBooking { host, from, key: None }
         }
         "undo" => Command::Undo { host },
         "release" if options.flag("yes")? || options.flag("preview")? => Command::Release { host },
@@ -96,6 +96,31 @@ pub(super) async fn for_guest(
     let guest = (caller.api.parsers.guest)(&guest).map_err(|why| wrong("guest", &why))?;
     let command = up(&caller, Vec::new(), Some(guest), &options)?;
     execute(&caller, command, &options).await
+}
+
+/// `POST /api/v1/guests/GUEST/down`
+pub(super) async fn stop_guest(
+    caller: ApiCaller,
+    Path(guest): Path<String>,
+    uri: Uri,
+    ApiBody(body): ApiBody,
+) -> Result<Response, ApiError> {
+    caller.may_act()?;
+    let options = Options::read(&uri, &body, &COMMON)?;
+    let guest = (caller.api.parsers.guest)(&guest).map_err(|why| wrong("guest", &why))?;
+    execute(&caller, Command::StopGuest { guest }, &options).await
+}
+
+fn down(caller: &ApiCaller, hosts: Vec<HostName>, options: &Options) -> Result<Command, ApiError> {
+    let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
+    let from = options.time("from", parsers, &now.saturating_sub(Duration::from_mins(1)))?;
+    let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
+    let (until, for_seconds) =
+        (options.time("until", parsers, &begins)?, seconds(caller, options)?);
+    Ok(match from {
+        Some(from) => Command::BookOff { hosts, from, until, for_seconds },
+        None => Command::Down { hosts, until, for_seconds, leave_others: false },
+    })
 }
 
 fn up(

@@ -133,17 +133,20 @@ paths:
   /api/v1/hosts/{host}/down:
     post:
       tags: [commands]
-      summary: Switch a host off until its next window.
+      summary: Switch a host off until its next window, or with `from` book it to be off later.
       description: >-
         Its guests move, hibernate or stop by their rules; `preview` shows how. If others have
-        leases, nothing happens without `yes`.
-      parameters: [*host, *for, *until, *confirm, *preview, *wait]
+        leases, nothing happens without `yes`. A booking needs `for` or `until`, and ends no lease.
+      parameters: [*host, *for, *until, *from, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/hosts/{host}/undo:
     post:
       tags: [commands]
-      summary: Take back a `down` while the host is still on; the leases that it ended are restored.
-      parameters: &plain [*host, *confirm, *preview, *wait]
+      summary: Take back what was requested with this token, or with `from` cancel one booking.
+      description: >-
+        After a `down`, the leases that it ended are restored while the host is still on. What
+        others began or booked needs `yes`.
+      parameters: &taking-back [*host, { $ref: "#/components/parameters/booking" }, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/hosts/{host}/release:
     post:
@@ -152,13 +155,13 @@ paths:
       description: >-
         If there is nothing to end, the answer is 200 all the same. Only with `yes` does it end
         what others began, or cancel leases that begin later.
-      parameters: *plain
+      parameters: *taking-back
       responses: *outcomes
   /api/v1/hosts/{host}/drain:
     post:
       tags: [commands]
       summary: Move all guests off a host, keep it on and move no guests to it.
-      parameters: *plain
+      parameters: &plain [*host, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/hosts/{host}/undrain:
     post:
@@ -190,7 +193,8 @@ paths:
       tags: [commands]
       summary: Run a guest on the first host that its rule prefers, like `spot up --guest`.
       parameters:
-        - name: guest
+        - &guest
+          name: guest
           in: path
           required: true
           description: Its number, or its name in PVE.
@@ -203,6 +207,15 @@ paths:
         - *confirm
         - *preview
         - *wait
+      responses: *outcomes
+  /api/v1/guests/{guest}/down:
+    post:
+      tags: [commands]
+      summary: Shut down a guest that spot has started on request, like `spot down --guest`.
+      description: >-
+        If the guest is in use or others have asked for it, nothing happens without `yes`. Any other
+        guest, an HA guest and one that is needed are refused even then.
+      parameters: [*guest, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/control:
     post:
@@ -519,7 +532,8 @@ components:
       in: query
       description: "The end: 18:00 or 2026-11-24 07:30 in the zone of the policies, or an RFC 3339 instant."
       schema: { type: string }
-    from: { name: from, in: query, description: "Have the host ready at this later time; written like `until`.", schema: { type: string } }
+    from: { name: from, in: query, description: "Book this for a later time; written like `until`.", schema: { type: string } }
+    booking: { name: from, in: query, description: "The beginning of the booking to cancel, or `now` for the one that has begun.", schema: { type: string } }
     because: { name: because, in: query, description: "Why you need the host; the status shows this text.", schema: { type: string, maxLength: 200 } }
     alone: { name: alone, in: query, description: Only switch the host on; do not move the guests that prefer it there., schema: { type: boolean } }
     "yes":

@@ -20,6 +20,8 @@ use super::access::ApiError;
 pub struct ValueParsers {
     /// Takes the option's name, its value, and the time after which the value must be.
     pub time: fn(&str, &str, &Zoned) -> Result<Timestamp, String>,
+    /// The beginning of a booking; `None` for the one that has begun.
+    pub booking: fn(&str, &Zoned) -> Result<Option<Timestamp>, String>,
     pub duration: fn(&str) -> Result<Duration, String>,
     pub guest: fn(&str) -> Result<GuestRef, String>,
 }

@@ -1,0 +1,181 @@
+//! What a booking to be off will affect, told when it is made: nobody is asked when it begins.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use spot_messages::list;
+use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
+use spot_policy::Serves;
+
+use super::Agenda;
+use super::backup_runs::later_runs;
+use crate::ledger::OffBooking;
+use crate::plan::Plan;
+use crate::reasons::{Facts, Guest, active_with_ends};
+
+/// One sentence for each effect. `facts` and `plan` must already include the booking.
+pub fn booking_effects(
+    facts: &Facts<'_>,
+    plan: &Plan,
+    host: &HostName,
+    booking: &OffBooking,
+) -> Vec<String> {
+    let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
+    [
+        preview.vote(),
+        preview.leases(),
+        preview.windows(),
+        preview.doors(),
+        preview.dependent_guests(),
+        preview.backups(),
+    ]
+    .concat()
+}
+
+struct Preview<'a> {
+    facts: &'a Facts<'a>,
+    plan: &'a Plan,
+    host: &'a HostName,
+    from: Timestamp,
+    until: Timestamp,
+}
+
+impl Preview<'_> {
+    fn vote(&self) -> Vec<String> {
+        let Preview { facts, plan, host, from, until } = *self;
+        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until);
+        let first = periods.iter().find(|(voter, _, end)| voter == host && *end > from);
+        Vec::from_iter(first.map(|(_, begins, ends)| {
+            format!(
+                "{host} must stay on from {:.0} until {ends:.0} all the same, because the cluster \
+                 needs its vote for the quorum",
+                from.max(*begins)
+            )
+        }))
+    }
+
+    fn leases(&self) -> Vec<String> {
+        let Preview { facts, host, from, until, .. } = *self;
+        let mut leases = active_with_ends(facts, host);
+        leases.extend(facts.ledger.host(host).bookings.iter().cloned());
+        let begun = leases.iter().filter(|lease| lease.since < until);
+        let sentences = begun.filter_map(|lease| {
+            let (begins, ends) = (lease.since.max(from), lease.until.filter(|end| *end > from)?);
+            Some(format!("a lease still keeps {host} on from {begins:.0} until {ends:.0}"))
+        });
+        sentences.collect()
+    }
+
+    fn windows(&self) -> Vec<String> {
+        let Preview { facts, host, from, until, .. } = *self;
+        let days = u32::try_from(until.duration_since(from).as_hours() / 24 + 1).unwrap_or(1);
+        let mut by_policy: BTreeMap<String, Vec<(Timestamp, Timestamp)>> = BTreeMap::new();
+        for window in Agenda::of(facts.policy, &[], None, from, days).windows {
+            if window.host == *host && window.opens < until {
+                let lost = (window.opens.max(from), window.closes.unwrap_or(until).min(until));
+                by_policy.entry(window.policy).or_default().push(lost);
+            }
+        }
+        let sentences = by_policy.iter().map(|(policy, lost)| match lost[..] {
+            [(from, until)] => {
+                format!("this skips the window of policy {policy} from {from:.0} until {until:.0}")
+            }
+            _ => format!("this skips {} windows of policy {policy}", lost.len()),
+        });
+        sentences.collect()
+    }
+
+    fn doors(&self) -> Vec<String> {
+        let closed = self.facts.seen.doors.iter().filter(|(_, door)| match &door.behind {
+            DoorTarget::Host(host) => host == self.host,
+            DoorTarget::Guest(guest) => self.is_down_with_host(*guest),
+            DoorTarget::GuestNamed(_) => false,
+        });
+        closed
+            .map(|(door, _)| format!("door {} is closed in that time", Door::name(door)))
+            .collect()
+    }
+
+    /// The guests on other hosts that need a guest or a storage of this one.
+    fn dependent_guests(&self) -> Vec<String> {
+        let Preview { facts, host, .. } = *self;
+        let storages = self.storages();
+        let depends = |guest: &Guest<'_>| {
+            let mut disks = guest.facts(facts.seen).into_iter().flat_map(|config| &config.needed);
+            let needed = facts.dependencies.transitive_needs_of(guest.vmid);
+            disks.any(|storage| storages.contains(&storage))
+                || needed.into_iter().any(|needed| self.is_down_with_host(needed))
+        };
+        let users = facts.guests().filter(|guest| guest.host != *host).filter(depends);
+        let users = list(users.map(|guest| format!("guest {}", guest.vmid)));
+        Vec::from_iter((!users.is_empty()).then(|| {
+            format!(
+                "{host} is needed by {users}. It stays on while such a guest runs, but is not \
+                 woken for one"
+            )
+        }))
+    }
+
+    fn backups(&self) -> Vec<String> {
+        let Preview { facts, host, .. } = *self;
+        let jobs = facts.ledger.backups.jobs.iter().filter(|job| job.enabled);
+        let sentences = jobs.filter(|job| self.is_needed_by(job)).filter_map(|job| {
+            let id = &job.id;
+            match self.runs(job)[..] {
+                [] => None,
+                [at] => Some(format!("{host} will miss the backup job {id} at {at:.0}")),
+                ref runs => {
+                    Some(format!("{host} will miss {} runs of the backup job {id}", runs.len()))
+                }
+            }
+        });
+        sentences.collect()
+    }
+
+    fn is_needed_by(&self, job: &BackupJob) -> bool {
+        let Preview { facts, host, .. } = *self;
+        let has_storage = job.storage.as_ref().is_some_and(|storage| {
+            facts.policy.is_on_for_backups(host, storage) || self.storages().contains(&storage)
+        });
+        let has_guests = facts.guests_on(host).any(|guest| {
+            job.whose.includes(guest.vmid, guest.pool.as_deref())
+                && self.is_down_with_host(guest.vmid)
+        });
+        has_storage || (has_guests && job.node.as_ref().is_none_or(|node| node == host))
+    }
+
+    fn runs(&self, job: &BackupJob) -> Vec<Timestamp> {
+        let Some(next) = job.next_run else { return Vec::new() };
+        let (stage, schedule) = (BackupStage::Due(next), Some(job.schedule.clone()));
+        let run = BackupRun { storage: String::new(), stage, schedule };
+        let just_before = self.from - std::time::Duration::from_secs(1);
+        let later = later_runs(&run, self.facts.policy.zone(), just_before, self.until);
+        let later = later
+            .into_iter()
+            .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
+        [next].into_iter().chain(later).filter(|at| (self.from..self.until).contains(at)).collect()
+    }
+
+    /// The storages that the host serves, itself or by a guest.
+    fn storages(&self) -> Vec<&String> {
+        let served = self.facts.policy.host(self.host).into_iter().flat_map(|host| &host.serves);
+        let own = served.filter_map(|served| match served {
+            Serves::Storage { name, .. } => Some(name),
+            Serves::Qnetd => None,
+        });
+        let servers = self.facts.dependencies.servers();
+        own.chain(servers.filter(|(_, guest)| self.is_down_with_host(*guest)).map(|(name, _)| name))
+            .collect()
+    }
+
+    /// Whether a guest is on the host, and will not migrate away before it sleeps.
+    fn is_down_with_host(&self, vmid: Vmid) -> bool {
+        self.facts.guest(vmid).filter(|guest| guest.host == *self.host).is_some_and(|guest| {
+            let has_no_other = guest.preferred_hosts().iter().all(|host| host == self.host);
+            guest.record.runs().is_none()
+                || guest.pinned()
+                || (has_no_other && guest.may_sleep_with_host())
+                || self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
+        })
+    }
+}

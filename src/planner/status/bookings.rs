@@ -1,0 +1,74 @@
+//! Bookings as all interfaces show them: `spot up --from` and `spot down --from`.
+
+use jiff::Timestamp;
+use jiff::tz::TimeZone;
+use serde::{Deserialize, Serialize};
+use spot_model::{HostName, Vmid};
+
+use crate::ledger::{Lease, Ledger, OffBooking, Wants};
+
+/// A time in which a person has booked a host to be on, or off.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct BookingView {
+    pub host: HostName,
+    pub wants: Wants,
+    pub by: String,
+    pub from: Timestamp,
+    pub until: Timestamp,
+    /// The guest for which the host is booked.
+    pub guest: Option<Vmid>,
+}
+
+impl BookingView {
+    /// All bookings, the first one first. One to be on becomes a lease when it begins.
+    pub fn all(ledger: &Ledger) -> Vec<BookingView> {
+        let mut all = Vec::new();
+        for (host, record) in &ledger.hosts {
+            all.extend(record.bookings.iter().map(|lease| BookingView::on(host, lease)));
+            all.extend(record.off_bookings.iter().map(|off| BookingView::off(host, off)));
+        }
+        all.sort_by_key(|booking| booking.from);
+        all
+    }
+
+    pub fn on(host: &HostName, lease: &Lease) -> BookingView {
+        let (host, by, until) =
+            (host.clone(), lease.by.clone(), lease.until.unwrap_or(lease.since));
+        BookingView { host, wants: Wants::On, by, from: lease.since, until, guest: lease.guest }
+    }
+
+    pub fn off(host: &HostName, booking: &OffBooking) -> BookingView {
+        let OffBooking { by, from, until } = booking.clone();
+        BookingView { host: host.clone(), wants: Wants::Off, by, from, until, guest: None }
+    }
+
+    /// `on` or `off`.
+    pub fn state(&self) -> &'static str {
+        match self.wants {
+            Wants::On => "on",
+            Wants::Off => "off",
+        }
+    }
+
+    /// What tells it from the other bookings of its host that begin at the same time.
+    pub fn key(&self) -> String {
+        format!("{}-{}-{}", self.state(), self.guest.map_or(0, |guest| guest.0), self.by)
+    }
+
+    /// Its beginning as `spot undo --from` takes it, in the zone of the policies if they have one.
+    pub fn typed_beginning(&self, zone: Option<&TimeZone>) -> String {
+        let unambiguous = zone.filter(|zone| {
+            zone.to_timestamp(zone.to_datetime(self.from)).is_ok_and(|at| at == self.from)
+        });
+        match unambiguous {
+            Some(zone) => zone.to_datetime(self.from).strftime("%Y-%m-%dT%H:%M").to_string(),
+            None => self.from.strftime("%Y-%m-%dT%H:%M+00:00").to_string(),
+        }
+    }
+
+    /// The booking as the subject of a sentence.
+    pub fn describe(&self) -> String {
+        let (BookingView { host, by, from, until, .. }, state) = (self, self.state());
+        format!("the booking by {by} to have {host} {state} from {from:.0} until {until:.0}")
+    }
+}

@@ -1,0 +1,146 @@
+//! Bookings: `spot up --from` and `spot down --from`, and how one of them is cancelled.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{Text, reply};
+use spot_model::{HostName, Mode};
+use spot_planner::ledger::{Entry, Lease, OffBooking};
+use spot_planner::status::BookingView;
+use spot_policy::Policy;
+
+use super::{Accepted, CommandContext, CommandReply, Requester};
+
+/// How many bookings of each kind a host may have.
+const BOOKINGS: usize = 50;
+/// Times are typed to the minute, so the present minute is not in the past.
+const A_MINUTE: Duration = Duration::from_mins(1);
+const REPLACED: &str = "a new booking replaces it";
+
+impl CommandContext<'_> {
+    /// Notes a lease that begins later. It replaces one of the same user for the same time.
+    pub(super) fn book_on(&self, host: &HostName, lease: Lease) -> Result<Accepted, CommandReply> {
+        let mut granted = self.book(&BookingView::on(host, &lease))?;
+        granted.entries.push(Entry::LeaseBooked { host: host.clone(), lease });
+        Ok(granted)
+    }
+
+    pub(super) fn book_off(
+        &self,
+        hosts: &[HostName],
+        from: Timestamp,
+        (until, for_seconds): (Option<Timestamp>, Option<u64>),
+        by: &str,
+    ) -> Result<Accepted, CommandReply> {
+        if from < self.now.civil - A_MINUTE {
+            let sentence = format!("{from:.0} is in the past");
+            return Err(CommandReply::Refused { sentence, remedy: "choose a later time".into() });
+        }
+        let until =
+            self.end(Some(from), until, for_seconds)?.ok_or_else(|| CommandReply::Refused {
+                sentence: "a booking to be off needs an end".into(),
+                remedy: "give one: --for 24h or --until 18:00".into(),
+            })?;
+        self.each(hosts, |host, settings| {
+            self.not_low(host, settings)?;
+            self.unfrozen(host)?;
+            self.not_here(host)?;
+            let booking = OffBooking { by: by.to_owned(), from, until };
+            let mut granted = self.book(&BookingView::off(host, &booking))?;
+            granted.entries.push(Entry::OffBooked { host: host.clone(), booking });
+            if self.mode == Mode::DryRun {
+                granted.sentences.push("in a dry run, spot powers no host off for this".into());
+            } else if self.seen.is_member(host) && !self.facts().is_some_and(|it| it.proven(host)) {
+                granted.sentences.push(reply!("booking/unproven", host));
+            }
+            Ok(granted)
+        })
+    }
+
+    /// The reply to a new booking, and the end of the one that it replaces.
+    fn book(&self, new: &BookingView) -> Result<Accepted, CommandReply> {
+        let (BookingView { host, from, until, .. }, state) = (new, new.state());
+        let mut alike = self.bookings(host, REPLACED);
+        alike.retain(|(known, _)| known.wants == new.wants);
+        if alike.len() >= BOOKINGS {
+            return Err(refused!("up/many", host, most = BOOKINGS));
+        }
+        alike.retain(|(known, _)| known.from == *from && known.key() == new.key());
+        let sentence = format!("{host} will be {state} from {from:.0} until {until:.0}");
+        Ok(Accepted {
+            entries: alike.into_iter().map(|(_, ended)| ended).collect(),
+            afterwards: vec![reply!("booking/cancel", host, from = self.typed_beginning(new))],
+            ..Accepted::said(sentence.into())
+        })
+    }
+
+    pub(super) fn cancel_booking(
+        &self,
+        host: &HostName,
+        from: Option<Timestamp>,
+        key: Option<&str>,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let all = self.bookings(host, &format!("{} cancelled it", asker.by));
+        let is_meant = |booking: &BookingView| {
+            let is_then = match from {
+                Some(from) => from.as_second() / 60 == booking.from.as_second() / 60,
+                None => booking.from <= self.now.civil,
+            };
+            is_then && key.is_none_or(|key| key == booking.key())
+        };
+        let meant = all.iter().filter(|(booking, _)| is_meant(booking));
+        let Some((booking, ended)) = meant.min_by_key(|(booking, _)| booking.by != asker.by) else {
+            self.known_host(host)?;
+            let sentence = match from {
+                Some(from) => format!("{host} has no booking that begins at {from:.0}"),
+                None => format!("{host} has no booking that has begun"),
+            };
+            let beginnings = Vec::from_iter(all.iter().map(|(it, _)| self.typed_beginning(it)));
+            let remedy = match beginnings.is_empty() {
+                true => "it has no other booking either".into(),
+                false => format!("its bookings begin at {}", beginnings.join(", ")).into(),
+            };
+            return Err(CommandReply::Refused { sentence, remedy });
+        };
+        let is_own = booking.by == asker.by;
+        if !is_own && !asker.confirmed {
+            let from = self.typed_beginning(booking);
+            return Err(refused!("booking/not_yours", booking = booking.describe(), host, from));
+        }
+        let sentence = Text::from(format!("{} is cancelled", booking.describe()));
+        let others = Vec::from_iter((!is_own).then(|| sentence.clone()));
+        Ok(Accepted { others, ..Accepted::one(ended.clone(), sentence) })
+    }
+
+    /// For a command that takes other things back: the bookings that it leaves standing.
+    pub(super) fn standing_bookings(&self, host: &HostName) -> Vec<Text> {
+        let all = BookingView::all(self.ledger).into_iter().filter(|it| it.host == *host);
+        all.map(|booking| {
+            let from = self.typed_beginning(&booking);
+            reply!("booking/stays", booking = booking.describe(), host, from)
+        })
+        .collect()
+    }
+
+    /// The bookings of a host, each with the entry that would end it.
+    fn bookings(&self, host: &HostName, why: &str) -> Vec<(BookingView, Entry)> {
+        let record = self.ledger.host(host);
+        let on = record
+            .bookings
+            .iter()
+            .map(|lease| (BookingView::on(host, lease), lease.unbooked(host, why.to_owned())));
+        let off = record.off_bookings.iter().map(|off| {
+            let (booking, why) = (off.clone(), why.to_owned());
+            (
+                BookingView::off(host, off),
+                Entry::OffBookingEnded { host: host.clone(), booking, why },
+            )
+        });
+        on.chain(off).collect()
+    }
+
+    fn typed_beginning(&self, booking: &BookingView) -> String {
+        booking.typed_beginning(self.policy.and_then(Policy::zone))
+    }
+}

@@ -1,0 +1,34 @@
+//! The progress of `spot down --guest`.
+
+use spot_messages::Text;
+use spot_model::Vmid;
+use spot_planner::ledger::AttemptKind;
+use spot_planner::status::{CommandState, CommandView};
+
+use super::TurnSnapshot;
+
+impl TurnSnapshot<'_> {
+    /// Unlike the commands for hosts, it ends with its first failure.
+    pub(super) fn progress_of_stop(&self, command: CommandView, guest: Vmid) -> CommandView {
+        let record = self.ledger.guest(guest);
+        if record.runs().is_none() {
+            let sentence = format!("guest {guest} is shut down");
+            return command.with_state(self.now, CommandState::Done, sentence);
+        }
+        if record.pending_stop(self.now).is_some() || self.ledger.has_request_for(guest) {
+            let mut blocks =
+                self.plan.blocked.iter().filter(|_| !self.ledger.has_request_for(guest));
+            let sentence = match blocks.find(|block| block.guest == Some(guest)) {
+                Some(block) => format!("the shutdown has to wait: {}", block.sentence),
+                None => format!("guest {guest} is shutting down"),
+            };
+            return command.with_state(self.now, CommandState::UnderWay, sentence);
+        }
+        let failure = record.failures.get(&AttemptKind::Guest);
+        let why =
+            failure.and_then(|it| it.because.as_deref()).unwrap_or("the shutdown did not begin");
+        let sentence = format!("guest {guest} is still running: {why}");
+        let remedy = Text::from("try again, or shut it down in PVE");
+        CommandView { remedy, ..command.with_state(self.now, CommandState::Cancelled, sentence) }
+    }
+}

@@ -1,0 +1,90 @@
+//! `spot down --guest`: shuts down a guest that `spot` has started on request.
+
+use spot_messages::{Text, list};
+use spot_model::{Here, Vmid};
+use spot_planner::ledger::{Entry, Lease, LeaseOrigin};
+use spot_planner::reasons::activity::use_state;
+use spot_planner::reasons::{Facts, Guest};
+use spot_policy::Qnetd;
+
+use super::progress::stop_id;
+use super::{Accepted, CommandContext, CommandReply, Requester, described};
+
+impl CommandContext<'_> {
+    pub(super) fn stop_guest(
+        &self,
+        vmid: Vmid,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let facts = self.facts().ok_or_else(|| refused!("no_policy"))?;
+        let guest = facts.guest(vmid).ok_or_else(|| refused!("no_guest", guest = vmid))?;
+        let (host, by) = (&guest.host, asker.by);
+        let runs = (guest.record.runs().is_some() || guest.status.can_shut_down())
+            && !self.seen.is_absent(host);
+        if !runs && self.ledger.has_request_for(vmid) {
+            let sentence = format!("guest {vmid} is just being started");
+            return Err(CommandReply::Refused {
+                sentence,
+                remedy: "try again when it runs".into(),
+            });
+        }
+        let mut granted = if runs {
+            self.unfrozen(host)?;
+            self.may_stop(&facts, guest)?;
+            let entry =
+                Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned() };
+            let sentence = format!("guest {vmid} will be shut down on {host}, and then stays off");
+            Accepted::one(entry, sentence.into()).followed(stop_id(vmid))
+        } else {
+            Accepted::said(format!("guest {vmid} is not running").into())
+        };
+        if runs && use_state(&facts, guest).is_in_use() {
+            granted.names(format!("guest {vmid} is in use").into());
+        }
+        let is_request =
+            |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
+        for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
+            granted.entries.push(self.end_lease(host, lease, by));
+            if lease.by == by {
+                granted.sentences.push(format!("your request no longer keeps {host} on").into());
+            } else {
+                granted.names(Text::from(format!("this ends {}", described(host, lease))));
+            }
+        }
+        granted.sentences.dedup();
+        if !granted.others.is_empty() && !asker.confirmed {
+            return Err(CommandReply::Confirm { sentence: granted.others.join(", and ") });
+        }
+        Ok(granted)
+    }
+
+    /// No confirmation lifts these refusals. The plan and the gate check the guest again.
+    fn may_stop(&self, facts: &Facts<'_>, guest: Guest<'_>) -> Result<(), CommandReply> {
+        const IN_PVE: &str = "if you are sure, shut it down in PVE";
+        let vmid = guest.vmid;
+        let users = facts.dependencies.users_of(vmid);
+        let users = users.filter(|user| self.ledger.guest(*user).runs().is_some());
+        let users = list(users.map(|user| format!("guest {user}")));
+        let (why, remedy) = if *self.here == Here::Guest(vmid) {
+            ("spot itself runs in it".into(), IN_PVE)
+        } else if facts.policy.quorum().qnetd == Some(Qnetd::Guest(vmid)) {
+            ("the server of the QDevice runs in it".into(), IN_PVE)
+        } else if guest.ha.is_some() {
+            ("the HA manager controls it".into(), IN_PVE)
+        } else if let Some(storage) = guest.served_storages().first() {
+            (format!("it serves the storage {storage}"), IN_PVE)
+        } else if !guest.record.started_on_request || guest.record.runs().is_none() {
+            ("spot did not start it on request".into(), "shut it down in PVE")
+        } else if !users.is_empty() {
+            (format!("it is needed by {users}"), "first stop the guests that need it")
+        } else if let Some(lock) = guest.busy_lock() {
+            (format!("it is locked ({lock})"), "try again when that task has ended")
+        } else if !guest.status.can_shut_down() {
+            (format!("its state is {}", guest.status), "check it in PVE")
+        } else {
+            return Ok(());
+        };
+        let sentence = format!("guest {vmid} is not shut down, because {why}");
+        Err(CommandReply::Refused { sentence, remedy: remedy.into() })
+    }
+}

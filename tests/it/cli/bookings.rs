@@ -1,0 +1,61 @@
+//! `spot down --from`, `spot down --guest`, and `spot undo` as the one word that takes things back.
+
+use super::{Home, POLICY, Shape, WORLD};
+
+#[test]
+fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
+    // The command line judges times by the real clock, so the service runs on that too.
+    let home = Home::new();
+    let mut service = spot_testkit::running::Running::start(&mut home.command(&["run"]));
+    service.says("host2");
+    let book = |from| home.spot(&["down", "host2", "--from", from, "--for", "2h"]);
+    let (code, reply, err) = book("tomorrow 19:30");
+    assert!(code == 0 && reply.contains("window of policy office-hours"), "{reply}{err}");
+    assert_eq!(book("tomorrow 6:00").0, 0);
+    for (arguments, why) in [
+        (&["--from", "2020-01-01", "--for", "2h"][..], "give a later time"),
+        (&["--from", "tomorrow 9:00", "--until", "tomorrow 8:00"], "give a later time"),
+        (&["--from", "tomorrow 9:00"], "--until"),
+    ] {
+        let (code, _, err) = home.spot(&[&["down", "host2"], arguments].concat());
+        assert!(code == 2 && err.contains(why), "{arguments:?}: {err}");
+    }
+    for command in ["undo", "release"] {
+        let (code, _, err) = home.spot(&[command, "host2"]);
+        assert!(code == 1 && err.contains("undo host2 --from"), "{err}");
+    }
+    for command in ["status", "agenda"] {
+        assert_eq!(home.spot(&[command]).1.matches("host2 off from").count(), 2, "{command}");
+        Shape::named(command).holds(&home.json(&[command, "--json"]));
+    }
+    let (_, beginning) = reply.trim().rsplit_once("undo host2 --from ").expect(&reply);
+    assert_eq!(home.spot(&["undo", "host2", "--from", beginning]).0, 0);
+    let left = home.json(&["status", "--json"])["bookings"].to_string();
+    assert!(left.contains("T06:00") && !left.contains("T19:30"), "{left}");
+}
+
+#[test]
+fn one_undo_takes_back_different_commands_for_two_hosts() {
+    let home = Home::new();
+    let _service = home.service();
+    assert_eq!(home.spot(&["down", "host2", "--for", "48h", "--yes"]).0, 0);
+    assert_eq!(home.spot(&["up", "host3", "--no-wait", "--yes"]).0, 0);
+    let (code, out, err) = home.spot(&["undo", "host2", "host3"]);
+    assert!(code == 0 && out.contains("host2 follows its schedule"), "{out}{err}");
+    let status = home.json(&["status", "--json"]);
+    assert!(status["hosts"][1]["lease"].is_null() && status["hosts"][2]["lease"].is_null());
+}
+
+#[test]
+fn a_requested_guest_is_stopped_and_the_router_is_not() {
+    let games = "guests:\n  - { vmid: 203, kind: vm, name: games, host: host1, state: stopped }";
+    let home = Home::of(&WORLD.replace("guests:", games), &POLICY.replace("[100]", "[100, 203]"));
+    let _service = home.service();
+    assert_eq!(home.spot(&["up", "--guest", "games", "--yes"]).0, 0);
+    let (code, out, err) = home.spot(&["down", "--guest", "games", "--yes"]);
+    assert_eq!(code, 0, "{out}{err}");
+    assert_eq!(home.json(&["why", "games", "--json"])["guest"]["status"], "stopped");
+    Shape::named("status").holds(&home.json(&["status", "--json"]));
+    let (code, _, err) = home.spot(&["down", "--guest", "router", "--yes"]);
+    assert!(code == 1 && err.contains("did not start it on request"), "{err}");
+}
