@@ -171,6 +171,7 @@ impl World {
             Event::ArmHa(armed) => self.ha_disarmed = !armed,
             // A host of the cluster allows it already.
             Event::AllowShutdown(_) => {}
+            Event::Reschedule { job, to } => self.reschedule_backup(job, to),
             Event::Noout(set) => self.noout = *set,
             Event::CephNeeded(needed) => self.ceph_needed = *needed,
             Event::DisableStorage { storage, disabled } => {

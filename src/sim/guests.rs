@@ -403,8 +403,9 @@ impl World {
         self.begin(host, kind, Some(guest), caller, TaskAction::Start)
     }
 
-    /// PVE's startall after a boot: starts `onboot` guests in order, one at a time.
-    pub(crate) fn start_all(&mut self, host: &HostName) {
+    /// PVE's startall after a boot: starts `onboot` guests in order, one at a time. Returns how long
+    /// it will take.
+    pub(crate) fn start_all(&mut self, host: &HostName) -> Duration {
         for guest in self.guests.values_mut().filter(|guest| guest.host == *host) {
             // A boot removes a lock left behind by a backup.
             if guest.lock.as_deref() == Some("backup") {
@@ -432,6 +433,7 @@ impl World {
             at += takes;
         }
         self.then(task, at, Step::Done);
+        at
     }
 
     /// PVE's stopall: shuts the guests down in reverse order and stops those that exceed their

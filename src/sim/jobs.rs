@@ -1,9 +1,10 @@
 //! PVE's own backup jobs: when they run, which guests they back up, and how `/cluster/backup` shows
 //! them.
 //!
-//! Each host runs a job for its own guests with its own scheduler; a host that is off misses the
-//! job. A job fails at once if its storage is unavailable, as in PVE. Schedules are read in the
-//! time zone of the hosts.
+//! Each host runs a job for its own guests with its own scheduler. That starts only after all
+//! "Start at boot" guests and their delays (`pvescheduler.service`, `After=pve-guests.service`),
+//! and drops the runs that it has missed unless the job has `repeat-missed` (`PVE/Jobs.pm`). A job
+//! fails at once if its storage is unavailable. Schedules are read in the time zone of the hosts.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -130,45 +131,72 @@ impl World {
             return;
         }
         if let Some(next) = job.next_run(self.now) {
-            self.at(next + SCHEDULER_LATE, QueuedEvent::Backup(index));
+            // Jobs that are due together begin in the order of their IDs.
+            let earlier = self.backups.iter().filter(|other| other.text("id") < job.text("id"));
+            let turn: Duration = earlier.map(|_| Duration::from_millis(1)).sum();
+            self.at(next + SCHEDULER_LATE + turn, QueuedEvent::Backup(index));
+        }
+    }
+
+    /// The owner gives a job another schedule.
+    pub(crate) fn reschedule_backup(&mut self, id: &str, schedule: &str) {
+        let index = self.backups.iter().position(|job| job.text("id") == Some(id));
+        let (Some(index), Some(event)) = (index, CalendarEvent::parse(schedule)) else {
+            return self.tell(id, format!("is no backup job, or `{schedule}` is no schedule"));
+        };
+        self.backups[index].entry.insert("schedule".into(), schedule.into());
+        self.backups[index].schedule = Some(event);
+        self.due.retain(|_, event| !matches!(event, QueuedEvent::Backup(job) if *job == index));
+        self.schedule_backup(index);
+    }
+
+    pub(crate) fn start_scheduler(&mut self, host: &HostName) {
+        self.host_mut(host).scheduler_since = Some(self.now);
+        let missed = std::mem::take(&mut self.host_mut(host).missed_jobs);
+        let mut jobs = Vec::from_iter(missed.into_iter().map(|index| self.backups[index].clone()));
+        jobs.sort_by(|one, other| one.text("id").cmp(&other.text("id")));
+        for job in jobs {
+            self.run_backup_on(&job, host);
         }
     }
 
     /// Starts a job whose time has come.
     pub(crate) fn run_backup(&mut self, index: usize) {
         let job = self.backups[index].clone();
-        let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
-        let hosts: Vec<HostName> = self
-            .hosts
-            .values()
-            .filter(|host| host.phase.api_answers())
-            .filter(|host| job.text("node").is_none_or(|node| node == host.node))
-            .map(|host| host.name.clone())
-            .collect();
-        for host in hosts {
-            let guests = self.backed_up(&job, &host);
-            let Ok(many) = u32::try_from(guests.len()) else { continue };
-            if many == 0 {
+        let due = self.now - SCHEDULER_LATE;
+        for name in Vec::from_iter(self.hosts.keys().cloned()) {
+            let host = self.host_mut(&name);
+            if job.text("node").is_some_and(|node| node != host.node) {
                 continue;
             }
-            match storage.as_ref().filter(|storage| !self.storage_active(storage, &host)) {
-                None => {
-                    let server =
-                        storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());
-                    if let Some(server) = server {
-                        self.machine_works(server, "backup", job.lasts);
-                    }
-                    self.tally.backups += 1;
-                    self.back_up(&host, guests, job.lasts / many);
-                }
-                Some(storage) => {
-                    let name = storage.file.name.clone();
-                    self.tally.backups_failed += 1;
-                    self.backup_fails(&host, &format!("could not activate storage '{name}'"));
-                }
+            let repeats = job.flag("repeat-missed") == Some(true);
+            match host.scheduler_since.filter(|_| host.phase.api_answers()) {
+                Some(since) if since <= due || repeats => self.run_backup_on(&job, &name),
+                Some(_) | None => host.missed_jobs.extend(repeats.then_some(index)),
             }
         }
         self.schedule_backup(index);
+    }
+
+    fn run_backup_on(&mut self, job: &Job, host: &HostName) {
+        let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
+        let guests = self.backed_up(job, host);
+        let Ok(many @ 1..) = u32::try_from(guests.len()) else { return };
+        match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
+            None => {
+                let server = storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());
+                if let Some(server) = server {
+                    self.machine_works(server, "backup", job.lasts);
+                }
+                self.tally.backups += 1;
+                self.back_up(host, guests, job.lasts / many);
+            }
+            Some(storage) => {
+                let name = storage.file.name.clone();
+                self.tally.backups_failed += 1;
+                self.backup_fails(host, &format!("could not activate storage '{name}'"));
+            }
+        }
     }
 
     /// The guests on `host` that a job backs up.

@@ -95,6 +95,7 @@ pub(crate) enum PowerStep {
     Join,
     ApiUp,
     StartGuests,
+    StartScheduler,
     Report,
     StopGuests,
     CloseApi,
@@ -143,6 +144,10 @@ pub struct Host {
     pub(crate) mains: bool,
     pub(crate) booted_at: Timestamp,
     pub(crate) joined_at: Timestamp,
+    /// Since when its scheduler of backup jobs has run in this boot.
+    pub(crate) scheduler_since: Option<Timestamp>,
+    /// The jobs with `repeat-missed` that were due while it did not run.
+    pub(crate) missed_jobs: BTreeSet<usize>,
     pub(crate) vanished_at: Option<Timestamp>,
     pub(crate) asked_off: Option<PowerOffOrigin>,
     pub(crate) had_quorum: bool,
@@ -219,6 +224,8 @@ impl Host {
             boot: 0,
             mains: true,
             booted_at: Timestamp::UNIX_EPOCH,
+            scheduler_since: None,
+            missed_jobs: BTreeSet::new(),
             joined_at: Timestamp::UNIX_EPOCH,
             vanished_at: None,
             asked_off: None,
@@ -293,6 +300,7 @@ impl World {
         host.boot = 1;
         host.booted_at = now - Duration::from_secs(6 * 86_400 + 3_600 * u64::from(host.number));
         host.joined_at = host.booted_at + Duration::from_secs(30);
+        host.scheduler_since = Some(host.joined_at);
         let first = Duration::from_millis(3_300) * host.number;
         self.hardware.power_on(name, now);
         self.membership_changed();
@@ -355,6 +363,7 @@ impl World {
         host.phase = Phase::Firmware;
         host.boot += 1;
         host.wol = host.wol_after_boot;
+        host.scheduler_since = None;
         host.vanished_at = None;
         host.asked_off = None;
         host.had_quorum = false;
@@ -513,7 +522,11 @@ impl World {
             PowerStep::StartGuests if !self.quorate(name) => {
                 next(self, Duration::from_secs(1), PowerStep::StartGuests);
             }
-            PowerStep::StartGuests => self.start_all(name),
+            PowerStep::StartGuests => {
+                let takes = self.start_all(name);
+                next(self, takes, PowerStep::StartScheduler);
+            }
+            PowerStep::StartScheduler => self.start_scheduler(name),
             PowerStep::Report => {
                 if self.hosts[name].phase.api_answers() {
                     self.report(name);

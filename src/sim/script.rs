@@ -341,6 +341,11 @@ pub enum Event {
         #[serde(rename = "for")]
         lasting: Span,
     },
+    /// The owner gives a backup job another schedule.
+    Reschedule {
+        job: String,
+        to: String,
+    },
     Qdevice(DeviceState),
     QdeviceDaemon {
         host: HostName,
@@ -558,6 +563,7 @@ impl Event {
             | Event::Noout(_)
             | Event::CephNeeded(_)
             | Event::DisableStorage { .. }
+            | Event::Reschedule { .. }
             | Event::Hide(_)
             | Event::Show(_)
             | Event::TokenExpires(_)

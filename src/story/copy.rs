@@ -210,6 +210,9 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
     if let Some(storage) = &job.storage {
         entry["storage"] = names(NameKind::Storage, storage).into();
     }
+    if job.repeats {
+        entry["repeat-missed"] = 1.into();
+    }
     if job.has_script {
         entry["script"] = "/usr/local/bin/hook".into();
     }

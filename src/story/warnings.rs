@@ -135,6 +135,7 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::UpgradeQemu { .. }
             | Event::Load(_)
             | Event::Backup { .. }
+            | Event::Reschedule { .. }
             | Event::Replicate { .. }
             | Event::Task { .. }
             | Event::Noout(_)
