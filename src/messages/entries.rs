@@ -58,6 +58,7 @@ codes! {
         WakeCardSeen "wake_card_seen"
         WakeEstimated "wake_estimated"
         WakeFailed "wake_failed"
+        StartupMeasured "startup_measured"
         WakeServed "wake_served"
     }
 }
@@ -99,6 +100,7 @@ impl EntryKind {
         WakeCardSeen,
         WakeEstimated,
         WakeServed,
+        StartupMeasured,
         GuestKnown,
         GuestCards,
         GuestNotMoved,

@@ -113,6 +113,7 @@ pub fn notice<'a>(
         changes.drop_outdated_harms();
         changes.note_inventory();
     }
+    changes.note_startups();
     changes.note_backups();
     changes.note_other_instances();
     changes.settle_requests(|_| true);

@@ -1,4 +1,6 @@
-//! Changes of PVE's backup jobs, and backups that began or ended.
+//! Changes of PVE's backup jobs, backups that began or ended, and when PVE's scheduler starts.
+
+use std::time::Duration;
 
 use spot_messages::cause;
 use spot_model::{Answer, HostName, ObservationPart, ObservedTask, Question, TaskKind};
@@ -6,7 +8,32 @@ use spot_model::{Answer, HostName, ObservationPart, ObservedTask, Question, Task
 use super::ChangeDetector;
 use crate::ledger::Entry;
 
+/// A bulk start that begins later than this after a host is ready is a person's.
+const STARTUP_BEGINS_WITHIN: Duration = Duration::from_mins(6);
+
 impl ChangeDetector<'_> {
+    /// Measures PVE's start-up on the hosts that are woken for backups.
+    pub(super) fn note_startups(&mut self) {
+        let Some(policy) = self.policy else { return };
+        for host in policy.hosts().keys().filter(|host| policy.backups(host).next().is_some()) {
+            let record = self.ledger.host(host);
+            let Some(ready) = record.ready.filter(|_| record.member && record.woken) else {
+                continue;
+            };
+            let startups = self.seen.tasks.iter().filter(|task| {
+                task.host == *host
+                    && task.kind == TaskKind::StartAll
+                    && record.booted <= Some(task.started)
+                    && task.started < ready + STARTUP_BEGINS_WITHIN
+            });
+            let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
+            let seconds = u64::try_from(ended.duration_since(ready).as_secs()).unwrap_or(0);
+            if seconds != record.startup_seconds {
+                self.note(Entry::StartupMeasured { host: host.clone(), seconds });
+            }
+        }
+    }
+
     pub(super) fn note_backups(&mut self) {
         if let Some(Answer::BackupJobs(jobs)) = self.seen.last_answer(&Question::BackupJobs) {
             let known = &self.ledger.backups;

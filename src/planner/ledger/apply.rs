@@ -98,6 +98,7 @@ impl Ledger {
             | Entry::PoolSpares { host, .. }
             | Entry::WakeEstimated { host, .. }
             | Entry::WakeServed { host, .. }
+            | Entry::StartupMeasured { host, .. }
             | Entry::WakeProven { host, .. }
             | Entry::WayTried { host, .. }
             | Entry::WakeVouched { host, .. }

@@ -685,6 +685,11 @@ pub enum Entry {
         #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
         called: BTreeSet<HostName>,
     },
+    /// PVE had started the "Start at boot" guests this long after the host was ready.
+    StartupMeasured {
+        host: HostName,
+        seconds: u64,
+    },
     /// PVE's backup jobs, with the next run of each.
     BackupJobs {
         jobs: Vec<BackupJob>,

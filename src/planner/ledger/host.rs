@@ -257,6 +257,8 @@ pub struct HostRecord {
     /// the newest last.
     pub boots: VecDeque<u64>,
     pub shutdowns: VecDeque<u64>,
+    /// Seconds from ready until PVE had started the "Start at boot" guests, at its last wake.
+    pub startup_seconds: u64,
     /// When it left after its latest power-offs by `spot`; the newest last.
     #[serde(skip_serializing_if = "VecDeque::is_empty")]
     pub power_offs: VecDeque<Timestamp>,
@@ -519,6 +521,7 @@ impl HostRecord {
                     served: false,
                 });
             }
+            Entry::StartupMeasured { seconds, .. } => self.startup_seconds = *seconds,
             Entry::WakeServed { .. } => self.expected.iter_mut().for_each(|it| it.served = true),
             Entry::WakeProven { print, .. } | Entry::WakeVouched { print, .. } => {
                 self.proof = Some(print.clone());

@@ -251,6 +251,9 @@ impl fmt::Display for Entry {
             Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
                 entry!("wake_served", host, took_seconds, expected_seconds)
             }
+            Entry::StartupMeasured { host, seconds } => {
+                format!("PVE took {seconds} s for the \"Start at boot\" guests of {host}")
+            }
             Entry::PoolNeeds { host } => entry!("pool_needs", host),
             Entry::PoolSpares { host, .. } => entry!("pool_spares", host),
             Entry::HostWanted { host, because, .. } => entry!("host_wanted", host, because),

@@ -1,5 +1,5 @@
 //! The guests that must run for a backup job: those that serve the storage it writes to, or a
-//! storage with a disk that it reads.
+//! storage with a disk that it reads. And how long their starts and PVE's own start-up take.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -11,6 +11,8 @@ use super::facts::{Facts, Guest};
 /// The time that a guest is given from its start until it serves, unless its startup delay in PVE
 /// is longer.
 const GUEST_STARTS_IN: Duration = Duration::from_mins(5);
+/// PVE's start-up is to end this long before a job.
+const STARTUP_MARGIN: Duration = Duration::from_mins(3);
 
 /// The guests that serve a storage which `job` uses.
 pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
@@ -50,8 +52,8 @@ pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<G
     servers
 }
 
-/// How long before its next window `host` must be ready, so that the guests which its backups need
-/// serve when the jobs begin.
+/// How long before its next window `host` must be ready, so that PVE's scheduler runs and the
+/// guests which its backups need serve when the jobs begin.
 pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
     let Some(first) = facts.next_opening(host) else { return Duration::ZERO };
     let times = facts.policy.backups(host).filter_map(|(policy, backups)| {
@@ -60,10 +62,22 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
         let later = window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
         let mut guests = guests_to_start(facts, host, policy);
         guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
-        let starts = starts_take(facts, &guests);
+        let servers = starts_take(facts, &guests);
+        let starts = startup_takes(facts, host)
+            .map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN));
         Some(starts.saturating_sub(later + backups.before))
     });
     times.max().unwrap_or_default()
+}
+
+/// How long PVE takes for the "Start at boot" guests of `host` and their delays; `None` if it has
+/// no guests. Its scheduler starts only then, and drops the jobs that were due earlier.
+fn startup_takes(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
+    facts.guests_on(host).next()?;
+    let configs = facts.guests_on(host).filter_map(|guest| facts.seen.guest_facts(guest.vmid));
+    let delays = configs.filter(|config| config.onboot).filter_map(|config| config.startup_seconds);
+    let configured: u64 = delays.map(u64::from).sum();
+    Some(Duration::from_secs(configured.max(facts.ledger.host(host).startup_seconds)))
 }
 
 /// How long the servers of one policy take if none of the guests that they need runs yet. It does
