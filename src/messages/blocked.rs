@@ -354,13 +354,23 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_lost",
-        "backup job {job} failed ({time}), and {host} with its storage was off or not ready",
-        "let a policy with `for_backups` wake {host}, or raise its `before`; then repeat the backup in PVE",
+        "backup job {job} failed on {host} ({time}): {status}",
+        "read the log of that task in PVE, then repeat the backup",
+    ),
+    (
+        "backup_lost/server",
+        "backup job {job}, which needs {host} for its storage, failed on {on} ({time}): {status}",
+        "if {host} was not ready, let a policy with `for_backups` wake it, or raise its `before`; then repeat the backup in PVE",
     ),
     (
         "backup_lost/guest",
-        "backup job {job} failed ({time}), and guest {guest} with its storage was not ready",
-        "have that guest run earlier, for example with a longer `before` under `for_backups`; then repeat the backup in PVE",
+        "backup job {job}, which needs guest {guest} for its storage, failed on {on} ({time}): {status}",
+        "start that guest if it is stopped, or raise `before` under `for_backups` if it was still booting; then repeat the backup in PVE",
+    ),
+    (
+        "backup_lost/unfinished",
+        "backup job {job} did not begin on {host}, or was interrupted there ({time})",
+        "repeat the backup in PVE; if {host} was still starting at that time, raise `before` under `for_backups`",
     ),
     (
         "backup_lost/skipped",

@@ -9,6 +9,7 @@ codes! {
     EntryKind {
         BackupBegan "backup_began"
         BackupJobs "backup_jobs"
+        BackupJudged "backup_judged"
         BackupOver "backup_over"
         Begun "begun"
         ConfigVersion "config_version"
@@ -111,6 +112,7 @@ impl EntryKind {
         VotesSeen,
         DeviceSeen,
         BackupJobs,
+        BackupJudged,
         UseChanged,
         SendingChanged,
         PostponementEnded,

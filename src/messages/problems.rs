@@ -94,7 +94,7 @@ impl BlockCode {
             // The service itself, and backups.
             AnotherSpot => urgent(Service, AT_ONCE).fault(Always).with(&[BlocksAll]),
             Trouble => urgent(Service, CONFIRMED_AFTER).fault(Always).with(&[Local]),
-            BackupFailed | BackupLost => warning(Service, AT_ONCE).until(QuietWeek),
+            BackupFailed | BackupLost => warning(Service, AT_ONCE),
             BackupHeldOff => warning(Service, MAY_PASS_WITHIN).with(&[Event, Forecast]),
             BackupMissed => warning(Service, FORECAST_STANDS_FOR),
             BackupsUnseen => warning(Service, MAY_PASS_WITHIN).with(&[FullDelay]),

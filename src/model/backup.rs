@@ -35,6 +35,11 @@ pub struct BackupJob {
 }
 
 impl BackupJob {
+    /// Whether the job backs up this guest while it is on `host`.
+    pub fn covers(&self, host: &HostName, guest: Vmid, pool: Option<&str>) -> bool {
+        self.node.as_ref().is_none_or(|node| node == host) && self.whose.includes(guest, pool)
+    }
+
     /// The job is active, but the time of its next run is unknown.
     pub fn untimed(&self) -> bool {
         self.enabled && self.next_run.is_none()

@@ -8,6 +8,7 @@
 //! **Does not know:** that a disk exists, what time it is, what the policies say.
 
 mod apply;
+pub mod backup_results;
 pub mod backups;
 mod claims;
 mod clock_correction;

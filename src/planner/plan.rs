@@ -206,6 +206,7 @@ pub fn plan(
     for until in all.blocked.iter().filter_map(|block| block.until) {
         ctx.waits_until(until);
     }
+    reports::lost_backups::report(&ctx, &mut all, &mut plan.findings);
     plan.findings.extend(reports::watchdog::report(&ctx));
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
@@ -272,7 +273,7 @@ fn report_and_look_ahead(ctx: &PlanContext<'_>, plan: &mut Plan, all: &mut Stage
     let overdue = overdue::report(ctx, all);
     all.blocked.extend(overdue);
     plan.missing_guests = overdue::missing_guests(ctx);
-    plan.findings.extend(reports::lost_backups::report(ctx));
+    all.entries.extend(reports::lost_backups::judge(ctx));
     plan.findings.extend(reports::checks::report(ctx));
     all.blocked.extend(reports::checks::votes_in_disorder(ctx));
     all.add(harm::report(ctx).into_iter().collect());

@@ -27,6 +27,7 @@ use spot_messages::BlockCode;
 use spot_messages::problems::{Flag, Proof};
 use spot_model::{Observation, Vmid};
 use spot_planner::ledger::QUICK_RESTART;
+use spot_planner::ledger::backup_results::JobResult;
 use spot_planner::plan::Plan;
 use spot_planner::status::{GuestView, HostView, ModeCode, Problem, Severity, Status};
 use spot_policy::Policy;
@@ -125,6 +126,8 @@ pub struct ProblemList {
     counts: SymptomCounts,
     /// The problems that cannot end in this turn.
     unjudged: Vec<BlockCode>,
+    /// What came of the last run of each backup job.
+    backup_results: BTreeMap<String, JobResult>,
     /// What the journal has, as far as a change of it is worth a write.
     saved: (Vec<Revision>, SymptomCounts),
 }
@@ -168,7 +171,7 @@ impl ProblemList {
             self.note(alert, status);
         }
         self.end_those_not_found(status, stopped);
-        self.drop_forecasts_that_came_true(status.at);
+        self.withhold_all_clears_of_backups(status.at);
         self.raise(status.at);
         let (mut listed, mut solved) = (Vec::new(), Vec::new());
         for Tracked { problem, is_found, ended, .. } in self.tracked.values_mut() {
@@ -208,7 +211,6 @@ impl ProblemList {
         let known = known.filter(|known| {
             key.topic != AlertTopic::PolicyRefused || known.problem.sentence == sentence
         });
-        let known = known.filter(|known| !renewal::fails_anew(known, status.at));
         // A remark that turns into a warning has the delay of that warning.
         let known = known.filter(|known| known.problem.severity >= severity);
         let mut problem = Problem {
@@ -282,14 +284,23 @@ impl ProblemList {
         });
     }
 
-    /// The forecast of a missed backup also ends when that backup is lost, which is no all-clear.
-    fn drop_forecasts_that_came_true(&mut self, now: Timestamp) {
-        let lost = self.tracked.values().map(|tracked| &tracked.problem).filter(|problem| {
-            problem.code == BlockCode::BackupLost && now < problem.since + RECOVERS_WITHIN
-        });
-        let jobs = Vec::from_iter(lost.map(|problem| problem.part.clone()));
+    /// A lost backup is solved only by a run that succeeds. The forecast of a missed backup also
+    /// ends when that backup is lost, which is no all-clear either.
+    fn withhold_all_clears_of_backups(&mut self, now: Timestamp) {
         for Tracked { problem, ended, .. } in self.tracked.values_mut().filter(|it| !it.is_found) {
-            if problem.code == BlockCode::BackupMissed && jobs.contains(&problem.part) {
+            let result = problem.part.as_ref().and_then(|job| self.backup_results.get(job));
+            let is_dropped = match problem.code {
+                BlockCode::BackupMissed => {
+                    let loss = result.and_then(|result| result.problem.as_ref());
+                    loss.is_some_and(|loss| now < loss.due + RECOVERS_WITHIN)
+                }
+                BlockCode::BackupFailed | BlockCode::BackupLost => {
+                    let has_succeeded = result.is_some_and(JobResult::has_succeeded);
+                    ended.is_some() && !has_succeeded
+                }
+                _ => false,
+            };
+            if is_dropped {
                 *ended = Some((ended.map_or(now, |(at, _)| at), Ending::Dropped));
             }
         }
@@ -375,6 +386,7 @@ impl<S: Backend> Service<S> {
             findings.extend(outcomes.symptoms(&mut self.problems.counts));
         }
         self.problems.unjudged = proof::unjudged(seen);
+        self.problems.backup_results.clone_from(&self.store.ledger().backups.results);
         self.problems.update(status, findings, stopped, policy);
         let revisions = self.problems.revisions();
         if revisions != self.problems.saved {

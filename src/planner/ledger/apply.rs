@@ -270,6 +270,9 @@ impl Ledger {
                 let backup = RunningBackup { host, started: *started, storages };
                 self.backups.running.insert(upid.clone(), backup);
             }
+            Entry::BackupJudged { job, result } => {
+                self.backups.results.insert(job.clone(), (**result).clone());
+            }
             Entry::BackupOver { upid, .. } => drop(self.backups.running.remove(upid)),
             Entry::ClockCorrected { correction } => self.correct_times(*correction),
             Entry::ClockStepped { trusted_until, .. } => {

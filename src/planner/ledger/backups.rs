@@ -15,11 +15,13 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{BackupJob, BackupRun, BackupStage, CLOCK_SKEW, HostName, ObservedTask};
 
+use super::backup_results::JobResult;
+
 /// PVE's scheduler runs once a minute and staggers jobs with the same start time.
 const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 /// After one host has begun a job, the others follow within this time: each runs the job for its
 /// own guests with its own scheduler.
-const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
+pub(crate) const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
 /// A running backup is matched by its start time; the longest take a day or two.
 const KEPT: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.
@@ -36,6 +38,10 @@ pub struct Backups {
     slots: Vec<BackupSlot>,
     /// Running backups, by UPID.
     pub running: BTreeMap<String, RunningBackup>,
+    /// When each job was last due. A time counts once the job was read again afterwards, and still
+    /// had the same schedule.
+    pub last_due: BTreeMap<String, Timestamp>,
+    pub results: BTreeMap<String, JobResult>,
 }
 
 /// A time at which a job was to begin.
@@ -72,7 +78,23 @@ impl Backups {
     /// Takes PVE's job list, as read at `now`.
     pub(super) fn listed(&mut self, now: Timestamp, jobs: &[BackupJob]) {
         self.watched.get_or_insert(now);
-        self.jobs = jobs.to_vec();
+        for old in std::mem::replace(&mut self.jobs, jobs.to_vec()) {
+            let new = jobs.iter().find(|new| new.id == old.id && new.enabled);
+            if new.is_none() {
+                self.last_due.remove(&old.id);
+                self.results.remove(&old.id);
+            }
+            let Some(due) = old.next_run else { continue };
+            match new.filter(|new| new.schedule == old.schedule) {
+                Some(new) if new.next_run != old.next_run && due <= now + CLOCK_SKEW => {
+                    self.last_due.insert(old.id, due);
+                }
+                Some(_) => {}
+                None => {
+                    self.slots.retain(|slot| slot.begun || slot.job != old.id || slot.at != due)
+                }
+            }
+        }
         // A future run that is no longer announced was cancelled or postponed.
         self.slots.retain(|slot| slot.at <= now && slot.at + KEPT > now);
         for job in jobs {
@@ -118,16 +140,6 @@ impl Backups {
         let watched = self.watched.is_some_and(|watched| task.started >= watched);
         let fits = |slot: &BackupSlot| !slot.begun && slot.fits(&task.host, task.started);
         watched && self.slots.iter().any(fits)
-    }
-
-    /// Whether a backup began when this job was due.
-    pub fn is_run_of(&self, job: &str, task: &ObservedTask) -> bool {
-        self.slots.iter().any(|slot| slot.job == job && slot.fits(&task.host, task.started))
-    }
-
-    /// When the runs of a job were or are due, the earliest first.
-    pub fn due_times(&self, job: &str) -> impl Iterator<Item = Timestamp> {
-        self.slots.iter().filter(move |slot| slot.job == job).map(|slot| slot.at)
     }
 
     /// Jobs that are due and that PVE's scheduler may not have begun yet.

@@ -16,6 +16,7 @@ use spot_model::{
     BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac, Vmid,
 };
 
+use super::backup_results::JobResult;
 use super::declined::DeclinedPowerOff;
 use super::harm::Harm;
 use super::inventory::Inventory;
@@ -706,6 +707,11 @@ pub enum Entry {
         host: HostName,
         upid: String,
         how: String,
+    },
+    /// More is known about the last run of a backup job.
+    BackupJudged {
+        job: String,
+        result: Box<JobResult>,
     },
     /// A power-off by `spot` had no effect.
     #[serde(rename = "stop_failed")]

@@ -411,6 +411,7 @@ impl fmt::Display for Entry {
                 let storages: Vec<&str> = storages.iter().map(String::as_str).collect();
                 entry!("backup_began", storages = storages.join(" or "), host)
             }
+            Entry::BackupJudged { job, result } => format!("backup job {job} {}", result.summary()),
             Entry::BackupOver { host, how, .. } => entry!("backup_over", host, how),
             Entry::PowerOffFailed { host, sentence } => entry!("stop_failed", host, sentence),
             Entry::PowerOffDeclined { host, declined } => {

@@ -28,9 +28,7 @@ pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
 /// sleeping host cannot be read, so any guest that went to sleep beside the server may have one.
 fn reads(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
     let mut covered = facts.guests().filter(|guest| {
-        guest.vmid != server.vmid
-            && job.node.as_ref().is_none_or(|node| *node == guest.host)
-            && job.whose.includes(guest.vmid, guest.pool.as_deref())
+        guest.vmid != server.vmid && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
     });
     covered.any(|guest| match facts.seen.guest_facts(guest.vmid) {
         Some(config) => config.needed.contains(storage),

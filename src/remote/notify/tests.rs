@@ -247,20 +247,7 @@ fn an_accepted_problem_hides_no_lost_backup() {
 }
 
 #[test]
-fn a_backup_that_fails_again_after_a_good_night_is_reported_again() {
-    let hours = (0..80).map(|hour| {
-        let fails = [0, 24, 72].contains(&hour);
-        let block = fails.then(|| hold("backup_failed", "host3", &format!("it failed at {hour}")));
-        managed(hour * 3_600, "resting", block.as_slice())
-    });
-    assert_eq!(told_of(hours), ["0 home: it failed at 0", "259200 home: it failed at 72"]);
-}
-
-#[test]
-fn a_failed_backup_is_listed_for_a_week_and_never_declared_over() {
-    let mut list = ProblemList::default();
-    let hours = after_one_failure("backup_failed", 200).map(|status| listed(&mut list, status));
-    assert_eq!(hours.filter(|status| !status.problems.is_empty()).count(), 7 * 24);
+fn a_failed_backup_whose_job_is_gone_is_not_declared_over() {
     assert_eq!(told_of(after_one_failure("backup_failed", 200)), ["0 home: it failed"]);
 }
 

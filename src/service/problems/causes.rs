@@ -50,9 +50,8 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
             stops_everything || cause.code.stops_all_power_offs() || (same_host && keeps_on)
         }
         BackupLost => {
-            let same_job = same_host && cause.part == symptom.part;
-            (host_is_down && !cause.accepted)
-                || (same_job && matches!(cause.code, BackupFailed | BackupMissed))
+            let same_job = (same_host || cause.host.is_none()) && cause.part == symptom.part;
+            (host_is_down && !cause.accepted) || (same_job && cause.code == BackupMissed)
         }
         code => {
             let is_quoted = *quoted == Some(AlertKey::from(symptom))

@@ -12,10 +12,10 @@ use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, Ru
 use super::host_of;
 use super::symptoms::{is_kept_on_by_policy, is_ready};
 
-/// A count or a single job stays on the list for this long after it last occurred.
+/// A count or a single event stays on the list for this long after it last occurred.
 const FORGOTTEN_AFTER: Duration = Duration::from_hours(7 * 24);
 /// If the forecast of a missed backup has ended because it came true, that is known by this time.
-const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(4);
+const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Ending {

@@ -1,5 +1,4 @@
-//! Raises a warning again that its owner believes to be settled: a host stays on for another cause,
-//! or a backup fails after it had worked again.
+//! Raises a warning again that its owner believes to be settled: a host stays on for another cause.
 
 use std::time::Duration;
 
@@ -8,20 +7,10 @@ use serde::{Deserialize, Serialize};
 use spot_messages::BlockCode;
 use spot_planner::status::Problem;
 
-use super::Tracked;
-
 /// A host whose last obstacle was removed is off within this time.
 const NEW_CAUSE_LASTS: Duration = Duration::from_mins(45);
 /// Further causes are named only in the weekly message.
 const CAUSES_AT_MOST: usize = 4;
-/// A nightly backup that has not failed for this long has worked in between.
-const WORKED_AFTER: Duration = Duration::from_hours(25);
-
-/// Whether a failed backup is news, although an earlier failure of its job is still listed.
-pub(super) fn fails_anew(earlier: &Tracked, now: Timestamp) -> bool {
-    matches!(earlier.problem.code, BlockCode::BackupFailed | BlockCode::BackupLost)
-        && earlier.last_found + WORKED_AFTER <= now
-}
 
 /// The causes of one problem that the owner was told, each known by its remedy.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -123,7 +123,7 @@ impl Warning {
         (self.code.clone(), self.host, self.guest)
     }
 
-    /// Whether it is about a single job or a count, and so stays listed for a week in any case.
+    /// Whether it is about a single job or a count, and so stays listed after its cause is gone.
     pub fn is_about_the_past(&self) -> bool {
         let codes =
             ["backup_failed", "backup_lost", "door_unused", "sleep_undone", "stays_on_daily"];

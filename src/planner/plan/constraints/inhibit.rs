@@ -27,7 +27,7 @@ use crate::reasons::storage::MOUNTED;
 use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
 
 /// How long an answer that found nothing is valid …
-const CLEAR_FOR: Duration = Duration::from_secs(100);
+pub(in crate::plan) const CLEAR_FOR: Duration = Duration::from_secs(100);
 /// … and the age at which it is renewed while the host is being drained: a person may log in at any
 /// time.
 const RENEWED: Duration = Duration::from_secs(15);
@@ -223,10 +223,7 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Ma
     ctx.ask_every(Question::BackupJobs, SELDOM);
     ctx.seen.age(&Question::BackupJobs).ok_or(Blocker::AwaitingData)?;
     let jobs = &ctx.ledger.backups.jobs;
-    let its = |job: &BackupJob| {
-        let here = job.node.as_ref().is_none_or(|node| node == host);
-        job.enabled && here && job.whose.includes(vmid, guest.pool.as_deref())
-    };
+    let its = |job: &BackupJob| job.enabled && job.covers(host, vmid, guest.pool.as_deref());
     // The backup task of a single guest bears its number.
     let several = |task: &ObservedTask| {
         task.host == *host && task.kind == TaskKind::Backup && task.guest.is_none()
@@ -257,10 +254,11 @@ fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let soon = |(job, at): (&BackupJob, Timestamp)| {
         blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}")).lasting()
     };
-    awaited(ctx, Some(host), &theirs).map_or(Ok(()), soon)?;
     asked(ctx, Question::BackupJobs, (host, "the backup jobs", BlockCode::BackupSoon), |answer| {
         let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
-        next_run(ctx, jobs, within, &theirs).map_or(Ok(()), soon)
+        awaited(ctx, Some(host), &theirs)
+            .or_else(|| next_run(ctx, jobs, within, &theirs))
+            .map_or(Ok(()), soon)
     })
 }
 
@@ -588,11 +586,12 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
             .lasting()
     };
     let to_it = |job: &BackupJob| job.storage.as_deref() == Some(storage);
-    awaited(ctx, None, &to_it).map_or(Ok(()), due)?;
     let unread = (host, "the backup jobs", BlockCode::ServesBackups);
     asked(ctx, Question::BackupJobs, unread, |answer| {
         let Answer::BackupJobs(jobs) = answer else { return Ok(()) };
-        next_run(ctx, jobs, IMMINENT, &to_it).map_or(Ok(()), due)
+        awaited(ctx, None, &to_it)
+            .or_else(|| next_run(ctx, jobs, IMMINENT, &to_it))
+            .map_or(Ok(()), due)
     })
 }
 

@@ -24,7 +24,7 @@ use super::questions::backups_unseen;
 use super::refusal_facts::fingerprint;
 use super::undone::may_evict_again;
 use crate::ledger::{AttemptKind, StopCause, Wants};
-use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::constraints::inhibit::{CLEAR_FOR, inhibitors};
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::{PlanContext, StageOutput};
@@ -402,11 +402,15 @@ fn may_go_off(
     })
 }
 
-/// A service that has just started does not know the jobs yet. That must not call off a drain.
+/// A host that is woken for backups sleeps only by jobs that were just read. Waiting for them must
+/// not call off a drain.
 fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
-    let is_unread = !ctx.seen.answers.contains_key(&Question::BackupJobs);
-    let waits = is_unread && ctx.policy.backups(host).next().is_some();
-    if waits { Err(Blocker::AwaitingData) } else { Ok(()) }
+    if ctx.policy.backups(host).next().is_none() {
+        return Ok(());
+    }
+    ctx.ask_every(Question::BackupJobs, CLEAR_FOR / 2);
+    let is_fresh = ctx.seen.age(&Question::BackupJobs).is_some_and(|age| age <= CLEAR_FOR);
+    if is_fresh { Ok(()) } else { Err(Blocker::AwaitingData) }
 }
 
 /// A host that is on for PVE's backups stays on while their schedule is unknown.

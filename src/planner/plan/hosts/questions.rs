@@ -33,11 +33,11 @@ const STUCK_AGAIN: Duration = Duration::from_secs(300);
 const CALLED_FOR: Duration = Duration::from_secs(60);
 /// … and then at this interval.
 const UP_AGAIN: Duration = Duration::from_secs(30);
-/// How often PVE's backup jobs are read if a policy opens windows for them …
+/// How often PVE's backup jobs are read if there are any, or a policy waits for some …
 const BACKUPS_AGAIN: Duration = Duration::from_secs(540);
 /// … and if not …
 const BACKUPS_SELDOM: Duration = Duration::from_secs(6 * 3600);
-/// … or this long after a backup was due …
+/// … or once a backup was due …
 const SCHEDULED_WITHIN: Duration = Duration::from_secs(60);
 /// … and sooner after a failure to read them.
 const BACKUPS_AFTER_A_GAP: Duration = Duration::from_secs(120);
@@ -199,17 +199,17 @@ pub fn overdue(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> bool 
     since.is_some_and(|since| ctx.now >= since + settings.boot_within)
 }
 
-/// PVE's backup jobs are read often while a policy opens windows for them; otherwise occasionally,
-/// and whenever one was due. Once a job is due PVE names only its next run, so the job must have
-/// been read before; otherwise a host is drained just as its backup begins.
+/// Once a backup job is due PVE names only its next run, so the job must have been read before. It
+/// is read again afterwards, because the owner may have moved it meanwhile.
 fn backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     let by_policy = ctx.policy.rules().iter().any(|rule| rule.for_backups.is_some());
-    let passed = |job: &BackupJob| {
-        job.enabled && job.next_run.is_some_and(|at| at + SCHEDULED_WITHIN < ctx.now)
-    };
+    let jobs = &ctx.ledger.backups.jobs;
+    let is_due = |job: &BackupJob| job.enabled && job.next_run.is_some_and(|at| at < ctx.now);
+    if jobs.iter().any(is_due) && ctx.seen.gap(&Question::BackupJobs).is_none() {
+        ctx.ask_every(Question::BackupJobs, SCHEDULED_WITHIN);
+    }
     let again = match ctx.seen.last_answer(&Question::BackupJobs) {
-        Some(_) if by_policy => BACKUPS_AGAIN,
-        Some(Answer::BackupJobs(jobs)) if jobs.iter().any(passed) => BACKUPS_AGAIN,
+        Some(_) if by_policy || !jobs.is_empty() => BACKUPS_AGAIN,
         Some(_) => BACKUPS_SELDOM,
         None if by_policy => BACKUPS_AFTER_A_GAP,
         None => BACKUPS_AGAIN,

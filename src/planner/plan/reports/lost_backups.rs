@@ -1,100 +1,274 @@
-//! Backups that have just failed or left guests out, while something that they need was off or not
-//! ready. Only the outcome is judged, so this also finds what no forecast has seen coming.
+//! Judges each run of a backup job that involves something which `spot` switches: did every host
+//! with covered guests finish its task successfully? The job has one problem until a run succeeds.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{BackupJob, HostName, ObservedTask, TaskKind};
+use spot_messages::text;
+use spot_model::{Answer, BackupJob, CLOCK_SKEW, HostName, ObservedTask, Question, TaskKind, Vmid};
 
-use super::missed_backups::sleeps_with_storage;
-use crate::ledger::LeaveCause;
-use crate::plan::context::PlanContext;
+use super::missed_backups::{relies_on, sleeps_with_storage};
+use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
+use crate::ledger::backups::ALL_BEGUN_WITHIN;
+use crate::ledger::{Entry, LeaveCause};
+use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::{Blocked, Guest, blocked, paused};
+use crate::reasons::{Blocked, blocked, paused};
 
-/// Later than this after a run, the ledger may no longer show what was on during it.
-const JUDGED_WITHIN: Duration = Duration::from_mins(30);
-/// Every host that takes part in a run has begun it after this time.
-const BEGUN_WITHIN: Duration = Duration::from_mins(3);
-/// A guest that was started this shortly before a run may not have served its storage yet.
-const SERVES_WITHIN: Duration = Duration::from_mins(10);
+/// PVE repeats a missed run within this time after a boot, unless its start-up still goes on.
+const REPEATED_WITHIN: Duration = Duration::from_mins(10);
 
-pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let mut lost = Vec::new();
-    for job in ctx.ledger.backups.jobs.iter().filter(|job| job.enabled) {
-        lost.extend(tasks_of(ctx, job).find_map(|task| failed_without_storage(ctx, job, task)));
-        let is_recent =
-            |due: &Timestamp| (*due + BEGUN_WITHIN..*due + JUDGED_WITHIN).contains(&ctx.now);
-        if let Some(due) = ctx.ledger.backups.due_times(&job.id).find(is_recent) {
-            lost.extend(ctx.policy.hosts().keys().filter_map(|host| skipped(ctx, job, host, due)));
-        }
-    }
-    lost
+/// The entries for the jobs of which more is known than the ledger has.
+pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
+    let changed = last_runs(ctx).filter_map(|run| {
+        let known = ctx.ledger.backups.results.get(&run.job.id);
+        let result = Box::new(run.result(known));
+        (known != Some(&*result)).then(|| Entry::BackupJudged { job: run.job.id.clone(), result })
+    });
+    changed.collect()
 }
 
-fn tasks_of<'a>(
-    ctx: &PlanContext<'a>,
+/// The problem of each job. While a host that it needed is still off, that host shows it too.
+pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<Blocked>) {
+    for job in &ctx.ledger.backups.jobs {
+        let result = ctx.ledger.backups.results.get(&job.id);
+        let Some(loss) = result.and_then(|result| result.problem.as_ref()) else { continue };
+        let problem = describe(ctx, job, loss);
+        match &loss.kind {
+            LossKind::NeededHostOff(host) if is_off_since(ctx, host, loss.due) => {
+                all.blocked.push(problem)
+            }
+            _ => findings.push(problem),
+        }
+    }
+}
+
+#[derive(Clone, Copy)]
+struct Run<'a> {
+    ctx: &'a PlanContext<'a>,
     job: &'a BackupJob,
-) -> impl Iterator<Item = &'a ObservedTask> + use<'a> {
-    let backups = &ctx.ledger.backups;
-    let tasks = ctx.seen.tasks.iter();
-    tasks.filter(move |task| task.kind == TaskKind::Backup && backups.is_run_of(&job.id, task))
-}
-
-fn failed_without_storage(
-    ctx: &PlanContext<'_>,
-    job: &BackupJob,
-    task: &ObservedTask,
-) -> Option<Blocked> {
-    let ended = task.ended_at.unwrap_or(task.started);
-    if task.succeeded() != Some(false) || ended + JUDGED_WITHIN <= ctx.now {
-        return None;
-    }
-    let time = format!("{:.0}", task.started);
-    let was_not_serving = |server: &Guest<'_>| match (server.record.runs(), server.record.stopped())
-    {
-        (Some(start), _) => task.started < start.at + SERVES_WITHIN,
-        (None, Some((stop, _))) => stop.at <= ended && !is_kept_off(ctx, &server.host),
-        // A person has stopped it.
-        (None, None) => false,
-    };
-    if let Some(server) = servers_for(ctx, job).into_iter().find(was_not_serving) {
-        let lost = blocked!("backup_lost/guest", job = job.id, time, guest = server.vmid);
-        return Some(lost.host(&server.host));
-    }
-    let was_unready = |host: &&HostName| {
-        let record = ctx.ledger.host(host);
-        if record.member {
-            record.ready.is_none_or(|ready| task.started < ready)
-        } else {
-            record.since <= Some(ended) && !is_kept_off(ctx, host)
-        }
-    };
-    let mut servers = ctx.policy.hosts().keys().filter(|host| sleeps_with_storage(ctx, host, job));
-    servers.find(was_unready).map(|host| blocked!("backup_lost", job = job.id, time, host))
-}
-
-/// PVE silently leaves out the guests of a host that is off when their job is due.
-fn skipped(
-    ctx: &PlanContext<'_>,
-    job: &BackupJob,
-    host: &HostName,
     due: Timestamp,
-) -> Option<Blocked> {
+}
+
+fn last_runs<'a>(ctx: &'a PlanContext<'a>) -> impl Iterator<Item = Run<'a>> {
+    let backups = &ctx.ledger.backups;
+    backups
+        .jobs
+        .iter()
+        .filter_map(move |job| Some(Run { ctx, job, due: *backups.last_due.get(&job.id)? }))
+}
+
+impl<'a> Run<'a> {
+    fn result(self, known: Option<&JobResult>) -> JobResult {
+        let due = self.due;
+        let same_run = known.filter(|known| known.due == due);
+        let mut hosts = same_run.map_or_else(|| self.hosts(), |known| known.hosts.clone());
+        for (host, result) in &mut hosts {
+            match result {
+                HostResult::Pending => {
+                    *result = self.result_on(host).unwrap_or(HostResult::Pending)
+                }
+                HostResult::Lost(_) if self.was_repeated_on(host) => {
+                    *result = HostResult::Succeeded
+                }
+                HostResult::Lost(_) | HostResult::Succeeded | HostResult::Excused => {}
+            }
+        }
+        let losses = hosts.iter().filter_map(|(host, result)| match result {
+            HostResult::Lost(kind) => Some(Loss { due, host: host.clone(), kind: kind.clone() }),
+            _ => None,
+        });
+        let earlier = known.and_then(|known| known.problem.clone());
+        let earlier = earlier.filter(|loss| hosts.get(&loss.host) == Some(&HostResult::Pending));
+        let problem =
+            earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
+        JobResult { due, hosts, problem }
+    }
+
+    /// The hosts that take part, if `spot` switches one of them or a storage of the job.
+    fn hosts(self) -> BTreeMap<HostName, HostResult> {
+        let hosts = self.ctx.seen.hosts.keys().filter(|host| self.covers(host));
+        let is_watched =
+            hosts.clone().any(|host| may_sleep(self.ctx, host)) || !self.servers().is_empty();
+        hosts.filter(|_| is_watched).map(|host| (host.clone(), HostResult::Pending)).collect()
+    }
+
+    fn covers(self, host: &HostName) -> bool {
+        !self.guests_on(host).is_empty()
+    }
+
+    fn guests_on(self, host: &HostName) -> Vec<Vmid> {
+        let covered = self.ctx.guests_on(host).filter(|guest| {
+            self.job.covers(host, guest.vmid, guest.pool.as_deref())
+                && guest.record.arrived() < Some(self.due)
+        });
+        covered.map(|guest| guest.vmid).collect()
+    }
+
+    fn servers(self) -> Vec<StorageServer> {
+        let Run { ctx, job, .. } = self;
+        let guests = servers_for(ctx, job).into_iter();
+        let guests = guests.filter(|guest| guest.has_schedule() || may_sleep(ctx, &guest.host));
+        let hosts = ctx.policy.hosts().keys().filter(|host| sleeps_with_storage(ctx, host, job));
+        guests
+            .map(|guest| StorageServer { host: guest.host.clone(), guest: Some(guest.vmid) })
+            .chain(hosts.map(|host| StorageServer { host: host.clone(), guest: None }))
+            .collect()
+    }
+
+    /// `None` while the task on `host` runs, may still begin, or cannot be looked up.
+    fn result_on(self, host: &HostName) -> Option<HostResult> {
+        let Run { ctx, job, due } = self;
+        let record = ctx.ledger.host(host);
+        let mut task = self.task_on(host, &ctx.seen.tasks);
+        if task.is_none() && record.member {
+            task = self.task_on(host, self.all_tasks_of(host)?);
+        }
+        if task.and_then(ObservedTask::succeeded) == Some(true) {
+            return Some(HostResult::Succeeded);
+        }
+        if ctx.waits_until(due + ALL_BEGUN_WITHIN) {
+            return None;
+        }
+        if let Some(status) = task.and_then(|task| task.exit_status.clone()) {
+            let servers = self.servers();
+            let down = servers.iter().filter(|server| match server.guest {
+                Some(guest) => ctx.ledger.guest(guest).runs().is_none(),
+                None => !ctx.seen.is_member(&server.host),
+            });
+            let explained = down.clone().find_map(|server| self.without(&server.host));
+            let server = down.chain(&servers).next().cloned();
+            return explained.or(Some(HostResult::Lost(LossKind::Failed { status, server })));
+        }
+        if record.member {
+            return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
+        }
+        let was_off = is_off_since(ctx, host, due);
+        // If it went to sleep after a run that this service did not watch, only it knows the task.
+        let is_unknown = !was_off
+            && ctx.ledger.backups.watched > Some(due)
+            && record.off.is_some_and(|off| !off.is_unwanted());
+        let is_open = task.is_none() && (job.repeats || is_unknown);
+        if is_open || ctx.waits_until(record.since? + ALL_BEGUN_WITHIN) {
+            return None;
+        }
+        let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
+        self.without(host).or(Some(HostResult::Lost(kind)))
+    }
+
+    /// The result if the run had to do without `host` against the policy, or by the owner's choice.
+    fn without(self, host: &HostName) -> Option<HostResult> {
+        let Run { ctx, job, due } = self;
+        if is_off_since(ctx, host, due) && relies_on(ctx, host, job, due) {
+            return Some(HostResult::Lost(LossKind::NeededHostOff(host.clone())));
+        }
+        is_kept_off(ctx, host).then_some(HostResult::Excused)
+    }
+
+    /// The host's own list, read after the task should have begun. That of the cluster has only the
+    /// latest tasks.
+    fn all_tasks_of(self, host: &HostName) -> Option<&'a [ObservedTask]> {
+        let Run { ctx, job, due } = self;
+        let delays = ctx.seen.tasks.iter().filter(|task| {
+            task.host == *host
+                && (task.kind == TaskKind::Backup
+                    || (job.repeats && task.kind == TaskKind::StartAll))
+        });
+        let ends =
+            delays.map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
+        let mut begun_by = ends.fold(due, Timestamp::max) + ALL_BEGUN_WITHIN;
+        if job.repeats {
+            begun_by = begun_by.max(ctx.ledger.host(host).ready? + REPEATED_WITHIN);
+        }
+        if ctx.waits_until(begun_by) {
+            return None;
+        }
+        let question = Question::Tasks { host: host.clone(), guest: None, since: due - CLOCK_SKEW };
+        ctx.ask_every(question.clone(), ALL_BEGUN_WITHIN);
+        match ctx.seen.answer(&question, ALL_BEGUN_WITHIN)? {
+            Answer::Tasks(tasks) => Some(tasks),
+            _ => None,
+        }
+    }
+
+    /// A task does not name its job. PVE starts the jobs that are due together in the order of
+    /// their IDs; otherwise this run's task is the first one that is not that of a later job.
+    fn task_on(self, host: &HostName, tasks: &'a [ObservedTask]) -> Option<&'a ObservedTask> {
+        let mut tasks = Vec::from_iter(tasks.iter().filter(|task| self.is_followed_by(task, host)));
+        tasks.sort_by_key(|task| (task.started, &task.upid));
+        let first = tasks.first()?.started;
+        let runs = Vec::from_iter(last_runs(self.ctx).filter(|run| run.covers(host)));
+        let is_on_time = |run: &Run<'_>, at| (run.due..run.due + ALL_BEGUN_WITHIN).contains(&at);
+        let together = Vec::from_iter(runs.iter().filter(|run| run.due == self.due));
+        let begun = tasks.iter().filter(|task| task.started < first + ALL_BEGUN_WITHIN).count();
+        if together.len() > 1 && begun == together.len() {
+            return tasks
+                .get(together.iter().filter(|run| run.job.id < self.job.id).count())
+                .copied();
+        }
+        tasks.into_iter().filter(|task| self.has_all_guests(task)).find(|task| {
+            is_on_time(&self, task.started) || !runs.iter().any(|run| is_on_time(run, task.started))
+        })
+    }
+
+    /// Whether `task` is a backup on `host` since this run was due. Both times are by PVE's clock.
+    fn is_followed_by(self, task: &ObservedTask, host: &HostName) -> bool {
+        task.kind == TaskKind::Backup && task.host == *host && self.due <= task.started
+    }
+
+    /// The backup of a single guest bears its number.
+    fn has_all_guests(self, task: &ObservedTask) -> bool {
+        task.guest.is_none_or(|only| self.guests_on(&task.host).iter().all(|guest| *guest == only))
+    }
+
+    /// Whether the owner has repeated the run. With several jobs for one host, nothing shows which
+    /// of them that was.
+    fn was_repeated_on(self, host: &HostName) -> bool {
+        let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
+        let mut others =
+            self.ctx.ledger.backups.jobs.iter().filter(|job| job.enabled && job.id != self.job.id);
+        tasks.any(|task| task.succeeded() == Some(true) && self.has_all_guests(task))
+            && !others.any(|job| Run { job, ..self }.covers(host))
+    }
+}
+
+fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
+    let (job, time, on) = (&of.id, format!("{:.0}", loss.due), &loss.host);
+    match &loss.kind {
+        LossKind::NeededHostOff(host) => {
+            // The server may still be on, but it sleeps by the time the owner repeats the run.
+            let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
+            let server = others.find(|other| sleeps_with_storage(ctx, other, of));
+            let server =
+                server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
+            if ctx.ledger.host(host).frozen().is_some() {
+                blocked!("backup_failed/frozen", host, job, time, server)
+            } else {
+                blocked!("backup_failed", host, job, time, server)
+            }
+        }
+        LossKind::Failed { status, server } => match server {
+            Some(StorageServer { host, guest: Some(guest) }) => {
+                blocked!("backup_lost/guest", job, on, time, status, guest = *guest).host(host)
+            }
+            Some(StorageServer { host, .. }) => {
+                blocked!("backup_lost/server", job, on, time, status, host)
+            }
+            None => blocked!("backup_lost", job, host = on, time, status),
+        },
+        LossKind::Unfinished => blocked!("backup_lost/unfinished", job, host = on, time),
+        LossKind::Asleep => blocked!("backup_lost/skipped", job, host = on, time),
+    }
+}
+
+fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.tier(host).is_some() && !ctx.is_always_on(host)
+}
+
+fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
-    let was_off = if record.member { due < record.since? } else { record.since? < due };
-    let takes_part = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
-    let has_run =
-        tasks_of(ctx, job).any(|task| task.host == *host && due < task.started + BEGUN_WITHIN);
-    let was_left_out = |guest: Guest<'_>| {
-        job.whose.includes(guest.vmid, guest.pool.as_deref()) && guest.record.arrived() < Some(due)
-    };
-    let is_lost = was_off
-        && takes_part
-        && !has_run
-        && !is_kept_off(ctx, host)
-        && ctx.guests_on(host).any(was_left_out);
-    is_lost.then(|| blocked!("backup_lost/skipped", job = job.id, host, time = format!("{due:.0}")))
+    !record.member && record.since < Some(at)
 }
 
 /// Whether the owner has chosen to do without this host.

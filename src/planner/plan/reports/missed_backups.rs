@@ -1,6 +1,6 @@
 //! Backups that will be missed: guests whose host is off when their job runs, and jobs that PVE
 //! cannot run or reports nothing about. A host that its policy would wake for a job is reported if
-//! something keeps it off, and afterwards until it is on again.
+//! something keeps it off.
 //!
 //! Each host that is on backs up its own guests; PVE silently skips the guests of all others. A
 //! guest that migrates before its host sleeps is backed up on its new host.
@@ -9,7 +9,6 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::text;
 use spot_model::{BackupJob, HostName, RunState, StorageConfig, Tier};
 use spot_policy::{BusyWhen, Policy, Serves};
 
@@ -25,8 +24,6 @@ use crate::reasons::{Blocked, Guest, blocked, outage, paused};
 const BEGINS_WITHIN: Duration = Duration::from_mins(1);
 /// Nobody knows how long a signal will keep a host off, so only a job this near is reported.
 const SIGNAL_LASTS: Duration = Duration::from_mins(30);
-/// A run that was missed is reported for this long at most.
-const TOLD_FOR: Duration = Duration::from_hours(24);
 
 /// Everything that the jobs will miss in their next run, if the `voters` are on as foreseen.
 /// `storages` are those that the API token may see.
@@ -49,7 +46,6 @@ pub fn missed(
             continue;
         };
         for host in policy.hosts().keys() {
-            missed.extend(was_off(ctx, host, job));
             missed.extend(
                 held_off(ctx, host, job, at).or_else(|| server_drained(ctx, host, job, at)),
             );
@@ -67,14 +63,18 @@ pub fn missed(
 
 /// Whether the policy has `host` on for the run of a job at this time, and the job needs it: for
 /// its storage, or for guests that lie there.
-fn relies_on(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob, at: Timestamp) -> bool {
+pub(super) fn relies_on(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> bool {
     let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
     if settings.is_none() || job.storage.is_none() {
         return false;
     }
-    let here = !job.repeats && job.node.as_ref().is_none_or(|node| node == host);
     let covered = |guest: Guest<'_>| {
-        here && job.whose.includes(guest.vmid, guest.pool.as_deref()) && stays(ctx, guest)
+        !job.repeats && job.covers(host, guest.vmid, guest.pool.as_deref()) && stays(ctx, guest)
     };
     (is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some())
         && (sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered))
@@ -125,27 +125,6 @@ fn held_off(
         }
     };
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
-}
-
-/// The last run of a job, if `host` has been off since before it.
-fn was_off(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> Option<Blocked> {
-    let record = ctx.ledger.host(host);
-    let left = record.since.filter(|_| !record.member)?;
-    let past = ctx.ledger.backups.due_times(&job.id).filter(|at| *at + BEGINS_WITHIN <= ctx.now);
-    let at = past.last().filter(|at| left < *at && ctx.now < *at + TOLD_FOR)?;
-    if !relies_on(ctx, host, job, at) {
-        return None;
-    }
-    // The server may still be on for this run, but it sleeps by the time the owner repeats it.
-    let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
-    let server = others.find(|other| sleeps_with_storage(ctx, other, job));
-    let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
-    let time = format!("{at:.0}");
-    Some(if record.frozen().is_some() {
-        blocked!("backup_failed/frozen", host, job = job.id, time, server)
-    } else {
-        blocked!("backup_failed", host, job = job.id, time, server)
-    })
 }
 
 /// A job that will fail, because the guest with its storage is stopped on a host that is drained.
@@ -251,10 +230,10 @@ fn guests_asleep(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    if is_repeated_on(ctx.policy, host, job) || job.node.as_ref().is_some_and(|node| node != host) {
+    if is_repeated_on(ctx.policy, host, job) {
         return None;
     }
-    let covered = ctx.guests_on(host).filter(|it| job.whose.includes(it.vmid, it.pool.as_deref()));
+    let covered = ctx.guests_on(host).filter(|it| job.covers(host, it.vmid, it.pool.as_deref()));
     let left: Vec<String> = covered.filter(|guest| stays(ctx, *guest)).map(named).collect();
     if left.is_empty() {
         return None;

@@ -1,0 +1,80 @@
+//! What came of the last run of a backup job.
+
+use std::collections::BTreeMap;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+use spot_model::{HostName, Vmid};
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct JobResult {
+    pub due: Timestamp,
+    /// The hosts that had guests to back up. Empty if the job involves nothing that `spot`
+    /// switches.
+    pub hosts: BTreeMap<HostName, HostResult>,
+    /// The one loss that is reported. That of an earlier run stays while this run may mend it.
+    pub problem: Option<Loss>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HostResult {
+    Pending,
+    Succeeded,
+    /// The owner has chosen to do without this host, or without the job's storage.
+    Excused,
+    Lost(LossKind),
+}
+
+/// A run that did not back up the guests of `host`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Loss {
+    pub due: Timestamp,
+    pub host: HostName,
+    pub kind: LossKind,
+}
+
+/// Of several losses in one run, the first in this order is reported.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LossKind {
+    /// The policy has this host on for the job, but it was off.
+    NeededHostOff(HostName),
+    Failed {
+        status: String,
+        server: Option<StorageServer>,
+    },
+    /// No task began, or its host went down under it.
+    Unfinished,
+    /// The host slept, as its policy says.
+    Asleep,
+}
+
+/// A host or guest that `spot` switches, and that serves a storage of the job.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct StorageServer {
+    pub host: HostName,
+    pub guest: Option<Vmid>,
+}
+
+impl JobResult {
+    /// Whether the job was seen to work, so that its problem is solved rather than just gone.
+    pub fn has_succeeded(&self) -> bool {
+        self.problem.is_none()
+            && self.has(&HostResult::Succeeded)
+            && !self.has(&HostResult::Excused)
+    }
+
+    fn has(&self, result: &HostResult) -> bool {
+        self.hosts.values().any(|one| one == result)
+    }
+
+    pub(super) fn summary(&self) -> String {
+        match self.problem.as_ref().filter(|loss| loss.due == self.due) {
+            Some(loss) => format!("did not back up the guests of {}", loss.host),
+            None if self.has(&HostResult::Pending) => "has not finished on every host yet".into(),
+            None if self.has_succeeded() => "has succeeded".into(),
+            None => "was due".into(),
+        }
+    }
+}
