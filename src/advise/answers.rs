@@ -78,7 +78,9 @@ impl FromStr for ChoiceKind {
         }
         let found = ChoiceKind::WORDS.iter().find(|(word, _)| text.eq_ignore_ascii_case(word));
         let known = ChoiceKind::WORDS.map(|(word, _)| word).join(", ");
-        found.map(|(_, kind)| *kind).ok_or_else(|| phrase!(ADVISE, "choice/unknown", text, known))
+        found
+            .map(|(_, kind)| *kind)
+            .ok_or_else(|| format!("`{text}` is not a choice; write one of {known}"))
     }
 }
 
@@ -173,7 +175,8 @@ impl FromStr for DoorAnswer {
 
     /// `8096`, `192.168.1.60:8096,27015/udp`
     fn from_str(text: &str) -> Result<DoorAnswer, String> {
-        let odd = || phrase!(ADVISE, "door/odd", text);
+        let odd =
+            || format!("`{text}` is not a door; write it like 192.168.1.60:8096 or 8096,27015/udp");
         let (address, ports) = match text.split_once(':') {
             Some((address, ports)) => (Some(address.trim().parse().map_err(|_| odd())?), ports),
             None => (None, text),

@@ -3,7 +3,6 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::phrase;
 use spot_model::{GuestKind, Here, HostName, Observation, Vmid};
 use spot_policy::{GuestRule, LocalDisks, Otherwise};
 
@@ -93,7 +92,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
         Some(_) => forecast.why.to_string(),
-        None => phrase!(ADVISE, "guest/unread"),
+        None => "may be unable to move: PVE shows its disks only while its host is on".to_owned(),
     });
     let is_open = match present {
         _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
@@ -187,7 +186,12 @@ pub(super) fn overfull(home: &Home, all: &[StuckGuest]) -> Option<String> {
     let (target, needed) = (target(home)?, moved(all).into_iter().map(|it| home.memory_of(it)));
     let memory = home.findings.seen.hosts[target].memory?;
     let lacking = (memory.used_bytes + needed.sum::<u64>()).saturating_sub(memory.total_bytes);
-    (lacking > 0).then(|| phrase!(ADVISE, "changed/overfull", target, gib = lacking.div_ceil(GIB)))
+    (lacking > 0).then(|| {
+        format!(
+            "{target} lacks {gib} GiB of memory for all the guests that move there for good.",
+            gib = lacking.div_ceil(GIB)
+        )
+    })
 }
 
 /// The host that takes replicas, and guests that are moved once.

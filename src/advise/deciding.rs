@@ -6,7 +6,6 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::advice;
 use spot_model::{HostName, Vmid};
 
 use super::answers::{Answers, ChoiceKind, Mover};
@@ -91,12 +90,14 @@ impl Deciding<'_> {
         for (vmid, choice) in &self.answers.choices {
             let guest = self.home.label(*vmid);
             let Some(found) = all.iter().find(|it| it.vmid == *vmid) else {
-                let (why, remedy) = advice!(ADVISE, "choice/no_guest", guest);
+                let why = format!("--choose: {guest} is not a guest that keeps a host on");
+                let remedy = "`spot advise` without --choose lists those guests".to_owned();
                 return Err(format!("{why}; {remedy}"));
             };
             if !found.possible.contains(choice) {
                 let possible = choice_words(&found.possible);
-                let (why, remedy) = advice!(ADVISE, "choice/impossible", choice, guest, possible);
+                let why = format!("--choose: `{choice}` is not possible for {guest}");
+                let remedy = format!("choose one of {possible}");
                 return Err(format!("{why}; {remedy}"));
             }
         }

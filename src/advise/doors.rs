@@ -3,7 +3,6 @@
 use std::net::Ipv4Addr;
 
 use serde::Serialize;
-use spot_messages::phrase;
 use spot_model::door::{OwnAddress, PortRange};
 use spot_model::{Door, DoorTarget, Vmid};
 
@@ -86,7 +85,10 @@ pub(super) fn proposed(
     let mut wanted =
         Vec::from_iter(answers.doors.iter().filter(|(_, it)| it.is_some()).map(|it| *it.0));
     if let Some(vmid) = wanted.iter().find(|vmid| possible(home, answers, **vmid).is_none()) {
-        return Err(phrase!(ADVISE, "door/no_address", guest = home.label(*vmid), vmid));
+        return Err(format!(
+            "PVE does not know the address of {guest}; write `--door {vmid}=ADDRESS:PORTS`",
+            guest = home.label(*vmid)
+        ));
     }
     let stopped =
         guests.iter().filter(|it| answers.takes_proposal && it.chosen == ChoiceKind::Stop);

@@ -9,7 +9,6 @@ use std::fmt::Write;
 
 use comments::{CommentedPart, Comments};
 use serde_yaml::{Mapping, Value};
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::plain;
 use spot_policy::Policy;
@@ -92,7 +91,7 @@ impl DraftEntry {
 }
 
 fn assumed_comment() -> String {
-    format!("# {}", phrase!(ADVISE, "key/assumed"))
+    "# This is assumed. Write the true figure if you know it.".to_owned()
 }
 
 /// A mapping with one key.

@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde_yaml::{Mapping, Value};
-use spot_messages::{advice, list, phrase};
+use spot_messages::{list, phrase};
 use spot_model::{
     Answer, Door, GuestFacts, Here, HostName, LocalVolume, Observation, Question, RunState,
     StampedAnswer, Tier, Vmid, VolumeKind,
@@ -224,7 +224,12 @@ impl Home {
 
     /// A proposal may be saved only if all that it carries over keeps its meaning.
     pub fn may_save(&self) -> Result<(), String> {
-        let (why, remedy) = advice!(ADVISE, "write/unfaithful");
+        let why = "the proposal cannot be saved: merging your policy files would change their \
+                   meaning"
+            .to_owned();
+        let remedy = "give all its files the same `timezone` and `except`, or copy what you want \
+                      from the details"
+            .to_owned();
         if self.is_draft_faithful { Ok(()) } else { Err(format!("{why}; {remedy}")) }
     }
 
@@ -302,8 +307,12 @@ impl Home {
         let facts = self.findings.seen.guest_facts(vmid)?;
         let devices = facts.devices.iter().map(|device| device.described());
         let devices = list(devices.chain(facts.optional_mounts.iter().cloned()));
-        (!devices.is_empty())
-            .then(|| phrase!(ADVISE, "guest/devices", guest = self.label(vmid), devices))
+        (!devices.is_empty()).then(|| {
+            format!(
+                "{guest} loses {devices} when it moves, unless the other host has the same.",
+                guest = self.label(vmid)
+            )
+        })
     }
 
     /// What the owner types for a guest: its name if that is unique, or else its number.

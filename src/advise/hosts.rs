@@ -3,7 +3,6 @@
 
 use std::collections::BTreeMap;
 
-use spot_messages::phrase;
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{Nic, ReportFacts, Survey, SurveyedCluster, SurveyedNode, nics_behind};
 
@@ -77,7 +76,10 @@ pub(super) async fn wake_addresses_with_report(
     let report = match report {
         Some(report) => report,
         None => {
-            progress(&phrase!(INIT, "mac/asks", host = node.node));
+            progress(&format!(
+                "Asking {host} for its network cards; that takes up to 11 seconds.",
+                host = node.node
+            ));
             survey.report(to, &node.node, |node| HostName::from(node)).await
         }
     };

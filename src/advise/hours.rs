@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::HostName;
 use spot_planner::ledger::OnKind;
 use spot_planner::plan::VoteOutlook;
@@ -44,31 +44,36 @@ pub fn described(
     let settled = now + WEEK;
     if hours.periods.iter().any(|period| period.kind == OnKind::Vote && settled < period.until) {
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
-        return phrase!(
-            ADVISE,
-            "hours/voter",
+        return format!(
+            "{hours}, because the quorum needs its vote",
             hours = sleeps_text(&like_windows(sleeps, settled, zone))
         );
     }
     let hours = Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
     let is_open = hours.next_sleep(now).0 > now;
     match like_windows(hours.spans().into_iter(), now, zone).as_slice() {
-        [] if is_open => phrase!(ADVISE, "hours/never"),
-        [] => phrase!(ADVISE, "hours/always"),
+        [] if is_open => "never off".to_owned(),
+        [] => "off unless something wakes it".to_owned(),
         [daily] if daily.days.len() == DAYS.len() => {
-            phrase!(ADVISE, "hours/daily", from = clock(daily.closes), until = clock(daily.opens))
+            format!(
+                "off from {from} to {until}",
+                from = clock(daily.closes),
+                until = clock(daily.opens)
+            )
         }
-        many if many.len() > LISTED_AT_MOST => phrase!(ADVISE, "hours/many"),
-        some => phrase!(ADVISE, "hours/except", windows = list(some.iter().map(window_text))),
+        many if many.len() > LISTED_AT_MOST => "off outside its many windows".to_owned(),
+        some => format!("off except {windows}", windows = list(some.iter().map(window_text))),
     }
 }
 
 /// The times in which a voter is off.
 fn sleeps_text(sleeps: &[LikeWindows]) -> String {
     match sleeps {
-        [] => phrase!(ADVISE, "hours/never"),
-        many if many.len() > LISTED_AT_MOST => phrase!(ADVISE, "hours/replaced"),
-        some => phrase!(ADVISE, "hours/only", times = list(some.iter().map(window_text))),
+        [] => "never off".to_owned(),
+        many if many.len() > LISTED_AT_MOST => {
+            "off only during the long windows of other hosts".to_owned()
+        }
+        some => format!("off only {times}", times = list(some.iter().map(window_text))),
     }
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use serde::Serialize;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 use spot_policy::{GuestRule, InUse};
@@ -150,22 +150,41 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
             let (guest, times) = (home.label(**vmid), uses_outside(home, **vmid, &open));
             if times >= OFTEN {
                 irregular.insert(**vmid);
-                notes.push(phrase!(ADVISE, "use/irregular", guest, times));
+                notes.push(format!(
+                    "{guest} was used {times} times outside the regular hours. A door at its \
+                     address starts it when somebody connects. With `knock: true` in its rule, a \
+                     magic packet starts it."
+                ));
             }
         }
         if timed.iter().any(|(_, it)| it.step > HALF_HOUR) {
-            notes.push(phrase!(ADVISE, "history/coarse"));
+            notes.push(
+                "This version of PVE keeps one week in steps of three hours, so the hours are \
+                 rough. A guest that ran for less than 90 minutes does not show."
+                    .to_owned(),
+            );
         }
     } else if hours != HostHours::History {
-        notes.push(phrase!(ADVISE, "history/replaced"));
+        notes.push(
+            "PVE has less than a week of history for its guests, so the hours are not based on \
+             usage."
+                .to_owned(),
+        );
     } else if unread {
-        notes.push(phrase!(ADVISE, "history/unread"));
+        notes.push(
+            "The history of some of its guests could not be read, so no hours are proposed."
+                .to_owned(),
+        );
     } else {
-        notes.push(phrase!(ADVISE, "history/short", days = history_days));
+        notes.push(format!(
+            "PVE has {history_days} days of history for its guests, which is less than a week. No \
+             hours are proposed, and its schedule stays as it is. To choose when it is off, use \
+             for example `--off 01:00-07:00`."
+        ));
     }
     if !always.is_empty() {
         let guests = list(always.iter().map(|(vmid, _)| home.label(**vmid)));
-        notes.push(phrase!(ADVISE, "use/always", guests));
+        notes.push(format!("In use nearly all the time, and so not shown in the chart: {guests}."));
     }
     // The owner's rules stop these guests with the host, and their use does not show in windows.
     let stops = |it: &&Forecast| it.stops && it.host == *host && !moved.contains(&it.guest);
@@ -177,7 +196,10 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     let harms_nobody = exposed.is_empty() || gains_windows;
     let renewed = (follows_history && harms_nobody) || matches!(hours, HostHours::Off { .. });
     if follows_history && !renewed {
-        notes.push(phrase!(ADVISE, "windows/kept", guests = list(exposed)));
+        notes.push(format!(
+            "Its present windows stay, because your rules stop {guests} whenever it sleeps.",
+            guests = list(exposed)
+        ));
     }
     let sign = |at: usize| {
         let signs = [(&regular, '#'), (&jobs, 'j'), (&ever, '+')];
@@ -261,7 +283,11 @@ fn replication_runs(home: &Home, host: &HostName, notes: &mut Vec<String>) -> Ha
             Some(runs) if is_source || is_target => needed.extend(runs),
             None if is_target => {
                 let (job, schedule) = (&job.id, &job.schedule);
-                notes.push(phrase!(ADVISE, "replication/often", job, schedule, host));
+                notes.push(format!(
+                    "The replication job {job} (`{schedule}`) fails while {host} sleeps. It \
+                     catches up afterwards. `pvesr update {job} --schedule TIMES` limits it to \
+                     the hours in which {host} is on."
+                ));
             }
             Some(_) | None => {}
         }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::Policy;
 
@@ -79,21 +78,23 @@ pub fn groups(
         let member = |one: &&StuckGuest| GroupMember {
             vmid: one.vmid,
             label: home.label(one.vmid),
-            why: one.why.clone().unwrap_or_else(|| phrase!(ADVISE, "guest/free")),
+            why: one.why.clone().unwrap_or_else(|| "can migrate as it is".to_owned()),
         };
         let its = needs.iter().find(|it| it.name == first.host);
         let usage = match likeness(home, first) {
             _ if !home.has_history(first.vmid) => {
-                phrase!(ADVISE, "group/unknown")
+                "There is too little history to tell the hours of use.".to_owned()
             }
-            (.., true) => phrase!(ADVISE, "group/always"),
-            (.., true, false) => phrase!(ADVISE, "group/sometimes"),
-            (.., false, false) => phrase!(ADVISE, "group/never"),
+            (.., true) => "The history shows use nearly all the time.".to_owned(),
+            (.., true, false) => "The history shows use at some hours only.".to_owned(),
+            (.., false, false) => "The history shows no load. A quiet service such as DNS may \
+                                   still be needed all the time."
+                .to_owned(),
         };
         let care = first
             .care
             .and_then(Care::role)
-            .map(|role| phrase!(ADVISE, "group/role", role = role.described()));
+            .map(|role| format!("It looks like {role}.", role = role.described()));
         let usage = Vec::from_iter([usage].into_iter().chain(care)).join(" ");
         let hours_off = 168.0 - its.map_or(0.0, |it| it.hours_a_week);
         let priced = |kind: &ChoiceKind| priced(home, tariff, &guests, *kind, hours_off, &kept_on);
@@ -148,22 +149,38 @@ fn priced(
     };
     let free = |sentence| Choice { kind, sentence, gib: None, minutes: None, commands: Vec::new() };
     let mut choice = match kind {
-        ChoiceKind::Move => {
-            copies(phrase!(ADVISE, "choice/move", gib, minutes), minutes, Vec::new())
-        }
-        ChoiceKind::Restart if disks == 0 => {
-            copies(phrase!(ADVISE, "choice/restart", minutes), minutes, Vec::new())
-        }
-        ChoiceKind::Restart => {
-            copies(phrase!(ADVISE, "choice/restart/disks", gib, minutes), minutes, Vec::new())
-        }
+        ChoiceKind::Move => copies(
+            format!("Move it with its disks: {gib} GiB and about {minutes} min each way."),
+            minutes,
+            Vec::new(),
+        ),
+        ChoiceKind::Restart if disks == 0 => copies(
+            format!("Restart it on another host: it is down for about {minutes} min each way."),
+            minutes,
+            Vec::new(),
+        ),
+        ChoiceKind::Restart => copies(
+            format!(
+                "Restart it on another host with its disks: {gib} GiB, and down for about \
+                 {minutes} min. That happens on the way there and back."
+            ),
+            minutes,
+            Vec::new(),
+        ),
         ChoiceKind::Replicate => {
             let minutes = minutes_for(0);
             let jobs =
                 |vmid: Vmid| seen.guest_facts(vmid).map_or(0, |it| it.replication_targets.len());
             let commands =
                 each(&|vmid| format!("pvesr create-local-job {vmid}-{} {node}", jobs(vmid)));
-            copies(phrase!(ADVISE, "choice/replicate", target, gib, minutes), minutes, commands)
+            copies(
+                format!(
+                    "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each \
+                     way. While it runs there, PVE reports that the replication job fails."
+                ),
+                minutes,
+                commands,
+            )
         }
         ChoiceKind::MoveOnce => {
             let commands = each(&|vmid| match is_vm {
@@ -171,15 +188,26 @@ fn priced(
                 false => format!("pct migrate {vmid} {node} --restart"),
             });
             let memory = format!("{:.1}", memory as f64 / GIB as f64);
-            copies(phrase!(ADVISE, "choice/move_once", target, gib, memory), minutes, commands)
+            copies(
+                format!(
+                    "Move it to {target} once: {gib} GiB of disk and {memory} GiB of memory there."
+                ),
+                minutes,
+                commands,
+            )
         }
-        ChoiceKind::Stop => free(phrase!(ADVISE, "choice/stop", host, hours = hours.round())),
-        ChoiceKind::Keep if votes::is_on_for_vote(home, host, kept_on) => {
-            free(phrase!(ADVISE, "choice/keep/voter", host))
-        }
+        ChoiceKind::Stop => free(format!(
+            "Shut it down with {host}, and start it again afterwards. It is off for up to {hours} \
+             h a week.",
+            hours = hours.round()
+        )),
+        ChoiceKind::Keep if votes::is_on_for_vote(home, host, kept_on) => free(format!(
+            "Keep {host} on for it. That costs little, because {host} is often on anyway to keep \
+             the quorum."
+        )),
         ChoiceKind::Keep => {
             let cost = tariff.yearly(hours * tariff.saved_watts(&home.policy, host));
-            free(phrase!(ADVISE, "choice/keep", host, cost))
+            free(format!("Keep {host} on for it: up to {cost} a year."))
         }
     };
     if !matches!(kind, ChoiceKind::Stop | ChoiceKind::Keep) {

@@ -38,7 +38,9 @@ pub(super) fn of(
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
         if !home.settled_hosts.contains(host) && remove_proof(&mut entry.keys) {
-            notes.push(phrase!(ADVISE, "changed/proven", host));
+            notes.push(format!(
+                "`proven: true` of {host} is not carried over, so it needs a test wake."
+            ));
         }
         write_watts(entry, home, &answers.tariff, host);
         entry.comment = match settings.tier {
@@ -72,14 +74,15 @@ pub(super) fn of(
         ];
         draft.policies.push(DraftEntry::new(phrase!(ADVISE, "policy/backups"), keys));
     }
-    notes.extend(
-        (home.policy_files > 1)
-            .then(|| phrase!(ADVISE, "changed/merged", count = home.policy_files)),
-    );
+    notes.extend((home.policy_files > 1).then(|| {
+        format!("Your {count} policy files are merged into one.", count = home.policy_files)
+    }));
     let date = home.now().to_zoned(home.zone.clone()).date();
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
     let lost = home.draft.comments_missing_in(&text).into_iter();
-    notes.extend(lost.map(|comment| phrase!(ADVISE, "changed/comment", comment)));
+    notes.extend(lost.map(|comment| {
+        format!("Your comment is removed together with the lines that are replaced: {comment}")
+    }));
     Ok(Proposal { text, draft, notes })
 }
 
@@ -133,7 +136,10 @@ fn add_windows(
         .iter()
         .filter(|old| old.keys.get("run") != run || old.keys.contains_key("timezone"))
     {
-        notes.push(phrase!(ADVISE, "changed/windows", hosts = host, policy = old.name()));
+        notes.push(format!(
+            "This replaces the hours that your present policy `{policy}` gives {host}.",
+            policy = old.name()
+        ));
     }
     let Some(entry) = entry.as_mut() else {
         let entry = draft.host(host).filter(|entry| entry.comment.is_empty());
@@ -145,7 +151,10 @@ fn add_windows(
     match holidays.as_slice() {
         [] | [None] => {}
         [Some(same)] => drop(entry.keys.insert("except".into(), (*same).clone())),
-        _ => notes.push(phrase!(ADVISE, "changed/holidays", host)),
+        _ => notes.push(format!(
+            "The old policies of {host} had different `except:` dates; add those that you still \
+             want."
+        )),
     }
     if let Some(old) = replaced.iter().find(|old| old.name() == entry.name()) {
         entry.inherit_comments(old);

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use futures_util::future::join_all;
 use jiff::tz::TimeZone;
-use spot_messages::phrase;
 use spot_model::{Answer, BackupJob, Evidence, HostName, Mac, Observation, Question, Tier, Vmid};
 use spot_policy::Policy;
 use spot_pve::{LoadSample, PveBackend, ReportFacts, Survey, SurveyedCluster, SurveyedJob};
@@ -82,7 +81,7 @@ pub async fn read(
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> Result<Findings, Box<Observation>> {
     let tell = |sentence: &str| progress(ReadingStep::Sentence(sentence));
-    tell(&phrase!(ADVISE, "reads"));
+    tell("Reading the cluster. That takes some seconds, and changes nothing.");
     let first = backend.observe_once(&[], MEMBERS_WITHIN).await;
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let mut questions = copy::questions(&first);
@@ -115,7 +114,7 @@ pub async fn read(
         }
         match report.as_ref().and_then(|report| report.evidence.as_ref()) {
             Ok(found) => evidence = evidence.or_else(|| Some(found.clone())),
-            Err(why) => gaps.push(phrase!(ADVISE, "gap/report", host, why)),
+            Err(why) => gaps.push(format!("the report of {host} could not be read: {why}")),
         }
     }
 
@@ -136,7 +135,7 @@ pub async fn read(
     for (vmid, history) in read_histories(survey, &seen, &asked, progress).await {
         match history {
             Ok(samples) => drop(histories.insert(vmid, samples)),
-            Err(why) => gaps.push(phrase!(ADVISE, "gap/history", guest = vmid, why)),
+            Err(why) => gaps.push(format!("the history of guest {vmid} could not be read: {why}")),
         }
     }
     Ok(Findings {

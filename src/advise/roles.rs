@@ -1,6 +1,5 @@
 //! What a guest is for, as far as its name and its tags show it.
 
-use spot_messages::phrase;
 use spot_model::ObservedGuest;
 
 /// A service that the house misses at once, although it shows hardly any load.
@@ -56,11 +55,11 @@ impl EssentialRole {
     /// `a DNS server`
     pub fn described(self) -> String {
         match self {
-            EssentialRole::Dns => phrase!(ADVISE, "role/dns"),
-            EssentialRole::Router => phrase!(ADVISE, "role/router"),
-            EssentialRole::HomeAutomation => phrase!(ADVISE, "role/home"),
-            EssentialRole::Nas => phrase!(ADVISE, "role/nas"),
-            EssentialRole::BackupServer => phrase!(ADVISE, "role/backups"),
+            EssentialRole::Dns => "a DNS server".to_owned(),
+            EssentialRole::Router => "a router".to_owned(),
+            EssentialRole::HomeAutomation => "home automation".to_owned(),
+            EssentialRole::Nas => "a NAS".to_owned(),
+            EssentialRole::BackupServer => "a backup server".to_owned(),
         }
     }
 }

@@ -241,5 +241,5 @@ fn lost_values(home: &Home, vmid: Vmid, before: &Mapping, after: &Mapping) -> Op
     let lost = before.iter().filter(|(key, value)| after.get(key) != Some(value));
     let lost = lost.map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));
     let values = Some(list(lost)).filter(|it| !it.is_empty())?;
-    Some(phrase!(ADVISE, "changed/rule", guest = home.label(vmid), values))
+    Some(format!("The rule of {guest} no longer has {values}.", guest = home.label(vmid)))
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use spot_messages::phrase;
 use spot_model::{HostName, Tier};
 use spot_planner::status::Price;
 use spot_policy::Policy;
@@ -108,9 +107,15 @@ impl Tariff {
     pub fn assumptions(&self, home: &Home, hosts: &[&HostName]) -> Vec<String> {
         let unknown = hosts.iter().filter(|host| self.assumes_watts(home, host));
         let watts = |host: &&HostName| {
-            phrase!(ADVISE, "assumed/watts", host, watts = self.saved_watts(&home.policy, host))
+            format!(
+                "{host} draws {watts} W when it is idle (`--watts {host}=N` changes that).",
+                watts = self.saved_watts(&home.policy, host)
+            )
         };
-        let price = phrase!(ADVISE, "assumed/price", price = self.price_text());
+        let price = format!(
+            "A kWh costs {price} (`--price`, or `price:` in spot.yaml, changes that).",
+            price = self.price_text()
+        );
         unknown.map(watts).chain(self.price.is_none().then_some(price)).collect()
     }
 }

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use serde::Serialize;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_planner::plan::Forecast;
 use spot_planner::plan::{VoteOutlook, voters_of_proposal};
@@ -148,15 +148,17 @@ impl Telling<'_> {
         let holders = list(holders.filter(|it| it.host == *host).map(|it| &it.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
         let hours = match self.hours.get(host) {
-            None if self.home.sleepers().contains(&host) => phrase!(ADVISE, "line/voter"),
-            None => phrase!(ADVISE, "line/always_on"),
-            Some(_) if !can_sleep => phrase!(ADVISE, "line/held", guests = holders),
+            None if self.home.sleepers().contains(&host) => {
+                "always on, because the quorum needs its vote".to_owned()
+            }
+            None => "always on".to_owned(),
+            Some(_) if !can_sleep => format!("kept on by {holders}"),
             // Without the report of a host, it is unknown whether hosts may take turns.
             Some(hours)
                 if self.home.findings.evidence().is_none()
                     && votes::is_on_for_vote(self.home, host, &kept_on) =>
             {
-                phrase!(ADVISE, "line/takes_turns", hours)
+                format!("{hours}, as long as the quorum does not need it")
             }
             Some(hours) => hours.clone(),
         };
@@ -176,10 +178,11 @@ impl Telling<'_> {
         let host = &self.home.findings.seen.guests[&vmid].host;
         let (fate, sentence) = match self.stuck(vmid) {
             Some(guest) => self.fate(guest),
-            None if self.hours.contains_key(host) => {
-                (GuestFate::OnDemand, phrase!(ADVISE, "line/on_demand", host))
-            }
-            None => (GuestFate::RunsOn, phrase!(ADVISE, "line/runs_on", host)),
+            None if self.hours.contains_key(host) => (
+                GuestFate::OnDemand,
+                format!("It runs when you start it, and {host} stays on while you use it."),
+            ),
+            None => (GuestFate::RunsOn, format!("It keeps running on {host}.")),
         };
         let mut sentences = vec![sentence];
         if matches!(fate, GuestFate::Migrates | GuestFate::MovedOnce) {
@@ -190,7 +193,10 @@ impl Telling<'_> {
         }
         sentences.extend(self.door_of(vmid).filter(|_| fate == GuestFate::Off));
         let users = list(self.needs.users_of(vmid).map(|it| self.home.label(it)));
-        sentences.extend((!users.is_empty()).then(|| phrase!(ADVISE, "line/needed", users)));
+        sentences.extend(
+            (!users.is_empty())
+                .then(|| format!("It keeps running as long as it is needed by {users}.")),
+        );
         let (label, sentence) = (self.home.label(vmid), sentences.join(" "));
         GuestSummary { vmid, label, host: host.clone(), fate, sentence }
     }
@@ -200,50 +206,69 @@ impl Telling<'_> {
         let is_container = self.home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
         let target = choices::target(self.home).unwrap_or(host);
         let (fate, sentence) = match self.forecasts.get(&guest.vmid) {
-            _ if guest.is_moved_by_spot(self.mover) => {
-                (GuestFate::MovedOnce, phrase!(ADVISE, "line/moved_by_spot", target))
-            }
+            _ if guest.is_moved_by_spot(self.mover) => (
+                GuestFate::MovedOnce,
+                format!("spot moves it to {target} for good, and undoes that if it fails."),
+            ),
             _ if guest.chosen == ChoiceKind::MoveOnce => {
-                (GuestFate::MovedOnce, phrase!(ADVISE, "line/moved_by_hand", target))
+                (GuestFate::MovedOnce, format!("You move it to {target} for good."))
             }
             _ if guest.is_left_alone => {
-                return (GuestFate::RunsOn, phrase!(ADVISE, "line/left_alone", host));
+                return (
+                    GuestFate::RunsOn,
+                    format!("It is left as it is, because {host} stays on anyway."),
+                );
             }
-            Some(forecast) if forecast.stops => {
-                (GuestFate::Off, phrase!(ADVISE, "line/off", host, hours = self.hours[host]))
-            }
-            Some(_) => (GuestFate::KeepsHostOn, phrase!(ADVISE, "line/keeps_on", host)),
+            Some(forecast) if forecast.stops => (
+                GuestFate::Off,
+                format!("It is shut down with {host}: {hours}.", hours = self.hours[host]),
+            ),
+            Some(_) => (GuestFate::KeepsHostOn, format!("It keeps running, and keeps {host} on.")),
             None if is_container => {
-                return (GuestFate::Migrates, phrase!(ADVISE, "line/restarts", host));
+                return (
+                    GuestFate::Migrates,
+                    format!("It is restarted on another host while {host} is off."),
+                );
             }
-            None => return (GuestFate::Migrates, phrase!(ADVISE, "line/migrates", host)),
+            None => {
+                return (
+                    GuestFate::Migrates,
+                    format!("It migrates live to another host while {host} is off."),
+                );
+            }
         };
         let care = guest.care.map(|care| match care {
-            Care::Essential(role) => phrase!(ADVISE, "group/role", role = role.described()),
-            Care::TooLittleHistory => phrase!(ADVISE, "line/unknown"),
-            Care::AlwaysBusy => phrase!(ADVISE, "line/always_busy"),
-            Care::Quiet => phrase!(ADVISE, "line/quiet"),
+            Care::Essential(role) => format!("It looks like {role}.", role = role.described()),
+            Care::TooLittleHistory => "Its use is not known yet.".to_owned(),
+            Care::AlwaysBusy => "It is always busy.".to_owned(),
+            Care::Quiet => "It shows no load, so its use is unknown.".to_owned(),
         });
         (fate, Vec::from_iter([sentence].into_iter().chain(care)).join(" "))
     }
 
     fn use_of(&self, vmid: Vmid) -> Option<String> {
         Some(match self.rule(vmid)?.in_use.as_ref()? {
-            InUse::Wait(_) => phrase!(ADVISE, "line/waits"),
-            InUse::Ignore => phrase!(ADVISE, "line/ignored"),
+            InUse::Wait(_) => "spot waits while it is in use.".to_owned(),
+            InUse::Ignore => "spot does not wait for it to become idle.".to_owned(),
         })
     }
 
     fn door_of(&self, vmid: Vmid) -> Option<String> {
         let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         match self.advice.doors.iter().find(|door| door.guest == vmid) {
-            Some(ProposedDoor { address, ports, .. }) => {
-                Some(phrase!(ADVISE, "line/door", address, ports = list(ports)))
-            }
-            None if doors::has_door_or_knock(self.home, vmid) => {
-                Some(phrase!(ADVISE, "line/wakes"))
-            }
-            None => is_irregular.then(|| phrase!(ADVISE, "line/no_door", vmid)),
+            Some(ProposedDoor { address, ports, .. }) => Some(format!(
+                "A door starts it when somebody connects to {address} at port {ports}.",
+                ports = list(ports)
+            )),
+            None if doors::has_door_or_knock(self.home, vmid) => Some(
+                "It starts on demand, by a request at its door or by a magic packet.".to_owned(),
+            ),
+            None => is_irregular.then(|| {
+                format!(
+                    "It was also used at other hours; `--door {vmid}=ADDRESS:PORTS` starts it \
+                     when somebody connects."
+                )
+            }),
         }
     }
 
@@ -262,15 +287,20 @@ impl Telling<'_> {
                     && ![GuestFate::Off, GuestFate::OnDemand].contains(&it.fate)
             });
             let (users, guest) = (list(running.map(|it| &it.label)), &server.label);
-            found.extend(
-                (!users.is_empty()).then(|| phrase!(ADVISE, "obstacle/users", guest, users)),
-            );
+            found.extend((!users.is_empty()).then(|| {
+                format!(
+                    "{guest} keeps running for {users}. It stops only when no running guest needs \
+                     it."
+                )
+            }));
         }
         let mounted = self.advice.mounts_to_end(self.home).into_iter();
-        found
-            .extend(mounted.map(|(storage, _, command)| {
-                phrase!(ADVISE, "obstacle/mounted", storage, command)
-            }));
+        found.extend(mounted.map(|(storage, _, command)| {
+            format!(
+                "Other hosts mount {storage}, which keeps its server running. `{command}` takes \
+                 the storage away from those hosts, so that its server can stop."
+            )
+        }));
         found
     }
 
@@ -283,10 +313,9 @@ impl Telling<'_> {
             match MILDEST_FIRST.into_iter().find(|kind| guest.frees_host_by(*kind)) {
                 Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
                 None => {
-                    return phrase!(
-                        ADVISE,
-                        "obstacle/tied",
-                        host,
+                    return format!(
+                        "{host} stays on for {guest}, which can neither stop nor move. Run that \
+                         guest on another machine.",
                         guest = self.home.label(guest.vmid)
                     );
                 }
@@ -295,11 +324,8 @@ impl Telling<'_> {
         let options =
             changes.iter().map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")));
         let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
-        phrase!(
-            ADVISE,
-            "obstacle/guests",
-            host,
-            guests,
+        format!(
+            "{host} stays on for {guests}. It could sleep with `{options}`.",
             options = Vec::from_iter(options).join(" ")
         )
     }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::Serialize;
 use serde_json::{Value, json};
-use spot_messages::{BlockCode, ReasonCode, phrase};
+use spot_messages::{BlockCode, ReasonCode};
 use spot_model::{Door, DoorTarget, Here, HostName, Mac, Mode, Observation, Tier, Vmid};
 use spot_planner::ledger::{BootCause, Entry};
 use spot_planner::status::HostView;
@@ -115,10 +115,14 @@ impl Trial {
         let mut world = copy::world(&original, &mut |_, name| name.to_owned());
         world["timezone"] = json!(home.zone.iana_name());
         world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
-        assumed.push(phrase!(ADVISE, "assumed/speed", speed = link_speed(&policy) / 1_000_000));
+        assumed.push(format!(
+            "Migrations copy {speed} MB/s.",
+            speed = link_speed(&policy) / 1_000_000
+        ));
         let lasts = longest_backup(&seen);
         assumed.extend(
-            (lasts.is_none() && !backups.is_empty()).then(|| phrase!(ADVISE, "assumed/backup")),
+            (lasts.is_none() && !backups.is_empty())
+                .then(|| "A backup takes 20 minutes on each host.".to_owned()),
         );
         for (job, lasts) in entries(&mut world, "backups").zip(lasts.into_iter().cycle()) {
             job["lasts"] = format!("{}s", lasts.as_secs()).into();
@@ -257,11 +261,18 @@ fn armed(policy: &Policy, has_qdevice: bool, assumed: &mut Vec<String>) -> Polic
             settings.when = None;
         }
     }
-    assumed.push(phrase!(ADVISE, "assumed/wakes"));
-    assumed.extend(asks_outside.then(|| phrase!(ADVISE, "assumed/signals")));
+    assumed.push(
+        "Every wake succeeds. A boot takes a minute and a half, unless spot has measured it."
+            .to_owned(),
+    );
+    assumed.extend(
+        asks_outside.then(|| {
+            "No signal or check keeps a host on or off, and no hook takes time.".to_owned()
+        }),
+    );
     if has_qdevice && !policy.locates_qnetd() {
         policy.quorum.qnetd = Some(Qnetd::Outside);
-        assumed.push(phrase!(ADVISE, "assumed/qnetd"));
+        assumed.push("The QDevice's server runs outside the cluster.".to_owned());
     }
     policy
 }

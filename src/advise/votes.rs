@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use serde::Serialize;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::HostName;
 use spot_model::quorum::advise::{AdviceInput, Remedy, advise};
 use spot_model::quorum::disorder::written_device_votes;
@@ -114,23 +114,28 @@ pub fn of(home: &Home) -> VoteAdvice {
     let (may_sleep, off_together) = allowed_by_votes(home, &sleepers);
     if sleepers.is_empty() {
         return VoteAdvice {
-            sentences: vec![phrase!(ADVISE, "votes/no_sleeper")],
+            sentences: vec![
+                "None: the policy keeps every host on, as `tier: low` or as a voter.".to_owned(),
+            ],
             ..VoteAdvice::default()
         };
     }
     if seen.standalone.is_some() {
-        let sentences = vec![phrase!(ADVISE, "votes/standalone", host = list(&sleepers))];
+        let sentences = vec![format!(
+            "{host} is in no cluster, so it has no votes to keep and may sleep.",
+            host = list(&sleepers)
+        )];
         return VoteAdvice { may_sleep, off_together, sentences, change: None };
     }
     let counted = counted(home);
     let (votes, all, needed) = (&counted.hosts, counted.all(), counted.needed(&home.policy));
     let hosts = list(&may_sleep);
     let verdict = match off_together {
-        0 => phrase!(ADVISE, "votes/none"),
-        count if count == may_sleep.len() => phrase!(ADVISE, "votes/all", hosts),
-        count => phrase!(ADVISE, "votes/some", hosts, count),
+        0 => "So no host may sleep.".to_owned(),
+        count if count == may_sleep.len() => format!("So {hosts} may sleep at any time."),
+        count => format!("So {hosts} may sleep, but only {count} at a time."),
     };
-    let mut sentences = vec![format!("{} {verdict}", phrase!(ADVISE, "votes", needed, all))];
+    let mut sentences = vec![format!("The cluster needs {needed} of its {all} votes. {verdict}")];
     let mut change = None;
     if let Some(conf) = home.findings.evidence().and_then(|it| foresight::conf(&it.conf)) {
         // corosync.conf contains PVE's names.
@@ -150,20 +155,39 @@ pub fn of(home: &Home) -> VoteAdvice {
             && off_together < sleepers.len()
         {
             let (hosts, sentence) = (list(&sleepers), &found.sentence);
-            let uneven = || phrase!(ADVISE, "votes/uneven");
-            let first = phrase!(ADVISE, "votes/change", hosts, change = sentence);
+            let uneven = || {
+                "When the host with the most votes fails, the whole cluster stops. Never use \
+                 uneven votes with shared storage or HA."
+                    .to_owned()
+            };
+            let first = format!("{hosts} could sleep at any time with {sentence}.");
             sentences.push(format!("{first} {}", found.cost.unwrap_or_else(uneven)));
             if let Some(other) = advice.other {
-                let second = phrase!(ADVISE, "votes/other", change = other.sentence);
+                let second = format!(
+                    "Another way to let more hosts sleep is {change}.",
+                    change = other.sentence
+                );
                 sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
             }
             let count = votes.len() - off_together;
-            sentences.push(phrase!(ADVISE, "votes/steps", count));
+            sentences.push(format!(
+                "With the present votes, {count} of the hosts must be on. `spot quorum --advise` \
+                 shows how to change the votes."
+            ));
             change = Some(found.sentence);
         }
         let risks = advice.warnings.into_iter().filter(|_| shared_storage);
         let risks = risks.filter(|_| votes.values().any(|votes| *votes > 1));
-        sentences.extend(risks.map(|it| phrase!(ADVISE, "votes/risk", risk = it.sentence)).take(1));
+        sentences.extend(
+            risks
+                .map(|it| {
+                    format!(
+                        "Your votes are uneven, and that is a risk: {risk}.",
+                        risk = it.sentence
+                    )
+                })
+                .take(1),
+        );
     }
     VoteAdvice { may_sleep, off_together, sentences, change }
 }

@@ -30,7 +30,6 @@ use spot_advise::reading::{self, ReadingStep};
 use spot_advise::{Home, Setting, WholeAdvice, time_zone};
 use spot_backend::RealClock;
 use spot_io::policy_source::{PolicyOrigin, PolicyRevision, read_folder};
-use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::Price;
 use spot_pve::{Survey, TlsTransport};
@@ -237,7 +236,7 @@ pub fn progress_of_reading() -> impl Fn(ReadingStep<'_>) {
             if done == 1 {
                 drop(shown.take());
                 shown.replace(Some(Progress::of_steps(
-                    &phrase!(ADVISE, "reads/history", all),
+                    &format!("Reading the history of the guests, {all} in all."),
                     all as u64,
                 )));
             }
@@ -255,8 +254,12 @@ fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf>
             && folder(other) == folder(file)
     };
     if let Some(other) = revision.files.iter().find(|it| is_beside(Path::new(&it.name))) {
-        let (why, remedy) =
-            advice!(ADVISE, "write/beside", file = file.display(), other = other.name);
+        let why = format!(
+            "{file} would be in the same folder as {other}, and both would define the same hosts",
+            file = file.display(),
+            other = other.name
+        );
+        let remedy = "give --write no file name, or one in another folder".to_owned();
         anyhow::bail!("{why}; {remedy}");
     }
     Ok(file.to_owned())
@@ -265,13 +268,22 @@ fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf>
 /// The one file of the present policy, or a first one.
 fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Result<PathBuf> {
     let (why, remedy) = match (origin, revision.files.as_slice()) {
-        (PolicyOrigin::Branch(_), _) => advice!(ADVISE, "write/git"),
+        (PolicyOrigin::Branch(_), _) => (
+            "the policies come from git, so --write needs a file name".to_owned(),
+            "give one in your clone, such as `--write home.yaml`, and commit it".to_owned(),
+        ),
         (PolicyOrigin::Folder(_), [one]) => return Ok(one.name.clone().into()),
         (PolicyOrigin::Folder(path), []) => {
             let is_file = path.extension().is_some_and(|end| end == "yaml" || end == "yml");
             return Ok(if is_file { path.clone() } else { path.join(files::FIRST_POLICY) });
         }
-        (PolicyOrigin::Folder(_), many) => advice!(ADVISE, "write/several", count = many.len()),
+        (PolicyOrigin::Folder(_), many) => (
+            format!(
+                "the policy has {count} files, and the proposal is one that replaces them all",
+                count = many.len()
+            ),
+            "give --write a file name outside that folder, and move it there yourself".to_owned(),
+        ),
     };
     Err(anyhow!("{why}; {remedy}"))
 }
@@ -310,7 +322,9 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
             None => next_steps.push(step_that_saves(&answers, &occasion)),
         }
         if !answers.takes_proposal && review.advice.has_open_guests() {
-            let sentence = phrase!(ADVISE, "next/proposal");
+            let sentence = "No guest is stopped or moved unless you accept that. To be asked, run \
+                            `spot advise` at a terminal. This command shows what spot proposes:"
+                .to_owned();
             next_steps.insert(0, NextStep { sentence, commands: vec!["spot advise --yes".into()] });
         }
         if is_accepted != Some(false) {
@@ -342,7 +356,7 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
 fn step_that_saves(answers: &Answers, occasion: &Occasion) -> NextStep {
     let file = if occasion.file.is_none() { " FILE" } else { "" };
     let command = format!("spot advise{} --write{file}", options::as_options(answers));
-    NextStep { sentence: phrase!(ADVISE, "next/write"), commands: vec![command] }
+    NextStep { sentence: "Save the policy:".to_owned(), commands: vec![command] }
 }
 
 /// Makes the advice. At a terminal it is shown and changed until the owner accepts it or gives up.
@@ -371,8 +385,14 @@ async fn consult(
         show(screen.drawn(console, true))?;
         let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
         let question = match occasion.file.as_ref().filter(|_| may_save) {
-            Some(file) => phrase!(ADVISE, "ask/line/save", file = file.display()),
-            None => phrase!(ADVISE, "ask/line/end"),
+            Some(file) => format!(
+                "Enter saves this as {file}. Or type the number of a line to change it, d for \
+                 details, or q to quit",
+                file = file.display()
+            ),
+            None => "Type the number of a line to change it, or d for details. Enter ends without \
+                     saving"
+                .to_owned(),
         };
         let mut changed = answers.clone();
         let mut interview = Interview { ask: &mut ask, home, answers: &mut changed };
@@ -390,7 +410,7 @@ async fn consult(
                     Ok(advice) => {
                         (review, answers) = (Review::of(home, &changed, advice).await?, changed)
                     }
-                    Err(why) => output::remark(&phrase!(ADVISE, "ask/line/refused", why)),
+                    Err(why) => output::remark(&format!("That cannot be changed: {why}")),
                 }
             }
         }
@@ -417,9 +437,11 @@ fn save(
         }
         Some(config_file) => match additions.write(config_file) {
             Ok(()) => return Ok(SavedAdvice { kept, changed_config: true, left_to_do: None }),
-            Err(why) => phrase!(ADVISE, "next/config/failed", why = format!("{why:#}")),
+            Err(why) => {
+                format!("spot.yaml is unchanged ({why:#}). Add this to it, and reload the service:")
+            }
         },
-        None => phrase!(ADVISE, "next/config"),
+        None => "Add this to spot.yaml, and reload the service:".to_owned(),
     };
     Ok(SavedAdvice {
         kept,

@@ -88,7 +88,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     let (origin, state) = place(config, args.path.as_deref())?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
-        anyhow::ensure!(path.exists(), phrase!(CHECK, "no_path", path = shown));
+        anyhow::ensure!(path.exists(), format!("there is no {shown}"));
     }
     let folder = origin.newest(&state).await;
     let reading = folder.read_from(crate::now());
@@ -152,7 +152,13 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
 /// Checks a `spot.yaml`. Its lines are never shown, because a secret may have been pasted there.
 fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
     let name = path.display().to_string();
-    anyhow::ensure!(!args.live, phrase!(CHECK, "config/live", path = plain(&name)));
+    anyhow::ensure!(
+        !args.live,
+        format!(
+            "--live is for policies; `spot doctor` compares {path} with the cluster",
+            path = plain(&name)
+        )
+    );
     anyhow::ensure!(args.against.is_none(), phrase!(CHECK, "against/no_folder"));
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
     let valid = faults.iter().all(|fault| fault.severity != Severity::Error);
@@ -168,7 +174,10 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         CheckFormat::Human => {
             output::raw(drawn(&faults, &[]).as_bytes())?;
             if valid {
-                output::line(&phrase!(CHECK, "config/valid", path = plain(&name)))?;
+                output::line(&format!(
+                    "{path}: valid (its secrets were not read)",
+                    path = plain(&name)
+                ))?;
             }
         }
     }
@@ -211,7 +220,7 @@ fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy>
             PolicyOrigin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
         };
         let Some(Diagnostic { file, line, message, .. }) = errors.next() else {
-            anyhow::bail!(phrase!(CHECK, "invalid", place, show));
+            anyhow::bail!(format!("the policies in {place} are not valid; see {show}"));
         };
         let more = match errors.count() {
             0 => String::new(),
@@ -239,7 +248,9 @@ fn place(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<(PolicyOri
         folder(Path::new(HERE))
     } else {
         let config = config.path.display();
-        anyhow::bail!(phrase!(CHECK, "unnamed", config, here = HERE))
+        anyhow::bail!(format!(
+            "which policies? There is no {config} and no ./{HERE}: name a file or folder"
+        ))
     }
 }
 

@@ -34,7 +34,6 @@ use std::time::Duration;
 
 use clap::{Args, FromArgMatches, Parser, Subcommand};
 pub use reference::reference;
-use spot_messages::advice;
 use spot_model::HostName;
 use spot_service::{Command, GuestRef};
 
@@ -540,6 +539,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
 }
 
 fn local_only() -> anyhow::Error {
-    let (sentence, remedy) = advice!(API, "remote/local_only");
+    let sentence = "this command needs spot.yaml, and does not work through SPOT_URL".to_owned();
+    let remedy = "run it on the machine where the service runs".to_owned();
     anyhow::anyhow!("{sentence}; {remedy}")
 }

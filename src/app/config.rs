@@ -35,7 +35,6 @@ use spot_io::hooks::HostHook;
 use spot_io::machines::MachinesConfig;
 use spot_io::policy_source::PolicyOrigin;
 use spot_io::signals;
-use spot_messages::advice;
 use spot_model::{Here, HostName, Mode};
 use spot_planner::status::Price;
 use spot_pve::{Access, Endpoint, Endpoints, Secret};
@@ -260,7 +259,15 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
         // systemd runs this process, and has not passed the folder on as the unit says.
         Err(_) if given.is_none() && std::env::var_os("INVOCATION_ID").is_some() => {
             let folder = folder.display();
-            let (why, remedy) = advice!(SERVICE, "config/no_credentials", name, folder);
+            let why = format!(
+                "systemd gave the service no credentials, so `{name}` is missing. The LXC images \
+                 of linuxcontainers.org clear `LoadCredential` in every unit"
+            );
+            let remedy = format!(
+                "set it again with the lines `[Service]` and \
+                 `LoadCredential=credentials:{folder}` in a drop-in whose name sorts last, such \
+                 as `/etc/systemd/system/spot.service.d/zzzz-credentials.conf`"
+            );
             Err(format!("{why}; {remedy}"))
         }
         // Without access to the folder, it is unknown whether the credential exists.
@@ -271,7 +278,13 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
             path.display()
         )),
         Err(_) => {
-            let (why, remedy) = advice!(SERVICE, "config/credential", name, path = path.display());
+            let why = format!(
+                "there is no credential `{name}` among those that the service got at its start"
+            );
+            let remedy = format!(
+                "write it to {path} (mode 0600), and then: systemctl restart spot",
+                path = path.display()
+            );
             Err(format!("{why}; {remedy}"))
         }
         Ok(false) => Err(format!(

@@ -8,7 +8,6 @@ use std::path::{Path, PathBuf};
 use anyhow::Context;
 use spot_backend::Clock;
 use spot_io::wol::NetworkWaker;
-use spot_messages::phrase;
 use spot_model::{HostName, Observation};
 use spot_planner::detect;
 use spot_planner::ledger::Presence;
@@ -39,7 +38,11 @@ pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
 pub fn read_config_discreetly(path: &Path, secretless: bool) -> anyhow::Result<Config> {
     ensure_exists(path)?;
     Config::read_discreetly(path, secretless).map_err(|faults| {
-        let quoted = phrase!(SERVICE, "config/unquoted", place = path.display());
+        let quoted = format!(
+            "This message does not quote the file, which may hold secrets. `spot check {place}` \
+             shows the full error.",
+            place = path.display()
+        );
         anyhow::anyhow!("{}\n{quoted}", describe(faults))
     })
 }
@@ -49,7 +52,11 @@ pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
     read_config_discreetly(path, true).or_else(|faults| {
         let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
-        output::remark(&phrase!(SERVICE, "config/salvaged", place = path.display()));
+        output::remark(&format!(
+            "{place} has faults (see `spot check {place}`); the command still goes to the running \
+             service.",
+            place = path.display()
+        ));
         Ok(config)
     })
 }

@@ -5,11 +5,6 @@
 //! problem. What could not be checked is reported too and is no error, because a host that is off
 //! cannot be asked. It only reads.
 
-/// A result, or the description of a check, by its row: `told!("rights/all")`.
-macro_rules! told {
-    ($($row:tt)*) => { spot_messages::row!(DOCTOR, $($row)*) };
-}
-
 mod apis;
 mod backups;
 pub mod candidates;
@@ -63,6 +58,8 @@ pub struct DoctorArgs {
     pub look: OutputArgs,
 }
 
+/// The code of the check of a network card.
+const WAKE_CARD_CHECK: &str = "wake_card";
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
 
@@ -107,12 +104,17 @@ struct CheckRecorder<'a> {
     how: String,
 }
 
-/// The code, the sentence and the remedy of a row.
+/// The code, the sentence and the remedy of a result. The remedy may be empty.
 type CodedMessage = (&'static str, String, String);
 
 impl DoctorFindings {
-    /// The row describes the check.
-    fn by(&mut self, (code, how, _): CodedMessage) -> CheckRecorder<'_> {
+    /// Starts a check. `how` tells the owner what it looks at.
+    fn start(&mut self, code: &'static str, how: impl Into<String>) -> CheckRecorder<'_> {
+        self.start_with((code, how.into(), String::new()))
+    }
+
+    /// Starts a check that a row of the message tables describes.
+    fn start_with(&mut self, (code, how, _): CodedMessage) -> CheckRecorder<'_> {
         CheckRecorder { checks: self, code, how }
     }
 
@@ -122,23 +124,38 @@ impl DoctorFindings {
 }
 
 impl CheckRecorder<'_> {
-    fn good(&mut self, told: CodedMessage) {
-        self.found(FindingState::Good, told);
+    fn good(&mut self, code: &'static str, sentence: impl Into<String>) {
+        self.record(FindingState::Good, (code, sentence.into(), String::new()));
     }
 
-    fn fault(&mut self, told: CodedMessage) {
-        self.found(FindingState::Fault, told);
+    fn fault(
+        &mut self,
+        code: &'static str,
+        sentence: impl Into<String>,
+        remedy: impl Into<String>,
+    ) {
+        self.record(FindingState::Fault, (code, sentence.into(), remedy.into()));
     }
 
-    fn warning(&mut self, told: CodedMessage) {
-        self.found(FindingState::Warning, told);
+    fn warning(
+        &mut self,
+        code: &'static str,
+        sentence: impl Into<String>,
+        remedy: impl Into<String>,
+    ) {
+        self.record(FindingState::Warning, (code, sentence.into(), remedy.into()));
     }
 
-    fn unknown(&mut self, told: CodedMessage) {
-        self.found(FindingState::Unknown, told);
+    fn unknown(
+        &mut self,
+        code: &'static str,
+        sentence: impl Into<String>,
+        remedy: impl Into<String>,
+    ) {
+        self.record(FindingState::Unknown, (code, sentence.into(), remedy.into()));
     }
 
-    fn found(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
+    fn record(&mut self, state: FindingState, (code, sentence, remedy): CodedMessage) {
         self.code = code;
         self.add(state, (sentence, remedy));
     }
@@ -205,10 +222,8 @@ pub struct SetupFindings {
 pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
     let (checks, disarmed) = examine(config).await?;
     let has_faults = checks.any(FindingState::Fault);
-    let (card, ..) = told!("wake_card", host = "");
-    let is_shown = |one: &DoctorFinding| {
-        one.state == FindingState::Fault || one.code.split('/').next() == Some(card)
-    };
+    let is_shown =
+        |one: &DoctorFinding| one.state == FindingState::Fault || one.code == WAKE_CARD_CHECK;
     let shown = checks.0.into_iter().filter(is_shown);
     let shown = Vec::from_iter(shown.map(|one| DoctorFinding { how: String::new(), ..one }));
     let text = draw_findings(&Console::stdout(crate::now()), &shown, true);
@@ -441,7 +456,10 @@ fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
         many => format!(", {many} checks not possible now."),
     };
     if !all {
-        let passed = phrase!(COMMANDS, "doctor/passed", count = count(FindingState::Good));
+        let passed = format!(
+            "{count} checks passed; `spot doctor -v` lists all.",
+            count = count(FindingState::Good)
+        );
         out += &format!(" {}", hints::adapt_commands(&passed));
     }
     out + "\n"

@@ -23,7 +23,7 @@ use discovery::{DiscoveredCluster, SpotLocation};
 pub use joined::KnownCluster;
 use spot_advise::time_zone;
 use spot_backend::RealClock;
-use spot_messages::{advice, list, phrase};
+use spot_messages::list;
 use spot_model::{ClockState, Mac, Tier};
 use spot_policy::votes::{Votes, never_off};
 use spot_policy::zones;
@@ -123,7 +123,7 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
     let mut ask = Prompter::new(yes);
     let places = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
     places.writable()?;
-    say(&phrase!(INIT, "writes", file = places.config.display()));
+    say(&format!("This writes {file}.", file = places.config.display()));
     let keep_policies = may_write(&places, args, &mut ask)?;
 
     let door = first_door(&args.access, &mut ask).await?;
@@ -161,28 +161,35 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
         say(&line);
     }
     let config = connect::read_config(&places.config)?;
-    say(&format!("{}\n", phrase!(INIT, "doctor")));
+    say(&"This is what spot doctor reports:\n".to_owned());
     let exit = doctor::faults(&config).await?;
     if !found.has_qdevice().await {
         votes(&config, &draft, args, &mut ask).await?;
     }
     // The files are written, so nothing from here on is a failure of the command.
     if let Err(why) = offer_advice(&config, &places.config, &mut ask).await {
-        say(&phrase!(ADVISE, "offer/failed", why = format!("{why:#}")));
+        say(&format!("The advice could not be finished: {why:#}. `spot advise` tries again."));
     }
     let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
         Some(unit) => format!("start the service (`systemctl enable --now {unit}`)"),
         None => "start the service (`spot run`)".to_owned(),
     };
     let policy = places.policy.display();
-    say(&format!("\n{}", phrase!(INIT, "next", policy, start)));
+    say(&format!(
+        "\nNext: review {policy}, then {start} and see `spot plan`. `spot setup` leads through \
+         the remaining steps."
+    ));
     Ok(exit)
 }
 
 fn describe_cluster(found: &DiscoveredCluster) {
     say(&match found.cluster.name {
-        Some(_) => phrase!(INIT, "cluster", cluster = found.name(), members = found.members()),
-        None => phrase!(INIT, "standalone", host = found.name()),
+        Some(_) => format!(
+            "This is the cluster {cluster}: {members}.",
+            cluster = found.name(),
+            members = found.members()
+        ),
+        None => format!("This is {host}, which is in no cluster.", host = found.name()),
     });
 }
 
@@ -230,11 +237,13 @@ async fn access_answers(
 
 /// The first policy only guesses the hours, and lets no guest with a local disk leave.
 async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyhow::Result<()> {
-    let question = format!("\n{}", phrase!(ADVISE, "ask/offer"));
+    let question =
+        "\nFind out now when the hosts could sleep, and what that would save?".to_owned();
     if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
         advise(config, file, &AdviseArgs::default(), false).await?;
     } else {
-        say(&format!("\n{}", phrase!(ADVISE, "offer/later")));
+        say(&"\n`spot advise` finds out when the hosts could sleep, and what that would save."
+            .to_owned());
     }
     Ok(())
 }
@@ -258,19 +267,23 @@ async fn votes(
         0 => "none".to_owned(),
         some => format!("only {some}"),
     };
-    say(&format!("\n{}", phrase!(INIT, "votes", off, all)));
-    let question = phrase!(INIT, "votes/ask");
+    say(&format!(
+        "\nPVE gives each host one vote, and the cluster works only with more than half of all \
+         votes. So {off} of these {all} hosts may be off at a time."
+    ));
+    let question =
+        "Show how to change the votes so that more hosts may sleep? Nothing is changed.".to_owned();
     if !(args.advise
         || ask.is_interactive() && ask.decide("--advise", &question, None)? == Some(true))
     {
-        say(&phrase!(INIT, "votes/later"));
+        say("`spot quorum --advise` shows how to change the votes so that more hosts may sleep.");
         return Ok(());
     }
     let look = OutputArgs { json: false };
     let advise = QuorumArgs { off: Vec::new(), what_if: None, advise: true, policies: None, look };
     // The files are written, so this is no failure of the command.
     if let Err(why) = quorum::quorum(config, &advise).await {
-        say(&phrase!(INIT, "votes/failed", why = format!("{why:#}")));
+        say(&format!("spot cannot advise on the votes now: {why:#}"));
     }
     Ok(())
 }
@@ -286,17 +299,21 @@ fn say(text: &str) {
 fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow::Result<bool> {
     for path in places.existing_files() {
         let file = path.display();
-        let question = phrase!(INIT, "overwrite", file);
+        let question = format!("{file} exists. Overwrite it?");
         match args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
             true => {}
-            false if ask.unanswered() => anyhow::bail!(phrase!(INIT, "exists", file)),
-            false => anyhow::bail!(phrase!(INIT, "stays", file)),
+            false if ask.unanswered() => anyhow::bail!(format!(
+                "{file} exists and stays as it is; --overwrite replaces it and keeps a copy"
+            )),
+            false => anyhow::bail!(format!("{file} stays as it is, and nothing was done")),
         }
     }
     let others = places.other_policies();
     if let Some(one) = others.first() {
         let (folder, file) = (places.policies.display(), one.display());
-        say(&phrase!(INIT, "policies", folder, file));
+        say(&format!(
+            "There are policies in {folder} already ({file}), so no starter policy is written."
+        ));
     }
     Ok(!others.is_empty())
 }
@@ -306,7 +323,7 @@ async fn first_door(
     args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
-    let text = phrase!(INIT, "url");
+    let text = "The address of any host's API, such as https://192.168.1.11:8006".to_owned();
     let given = args.url.as_deref();
     let question = Prompt { flag: "--url", text: &text, given, proposal: None };
     let (url, shown) = loop {
@@ -324,15 +341,28 @@ async fn first_door(
     if let Some(given) = &args.fingerprint {
         let given: Fingerprint =
             given.parse().map_err(anyhow::Error::msg).context("--fingerprint")?;
-        let (why, remedy) = advice!(INIT, "certificate/differs", url, given, shown);
+        let why = format!(
+            "{url} has a certificate that does not match --fingerprint: expected {given}, shown \
+             {shown}"
+        );
+        let remedy = "if the host's certificate was renewed, give the new fingerprint; if not, \
+                      another machine answers in its place"
+            .to_owned();
         anyhow::ensure!(given == shown, "{why}; {remedy}");
         return Ok(Some((url, shown)));
     }
-    let (why, compare) = advice!(INIT, "certificate", url, shown);
+    let why = format!("{url} shows a certificate with the SHA-256 fingerprint\n  {shown}");
+    let compare = "Compare it on the host itself: `pvenode cert info`, or System → Certificates \
+                   in PVE. Look at pveproxy-ssl.pem if it exists, otherwise at pve-ssl.pem, and \
+                   not at the CA."
+        .to_owned();
     say(&format!("{why}\n{compare}"));
-    match ask.confirm_in_person("--fingerprint", &phrase!(INIT, "certificate/same"))? {
+    match ask.confirm_in_person("--fingerprint", "Does the host show the same fingerprint?")? {
         Some(true) => Ok(Some((url, shown))),
-        Some(false) => anyhow::bail!(phrase!(INIT, "certificate/strange", url)),
+        Some(false) => anyhow::bail!(format!(
+            "the fingerprints differ, so another machine answers in place of {url}; no token was \
+             sent"
+        )),
         None => Ok(None),
     }
 }
@@ -344,10 +374,14 @@ async fn token(
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Secret)>> {
     if args.token_id.is_none() && ask.is_interactive() {
-        let (why, how) = advice!(INIT, "token/needed");
+        let why = "spot needs an API token of PVE.".to_owned();
+        let how = "Begin with a read-only one: `spot rights --read-only` prints the commands that \
+                   create it. Later `spot rights HOST…` adds the rights to act; HOST… are the \
+                   hosts that may sleep."
+            .to_owned();
         say(&format!("{why} {how}"));
     }
-    let text = phrase!(INIT, "token");
+    let text = "The token's name".to_owned();
     let question = Prompt {
         flag: "--token-id",
         text: &text,
@@ -363,7 +397,7 @@ async fn token(
         let token = ask.text(question, discovery::token_id)?;
         let secret = match &given {
             Some(secret) => Some(secret.clone()),
-            None => ask.secret("--token-file or --token-env", &phrase!(INIT, "secret"))?,
+            None => ask.secret("--token-file or --token-env", "The token's secret (not shown)")?,
         };
         let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
         let Some((url, pin)) = door else { return Ok(None) };
@@ -383,11 +417,11 @@ fn known_names(
         for (at, (name, _)) in given.iter().enumerate() {
             anyhow::ensure!(
                 given[..at].iter().all(|(before, _)| before != name),
-                phrase!(INIT, "flag/twice", flag, host = name)
+                format!("{flag} is given twice for {name}; give it once")
             );
             anyhow::ensure!(
                 found.cluster.nodes.iter().any(|node| node.node == *name),
-                phrase!(INIT, "flag/unknown", flag, host = name, known = found.names())
+                format!("{flag} names {name}, but the cluster has {known}", known = found.names())
             );
         }
     }
@@ -425,10 +459,10 @@ async fn url_of(
         && node.online
         && found.is_api_url_of(node, url).await.is_ok()
     {
-        say(&phrase!(INIT, "door/found", host = name, url));
+        say(&format!("{name} is at {url}, with the certificate that the cluster knows."));
         return Ok(proposal);
     }
-    let (flag, text) = (format!("--host {name}=URL"), phrase!(INIT, "door", host = name));
+    let (flag, text) = (format!("--host {name}=URL"), format!("The address of {name}'s API"));
     let question = Prompt { flag: &flag, text: &text, given, proposal: proposal.as_deref() };
     while let Some(url) = ask.text(question, address::api)? {
         let checked = if node.online {
@@ -454,7 +488,7 @@ async fn here(
     let proposal = proposal.map(|location| location.to_string());
     let question = Prompt {
         flag: "--here",
-        text: &phrase!(INIT, "here"),
+        text: "Where does spot itself run: a host, the VMID of a guest, or outside",
         given: args.here.as_deref(),
         proposal: proposal.as_deref(),
     };
@@ -473,7 +507,10 @@ fn tiers(
         let (proposal, why) = found.proposed_tier(node, here);
         let question = Prompt {
             flag: &format!("--tier {name}=TIER"),
-            text: &phrase!(INIT, "tier", host = name, why),
+            text: &format!(
+                "Tier of {name} ({why}): low (always on), medium (sometimes on), high (usually \
+                 off)"
+            ),
             given: of_host(&args.tiers, name),
             proposal: Some(&proposal.to_string()),
         };
@@ -486,9 +523,16 @@ fn tiers(
     if ask.unanswered() || one_stays_on || found.alone && here == Some(&SpotLocation::Outside) {
         return Ok(tiers);
     }
-    let (why, remedy) = advice!(INIT, "tier/standalone", host = found.names());
+    let why = format!(
+        "spot cannot wake {host} while it runs on it; run it on another machine",
+        host = found.names()
+    );
+    let remedy = format!("or give --tier {host}=low to keep {host} on", host = found.names());
     anyhow::ensure!(!found.alone, "{why}, {remedy}");
-    anyhow::bail!(phrase!(INIT, "tier/none_low"))
+    anyhow::bail!(
+        "no host is of tier low, so none would stay on; give --tier HOST=low to the always-on one"
+            .to_owned()
+    )
 }
 
 async fn macs(
@@ -512,7 +556,7 @@ async fn macs(
         let proposal = Some(proposal.join(", ")).filter(|proposal| !proposal.is_empty());
         let question = Prompt {
             flag: &format!("--mac {name}=MAC"),
-            text: &phrase!(INIT, "mac", host = name, why, none = NONE),
+            text: &format!("MAC address of {name} for Wake-on-LAN ({why}), or {NONE}"),
             given,
             proposal: proposal.as_deref(),
         };
@@ -553,7 +597,10 @@ fn rest_now(
         return Ok(given.unwrap_or(false));
     }
     let hosts = format!("{} {}", list(&on), if on.len() == 1 { "is" } else { "are" });
-    let question = phrase!(INIT, "rest_now", hosts);
+    let question = format!(
+        "{hosts} on now. Usually a host that you switch on by its button stays on for four hours. \
+         Should spot instead power such a host off whenever it is outside its schedule?"
+    );
     Ok(ask.decide("--rest-now", &question, given)?.unwrap_or(false))
 }
 
@@ -568,7 +615,8 @@ fn wake_only(
     }
     let question = Prompt {
         flag: "--wake-only",
-        text: &phrase!(INIT, "wake_only"),
+        text: "This cluster is a simulated one (on loopback). Where does it receive magic packets \
+               (ADDRESS:PORT), or none",
         given: args.wake_only.as_deref(),
         proposal: None,
     };
@@ -585,7 +633,7 @@ async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<b
     match args.clock.as_deref() {
         Some("trust") => Ok(true),
         Some("check") => Ok(false),
-        Some(other) => anyhow::bail!(phrase!(INIT, "clock/odd", text = other)),
+        Some(other) => anyhow::bail!(format!("--clock is `check` or `trust`, not `{other}`")),
         // On a simulated cluster a wrong clock does no harm.
         None => Ok(found.on_loopback()
             && RealClock::new(false).ask_state().await != ClockState::Synchronised),
@@ -598,7 +646,7 @@ async fn timezone(args: &InitArgs, found: &DiscoveredCluster) -> anyhow::Result<
             let zone = zones::zone(name).and_then(|zone| zone.iana_name().map(str::to_owned));
             zone.with_context(|| {
                 let meant = zones::likely_zone(name).unwrap_or_else(|| "Europe/Berlin".into());
-                phrase!(INIT, "timezone/odd", text = name, meant)
+                format!("--timezone: there is no zone `{name}`; write one like {meant}")
             })
         }
         None => {

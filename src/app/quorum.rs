@@ -137,7 +137,10 @@ pub fn from_file(config: &ConfigPath, args: &QuorumArgs) -> anyhow::Result<Exit>
 }
 
 pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> {
-    anyhow::ensure!(!config.standalone, phrase!(QUORUM, "standalone"));
+    anyhow::ensure!(
+        !config.standalone,
+        "spot.yaml says `standalone: true`, and a host in no cluster has no votes".to_owned()
+    );
     if args.advise {
         return advice::live(config, args).await;
     }
@@ -146,7 +149,10 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
     let view = QuorumContext::new(config, &policy, &seen);
     for host in &args.off {
         let known = list(seen.hosts.keys());
-        anyhow::ensure!(seen.hosts.contains_key(host), phrase!(QUORUM, "no_host", host, known));
+        anyhow::ensure!(
+            seen.hosts.contains_key(host),
+            format!("the cluster has no host {host}; it has {known}")
+        );
     }
     // A host that is given twice counts once.
     let off: Vec<HostName> =
@@ -195,7 +201,7 @@ impl<'a> QuorumContext<'a> {
                 Some(Ok(Answer::Evidence(one))) => {
                     evidence.insert(host, &**one);
                 }
-                Some(Ok(_)) | None => gaps.push(phrase!(QUORUM, "late", host)),
+                Some(Ok(_)) | None => gaps.push(format!("{host} has not sent its report in time")),
                 Some(Err(gap)) => gaps.push(gap.to_string()),
             }
         }
@@ -208,7 +214,10 @@ impl<'a> QuorumContext<'a> {
             }
         };
         let ledger = remembered(config).unwrap_or_else(|fault| {
-            gaps.push(phrase!(QUORUM, "absent_unknown", why = fault.sentence()));
+            gaps.push(format!(
+                "it is not known whether an absent host is off: {why}",
+                why = fault.sentence()
+            ));
             Ledger::default()
         });
         let settings = ServiceSettings {
@@ -331,7 +340,10 @@ impl<'a> QuorumContext<'a> {
     fn without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
         let stops: BTreeSet<HostName> = hosts.iter().cloned().collect();
         let Some(outlook) = self.outlook(&stops).filter(|_| self.anything_known()) else {
-            anyhow::bail!(phrase!(QUORUM, "no_votes", why = self.gaps.join("; ")));
+            anyhow::bail!(format!(
+                "spot can read the votes neither from corosync nor from corosync.conf: {why}",
+                why = self.gaps.join("; ")
+            ));
         };
         let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
         let leaving: BTreeSet<&HostName> =
@@ -394,8 +406,8 @@ fn device(evidence: &Evidence) -> Option<String> {
     let votes = evidence.device_votes.unwrap_or(0);
     let server = device.server.as_deref().unwrap_or("a server not named");
     Some(match votes {
-        0 => phrase!(QUORUM, "device/silent", server),
-        votes => phrase!(QUORUM, "device", server, votes),
+        0 => format!("a QDevice at {server}, which casts no vote now"),
+        votes => format!("a QDevice at {server}, which casts {votes} now"),
     })
 }
 
@@ -413,20 +425,33 @@ fn describe(
     let keeps = against.is_none();
     let against = against.map(|refusal| refusal.sentence).unwrap_or_default();
     let sentence = match &tally {
-        None => phrase!(QUORUM, "off/uncounted", hosts = names, why = against),
+        None => format!("the votes without {names} cannot be counted: {against}"),
         Some(tally) => {
             let has = tally.remaining.saturating_add(tally.credit);
             let device = tally.no_credit_because.as_ref();
-            let device = device.map(|why| phrase!(QUORUM, "off/device", why = why.sentence));
+            let device = device
+                .map(|why| format!(" (the QDevice does not count: {why})", why = why.sentence));
             let (device, why) = (device.unwrap_or_default(), against);
             let (hosts, votes, needed) = (names, votes(has), tally.needed);
             match (keeps, tally.keeps(reserve)) {
-                (true, _) => phrase!(QUORUM, "off/keeps", hosts, votes, needed),
-                (false, true) => phrase!(QUORUM, "off/refused", hosts, votes, needed, why),
+                (true, _) => format!(
+                    "without {hosts} the cluster has {votes} and needs {needed}: it keeps its \
+                     quorum"
+                ),
+                (false, true) => format!(
+                    "without {hosts} the cluster has {votes} and needs {needed}: that is enough, \
+                     but {why}"
+                ),
                 (false, false) if has >= needed => {
-                    phrase!(QUORUM, "off/no_spare", hosts, votes, needed, device)
+                    format!(
+                        "without {hosts} the cluster has {votes} and needs {needed}: no spare \
+                         vote is left{device}"
+                    )
                 }
-                (false, false) => phrase!(QUORUM, "off/lost", hosts, votes, needed, device),
+                (false, false) => format!(
+                    "without {hosts} the cluster has {votes} and needs {needed}: it loses its \
+                     quorum{device}"
+                ),
             }
         }
     };

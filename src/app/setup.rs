@@ -132,7 +132,12 @@ struct Setup<'a, S> {
 pub async fn setup(place: &ConfigPath, args: &SetupArgs, yes: bool) -> anyhow::Result<Exit> {
     let file = &place.path;
     place.print_if_unusual();
-    on_interrupt(|| output::remark(&phrase!(SETUP, "interrupted")))?;
+    on_interrupt(|| {
+        output::remark(
+            "Cancelled. If a test wake has begun, the service finishes it. Run `spot setup` again \
+             to continue from this step.",
+        )
+    })?;
     run(&system::RealSystem::new(file, args), file, args, yes).await
 }
 
@@ -174,11 +179,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.file.exists() {
             let AccessArgs { url, here, wake_only, clock, .. } = &self.args.access;
             if [url, here, wake_only, clock].iter().any(|option| option.is_some()) {
-                say(&phrase!(SETUP, "connected", file = self.file.display()))?;
+                say(&format!(
+                    "{file} exists, so options such as --url, --clock and --wake-only have no \
+                     effect. Change them in that file.",
+                    file = self.file.display()
+                ))?;
             }
             self.ensure_service().await?;
         } else {
-            heading(1, &phrase!(SETUP, "step/connect"))?;
+            heading(1, "connect to the cluster")?;
             if self.connect().await? == Exit::Failure {
                 return Ok(Exit::Failure);
             }
@@ -221,7 +230,11 @@ impl<S: LocalSystem> Setup<'_, S> {
     async fn finish(&mut self) -> anyhow::Result<()> {
         self.match_rights().await?;
         if self.sleepers.is_empty() {
-            say(&self.missing_macs().unwrap_or_else(|| phrase!(SETUP, "advice/no_sleeper")))?;
+            say(&self.missing_macs().unwrap_or_else(|| {
+                "No host can sleep with this policy, so no wake is tested and spot is not armed. \
+                 `spot advise` says why."
+                    .to_owned()
+            }))?;
             return Err(Unfinished.into());
         }
         self.give_pve_the_macs().await?;
@@ -231,12 +244,18 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 
     fn missing_macs(&self) -> Option<String> {
-        (!self.without_mac.is_empty())
-            .then(|| phrase!(SETUP, "no_mac", hosts = list(&self.without_mac)))
+        (!self.without_mac.is_empty()).then(|| {
+            format!(
+                "Left to do: spot could not read the MAC address of {hosts}. A host stays on \
+                 without one. Run `spot setup` again while it is on, or add its `mac:` to the \
+                 policy.",
+                hosts = list(&self.without_mac)
+            )
+        })
     }
 
     async fn advise(&mut self, scope: AdviceScope) -> anyhow::Result<()> {
-        heading(2, &phrase!(SETUP, "step/advise"))?;
+        heading(2, "choose when hosts sleep")?;
         if self.args.accept == Some(false) {
             return Err(Unfinished.into());
         }
@@ -257,7 +276,10 @@ impl<S: LocalSystem> Setup<'_, S> {
             Agreement::Declined if self.keeps_starter_policy()? => self.find_sleepers().await,
             Agreement::Declined => Err(Unfinished.into()),
             Agreement::NoHostCanSleep => {
-                say(&phrase!(SETUP, "advice/none"))?;
+                say(
+                    "No host can sleep at present, so the setup ends without letting spot switch \
+                     hosts.",
+                )?;
                 Err(Unfinished.into())
             }
         }
@@ -268,7 +290,12 @@ impl<S: LocalSystem> Setup<'_, S> {
         if !self.ask.is_interactive() || !has_unseen_policy(&self.config()?) {
             return Ok(false);
         }
-        Ok(self.ask.decide("", &phrase!(SETUP, "advice/starter"), None)? == Some(true))
+        Ok(self.ask.decide(
+            "",
+            "You still have the starter policy that `spot init` wrote. Have you reviewed it, and \
+             do you want to go on with it?",
+            None,
+        )? == Some(true))
     }
 
     /// `spot.yaml` as it is now.
@@ -329,7 +356,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// Runs a command that has been shown.
     async fn execute(&self, command: &ShownCommand) -> anyhow::Result<String> {
         let ran = self.system.run(command).await;
-        ran.map_err(|why| anyhow::anyhow!(phrase!(SETUP, "command/failed", command, why)))
+        ran.map_err(|why| anyhow::anyhow!(format!("`{command}` failed: {why}")))
     }
 }
 
@@ -370,7 +397,7 @@ fn has_unseen_policy(config: &Config) -> bool {
 }
 
 fn heading(number: u8, title: &str) -> anyhow::Result<()> {
-    let text = phrase!(SETUP, "step", number, title);
+    let text = format!("Step {number} of 5: {title}");
     Ok(output::line(&format!("\n{}", Console::stdout(crate::now()).style(Style::Bold, &text)))?)
 }
 

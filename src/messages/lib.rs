@@ -1,9 +1,8 @@
-//! Every sentence for people, by its code: why an action is blocked, why a host is on, the entries
-//! of the journal.
+//! The sentences that have a released code, offer a command as a button, or are needed in several
+//! places. Every other message is a plain `format!` where it is used.
 //!
-//! The command line, the web page, the metrics and the journal use the same sentences. Each one is
-//! a row of a table, with `{names}` as placeholders, so that all can be read and corrected side by
-//! side. `tests/words.rs` prints them into one file.
+//! Each sentence here is a row of a table, with `{names}` as placeholders. The command line, the
+//! web UI, the metrics and the journal use the same rows.
 
 mod advise;
 mod api;
@@ -12,7 +11,6 @@ mod causes;
 mod check;
 mod codes;
 mod commands;
-mod doctor;
 mod entries;
 mod init;
 mod journal;
@@ -43,7 +41,6 @@ pub use causes::ROWS as CAUSES;
 pub use check::ROWS as CHECK;
 pub use codes::{BlockCode, ModeCode, ReasonCode};
 pub use commands::ROWS as COMMANDS;
-pub use doctor::ROWS as DOCTOR;
 pub use entries::EntryKind;
 pub use init::ROWS as INIT;
 pub use journal::ROWS as JOURNAL;
@@ -67,7 +64,7 @@ pub use week::ROWS as WEEK;
 pub type Row = (&'static str, &'static str, &'static str);
 
 /// All tables with their names.
-pub const TABLES: [(&str, &[Row]); 22] = [
+pub const TABLES: [(&str, &[Row]); 21] = [
     ("blocked", BLOCKED),
     ("causes", CAUSES),
     ("refusals", REFUSALS),
@@ -79,7 +76,6 @@ pub const TABLES: [(&str, &[Row]); 22] = [
     ("quorum", QUORUM),
     ("policies", POLICIES),
     ("service", SERVICE),
-    ("doctor", DOCTOR),
     ("check", CHECK),
     ("commands", COMMANDS),
     ("init", INIT),

@@ -102,12 +102,7 @@ pub const ROWS: &[Row] = &[
         "wait until that use has ended",
     ),
     // The journal, and the results of commands.
-    ("done/off", "{host} no longer answers", ""),
     ("way/woke", "{host} woke by {way}", ""),
-    ("way/failed", "{host} did not wake by {way}", ""),
-    ("way/restored", "smart plug {way} of {host} is switched on again", ""),
-    ("way/none", "{host} did not come up by {ways}", ""),
-    ("tested", "{host} woke by {ways}: the test wake has passed", ""),
     (
         "tested/partly",
         "{host} woke by {ways}, but not by {failed}",
@@ -159,11 +154,6 @@ pub const ROWS: &[Row] = &[
         "the token of {host} lacks Sys.PowerManagement on /system/status",
         "on {host}, for the token and its user: `proxmox-backup-manager acl update /system/status Admin --auth-id ID`",
     ),
-    (
-        "machine_offer",
-        "{server} serves {storages}, and could be off while no host needs that storage",
-        "in spot.yaml:\n{config}\nin a policy (docs/machines.md explains both):\n{policy}",
-    ),
     ("machine_offer/how", "the servers of PVE's storages", ""),
     ("way/how", "reading the state of {way}, without switching it", ""),
     ("way/shows", "{way} shows {what}", ""),
@@ -181,8 +171,6 @@ pub const ROWS: &[Row] = &[
         "check {way}, then spot test-wake {host}",
     ),
     ("way/untried", "{host} was never woken by {way}", "spot test-wake {host}"),
-    ("way_unknown/near", "did you mean `{near}`?", ""),
-    ("way_unknown/list", "write a list: `by: [{way}]`", ""),
     (
         "way_unknown/how",
         "the plugs and BMCs that the policies name, compared with `ways:` in spot.yaml",
@@ -190,9 +178,4 @@ pub const ROWS: &[Row] = &[
     ),
     ("wake_proven", "{host} was seen to wake, or its policy says that it does", ""),
     ("wake_proven/how", "the wakes of {host} in spot's history", ""),
-    // Energy.
-    ("energy/estimated", "{figure} (estimated)", ""),
-    ("energy/about", "about {figure}", ""),
-    ("energy/together", "together", ""),
-    ("energy/counted", "energy used: {used}", ""),
 ];

@@ -100,82 +100,9 @@ pub const ROWS: &[Row] = &[
         "only with every host on and the HA manager idle: `systemctl restart corosync` on {hosts}, one after the other; if hosts are off, the restart makes the cluster lose quorum",
     ),
     (
-        "not_taken_over",
-        "{file} has version {written}, and corosync still runs version {runs}",
-        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host makes all hosts reload it",
-    ),
-    (
         "two_node_among_more",
         "two_node is set for {hosts} hosts: a network failure can cause a split brain",
         "`spot quorum --advise` shows the corosync.conf without it",
-    ),
-    // Why the QDevice section lets no host rejoin.
-    (
-        "fault/ffsplit",
-        "its QDevice section says ffsplit, which needs `votes: 1` and one vote per host",
-        "",
-    ),
-    (
-        "fault/lms",
-        "its QDevice section lacks `votes`, which corosync needs to start when votes are uneven",
-        "",
-    ),
-    (
-        "fault/algorithm",
-        "its QDevice section names the algorithm `{name}`, which spot does not know",
-        "",
-    ),
-    // Why the QDevice's votes do not count after a power-off.
-    ("no_credit/server", "the QDevice's server runs on a host that would go off", ""),
-    ("no_credit/differs", "{host} has another device section in its corosync.conf", ""),
-    ("no_credit/state", "{host} shows its QDevice as {shown}, not as alive and voting", ""),
-    ("no_credit/silent", "the QDevice casts no vote for {host}", ""),
-    ("no_credit/ffsplit", "ffsplit needs `votes: 1` and one vote per host", ""),
-    ("no_credit/half", "ffsplit needs at least half of the hosts", ""),
-    ("no_credit/vanished", "a lost host may still be connected to the QDevice's server", ""),
-    ("no_credit/lms", "lms without `votes` needs one vote per host", ""),
-    (
-        "no_credit/wait_for_all",
-        "with wait_for_all and lms a QDevice still votes after its server died, until a host leaves",
-        "",
-    ),
-    ("no_credit/algorithm", "spot does not know the algorithm `{name}`", ""),
-    // Advice on corosync.conf.
-    ("advice/two_node", "no `two_node`, which is for two hosts; the votes stay as they are", ""),
-    (
-        "advice/all_off",
-        "the policies turn all hosts off at some time, which ends the quorum; make one host `tier: low`",
-        "",
-    ),
-    (
-        "advice/impossible",
-        "no choice of votes or QDevice always leaves {votes} to spare. Keep more hosts on, or lower `quorum.spare`",
-        "",
-    ),
-    (
-        "advice/sturdier",
-        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives the loss of any one host",
-        "",
-    ),
-    (
-        "advice/sturdier/partly",
-        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives the loss of one more host",
-        "",
-    ),
-    (
-        "advice/device",
-        "a QDevice with `algorithm: {algorithm}` and {votes}, and one vote for every host",
-        "",
-    ),
-    (
-        "advice/ffsplit_cost",
-        "While the QDevice is down, {needed} of {hosts} hosts must be on, as without a QDevice.",
-        "",
-    ),
-    (
-        "advice/lms_cost",
-        "While the QDevice is down, {needed} of {expected} votes are needed: all {hosts} hosts.",
-        "",
     ),
     // Risks of a corosync.conf.
     (
@@ -239,113 +166,9 @@ pub const ROWS: &[Row] = &[
         "give every host one vote, or remove it",
     ),
     // What `spot quorum` shows.
-    ("no_host", "the cluster has no host {host}; it has {known}", ""),
-    ("standalone", "spot.yaml says `standalone: true`, and a host in no cluster has no votes", ""),
-    ("late", "{host} has not sent its report in time", ""),
-    ("absent_unknown", "it is not known whether an absent host is off: {why}", ""),
-    ("no_votes", "spot can read the votes neither from corosync nor from corosync.conf: {why}", ""),
-    ("device", "a QDevice at {server}, which casts {votes} now", ""),
-    ("device/silent", "a QDevice at {server}, which casts no vote now", ""),
-    ("off/uncounted", "the votes without {hosts} cannot be counted: {why}", ""),
-    (
-        "off/keeps",
-        "without {hosts} the cluster has {votes} and needs {needed}: it keeps its quorum",
-        "",
-    ),
-    (
-        "off/refused",
-        "without {hosts} the cluster has {votes} and needs {needed}: that is enough, but {why}",
-        "",
-    ),
-    (
-        "off/no_spare",
-        "without {hosts} the cluster has {votes} and needs {needed}: no spare vote is left{device}",
-        "",
-    ),
-    (
-        "off/lost",
-        "without {hosts} the cluster has {votes} and needs {needed}: it loses its quorum{device}",
-        "",
-    ),
-    ("off/device", " (the QDevice does not count: {why})", ""),
-    (
-        "then/safe",
-        "With these hosts off, the cluster keeps its quorum through any single failure.",
-        "",
-    ),
-    ("then/lost", "With these hosts off, the cluster loses its quorum if it loses {any}.", ""),
-    ("now/safe", "Now, the cluster keeps its quorum through any single failure.", ""),
-    ("now/lost", "Now, the cluster loses its quorum if it loses {any}.", ""),
-    ("forbidden", "These hosts may not be off together, even if all others are on:", ""),
-    ("no_steps", "The `history` in the file has no steps, so there is nothing to compute.", ""),
-    ("no_start", "{host} would not start corosync: {why}", ""),
     (
         "unknown_option",
         "the quorum section of corosync.conf has an option or algorithm that spot does not know",
-        "",
-    ),
-    // What `spot quorum --advise` shows.
-    (
-        "no_report",
-        "spot reads corosync.conf from a host's system report, and no host has sent one: {why}",
-        "",
-    ),
-    (
-        "advice/risk",
-        "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. No guest can be started or changed until it is back. Hosts with HA guests reset themselves.",
-        "",
-    ),
-    ("advice/nothing", "nothing needs to change", ""),
-    ("advice/no_diff", "{change} (no diff can be shown: {why})", ""),
-    ("awake", "Hosts that the policies leave on: {sets}.", ""),
-    ("awake/good", "With the current votes, each of these sets of hosts has quorum.", ""),
-    ("awake/failing", "The cluster would have no quorum with only these hosts on: {sets}.", ""),
-    ("awake/spare", "Each set also has the spare votes that quorum.spare ({spare}) asks for.", ""),
-    (
-        "awake/no_spare",
-        "With only these hosts on, there are fewer spare votes than quorum.spare ({spare}): {sets}.",
-        "",
-    ),
-    ("step/edit", "Edit corosync.conf", ""),
-    (
-        "step/algorithm",
-        "Edit corosync.conf, stop corosync-qdevice on all hosts, and only then start it again",
-        "",
-    ),
-    ("step/remove", "Let PVE remove the old QDevice", ""),
-    (
-        "step/set_up",
-        "Let PVE set up the QDevice. It writes the device section itself, so do not add it manually",
-        "",
-    ),
-    (
-        "apply/all_on",
-        "Switch every host on and keep them on until the last step: one that is off cannot rejoin.",
-        "",
-    ),
-    (
-        "apply/device",
-        "A QDevice needs corosync-qnetd outside the cluster, and corosync-qdevice on every host.",
-        "",
-    ),
-    (
-        "apply/copy",
-        "Edit corosync.conf on one host only, and in a copy: `cp /etc/pve/corosync.conf /etc/pve/corosync.conf.new`",
-        "",
-    ),
-    (
-        "apply/compare",
-        "`diff -u /etc/pve/corosync.conf /etc/pve/corosync.conf.new` must show the diff above, with a higher config_version",
-        "",
-    ),
-    (
-        "apply/activate",
-        "`cp /etc/pve/corosync.conf /root/corosync.conf.bak`, then `mv /etc/pve/corosync.conf.new /etc/pve/corosync.conf`",
-        "",
-    ),
-    (
-        "apply/verify",
-        "After each step: `pvecm status` on every host, then `spot quorum`; all are quorate and expect the same votes.",
         "",
     ),
 ];

@@ -31,21 +31,11 @@ pub const ROWS: &[Row] = &[
     ),
     ("upkeep", "upkeep (monthly ZFS scrub)", "[spot down {host}]"),
     ("upkeep/renewal", "upkeep (renewal of its certificate)", ""),
-    (
-        "demand/upkeep",
-        "it is woken at night when a ZFS scrub or the renewal of its certificate is due",
-        "",
-    ),
     ("by_hand", "it was switched on manually", "[spot down {host}]"),
     (
         "door",
         "{door} got a request at {since}, and keeps it on for {idle} after the last one",
         "[spot down {host}]",
-    ),
-    (
-        "door/guest",
-        "{host} is also on while {door} (guest {guest}) gets requests, and for {idle} afterwards",
-        "",
     ),
     (
         "door/from",
@@ -57,17 +47,6 @@ pub const ROWS: &[Row] = &[
         "{client} connected to port {port} of {door} at {since}, which keeps it on for {idle}",
         "",
     ),
-    (
-        "door/address",
-        "door {door} listens at {address}, port {ports}, while its guest or machine is off",
-        "",
-    ),
-    (
-        "door/reconnecting",
-        "spot ignores {clients}, which kept reconnecting after the shutdown. That ends after {idle} without a request",
-        "",
-    ),
-    ("door/host", "{host} is also on while {door} gets requests, and for {idle} afterwards", ""),
     ("knock", "{by} sent it a magic packet", "[spot undo {host} --yes]"),
     (
         "knock/guest",
@@ -107,19 +86,6 @@ pub const ROWS: &[Row] = &[
     ("pool/bound", "it is needed for {guests}, which no other host can take", ""),
     ("pool/room", "its guests fit on other hosts again", ""),
     ("night", "{host} stays on: {why}", ""),
-    (
-        "night/memory",
-        "add {gib} GiB of memory to {hosts}, or set `otherwise: shutdown` for {guests}",
-        "",
-    ),
-    ("night/only_memory", "add {gib} GiB of memory to {hosts}", ""),
-    ("night/stop", "set `otherwise: shutdown` for {guests}", ""),
-    (
-        "night/qnetd",
-        "any guest may run the QDevice; if none does, set `quorum: { qnetd: outside }` in a policy",
-        "",
-    ),
-    ("night/see", "`spot why {host}` shows what keeps its guests there once it is not needed", ""),
     ("preemptible", "there is room for it", ""),
     ("found_on", "it was already on when spot first saw it", "[spot down {host}]"),
     ("came_back", "it came up again right after its power-off", "[spot down {host}]"),
@@ -134,7 +100,6 @@ pub const ROWS: &[Row] = &[
         "the cluster needs its votes for the quorum",
         "keep another host that has votes on with `spot up HOST`; spot quorum --advise names other set-ups",
     ),
-    ("votes/turn", "the cluster needs its votes until it is replaced by {next}", ""),
     (
         "vote_passed",
         "another host has replaced it for the quorum; it goes off half an hour after that",
@@ -174,45 +139,6 @@ pub const ROWS: &[Row] = &[
     // Windows in the agenda.
     ("booked", "lease of {by}", ""),
     ("cheapest", "cheapest hours, at {price}", ""),
-    ("cheapest/unknown", "no prices yet", ""),
-    // Why a guest is shut down while its host stays on.
-    ("timed/closed", "none of its windows is open", ""),
-    ("timed/held", "{condition} (policy {policy}), and {host} cannot be powered off", ""),
-    ("timed/rested", "{condition} (policy {policy})", ""),
-    // What wakes a host outside its schedule, or lets it power off.
-    ("demand/knock", "a magic packet for it keeps it on", ""),
-    ("demand/knock_guest", "a magic packet for {guests} wakes it and starts them", ""),
-    ("demand/signal", "policy {policy} switches it on when {condition}", ""),
-    (
-        "demand/signal_window",
-        "policy {policy} switches it on during its windows when {condition}",
-        "",
-    ),
-    ("demand/rests", "policy {policy} pauses its schedule when {condition}", ""),
-    (
-        "demand/idle",
-        "it sleeps after {lasts} with less than {below} % of its processors in use",
-        "",
-    ),
-    ("demand/suspends", "policy {policy} pauses its schedule and its leases when {condition}", ""),
-    ("demand/preemptible", "{guests} run there while it is on and has room", ""),
-    ("demand/pressure", "it takes over guests when {hosts} use {limits}", ""),
     // Why a request has ended.
-    ("over/begins", "the lease begins", ""),
-    ("over/time", "its time is over", ""),
-    ("over/guest", "guest {guest} was shut down {idle} ago", ""),
     ("over/shut", "{host} was shut down manually", ""),
-    ("over/door", "guest {guest} was shut down manually", ""),
-    ("over/moved", "guest {guest} runs on {host} now", ""),
-    ("over/idle", "{host} has been idle for {idle}", ""),
-    ("over/button", "it was switched on manually", ""),
-    ("over/by", "{by} ended it", ""),
-    ("over/undone", "{by} undid the power-off", ""),
-    ("over/proven", "the host woke", ""),
-    ("over/unproven", "the host is back, but its uptime does not show that spot woke it", ""),
-    ("over/late", "it did not start within 3 hours", ""),
-    ("over/outage", "an outage has begun that overrides leases", ""),
-    ("over/failed", "it failed: {why}", ""),
-    ("over/ways", "its MAC address or `wake:` has changed", ""),
-    ("over/wake_failed", "a wake failed: {why}", ""),
 ];

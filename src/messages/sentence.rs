@@ -1,4 +1,4 @@
-//! The macros that fill in a row of a table: `cause!("off", command)`.
+//! The macros that fill in a row of a table: `phrase!(CAUSES, "off", command)`.
 //!
 //! The compiler checks each call: the row exists, and the call names exactly its placeholders. A
 //! value has the name of its placeholder (`host`), or is given one (`host = &one.host`).
@@ -61,7 +61,7 @@ macro_rules! row {
     ($($row:tt)*) => { $crate::filled!(whole, $($row)*) };
 }
 
-/// A sentence and its remedy: `advice!(NOTICES, "missing", host)`.
+/// A sentence and its remedy: `advice!(SERVICE, "busy")`.
 #[macro_export]
 macro_rules! advice {
     ($($row:tt)*) => {{
@@ -83,30 +83,6 @@ macro_rules! coded {
 #[macro_export]
 macro_rules! phrase {
     ($($row:tt)*) => { $crate::filled!(sentence, $($row)*).1 };
-}
-
-/// A part of a sentence: why something waits, stays or failed, or its remedy.
-#[macro_export]
-macro_rules! cause {
-    ($($row:tt)*) => { $crate::phrase!(CAUSES, $($row)*) };
-}
-
-/// Why a host is on or off.
-#[macro_export]
-macro_rules! reason {
-    ($($row:tt)*) => { $crate::phrase!(REASONS, $($row)*) };
-}
-
-/// An entry of the journal.
-#[macro_export]
-macro_rules! entry {
-    ($($row:tt)*) => { $crate::phrase!(JOURNAL, $($row)*) };
-}
-
-/// The answer to a request.
-#[macro_export]
-macro_rules! reply {
-    ($($row:tt)*) => { $crate::text!(REPLIES, $($row)*) };
 }
 
 #[macro_export]

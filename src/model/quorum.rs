@@ -12,8 +12,6 @@ pub mod disorder;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::{advice, phrase};
-
 use super::{HostName, RunState, Vmid};
 
 pub mod advise;
@@ -137,7 +135,12 @@ impl VoteTally {
 
 /// The message and the remedy for a `file` whose version corosync has not loaded.
 pub fn not_taken_over(file: &str, written: u64, runs: u64) -> (String, String) {
-    advice!(QUORUM, "not_taken_over", file, written, runs)
+    (
+        format!("{file} has version {written}, and corosync still runs version {runs}"),
+        "`journalctl -u pve-cluster -u corosync` shows why; `corosync-cfgtool -R` on one host \
+         makes all hosts reload it"
+            .to_owned(),
+    )
 }
 
 /// `1 vote`, `2 votes`.
@@ -221,13 +224,15 @@ fn device_credit(
         return Err(None);
     };
     if server_lost {
-        return Err(no_credit(phrase!(QUORUM, "no_credit/server")));
+        return Err(no_credit("the QDevice's server runs on a host that would go off".to_owned()));
     }
     let mut credit = u32::MAX;
     for host in survivors {
         let view = &evidence[*host];
         if view.conf.device.as_ref() != Some(device) {
-            return Err(no_credit(phrase!(QUORUM, "no_credit/differs", host)));
+            return Err(no_credit(format!(
+                "{host} has another device section in its corosync.conf"
+            )));
         }
         // Only each host's own row is reliable: it must say alive and voting, and the vote must be
         // cast for that host.
@@ -235,11 +240,15 @@ fn device_credit(
         let mut words = own.split(',');
         if words.next() != Some("A") || words.next() != Some("V") {
             let shown = if own.is_empty() { "nothing" } else { own };
-            return Err(no_credit(phrase!(QUORUM, "no_credit/state", host, shown)));
+            return Err(no_credit(format!(
+                "{host} shows its QDevice as {shown}, not as alive and voting"
+            )));
         }
         match view.device_votes {
             Some(votes) if votes > 0 => credit = credit.min(votes),
-            Some(_) | None => return Err(no_credit(phrase!(QUORUM, "no_credit/silent", host))),
+            Some(_) | None => {
+                return Err(no_credit(format!("the QDevice casts no vote for {host}")));
+            }
         }
     }
     let configured = &any.conf.votes;
@@ -250,31 +259,36 @@ fn device_credit(
         // are enough.
         DeviceAlgorithm::Ffsplit => {
             if device.votes != Some(1) || !all_one {
-                return Err(no_credit(phrase!(QUORUM, "no_credit/ffsplit")));
+                return Err(no_credit("ffsplit needs `votes: 1` and one vote per host".to_owned()));
             }
             if 2 * survivors.len() < hosts {
-                return Err(no_credit(phrase!(QUORUM, "no_credit/half")));
+                return Err(no_credit("ffsplit needs at least half of the hosts".to_owned()));
             }
         }
         // lms votes for the largest partition it can see, so no other host may still be running.
         DeviceAlgorithm::Lms => {
             if !others_left_in_order {
-                let sentence = phrase!(QUORUM, "no_credit/vanished");
+                let sentence =
+                    "a lost host may still be connected to the QDevice's server".to_owned();
                 return Err(Some(DeviceNotCounted { sentence, vanished: true }));
             }
             if device.votes.is_none() && !all_one {
-                return Err(no_credit(phrase!(QUORUM, "no_credit/lms")));
+                return Err(no_credit("lms without `votes` needs one vote per host".to_owned()));
             }
             // With wait_for_all the daemons keep voting after their server has died, and only the
             // next membership change removes the vote (measured; `man corosync-qdevice` does not
             // mention it). So "alive and voting" proves nothing here.
             let waits = |view: &Evidence| view.flags.contains("WaitForAll");
             if survivors.iter().any(|host| waits(evidence[*host])) {
-                return Err(no_credit(phrase!(QUORUM, "no_credit/wait_for_all")));
+                return Err(no_credit(
+                    "with wait_for_all and lms a QDevice still votes after its server died, until \
+                     a host leaves"
+                        .to_owned(),
+                ));
             }
         }
         DeviceAlgorithm::Other(name) => {
-            return Err(no_credit(phrase!(QUORUM, "no_credit/algorithm", name)));
+            return Err(no_credit(format!("spot does not know the algorithm `{name}`")));
         }
     }
     Ok(credit)
@@ -287,13 +301,18 @@ pub fn device_fault(conf: &CorosyncConf) -> Option<String> {
     let device = conf.device.as_ref()?;
     let all_one = conf.votes.values().all(|votes| *votes == 1);
     match &device.algorithm {
-        DeviceAlgorithm::Ffsplit if !all_one || device.votes != Some(1) => {
-            Some(phrase!(QUORUM, "fault/ffsplit"))
-        }
-        DeviceAlgorithm::Lms if !all_one && device.votes.is_none() => {
-            Some(phrase!(QUORUM, "fault/lms"))
-        }
-        DeviceAlgorithm::Other(name) => Some(phrase!(QUORUM, "fault/algorithm", name)),
+        DeviceAlgorithm::Ffsplit if !all_one || device.votes != Some(1) => Some(
+            "its QDevice section says ffsplit, which needs `votes: 1` and one vote per host"
+                .to_owned(),
+        ),
+        DeviceAlgorithm::Lms if !all_one && device.votes.is_none() => Some(
+            "its QDevice section lacks `votes`, which corosync needs to start when votes are \
+             uneven"
+                .to_owned(),
+        ),
+        DeviceAlgorithm::Other(name) => Some(format!(
+            "its QDevice section names the algorithm `{name}`, which spot does not know"
+        )),
         DeviceAlgorithm::Ffsplit | DeviceAlgorithm::Lms => None,
     }
 }

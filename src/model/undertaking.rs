@@ -10,7 +10,6 @@ use std::fmt;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::entry;
 
 use crate::WolTarget;
 use crate::request::{Move, Request, RequestResult, WakeStep};
@@ -297,24 +296,24 @@ impl fmt::Display for UndertakingEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
             UndertakingEvent::Intended { request, by_configured_votes: false, .. } => {
-                entry!("intended", request)
+                request.to_string()
             }
             UndertakingEvent::Intended { request, by_configured_votes: true, .. } => {
-                entry!("intended/configured", request)
+                format!("{request} (quorum judged by configured votes only)")
             }
-            UndertakingEvent::Answered { answer, .. } => entry!("answered", answer),
+            UndertakingEvent::Answered { answer, .. } => answer.to_string(),
             UndertakingEvent::Settled { outcome, .. } => match outcome {
-                Outcome::Effective => entry!("settled/effective"),
+                Outcome::Effective => "done".to_owned(),
                 Outcome::Failed { sentence } | Outcome::HostLeft { sentence } => {
-                    entry!("settled/failed", why = sentence)
+                    format!("failed: {sentence}")
                 }
-                Outcome::NeverBegan => entry!("settled/never_began"),
-                Outcome::Overdue => entry!("settled/overdue"),
+                Outcome::NeverBegan => "the requested action never started".to_owned(),
+                Outcome::Overdue => "no result in time".to_owned(),
             },
             UndertakingEvent::Ended { stage, because } => match stage {
-                UndertakingStage::Done | UndertakingStage::Open => entry!("ended/done", because),
-                UndertakingStage::Failed => entry!("ended/failed", because),
-                UndertakingStage::Dropped => entry!("ended/dropped", because),
+                UndertakingStage::Done | UndertakingStage::Open => format!("done: {because}"),
+                UndertakingStage::Failed => format!("failed: {because}"),
+                UndertakingStage::Dropped => format!("cancelled: {because}"),
             },
         })
     }

@@ -26,7 +26,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
-use spot_messages::{cause, phrase};
+use spot_messages::phrase;
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::undertaking::{InFlight, Outcome, UndertakingEvent, UndertakingStage};
 use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, RunState};
@@ -325,29 +325,29 @@ impl ChangeDetector<'_> {
 /// Why a purpose counts as fulfilled, if it does.
 fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
     match purpose {
-        Move::Wake(host) => ledger.host(host).ready.map(|_| cause!("done/ready", host)),
+        Move::Wake(host) => ledger.host(host).ready.map(|_| format!("{host} is ready")),
         Move::PowerOff(host) => {
             let record = ledger.host(host);
             let done = match seen.is_machine(host) || seen.standalone.is_some() {
-                true => phrase!(MACHINES, "done/off", host),
-                false => cause!("done/left", host),
+                true => format!("{host} no longer answers"),
+                false => format!("{host} left the cluster"),
             };
             (record.since.is_some() && !record.member).then_some(done)
         }
         Move::Drain(host) => {
             let running = seen.guests_on(host).any(|(_, guest)| guest.status.may_run());
             (seen.has_part(ObservationPart::Resources) && !running)
-                .then(|| cause!("done/empty", host))
+                .then(|| format!("no guest runs on {host}"))
         }
         Move::Stop(guest, _) => {
-            ledger.guest(*guest).runs().is_none().then(|| cause!("done/stopped", guest))
+            ledger.guest(*guest).runs().is_none().then(|| format!("guest {guest} is shut down"))
         }
         Move::Place(guest, host) => {
             let observed = seen.guests.get(guest)?;
             let runs = ledger.guest(*guest).runs().is_some_and(|last| last.host == *host);
             let paused = matches!(observed.status, RunState::Other(_));
             let there = runs && observed.host == *host && observed.lock.is_none() && !paused;
-            there.then(|| cause!("done/runs", guest, host))
+            there.then(|| phrase!(CAUSES, "done/runs", guest, host))
         }
     }
 }

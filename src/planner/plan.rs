@@ -40,7 +40,6 @@ pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
-use spot_messages::cause;
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{HostName, Mac, Moment, Observation, Question, RunState, Vmid};
@@ -434,7 +433,7 @@ fn why_dropped(ctx: &PlanContext<'_>, all: &StageOutput, purpose: &Move) -> Stri
         block.host.as_ref() == Some(purpose.host())
             && (block.guest == purpose.guest() || is_drain_for_sleep)
     });
-    block.map_or_else(|| cause!("not_needed"), |block| block.sentence.clone())
+    block.map_or_else(|| "not needed any more".to_owned(), |block| block.sentence.clone())
 }
 
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.

@@ -4,8 +4,8 @@ use std::fmt;
 
 use serde_json::{Value, json};
 use spot_messages::BlockCode;
+use spot_messages::is_problem_code;
 use spot_messages::problems::Subject;
-use spot_messages::{advice, is_problem_code};
 use spot_yaml::reader::{Located, Position, Reader, nearest};
 use spot_yaml::yaml::brief;
 
@@ -78,7 +78,11 @@ const CODE: Notation<String> = Notation {
     read: |reader, at, _| {
         let code = reader.word(at, CODE_HELP)?;
         if !is_problem_code(code) {
-            let (message, help) = advice!(POLICIES, "accept/unknown", code = brief(code));
+            let message =
+                format!("spot knows no problem with the code `{code}`", code = brief(code));
+            let help = "copy the code from the weekly notification, or from `problems` in `spot \
+                        status --json`"
+                .to_owned();
             reader.warning(&at.place(), message, help);
         }
         Some(code.to_owned())

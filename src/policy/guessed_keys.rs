@@ -1,6 +1,5 @@
 //! The help for guessed keys: for the hours in which a host is off, and from `spot.yaml`.
 
-use spot_messages::advice;
 use spot_yaml::diagnostic::Diagnostic;
 
 /// An unknown key with one of these words in it is taken to name hours in which a host is off.
@@ -14,7 +13,8 @@ const OF_CONFIG: [&str; 10] =
 /// Says in the error for a key of `spot.yaml` that it belongs there.
 pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
-    let (unknown, help) = advice!(POLICIES, "key/of_config", key);
+    let unknown = format!("unknown key `{key}`");
+    let help = format!("`{key}` belongs in spot.yaml, not in a policy");
     if OF_CONFIG.contains(&key) && fault.message == unknown && (key == fault.path || key == "doors")
     {
         fault.help = help;
@@ -25,7 +25,10 @@ pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
 pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
     let means_off = key.split(['_', '-', ' ']).any(|word| WORDS_FOR_OFF.contains(&word));
-    let (unknown, help) = advice!(POLICIES, "key/hours_off", key);
+    let unknown = format!("unknown key `{key}`");
+    let help = "a policy names the hours in which its hosts are on; for off from 01:00 to 07:00, \
+                give it `run: [{ from: \"07:00\", to: \"01:00\" }]`"
+        .to_owned();
     // A misspelt `min_off` has its own help, and a guest's rule names no hours of a host.
     let is_misspelt = fault.help.ends_with('?');
     if means_off && fault.message == unknown && !is_misspelt && !fault.path.starts_with("guests") {

@@ -10,7 +10,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::advice;
 use spot_model::{HostName, Tier};
 use spot_yaml::reader::Position;
 
@@ -56,7 +55,16 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                 }
                 clocks_change(window, now, &mut say);
                 if let Some(host) = short(window, hosts, policy, now) {
-                    say(false, advice!(POLICIES, "ahead/short", host));
+                    say(
+                        false,
+                        (
+                            format!(
+                                "this window lasts at most half an hour, so spot moves no guests \
+                                 to {host} for it"
+                            ),
+                            "make it longer, unless only the host itself is needed".to_owned(),
+                        ),
+                    );
                 }
                 for (name, _) in hosts {
                     let quieted = policy
@@ -106,18 +114,31 @@ fn clocks_change(window: &Window, now: Timestamp, say: &mut impl FnMut(bool, (St
         let (opens, closes) = (shown(overlap.opens), shown(overlap.closes));
         say(
             false,
-            advice!(
-                POLICIES,
-                "ahead/overlaps",
-                day = opens.strftime("%Y-%m-%d"),
-                opens = opens.strftime("%H:%M"),
-                closes = closes.strftime("%H:%M")
+            (
+                format!(
+                    "clocks change on {day}: this window opens at {opens}, before it has closed \
+                     at {closes}",
+                    day = opens.strftime("%Y-%m-%d"),
+                    opens = opens.strftime("%H:%M"),
+                    closes = closes.strftime("%H:%M")
+                ),
+                "`for` is elapsed time; write `to` with the time that the clock shows, or leave \
+                 it: the two windows then merge"
+                    .to_owned(),
             ),
         );
     }
     if let Some(skipped) = window.clock_skips(now, end(now)) {
         let (day, time) = (skipped.strftime("%Y-%m-%d"), skipped.strftime("%H:%M"));
-        say(false, advice!(POLICIES, "ahead/skipped", day, time));
+        say(
+            false,
+            (
+                format!(
+                    "clocks change on {day} and skip {time}, so this window does not open then"
+                ),
+                "move it out of the skipped hour, or write `for`, which is elapsed time".to_owned(),
+            ),
+        );
     }
 }
 
@@ -132,15 +153,45 @@ fn never_opens(window: &Window, now: Timestamp, say: &mut impl FnMut(bool, (Stri
     let once = window.once().map(|once| once.opens);
     if let Some(opens) = once.filter(|_| window.is_excepted_from(now)) {
         // It may be open now without the exception, but its date is past.
-        say(opens > now, advice!(POLICIES, "ahead/excepted/once", day = date(opens)));
+        say(
+            opens > now,
+            (
+                format!("this window does not open: `except` leaves out {day}", day = date(opens)),
+                "move it to a policy of its own, which has no `except`".to_owned(),
+            ),
+        );
     } else if let Some(opens) = once.filter(|opens| *opens <= now) {
-        say(false, advice!(POLICIES, "ahead/past", day = date(opens)));
+        say(
+            false,
+            (
+                format!("this window of {day} is over", day = date(opens)),
+                "remove it, or correct its year".to_owned(),
+            ),
+        );
     } else if once.is_some() && window.clock_skips(now, end(now)).is_some() {
         clocks_change(window, now, say);
     } else if window.is_excepted_from(now) {
-        say(true, advice!(POLICIES, "ahead/excepted", days = HORIZON_DAYS, from, next));
+        say(
+            true,
+            (
+                format!(
+                    "this window never opens in the {HORIZON_DAYS} days from {from}: `except` \
+                     leaves no date {next}"
+                ),
+                "shorten `except`, or remove the window".to_owned(),
+            ),
+        );
     } else {
-        say(false, advice!(POLICIES, "ahead/far", days = HORIZON_DAYS, from, next));
+        say(
+            false,
+            (
+                format!(
+                    "this window does not open in the {HORIZON_DAYS} days from {from} on, nor \
+                     {next}"
+                ),
+                "remove it, unless you mean to wait so long".to_owned(),
+            ),
+        );
     }
 }
 
@@ -197,18 +248,20 @@ impl QuietEffect {
         let shown = |at: Timestamp| at.to_zoned(window.zone().clone());
         let QuietEffect { openings, swallowed, late, .. } = self;
         if self.wholly() {
-            return vec![advice!(POLICIES, "ahead/quiet", host, policy)];
+            return vec![(
+                format!("{host} has quiet hours whenever this window of `{policy}` is open"),
+                "move the window, or shorten the host's `quiet`".to_owned(),
+            )];
         }
         let mut told = Vec::new();
         if let Some(first) = self.first_swallowed {
-            told.push(advice!(
-                POLICIES,
-                "ahead/quiet/some",
-                host,
-                policy,
-                some = swallowed,
-                openings,
-                day = shown(first).strftime("%a %Y-%m-%d")
+            told.push((
+                format!(
+                    "{host} has quiet hours in {swallowed} of {openings} openings of this window \
+                     of `{policy}`, first on {day}",
+                    day = shown(first).strftime("%a %Y-%m-%d")
+                ),
+                "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
         if let Some((opens, woken)) = self.first_late {
@@ -219,14 +272,14 @@ impl QuietEffect {
                 format!("at {late} of {openings} times that")
             };
             let day = if opens.date() == woken.date() { "%H:%M" } else { "%a %H:%M" };
-            told.push(advice!(
-                POLICIES,
-                "ahead/late",
-                host,
-                policy,
-                when,
-                woken = woken.strftime("%a %Y-%m-%d at %H:%M"),
-                opens = opens.strftime(day)
+            told.push((
+                format!(
+                    "{host} has quiet hours {when} this window of `{policy}` opens. It is woken \
+                     on {woken} instead of {opens}",
+                    woken = woken.strftime("%a %Y-%m-%d at %H:%M"),
+                    opens = opens.strftime(day)
+                ),
+                "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
         told
@@ -253,9 +306,17 @@ fn preferred_hosts_wake_some_day(
             for (host, place) in &asleep {
                 let all = asleep.len() == prefer.len() && prefer.len() > 1;
                 let (message, help) = if all {
-                    advice!(POLICIES, "ahead/unwoken/all", host)
+                    (
+                        format!(
+                            "no policy ever wakes {host} or another host that this rule prefers"
+                        ),
+                        "name it in a policy, or wake it by `spot up` when you want it".to_owned(),
+                    )
                 } else {
-                    advice!(POLICIES, "ahead/unwoken", host)
+                    (
+                        format!("no policy ever wakes {host}, which this rule prefers"),
+                        "name it in a policy, or wake it by `spot up` when you want it".to_owned(),
+                    )
                 };
                 reader.warning(place, message, &help);
             }

@@ -14,7 +14,7 @@ use guests::guests;
 pub use guests::guests_matching;
 use jiff::Timestamp;
 pub use spot_messages::NOTHING;
-use spot_messages::{POLICIES, fill, phrase};
+use spot_messages::{POLICIES, fill};
 use spot_model::HostName;
 use windows::{dated, later, windows};
 
@@ -36,16 +36,16 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
     changes.extend(told("quorum", "", before.quorum().changes(after.quorum())));
     changes.extend(told("migrations", "", before.migrations().changes(after.migrations())));
     let accepted = after.accepted.iter().filter(|item| !before.accepted.contains(item));
-    changes.extend(accepted.map(|item| phrase!(POLICIES, "accept", item)));
+    changes.extend(accepted.map(|item| format!("no notification is sent any more for {item}")));
     let withdrawn = before.accepted.iter().filter(|item| !after.accepted.contains(item));
-    changes.extend(withdrawn.map(|item| phrase!(POLICIES, "accept/ended", item)));
+    changes.extend(withdrawn.map(|item| format!("notifications are sent again for {item}")));
     if changes.is_empty() {
         changes.push(NOTHING.into());
     }
     if changes.len() > SENTENCES_AT_MOST {
         let more = changes.len() - SENTENCES_AT_MOST;
         changes.truncate(SENTENCES_AT_MOST);
-        changes.push(phrase!(POLICIES, "more", more));
+        changes.push(format!("and {more} more"));
     }
     changes
 }
@@ -65,13 +65,13 @@ fn hosts(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
     for (name, host) in before.hosts() {
         match after.host(name) {
             Some(now) => settings(name, host, now, changes),
-            None => changes.push(phrase!(POLICIES, "host/gone", host = name)),
+            None => {
+                changes.push(format!("{name} is no longer in the policy; spot leaves it alone"))
+            }
         }
     }
     let new = after.hosts().iter().filter(|(name, _)| before.host(name).is_none());
-    changes.extend(
-        new.map(|(name, host)| phrase!(POLICIES, "host/new", host = name, tier = host.tier)),
-    );
+    changes.extend(new.map(|(name, host)| format!("{name} is new, tier {tier}", tier = host.tier)));
 }
 
 fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<String>) {
@@ -80,7 +80,7 @@ fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<Stri
     settings.retain(|change| !["mac", "wake"].contains(&change.key));
     changes.extend(told("host", name.as_str(), settings));
     if before.wake_fingerprint() != after.wake_fingerprint() {
-        changes.push(phrase!(POLICIES, "host/wake", of = name));
+        changes.push(format!("{name}: its wake settings change; test its wake again"));
     }
     let proven = before.wake.changes(&after.wake).into_iter().filter(|one| one.key == "proven");
     changes.extend(told("host", name.as_str(), proven.collect()));
@@ -93,7 +93,7 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
     let (was, is) = (by_name(before), by_name(after));
     for (name, rule) in &was {
         let Some(now) = is.get(name) else {
-            changes.push(phrase!(POLICIES, "policy/gone", policy = name));
+            changes.push(format!("policy {name} is removed"));
             continue;
         };
         let mut settings = rule.changes(now);
@@ -102,7 +102,7 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
         changes.extend(told("policy", name, settings));
     }
     let new = is.keys().filter(|name| !was.contains_key(*name));
-    changes.extend(new.map(|name| phrase!(POLICIES, "policy/new", policy = name)));
+    changes.extend(new.map(|name| format!("policy {name} is new")));
 }
 
 #[cfg(test)]

@@ -11,7 +11,6 @@ use std::collections::BTreeMap;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_messages::advice;
 use spot_model::HostName;
 pub use spot_yaml::diagnostic::{Diagnostic, Severity, SourceMark};
 use spot_yaml::reader::{Located, Position, Reader};
@@ -277,7 +276,10 @@ impl FileDraft {
             migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
         };
         if let Some(at) = except.filter(|_| frame.windows == quiet_windows) {
-            let (message, help) = advice!(POLICIES, "except/unused");
+            let message = "this file has no windows of policies or guests, so `except` has no \
+                           effect"
+                .to_owned();
+            let help = "write it at the top of each file whose windows it is meant for".to_owned();
             reader.warning(&at.key_place(), message, help);
         }
         draft

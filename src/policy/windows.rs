@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
-use spot_messages::{about, advice};
+use spot_messages::about;
 use spot_yaml::reader::{Located, Reader};
 
 use super::calendar::{Until, Window, WindowError, WindowPart, WindowSpec};
@@ -29,7 +29,11 @@ const CRON: Notation<String> = Notation {
             reader.warning(&at.place(), message, help);
         }
         if let Some(place) = place_in_comment(reader, at) {
-            let (message, help) = advice!(POLICIES, "window/comment", place, text = text.trim());
+            let message = format!("`{place}` after a blank is a comment, so this means every week");
+            let help = format!(
+                "write `{text}{place}`; if it is meant as a comment, put a blank after the `#`",
+                text = text.trim()
+            );
             reader.warning(&at.place(), message, help);
         }
         Some(text)
@@ -151,7 +155,17 @@ fn window(
     match window {
         Ok(window) => {
             let missed = window.misses_its_week();
-            let missed = missed.map(|it| advice!(POLICIES, "window/week", longest = about(it)));
+            let missed = missed.map(|it| {
+                (
+                    format!(
+                        "in some months the day of `to` comes before that of `from`, and the \
+                         window stays open for {longest}",
+                        longest = about(it)
+                    ),
+                    "leave out the `#` in `to`: the first such day after `from` closes it"
+                        .to_owned(),
+                )
+            });
             match (window.overlaps_itself(), missed) {
                 (true, Some((message, help))) => reader.error(&at.place(), message, help),
                 (true, None) => {

@@ -62,7 +62,6 @@ use jiff::{Timestamp, Zoned};
 pub use metrics::{CountersFn, ProcessCounters};
 pub use socket::{bind, bind_when_available};
 use spot_backend::Secret;
-use spot_messages::{advice, phrase};
 use spot_planner::status::week::Week;
 use spot_planner::status::{ClusterHistory, Published, ServiceTrouble};
 use spot_service::{HistorySearch, SearchResults, Submission};
@@ -164,8 +163,17 @@ impl FromRequestParts<Web> for ReadAccess {
         };
         Err(match checked {
             BearerCheck::Right => return Ok(ReadAccess(parts.headers.clone())),
-            BearerCheck::Missing => auth::unauthorised(phrase!(PAGE, "bearer/missing") + "\n"),
-            BearerCheck::Wrong => auth::unauthorised(phrase!(PAGE, "bearer/wrong") + "\n"),
+            BearerCheck::Missing => auth::unauthorised(
+                "the page is private: give its password or an API token as the bearer token"
+                    .to_owned()
+                    + "\n",
+            ),
+            BearerCheck::Wrong => auth::unauthorised(
+                "the page is private, and this bearer token is neither its password nor an API \
+                 token"
+                    .to_owned()
+                    + "\n",
+            ),
             BearerCheck::Waits(from, wait) => locked_out(from, wait),
         })
     }
@@ -182,7 +190,12 @@ enum BearerCheck {
 
 fn locked_out(from: IpAddr, wait: Duration) -> Response {
     let seconds = wait.as_secs() + 1;
-    let (sentence, remedy) = advice!(PAGE, "bearer/wait", from, seconds);
+    let sentence = format!(
+        "a client at {from} gave too many wrong passwords, so none is checked for {seconds} s"
+    );
+    let remedy = "correct the password in that client, or use an API token, which is never locked \
+                  out"
+    .to_owned();
     let later = [(header::RETRY_AFTER, seconds.to_string())];
     (StatusCode::TOO_MANY_REQUESTS, later, format!("{sentence}; {remedy}\n")).into_response()
 }
@@ -328,7 +341,9 @@ impl Web {
             Ok(()) => BearerCheck::Right,
             Err(LoginRefusal::Waits(wait)) => BearerCheck::Waits(from, wait),
             Err(LoginRefusal::Wrong) => {
-                tracing::warn!("{}", phrase!(PAGE, "bearer/logged", from));
+                tracing::warn!(
+                    "{from} gave a wrong password as bearer; after five, it has to wait"
+                );
                 BearerCheck::Wrong
             }
         }

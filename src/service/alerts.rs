@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use spot_messages::problems::{
     AT_ONCE, AlertRule, Flag, MAY_PASS_WITHIN, REBOOTS_WITHIN, WASTES_POWER_FOR,
 };
-use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list, phrase};
+use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list};
 use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
@@ -256,11 +256,19 @@ pub fn states(status: &Status) -> Vec<Alert> {
         if (host.state == StateCode::Lost && !left_in_order) || just_lost {
             let mut parts = host.holds.iter().filter_map(|hold| hold.part.as_deref());
             let said = if parts.any(|part| part == Blocked::POWER_CUT) {
-                advice!(NOTICES, "missing/power_cut", host = name)
+                (
+                    format!("there was a power cut, and {name} has not come back on by itself"),
+                    format!(
+                        "spot tries to wake {name} if it is needed; if it stays off, switch it on"
+                    ),
+                )
             } else if host.always_on() {
-                advice!(NOTICES, "missing/always_on", host = name)
+                (format!("{name} went off unexpectedly"), format!("check {name}, and switch it on"))
             } else {
-                advice!(NOTICES, "missing", host = name)
+                (
+                    format!("{name} went off unexpectedly"),
+                    format!("check {name}; switch it on, or spot up {name}"),
+                )
             };
             found.extend(Alert::defined(AlertTopic::Lost.of(host), said).map(|alert| Alert {
                 after: if status.standalone { REBOOTS_WITHIN - LOST_AFTER } else { alert.after },
@@ -274,7 +282,10 @@ pub fn states(status: &Status) -> Vec<Alert> {
         let is_woken = host.wake.is_some() && !is_tested && !host.holds.iter().any(missing);
         let rescue = |reason: &&ReasonView| reason.code == ReasonCode::Rescue && is_woken;
         for reason in host.reasons.iter().filter(rescue) {
-            let said = advice!(NOTICES, "rescue", host = name, why = reason.sentence);
+            let said = (
+                format!("spot is waking {name}, because {why}", why = reason.sentence),
+                String::new(),
+            );
             found.extend(Alert::defined(AlertTopic::Rescue.of(host), said).map(|alert| Alert {
                 severity: if asked_for { Severity::Remark } else { alert.severity },
                 ..alert
@@ -288,14 +299,16 @@ pub fn states(status: &Status) -> Vec<Alert> {
 
 /// The loss of the quorum, with the hosts that have just left the cluster.
 fn no_quorum(status: &Status) -> (String, String) {
-    let (sentence, remedy) = advice!(NOTICES, "quorate");
+    let sentence =
+        "the cluster has lost its quorum, so no guest can be started or changed".to_owned();
+    let remedy = "spot quorum shows whose votes are missing".to_owned();
     let gone = status.hosts.iter().filter(|host| {
         let is_new = host.since.is_some_and(|since| is_news(since, status));
         host.node.is_some() && host.state == StateCode::Lost && is_new
     });
     match list(gone.map(|host| &host.name)) {
         hosts if hosts.is_empty() => (sentence, remedy),
-        hosts => (phrase!(NOTICES, "quorate/cause", sentence, hosts), remedy),
+        hosts => (format!("{sentence}; {hosts} went down just before"), remedy),
     }
 }
 
@@ -355,12 +368,25 @@ fn event_alerts(
         let (until, why) = (format!("{until:.0}"), &reason.sentence);
         let (topic, said) = match &reason.code {
             // The service is often restarted while it is set up, and this is news only once.
-            ReasonCode::FoundOn if since >= began => {
-                (AlertTopic::FoundOn, advice!(NOTICES, "found_on", host = name, until, why))
-            }
-            ReasonCode::CameBack => {
-                (AlertTopic::CameBack, advice!(NOTICES, "came_back", host = name, until, why))
-            }
+            ReasonCode::FoundOn if since >= began => (
+                AlertTopic::FoundOn,
+                (
+                    format!("{name} stays on at least until {until}, because {why}"),
+                    format!(
+                        "to keep it on longer, run spot up {name}; after spot freeze {name}, spot \
+                         leaves it alone"
+                    ),
+                ),
+            ),
+            ReasonCode::CameBack => (
+                AlertTopic::CameBack,
+                (
+                    format!("{name} stays on at least until {until}, because {why}"),
+                    "if it was not switched on manually, check its firmware's wake-up and \
+                     power-loss settings"
+                        .to_owned(),
+                ),
+            ),
             _ => return None,
         };
         Some(happened(topic.of(host), AlertKind::Hosts, Severity::Warning, said))
@@ -368,9 +394,21 @@ fn event_alerts(
     let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
         let (by, ended_by) = (&ended.by, &ended.ended_by);
         let (severity, said) = if ended_by == BY_HAND {
-            (Severity::Remark, advice!(NOTICES, "lease_ended/shut", host = name, by))
+            (
+                Severity::Remark,
+                (
+                    format!("{name} was shut down manually, which ended the lease of {by}"),
+                    format!("if it is still needed, run spot up {name}"),
+                ),
+            )
         } else {
-            (Severity::Warning, advice!(NOTICES, "lease_ended", ended_by, by, host = name))
+            (
+                Severity::Warning,
+                (
+                    format!("{ended_by} ended the lease of {by} for {name}"),
+                    format!("if it is still needed, run spot up {name}"),
+                ),
+            )
         };
         let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
         happened(key, AlertKind::Hosts, severity, said)
@@ -452,19 +490,46 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
     let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
     let (mut said, after) = if reason.code == ReasonCode::Notice {
         // A service that has just started needs a few turns to find every reason.
-        (advice!(NOTICES, "sleeps/unneeded", host = name, until), REASONS_FOUND_WITHIN)
+        (
+            (
+                format!("{name} is no longer needed and will be powered off at {until}"),
+                format!("to keep it on longer, run spot up {name}"),
+            ),
+            REASONS_FOUND_WITHIN,
+        )
     } else {
         // With a short `idle:`, even a brief pause comes close to the end.
         let after = if ceased(reason) { BRIEF_PAUSE_IN_USE } else { AT_ONCE };
-        (advice!(NOTICES, "sleeps", host = name, until, why), after)
+        (
+            (
+                format!(
+                    "{name} will be powered off at {until}. Until then it is on for this reason: \
+                     {why}"
+                ),
+                format!("to keep it on longer, run spot up {name}"),
+            ),
+            after,
+        )
     };
     let mut rules = interrupted.iter().filter_map(|guest| guest.rule.as_ref());
     if reason.code != ReasonCode::AtWork && rules.any(|rule| !rule.has_in_use) {
-        said.1 = format!("{}; {}", said.1, phrase!(NOTICES, "sleeps/guests"));
+        said.1 = format!(
+            "{}; with `in_use: wait` in its rule, a guest is not stopped while it is in use",
+            said.1
+        );
     }
     let mut forecasts = status.forecasts.iter().filter(|forecast| forecast.host == host.name);
     if let Some(obstacle) = forecasts.find(|forecast| forecast.stays) {
-        said = advice!(NOTICES, "sleeps/not", host = name, until, why = obstacle.sentence);
+        said = (
+            format!(
+                "{name} is due to be powered off at {until}, but {why}",
+                why = obstacle.sentence
+            ),
+            format!(
+                "to let {name} sleep, shut that guest down; `spot why {name}` shows the other \
+                 remedies"
+            ),
+        );
     }
     let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
     Some(Alert { after, is_forecast: true, ..alert })
@@ -494,7 +559,13 @@ fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
         return None;
     }
     let (host, vmid, until) = (&guest.host, guest.vmid, format!("{limit:.0}"));
-    let said = advice!(NOTICES, "sleeps/use_limit", guest = vmid, host, until);
+    let said = (
+        format!("guest {vmid} on {host} is still in use, but spot waits for it only until {until}"),
+        format!(
+            "to keep it running, run spot up --guest {vmid}; `at_most` under `in_use` sets this \
+             limit"
+        ),
+    );
     let (host, guest) = (Some(host.to_string()), Some(vmid.to_string()));
     let key = AlertKey { topic: AlertTopic::Sleeps, host, guest, part: None };
     Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, said) })
@@ -512,7 +583,13 @@ fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Opti
             key,
             AlertKind::Policies,
             Severity::Remark,
-            advice!(NOTICES, "taken", subject, author, changes = changes.join("; ")),
+            (
+                format!(
+                    "the commit \"{subject}\" by {author} is in force: {changes}",
+                    changes = changes.join("; ")
+                ),
+                String::new(),
+            ),
         )
     })
 }

@@ -31,7 +31,7 @@ use std::collections::BTreeSet;
 use jiff::Timestamp;
 use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot, confirmations};
-use spot_messages::{Text, reason, reply};
+use spot_messages::{Text, text};
 use spot_model::request::Request;
 use spot_model::{
     Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
@@ -210,7 +210,10 @@ impl CommandContext<'_> {
         if let Some(host) =
             ask.hosts_to_drain().iter().find(|host| read_only && members.contains(*host))
         {
-            return Err(refused!("read_only", host));
+            return Err(CommandReply::refused(
+                format!("spot's API token can only read, so {host} stays as it is"),
+                format!("spot rights {host}"),
+            ));
         }
         let acts = matches!(
             ask,
@@ -223,7 +226,7 @@ impl CommandContext<'_> {
         let restores_leases = matches!(ask, Command::Undo { host } if self.downs.undoable(host, self.ledger).is_some());
         if self.mode == Mode::DryRun && (acts || restores_leases) && !asker.confirmed {
             let what = granted.sentences.join("; ");
-            return Err(CommandReply::Confirm { sentence: reply!("dry", what).into() });
+            return Err(CommandReply::Confirm { sentence: text!(REPLIES, "dry", what).into() });
         }
         Ok(granted)
     }
@@ -234,10 +237,16 @@ impl CommandContext<'_> {
         one: impl Fn(&HostName, &Host) -> Result<Accepted, CommandReply>,
     ) -> Result<Accepted, CommandReply> {
         if hosts.is_empty() {
-            return Err(refused!("no_host", known = self.known_hosts()));
+            return Err(CommandReply::refused(
+                "no host was named",
+                format!("{known}", known = self.known_hosts()),
+            ));
         }
         if hosts.len() > HOSTS {
-            return Err(refused!("too_many", count = hosts.len(), most = HOSTS));
+            return Err(CommandReply::refused(
+                format!("{count} hosts at once are too many", count = hosts.len()),
+                format!("name at most {HOSTS}"),
+            ));
         }
         let mut all = Accepted::default();
         for (place, name) in hosts.iter().enumerate() {
@@ -253,12 +262,22 @@ impl CommandContext<'_> {
         let Some(policy) = self.policy else { return Err(refused!("no_policy")) };
         let Some(host) = policy.host(name) else {
             return Err(match self.number(&GuestRef::Name(name.to_string())) {
-                Ok(_) => refused!("not_named/guest", host = name),
-                Err(_) => refused!("not_named", host = name, known = self.known_hosts()),
+                Ok(_) => CommandReply::refused(
+                    format!("{name} is a guest, not a host"),
+                    format!("spot up --guest {name}, or spot down --guest {name}"),
+                ),
+                Err(_) => CommandReply::refused(
+                    format!("no policy names a host {name}"),
+                    format!("{known}", known = self.known_hosts()),
+                ),
             });
         };
         if self.seen.quorate.is_some() && !self.seen.knows(name) {
-            return Err(refused!("not_listed", host = name));
+            return Err(CommandReply::refused(
+                format!("the policy names {name}, but the cluster has no such host"),
+                "use the host's node name in PVE, or set `node:` for it in its policy; spot check \
+                 --live compares the names",
+            ));
         }
         Ok(host)
     }
@@ -267,9 +286,14 @@ impl CommandContext<'_> {
         let hosts = self.policy.into_iter().flat_map(|policy| policy.hosts().keys());
         let names: Vec<&str> = hosts.map(HostName::as_str).collect();
         if names.is_empty() {
-            return reply!("known/none");
+            return Text::from(
+                "write a policy first; policies/homelab.yaml is an example to start from",
+            );
         }
-        reply!("known", hosts = names.join(", "))
+        Text::from(format!(
+            "known hosts: {hosts}; spot status shows them",
+            hosts = names.join(", ")
+        ))
     }
 
     fn unfrozen(&self, name: &HostName) -> Result<(), CommandReply> {
@@ -328,7 +352,7 @@ impl CommandContext<'_> {
     fn end_lease(&self, name: &HostName, lease: &Lease, by: &str) -> Entry {
         let arriving = self.arriving_leases(name).find(|(_, one)| *one == lease);
         let other = Some(by.to_owned()).filter(|by| *by != lease.by);
-        lease.ended(arriving.map_or(name, |(from, _)| from), reason!("over/by", by), other)
+        lease.ended(arriving.map_or(name, |(from, _)| from), format!("{by} ended it"), other)
     }
 
     /// The leases of users other than `by`, and the text that names them; with `starts`, also those
@@ -345,7 +369,7 @@ impl CommandContext<'_> {
         let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
         if guests.len() > 1 {
             let guests = spot_messages::list(guests.iter().map(|guest| format!("guest {guest}")));
-            told.push(reply!("others/guests", guests));
+            told.push(Text::from(format!("the leases of {guests}, which were started manually")));
         } else {
             told.extend(started.first().map(|lease| described(name, lease)));
         }
@@ -368,7 +392,7 @@ impl CommandContext<'_> {
         let mut granted = Accepted::default();
         if !others.is_empty() && !asker.confirmed && !leave_others {
             return Err(CommandReply::Confirm {
-                sentence: reply!("others/end", leases = told).into(),
+                sentence: text!(REPLIES, "others/end", leases = told).into(),
             });
         }
         let ends_others = asker.confirmed && !leave_others;
@@ -386,32 +410,40 @@ impl CommandContext<'_> {
         let opens = next.as_ref().map(|(_, opening)| opening.opens);
         granted.entries.push(Entry::pause(name, by, until, opens));
         let off = match (until, next) {
-            (Some(until), _) => reply!("down", host = name, until = format!("{until:.0}")),
+            (Some(until), _) => text!(REPLIES, "down", host = name, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
                 let until = format!("{:.0}", opening.opens);
-                reply!("down/window", host = name, policy, until)
+                text!(REPLIES, "down/window", host = name, policy, until)
             }
-            (None, None) => reply!("down/open", host = name),
+            (None, None) => text!(REPLIES, "down/open", host = name),
         };
         if others.is_empty() || ends_others {
             granted.sentences.push(off);
         } else {
-            granted.names(reply!("others/stand", host = name, leases = told));
-            granted.sentences.push(reply!("down/then", off));
+            granted.names(text!(REPLIES, "others/stand", host = name, leases = told));
+            granted.sentences.push(text!(REPLIES, "down/then", off));
         }
         granted.sentences.extend(self.interrupted_scans(name));
         for booked in &self.ledger.host(name).bookings {
             let from = format!("{:.0}", booked.since);
-            granted.sentences.push(reply!("down/booked", by = booked.by, from, host = name));
+            granted.sentences.push(text!(
+                REPLIES,
+                "down/booked",
+                by = booked.by,
+                from,
+                host = name
+            ));
         }
         if ends_others && !others.is_empty() {
-            granted.names(reply!("others/end", leases = told));
+            granted.names(text!(REPLIES, "others/end", leases = told));
         }
         if let Some(other) = self.facts().and_then(|facts| stand_in(&facts, name)) {
-            granted.sentences.push(reply!("down/voter", voter = name, host = other));
+            granted.sentences.push(text!(REPLIES, "down/voter", voter = name, host = other));
         }
         if !self.facts().is_some_and(|facts| facts.proven(name)) {
-            granted.sentences.push(reply!("down/unproven", host = name));
+            granted.sentences.push(Text::from(format!(
+                "{name} has not passed a test wake; you may have to switch it on manually"
+            )));
         }
         Ok(granted.followed(host_id(CommandWant::Down, name)))
     }
@@ -432,32 +464,37 @@ impl CommandContext<'_> {
         if record.drained().is_some_and(|drain| may_end(&drain.by)) {
             return self.undrain(name, by, may_end);
         }
-        let why = reason!("over/by", by);
+        let why = format!("{by} ended it");
         let mut granted = Accepted::default();
         if record.pause.as_ref().is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
             let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
-            granted.add(Accepted::one(ended, reply!("release/pause", host = name)));
+            granted.add(Accepted::one(ended, text!(REPLIES, "release/pause", host = name)));
         }
         if record.manual_shutdown().is_some() && may_end(BY_HAND) {
             granted.entries.push(Entry::ShutdownEnded { host: host(), why: why.clone() });
             if granted.sentences.is_empty() {
-                granted.sentences.push(reply!("release/pause", host = name));
+                granted.sentences.push(text!(REPLIES, "release/pause", host = name));
             }
         }
         let tester = record.tested_by.as_deref().unwrap_or_default();
         if self.ledger.test_wakes.contains_key(name) && may_end(tester) {
             let ended = Entry::TestWakeEnded { host: host(), why };
-            granted.add(Accepted::one(ended, reply!("release/proof", host = name)));
+            granted.add(Accepted::one(
+                ended,
+                Text::from(format!("the test wake of {name} is cancelled")),
+            ));
         }
         let (others, told) = self.others(name, by, true);
         let own: Vec<&Lease> = record.leases.iter().filter(|lease| lease.by == by).collect();
         if !own.is_empty() {
             granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
-            granted.sentences.push(reply!("release/lease", host = name));
+            granted.sentences.push(text!(REPLIES, "release/lease", host = name));
         }
         if granted.entries.is_empty() && scope == (ReleaseScope::Own { repeatable: true }) {
             self.known_host(name)?;
-            return Ok(Accepted::said(reply!("release/nothing", by, host = name)));
+            return Ok(Accepted::said(Text::from(format!(
+                "{by} has no lease of {name} now, and has neither paused nor drained it"
+            ))));
         }
         if granted.entries.is_empty() && !record.bookings.is_empty() && scope != ReleaseScope::Undo
         {
@@ -469,11 +506,11 @@ impl CommandContext<'_> {
         granted.sentences.extend(self.standing_bookings(name));
         if !others.is_empty() && asker.confirmed {
             granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
-            granted.names(reply!("others/end", leases = told));
+            granted.names(text!(REPLIES, "others/end", leases = told));
         } else if !others.is_empty() && granted.entries.is_empty() {
             return Err(refused!("only_others", host = name, leases = told));
         } else if !others.is_empty() {
-            granted.names(reply!("others/stand", host = name, leases = told));
+            granted.names(text!(REPLIES, "others/stand", host = name, leases = told));
         }
         if granted.entries.is_empty() {
             self.known_host(name)?;
@@ -485,7 +522,13 @@ impl CommandContext<'_> {
                 let sentence = format!("{name} has only bookings, which are cancelled one by one");
                 return Err(CommandReply::Refused { sentence, remedy });
             }
-            return Err(refused!("nothing_to_end", host = name));
+            return Err(CommandReply::refused(
+                format!(
+                    "{name} has no lease of yours, its schedule is not paused, and it is not \
+                     drained"
+                ),
+                format!("spot why {name} shows what keeps it on or off"),
+            ));
         }
         Ok(granted)
     }
@@ -506,11 +549,11 @@ impl CommandContext<'_> {
                 return Err(refused!(
                     "only_others",
                     host,
-                    leases = reply!("others/later", by, host, from)
+                    leases = text!(REPLIES, "others/later", by, host, from)
                 ));
             }
-            let ended = booked.unbooked(name, reason!("over/by", by = asker.by));
-            let said = reply!("release/booking", by, host, from);
+            let ended = booked.unbooked(name, format!("{by} ended it", by = asker.by));
+            let said = text!(REPLIES, "release/booking", by, host, from);
             granted.others.extend((!own).then(|| said.clone()));
             granted.add(Accepted::one(ended, said));
         }
@@ -521,7 +564,7 @@ impl CommandContext<'_> {
     fn interrupted_scans(&self, host: &HostName) -> Vec<Text> {
         let health = self.ledger.host(host).upkeep.health.updated_by(self.seen, host);
         let running = health.running_scans().filter(|_| self.seen.is_member(host));
-        running.map(|(pool, kind, _)| reply!("interrupts_scan", kind, pool, host)).collect()
+        running.map(|(pool, kind, _)| text!(REPLIES, "interrupts_scan", kind, pool, host)).collect()
     }
 
     fn test_wake(&self, name: &HostName, asker: Requester<'_>) -> Result<Accepted, CommandReply> {
@@ -547,10 +590,13 @@ impl CommandContext<'_> {
         }
         let id = host_id(CommandWant::TestWake, name);
         if self.ledger.test_wakes.contains_key(name) {
-            return Ok(Accepted::said(reply!("prove/already", host = name)).followed(id));
+            return Ok(Accepted::said(Text::from(format!(
+                "the test wake of {name} is already running"
+            )))
+            .followed(id));
         }
         let proof = Entry::TestWakeRequested { host: name.clone(), by: by.to_owned() };
-        let mut granted = Accepted::one(proof, reply!("prove", host = name));
+        let mut granted = Accepted::one(proof, text!(REPLIES, "prove", host = name));
         granted.sentences.extend(self.despite_outage(name, None, asker.confirmed)?);
         granted.sentences.extend(self.interrupted_scans(name));
         let card = self.seen.wake_card(name, &host.macs);
@@ -561,10 +607,14 @@ impl CommandContext<'_> {
 
 fn card_warning(host: &HostName, WakeCard { name: card, wol, .. }: &WakeCard) -> Option<Text> {
     match wol {
-        WolState::Disarmed => Some(reply!("prove/disarmed", host, card)),
-        WolState::Missing => Some(reply!("prove/no_card", host)),
-        WolState::Unplugged => Some(reply!("prove/unplugged", host, card)),
-        WolState::Unshown | WolState::Unsupported => Some(reply!("prove/unsupported", host, card)),
+        WolState::Disarmed => Some(text!(REPLIES, "prove/disarmed", host, card)),
+        WolState::Missing => Some(Text::from(format!(
+            "no card of {host} has the MAC address of its policy, so the test will probably fail"
+        ))),
+        WolState::Unplugged => Some(text!(REPLIES, "prove/unplugged", host, card)),
+        WolState::Unshown | WolState::Unsupported => {
+            Some(text!(REPLIES, "prove/unsupported", host, card))
+        }
         WolState::Armed | WolState::Unknown => None,
     }
 }
@@ -601,13 +651,15 @@ fn described(host: &HostName, lease: &Lease) -> Text {
     let until = lease.until.map_or(String::new(), |until| format!(" until {until:.0}"));
     let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     match lease.origin {
-        LeaseOrigin::Start => reply!("others/guest", guest, host),
-        LeaseOrigin::Door => reply!("others/door", by, host),
-        LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock => {
-            reply!("others/lease", by, host, until, because)
+        LeaseOrigin::Start => {
+            Text::from(format!("the lease of guest {guest} on {host}, which was started manually"))
         }
-        LeaseOrigin::Button => reply!("others/button", until),
-        LeaseOrigin::Found | LeaseOrigin::CameBack => reply!("others/found", until),
+        LeaseOrigin::Door => Text::from(format!("the use of {by} on {host}")),
+        LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock => {
+            text!(REPLIES, "others/lease", by, host, until, because)
+        }
+        LeaseOrigin::Button => text!(REPLIES, "others/button", until),
+        LeaseOrigin::Found | LeaseOrigin::CameBack => text!(REPLIES, "others/found", until),
     }
 }
 
@@ -617,7 +669,10 @@ fn one_line(because: Option<&str>) -> Result<Option<String>, CommandReply> {
     let clean: String = because.chars().map(|c| if c.is_control() { ' ' } else { c }).collect();
     let clean = clean.trim();
     if clean.chars().count() > BECAUSE_CHARACTERS {
-        return Err(refused!("long_reason", most = BECAUSE_CHARACTERS));
+        return Err(CommandReply::refused(
+            format!("the reason is longer than {BECAUSE_CHARACTERS} characters"),
+            "give a shorter --because",
+        ));
     }
     Ok((!clean.is_empty()).then(|| clean.to_owned()))
 }

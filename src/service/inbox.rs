@@ -279,6 +279,12 @@ pub enum CommandReply {
     },
 }
 
+impl CommandReply {
+    pub(crate) fn refused(sentence: impl Into<String>, remedy: impl Into<Text>) -> CommandReply {
+        CommandReply::Refused { sentence: sentence.into(), remedy: remedy.into() }
+    }
+}
+
 /// An [`Command`] with its user, whether it is confirmed, and where the reply goes.
 #[derive(Debug)]
 pub struct Submission {

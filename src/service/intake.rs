@@ -3,7 +3,7 @@
 //! the observation.
 
 use spot_backend::Backend;
-use spot_messages::{BlockCode, Text, advice};
+use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Knock, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
@@ -286,7 +286,8 @@ impl<S: Backend> Service<S> {
         let mut ledger = self.store.ledger().clone();
         for entry in entries {
             if let Err(fault) = detect::apply(&mut ledger, now.civil, entry) {
-                let (sentence, remedy) = advice!(REPLIES, "out_of_order", why = fault);
+                let sentence = format!("this conflicts with an operation in progress: {fault}");
+                let remedy = "ask again when that is over: spot status".to_owned();
                 return Err(CommandReply::Refused { sentence, remedy: remedy.into() });
             }
         }
@@ -325,7 +326,8 @@ fn foreseen_effects(
 
 fn unwritten(fault: &JournalError) -> CommandReply {
     let (why, remedy) = (fault.sentence(), fault.remedy());
-    let (sentence, remedy) = advice!(REPLIES, "unwritten", why, remedy);
+    let sentence = format!("spot's journal cannot be written: {why}");
+    let remedy = remedy.to_string();
     CommandReply::Refused { sentence, remedy: remedy.into() }
 }
 

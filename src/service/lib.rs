@@ -62,7 +62,7 @@ pub use run_loop::{InboxReceivers, hangups, terminated};
 pub use signals::Signals;
 use spot_backend::Backend;
 use spot_backend::revision::Reachability;
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::plan::PreviousTurn;
 pub use spot_planner::reasons::knock::KnockTarget;
@@ -336,7 +336,10 @@ impl<S: Backend> Service<S> {
             }
             Err(fault) => {
                 self.door_addresses.silence();
-                let sentence = cause!("unwritten", sentence = fault.sentence());
+                let sentence = format!(
+                    "{sentence}; spot sends no commands to any host",
+                    sentence = fault.sentence()
+                );
                 // Logged once, not every turn.
                 if self.trouble.as_ref().is_none_or(|trouble| trouble.sentence != sentence) {
                     tracing::error!("{sentence}: {}", fault.remedy());
@@ -364,10 +367,10 @@ impl<S: Backend> Service<S> {
     fn without_policy(&self) -> Option<ServiceTrouble> {
         self.policy.is_none().then(|| ServiceTrouble {
             sentence: match &self.store.ledger().policy_refused {
-                Some(sentence) => cause!("no_policy/why", sentence),
-                None => cause!("no_policy"),
+                Some(sentence) => format!("no policy is in force: {sentence}"),
+                None => "no policy is in force yet".to_owned(),
             },
-            remedy: cause!("remedy/check"),
+            remedy: phrase!(CAUSES, "remedy/check"),
         })
     }
 

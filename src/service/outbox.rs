@@ -18,7 +18,6 @@ use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
-use spot_messages::phrase;
 use spot_planner::status::{Problem, Status};
 
 /// How often the warnings that are still open are named.
@@ -356,7 +355,7 @@ fn still_open(problem: &Problem) -> (String, String) {
     let accept =
         format!("to stop these reminders, add this to the policy: `{}`", problem.accept_line());
     let remedy = if remedy.is_empty() { accept } else { format!("{remedy}; {accept}") };
-    (phrase!(NOTICES, "still_open", since = format!("{since:.0}"), sentence), remedy)
+    (format!("still open since {since:.0}: {sentence}"), remedy)
 }
 
 fn settled(one: &OpenAlert, now: Timestamp) -> bool {

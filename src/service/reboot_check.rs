@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use spot_backend::Backend;
-use spot_messages::{Text, remedied, reply};
+use spot_messages::{Text, remedied};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::ledger::job_holder;
 use spot_planner::plan::work_against_reboot;
@@ -78,7 +78,10 @@ impl<S: Backend> Service<S> {
         if let Some(work) = work {
             let (sentence, remedy) = match work.blocked() {
                 Some(block) => (block.sentence.clone(), block.remedy.clone()),
-                None => (reply!("job/reading", host).into(), Text::default()),
+                None => (
+                    format!("spot is still checking whether a backup or other work runs on {host}"),
+                    Text::default(),
+                ),
             };
             return (CommandReply::Refused { sentence, remedy }, about_work);
         }

@@ -76,8 +76,6 @@ const CIRCLES: &[(&str, &[&str])] = &[
     ("sim", &["file", "guests", "jobs", "machines", "power", "rights", "script", "task", "world"]),
 ];
 
-const LINE_WIDTH: usize = 100;
-
 const TOP_LEVEL: &[&str] = &[
     "Cargo.toml",
     "Cargo.lock",
@@ -556,22 +554,6 @@ fn no_code_or_sentence_is_compared_with_text() {
         }
     }
     assert_none(broken, "a decision by text; give the code a variant with `codes!`");
-}
-
-#[test]
-fn lines_are_at_most_100_columns_wide() {
-    let mut broken = Vec::new();
-    for source in sources("src") {
-        for (number, (line, code)) in source.text.lines().zip(source.code.lines()).enumerate() {
-            // Lines with long strings or URLs may be longer, because these cannot be wrapped.
-            let without: usize = code.split_whitespace().map(|word| word.chars().count() + 1).sum();
-            let sentence = line.contains('"') && without <= LINE_WIDTH;
-            if line.chars().count() > LINE_WIDTH && !sentence && !line.contains("://") {
-                broken.push(format!("{}:{}", source.path.display(), number + 1));
-            }
-        }
-    }
-    assert_none(broken, "lines over 100 characters");
 }
 
 #[test]

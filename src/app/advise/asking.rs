@@ -40,7 +40,10 @@ impl Interview<'_> {
         let unknown = unknown.filter(|host| !self.answers.hours.contains_key(host));
         let hosts = Vec::from_iter(unknown.filter(|host| !needs::has_own_hours(home, host)));
         if !hosts.is_empty() {
-            let text = phrase!(ADVISE, "ask/hours/unknown", hosts = list(&hosts));
+            let text = format!(
+                "PVE has less than a week of history. In which hours may {hosts} be off?",
+                hosts = list(&hosts)
+            );
             let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
             self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
         }
@@ -63,9 +66,9 @@ impl Interview<'_> {
             number => {
                 let line =
                     number.parse::<usize>().ok().and_then(|it| lines.get(it.checked_sub(1)?));
-                line.cloned()
-                    .map(ScreenReply::Change)
-                    .ok_or_else(|| phrase!(ADVISE, "ask/line/odd", last = lines.len()))
+                line.cloned().map(ScreenReply::Change).ok_or_else(|| {
+                    format!("type a number from 1 to {last}, d or q", last = lines.len())
+                })
             }
         });
         Ok(reply?.unwrap_or(ScreenReply::Accept))
@@ -77,14 +80,18 @@ impl Interview<'_> {
             ScreenLine::Guest(vmid) => self.change_guest(*vmid, review),
             ScreenLine::Storage(name) => self.change_server(name),
             ScreenLine::Upkeep => {
-                self.answers.upkeep = self.ask.accept("", &phrase!(ADVISE, "ask/upkeep"))?;
+                self.answers.upkeep = self.ask.accept(
+                    "",
+                    "Wake hosts at night when a ZFS scrub or the renewal of a certificate is due?",
+                )?;
                 Ok(())
             }
             ScreenLine::Price => {
                 let present = self.answers.tariff.price_text();
-                let price = self
-                    .ask
-                    .optional(&phrase!(ADVISE, "ask/price", price = present), options::price)?;
+                let price = self.ask.optional(
+                    &format!("What does a kWh cost, such as 0.32 EUR? Enter assumes {present}"),
+                    options::price,
+                )?;
                 price.into_iter().for_each(|price| self.answers.tariff.set_price(price));
                 Ok(())
             }
@@ -104,12 +111,20 @@ impl Interview<'_> {
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
         let present = review.advice.needs.iter().find(|it| it.name == *host).map(|it| it.hours);
         let present = present.unwrap_or(HostHours::History).to_string();
-        let hours = self.text(&phrase!(ADVISE, "ask/hours", host), &present, str::parse)?;
+        let hours = self.text(
+            &format!(
+                "When is {host} off? Type hours such as 01:00-07:00 or Mon-Fri 18:00-08:00, \
+                 `history`, or `unchanged`"
+            ),
+            &present,
+            str::parse,
+        )?;
         self.answers.hours.insert(host.clone(), hours);
         let assumed = self.answers.tariff.saved_watts(&self.home.policy, host);
-        let watts = self
-            .ask
-            .optional(&phrase!(ADVISE, "ask/watts", host, watts = assumed), options::watts)?;
+        let watts = self.ask.optional(
+            &format!("How many watts does {host} draw when it is idle? Enter assumes {assumed}"),
+            options::watts,
+        )?;
         self.answers.tariff.watts.extend(watts.map(|watts| (host.clone(), watts)));
         Ok(())
     }
@@ -119,7 +134,10 @@ impl Interview<'_> {
         let server = dependencies::storages(home).into_iter().find(|it| it.name == storage);
         let server = server.map(|it| it.server.as_str()).unwrap_or_default();
         let present = DeclaredNeeds::of(home, self.answers).server_of(storage);
-        let text = phrase!(ADVISE, "ask/server", storage, server);
+        let text = format!(
+            "Which guest serves the storage {storage} at {server}? Type its name or number, or \
+             `none`"
+        );
         let present = or_none(present.map(|vmid| home.short_name(vmid)));
         let guest = self.text(&text, &present, |text| options::guest_or_none(home, text))?;
         self.answers.servers.insert(storage.into(), guest);
@@ -146,7 +164,7 @@ impl Interview<'_> {
         let present =
             group.choices.iter().position(|it| it.kind == guest.chosen).unwrap_or_default();
         let choice =
-            group.choices[self.ask.menu(&phrase!(ADVISE, "ask/choice"), &items, present)?].kind;
+            group.choices[self.ask.menu("What should happen to it?", &items, present)?].kind;
         self.answers.choices.insert(vmid, choice);
         match choice {
             ChoiceKind::MoveOnce if guest.present != ChoiceKind::MoveOnce => self.choose_mover(),
@@ -156,7 +174,11 @@ impl Interview<'_> {
     }
 
     fn choose_mover(&mut self) -> anyhow::Result<()> {
-        let by_spot = self.ask.accept("--move-by", &phrase!(ADVISE, "ask/mover"))? == Some(true);
+        let by_spot = self.ask.accept(
+            "--move-by",
+            "spot can move these guests to their new host itself. It checks the target first, and \
+             undoes a move that fails. Let spot move them?",
+        )? == Some(true);
         self.answers.mover = if by_spot { Mover::Spot } else { Mover::Hand };
         Ok(())
     }
@@ -169,7 +191,11 @@ impl Interview<'_> {
                 .map_err(anyhow::Error::msg)?;
             let users =
                 stopped.dependencies.named_users(vmid).into_iter().map(|it| home.short_name(it));
-            let text = phrase!(ADVISE, "ask/users", guest = home.label(vmid));
+            let text = format!(
+                "spot keeps {guest} running while guests use its shares. Which guests mount these \
+                 shares in their own system",
+                guest = home.label(vmid)
+            );
             let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
             self.answers.users.insert(vmid, users);
         }
@@ -179,7 +205,11 @@ impl Interview<'_> {
             let present = doors::possible(home, self.answers, vmid);
             let present =
                 present.map_or(NONE.into(), |it| format!("{}:{}", it.address, it.ports.join(",")));
-            let text = phrase!(ADVISE, "ask/door", guest = home.label(vmid));
+            let text = format!(
+                "A door starts {guest} when somebody connects to it. Type its ADDRESS:PORTS, or \
+                 `none`",
+                guest = home.label(vmid)
+            );
             let door = self.text(&text, &present, options::door)?;
             self.answers.doors.insert(vmid, door);
         }

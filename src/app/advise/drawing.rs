@@ -36,7 +36,8 @@ pub(super) fn gaps(console: &Console, gaps: &[String]) -> String {
     if gaps.is_empty() {
         return String::new();
     }
-    text(console, "", &phrase!(ADVISE, "gap")) + &items(console, gaps)
+    text(console, "", "Not everything could be read, so the advice may be incomplete:")
+        + &items(console, gaps)
 }
 
 /// All that stands behind the one screen.
@@ -54,25 +55,40 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
     if hosts.is_empty() {
         return String::new();
     }
-    let mut out = title(console, &phrase!(ADVISE, "title/needs"));
-    out += &format!("  {}\n", console.style(Style::Dim, &phrase!(ADVISE, "legend")));
+    let mut out = title(console, "When each host is needed");
+    out += &format!(
+        "  {}\n",
+        console.style(Style::Dim, "# regular use   + use now and then   j backup or replication")
+    );
     for needs in hosts {
         let (host, days) = (&needs.name, needs.history_days);
         out += &format!(
             "\n  {}\n",
-            console.style(Style::Bold, &phrase!(ADVISE, "history", host, days))
+            console.style(Style::Bold, &format!("{host}, based on {days} days of history"))
         );
         out += &format!("       {}\n", console.style(Style::Dim, HOURS));
         for day in &needs.week {
             out += &format!("  {}  {}\n", day.day, day.half_hours);
         }
         if !needs.windows.is_empty() {
-            let window =
-                |WindowText { from, length }: &WindowText| phrase!(ADVISE, "window", from, length);
+            let window = |WindowText { from, length }: &WindowText| format!("{from} for {length}");
             let (hours, windows) = (needs.hours_a_week, list(needs.windows.iter().map(window)));
-            out += &text(console, "  ", &phrase!(ADVISE, "windows", hours, windows));
+            out += &text(
+                console,
+                "  ",
+                &format!(
+                    "Windows that cover this use with a margin ({hours} h a week): {windows}."
+                ),
+            );
         } else if needs.renewed {
-            out += &text(console, "  ", &phrase!(ADVISE, "windows/none", host));
+            out += &text(
+                console,
+                "  ",
+                &format!(
+                    "It has no hours of regular use, so it gets no window. `spot up {host}` wakes \
+                     it."
+                ),
+            );
         }
         out += &items(console, &needs.notes);
     }
@@ -81,22 +97,28 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
 
 fn votes(console: &Console, votes: &VoteAdvice) -> String {
     let (first, more) = votes.sentences.split_first().expect("something is always said");
-    title(console, &phrase!(ADVISE, "title/votes"))
-        + &text(console, "  ", first)
-        + &items(console, more)
+    title(console, "Which hosts may sleep") + &text(console, "  ", first) + &items(console, more)
 }
 
 /// Every group with what was chosen.
 fn guests(console: &Console, groups: &[GuestGroup]) -> String {
     if groups.is_empty() {
-        return title(console, &phrase!(ADVISE, "title/guests"))
-            + &text(console, "  ", &phrase!(ADVISE, "guests/none"));
+        return title(console, "What keeps each host on")
+            + &text(
+                console,
+                "  ",
+                "No guest keeps a host on: each can move, or its rule lets it stop.",
+            );
     }
-    let mut out = title(console, &phrase!(ADVISE, "title/guests"))
-        + &text(console, "  ", &phrase!(ADVISE, "guests/calculated"));
+    let mut out = title(console, "What keeps each host on")
+        + &text(
+            console,
+            "  ",
+            "These figures are estimates. The simulated week follows further down.",
+        );
     for one in groups {
         out += &group(console, one);
-        out += &text(console, "  ", &phrase!(ADVISE, "chosen", choice = one.chosen));
+        out += &text(console, "  ", &format!("Chosen: {choice}.", choice = one.chosen));
     }
     out
 }
@@ -111,7 +133,8 @@ fn group(console: &Console, group: &GuestGroup) -> String {
         );
     }
     let count = group.guests.len();
-    let together = (count > 1).then(|| phrase!(ADVISE, "group/together", count));
+    let together =
+        (count > 1).then(|| format!("The figures are for these {count} guests together."));
     out += &text(console, "  ", &format!("{} {}", group.usage, together.unwrap_or_default()));
     let rows = group.choices.iter().map(|choice| {
         let commands = choice.commands.iter().map(|command| format!(" `{command}`"));
@@ -124,18 +147,18 @@ fn group(console: &Console, group: &GuestGroup) -> String {
 fn policy(console: &Console, policy: &str) -> String {
     let lines =
         policy.lines().map(|line| format!("  {}", plain(line)).trim_end().to_owned() + "\n");
-    title(console, &phrase!(ADVISE, "title/policy")) + &lines.collect::<String>()
+    title(console, "The policy") + &lines.collect::<String>()
 }
 
 fn on_for(host: &PlayedHost) -> String {
     let said = |(cause, hours): (&OnFor, &f64)| {
         let cause = match cause {
-            OnFor::Windows => phrase!(ADVISE, "on_for/windows"),
-            OnFor::Use => phrase!(ADVISE, "on_for/use"),
-            OnFor::Vote => phrase!(ADVISE, "on_for/vote"),
-            OnFor::Room => phrase!(ADVISE, "on_for/room"),
-            OnFor::Blocked => phrase!(ADVISE, "on_for/blocked"),
-            OnFor::Changes => phrase!(ADVISE, "on_for/changes"),
+            OnFor::Windows => "its windows".to_owned(),
+            OnFor::Use => "use".to_owned(),
+            OnFor::Vote => "its vote".to_owned(),
+            OnFor::Room => "guests that fit nowhere else".to_owned(),
+            OnFor::Blocked => "a guest or task that keeps it on".to_owned(),
+            OnFor::Changes => "boots and shutdowns".to_owned(),
         };
         format!("{cause} {hours:.0} h")
     };
@@ -144,7 +167,7 @@ fn on_for(host: &PlayedHost) -> String {
 
 fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
     let week = &savings.week;
-    let mut out = title(console, &phrase!(ADVISE, "title/savings"));
+    let mut out = title(console, "What it saves");
     let titles =
         ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"].map(|it| console.style(Style::Dim, it));
     let row = |host: &PlayedHost| {
@@ -159,7 +182,14 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
     let rows = Vec::from_iter([titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)));
     out += &table(console, &rows);
     let (moves, stops) = (week.moves_a_day, week.interruptions_a_day);
-    out += &format!("\n{}\n", text(console, "  ", &phrase!(ADVISE, "saves/guests", moves, stops)));
+    out += &format!(
+        "\n{}\n",
+        text(
+            console,
+            "  ",
+            &format!("Moves of guests a day: {moves}. Interruptions a day: {stops}.")
+        )
+    );
     let missed = week.missed.iter().map(|it| {
         let length = about(it.until.duration_since(it.from).unsigned_abs());
         format!(
@@ -169,10 +199,15 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
         )
     });
     out += &match missed.collect::<Vec<_>>().as_slice() {
-        [] => text(console, "  ", &phrase!(ADVISE, "missed/none")),
-        some => text(console, "  ", &phrase!(ADVISE, "missed")) + &items(console, some),
+        [] => text(console, "  ", "No guest would have been off while it was in use."),
+        some => {
+            text(console, "  ", "These guests were in use, and would have been off:")
+                + &items(console, some)
+        }
     };
-    out + "\n" + &text(console, "  ", &phrase!(ADVISE, "assumed")) + &items(console, assumed)
+    out + "\n"
+        + &text(console, "  ", "The estimate assumes the following:")
+        + &items(console, assumed)
 }
 
 pub(super) fn written(
@@ -181,13 +216,17 @@ pub(super) fn written(
     saved: &SavedAdvice,
     occasion: &Occasion,
 ) -> String {
-    let mut sentences = vec![phrase!(ADVISE, "written", file = file.display())];
-    sentences.extend(
-        saved.kept.iter().map(|file| phrase!(ADVISE, "written/kept", file = file.display())),
-    );
+    let mut sentences = vec![format!("The policy is written to {file}.", file = file.display())];
+    sentences.extend(saved.kept.iter().map(|file| {
+        format!("The file that it replaces is kept as {file}.", file = file.display())
+    }));
     let config_file = occasion.config_file.iter().filter(|_| saved.changed_config);
-    sentences
-        .extend(config_file.map(|file| phrase!(ADVISE, "written/config", file = file.display())));
+    sentences.extend(config_file.map(|file| {
+        format!(
+            "Your settings are saved in {file}. They take effect once the service is reloaded.",
+            file = file.display()
+        )
+    }));
     format!("\n{}", text(console, "", &sentences.join(" ")))
 }
 
@@ -201,5 +240,5 @@ pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
             step.commands.iter().map(|it| format!("       {}\n", plain(&adapt_commands(it))));
         text(console, &format!("  {at}. "), &step.sentence) + &commands.collect::<String>()
     });
-    title(console, &phrase!(ADVISE, "title/next")) + &numbered.collect::<String>()
+    title(console, "Next steps") + &numbered.collect::<String>()
 }

@@ -9,7 +9,7 @@ use clap::builder::{PossibleValue, PossibleValuesParser, TypedValueParser};
 use spot_advise::answers::{Answers, ChoiceKind, DoorAnswer, HostHours, Mover};
 use spot_advise::savings::Tariff;
 use spot_advise::{Home, dependencies};
-use spot_messages::{advice, list, phrase};
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::Price;
 use spot_policy::scalars;
@@ -109,7 +109,10 @@ impl AdviseAnswers {
         for (storage, server) in &self.serves {
             anyhow::ensure!(
                 storages.contains(&storage),
-                phrase!(ADVISE, "serves/unknown", storage)
+                format!(
+                    "--serves: `{storage}` is not an NFS, SMB or PBS storage whose server is \
+                     unknown"
+                )
             );
             answers
                 .servers
@@ -178,7 +181,10 @@ fn sleeper(home: &Home, option: &str, host: &HostName) -> anyhow::Result<HostNam
     let known = home.sleepers();
     anyhow::ensure!(
         known.contains(&host),
-        phrase!(ADVISE, "option/no_sleeper", option, host, known = list(&known))
+        format!(
+            "{option} names {host}, but the hosts that may sleep are {known}",
+            known = list(&known)
+        )
     );
     Ok(host.clone())
 }
@@ -189,7 +195,8 @@ pub fn guests(home: &Home, text: &str) -> Result<BTreeSet<Vmid>, String> {
     for guest in text.split([',', ' ']).filter(|name| !name.is_empty() && *name != NONE) {
         let called = home.guests_called(guest);
         if called.is_empty() {
-            let (why, remedy) = advice!(ADVISE, "option/no_guest", guest);
+            let why = format!("no guest is called `{guest}`");
+            let remedy = "write its name or its number as PVE shows it".to_owned();
             return Err(format!("{why}; {remedy}"));
         }
         found.extend(called);
@@ -228,7 +235,7 @@ fn pair(text: &str) -> Result<(String, String), String> {
     let parts = parts.filter(|(name, value)| !name.is_empty() && !value.is_empty());
     parts
         .map(|(name, value)| (name.into(), value.into()))
-        .ok_or_else(|| phrase!(ADVISE, "option/pair"))
+        .ok_or_else(|| "it must be a name, `=` and a value".to_owned())
 }
 
 /// `host2=01:00-07:00`, or the hours alone
@@ -260,7 +267,8 @@ pub fn price(text: &str) -> Result<Price, String> {
         currency.chars().count() <= LONGEST_CURRENCY && !currency.contains(char::is_numeric);
     let amount = scalars::decimal(amount).and_then(|it| it.parse::<f64>().ok());
     let amount = amount.filter(|it| (0.0..1e6).contains(it) && is_currency);
-    let amount = amount.ok_or_else(|| phrase!(ADVISE, "price/odd", text))?;
+    let amount = amount
+        .ok_or_else(|| format!("`{text}` is not a price; write it like 0.32 or \"0.32 EUR\""))?;
     let (millionths, currency) = match currency.to_lowercase().as_str() {
         "ct" | "cent" | "cents" => (amount * 1e4, String::new()),
         _ => (amount * 1e6, currency),

@@ -11,7 +11,7 @@ use spot_advise::prices::{self, GuestGroup};
 use spot_advise::savings::Tariff;
 use spot_advise::summary::AdviceSummary;
 use spot_advise::votes::VoteAdvice;
-use spot_messages::{advice, list, phrase};
+use spot_messages::list;
 use spot_model::{HostName, Mode};
 
 use super::review::{Review, SavingsPart};
@@ -84,34 +84,66 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
     let mut step = |sentence, commands| steps.push(NextStep { sentence, commands });
     for on_host in root_commands(home, review, mover).chunk_by(|(one, _), (next, _)| one == next) {
         let commands = on_host.iter().map(|(_, command)| command.clone()).collect();
-        step(phrase!(ADVISE, "next/commands", host = on_host[0].0), commands);
+        step(format!("Run this as root on {host}:", host = on_host[0].0), commands);
     }
     if !review.advice.doors.is_empty() {
-        let (sentence, commands) = advice!(ADVISE, "next/capability");
+        let sentence = "The doors wake nothing until the service has the capability CAP_NET_RAW. \
+                        In a container, add NET_RAW to `cap_add`, as compose.yaml shows. \
+                        Otherwise run this as root on the machine of spot:"
+            .to_owned();
+        let commands = "mkdir -p /etc/systemd/system/spot.service.d\n\
+                        cp /usr/share/doc/spot/examples/raw-frames.conf \
+                        /etc/systemd/system/spot.service.d/\n\
+                        systemctl daemon-reload\n\
+                        systemctl restart spot"
+            .to_owned();
         step(sentence.to_string(), commands.lines().map(str::to_owned).collect());
     }
     let sleepers = || review.summary.hosts.iter().filter(|host| host.can_sleep);
     let hosts = || sleepers().filter_map(|host| Some((&host.name, policy.host(&host.name)?)));
     let unwakeable = Vec::from_iter(hosts().filter(|(_, it)| !it.can_wake()).map(|(host, _)| host));
     if !unwakeable.is_empty() {
-        step(phrase!(ADVISE, "next/mac", hosts = list(unwakeable)), Vec::new());
+        step(
+            format!("Add the `mac:` of {hosts} to the policy.", hosts = list(unwakeable)),
+            Vec::new(),
+        );
     }
     if home.has_qdevice() && !policy.locates_qnetd() {
-        step(phrase!(ADVISE, "next/qnetd"), Vec::new());
+        step(
+            "Say in the policy where the QDevice's server runs: `quorum: { qnetd: outside }`, or \
+             the VMID of its guest."
+                .to_owned(),
+            Vec::new(),
+        );
     }
     if home.findings.seen.permissions().is_none_or(|it| it.read_only()) {
         let nodes = Vec::from_iter(hosts().map(|(_, it)| it.node.as_str()));
-        step(phrase!(ADVISE, "next/rights"), vec![format!("spot rights {}", nodes.join(" "))]);
+        step(
+            "Give the API token the rights to switch hosts and guests. This prints the commands \
+             to run on any host:"
+                .to_owned(),
+            vec![format!("spot rights {}", nodes.join(" "))],
+        );
     }
     let moved = review.advice.guests.iter().filter(|guest| guest.is_moved_by_spot(mover));
     let moves = Vec::from_iter(moved.map(|guest| format!("spot up --guest {}", guest.vmid)));
     if !moves.is_empty() {
-        step(phrase!(ADVISE, "next/move"), moves);
+        step(
+            "spot moves these guests as soon as it is armed. To move them now, run:".to_owned(),
+            moves,
+        );
     }
     let tests = hosts().map(|(host, _)| format!("spot test-wake {host}"));
-    step(phrase!(ADVISE, "next/test_wake"), tests.collect());
+    step(
+        "Test that each host wakes, unless it has passed that test before:".to_owned(),
+        tests.collect(),
+    );
     if mode != Mode::Act {
-        step(phrase!(ADVISE, "next/act"), Vec::new());
+        step(
+            "Write `mode: act` into spot.yaml, and reload the service (systemctl reload spot)."
+                .to_owned(),
+            Vec::new(),
+        );
     }
     steps
 }

@@ -10,7 +10,6 @@ use spot_advise::savings::{Tariff, YearlySaving};
 use spot_advise::summary::AdviceSummary;
 use spot_advise::trial::{PlayedHost, PlayedWeek, Trial};
 use spot_advise::{Home, WholeAdvice};
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_policy::Policy;
 
@@ -48,7 +47,10 @@ impl SavingsPart {
 impl Review {
     pub async fn of(home: &Home, answers: &Answers, advice: WholeAdvice) -> anyhow::Result<Review> {
         let (trial, mut assumed) = Trial::of(home, &advice).map_err(anyhow::Error::msg)?;
-        let progress = Progress::of_steps(&phrase!(ADVISE, "plays"), 7);
+        let progress = Progress::of_steps(
+            "Replaying the last seven days on a simulated copy of the cluster.",
+            7,
+        );
         let mut week = trial.play(move |_day| progress.advance()).await;
         week.name_real_obstacles(home, &advice);
         let (tariff, hosts) = (&answers.tariff, Vec::from_iter(&advice.votes.may_sleep));

@@ -38,15 +38,14 @@ impl AdviceScreen {
             let sentence = match played.filter(|_| host.can_sleep) {
                 Some(played) => {
                     let watts = tariff.saved_watts(&advice.policy, &host.name);
-                    phrase!(
-                        ADVISE,
-                        "line/played",
+                    format!(
+                        "It is {hours}. Last week it would have been off for {off} h, at {watts} \
+                         W.",
                         hours = host.hours,
-                        off = played.hours_off.round(),
-                        watts
+                        off = played.hours_off.round()
                     )
                 }
-                None => phrase!(ADVISE, "line/host", hours = host.hours),
+                None => format!("It is {hours}.", hours = host.hours),
             };
             rows.push((
                 may_sleep.then(|| ScreenLine::Host(host.name.clone())),
@@ -64,8 +63,13 @@ impl AdviceScreen {
         }
         for storage in &summary.storages {
             let sentence = match storage.guest {
-                Some(vmid) => phrase!(ADVISE, "line/served", guest = home.label(vmid)),
-                None => phrase!(ADVISE, "line/not_served", server = storage.server),
+                Some(vmid) => {
+                    format!("This storage is served by {guest}.", guest = home.label(vmid))
+                }
+                None => format!(
+                    "This storage is served by {server}, which is not a guest of this cluster.",
+                    server = storage.server
+                ),
             };
             rows.push((
                 Some(ScreenLine::Storage(storage.name.clone())),
@@ -74,17 +78,22 @@ impl AdviceScreen {
             ));
         }
         let price = match tariff.price {
-            Some(_) => phrase!(ADVISE, "line/price", price = tariff.price_text()),
-            None => phrase!(ADVISE, "line/price/assumed", price = tariff.price_text()),
+            Some(_) => format!("A kWh costs {price}.", price = tariff.price_text()),
+            None => format!("A kWh is assumed to cost {price}.", price = tariff.price_text()),
         };
-        rows.push((Some(ScreenLine::Price), phrase!(ADVISE, "line/price/subject"), price));
+        rows.push((Some(ScreenLine::Price), "price".to_owned(), price));
         if review.lets_a_host_sleep() && spot_advise::upkeep::matters(home) {
             let woken = advice.policy.hosts().iter().filter(|(_, settings)| settings.upkeep);
             let sentence = match list(woken.map(|(host, _)| host)).as_str() {
-                "" => phrase!(ADVISE, "line/upkeep/off"),
-                hosts => phrase!(ADVISE, "line/upkeep", hosts),
+                "" => {
+                    "no host is woken for a ZFS scrub or a certificate; spot only warns".to_owned()
+                }
+                hosts => format!(
+                    "spot wakes {hosts} at 00:14 for the monthly ZFS scrub, and at 00:50 to renew \
+                     certificates."
+                ),
             };
-            rows.push((Some(ScreenLine::Upkeep), phrase!(ADVISE, "line/upkeep/subject"), sentence));
+            rows.push((Some(ScreenLine::Upkeep), "upkeep".to_owned(), sentence));
         }
         rows.push((None, "time zone".into(), describe_zone(home)));
         let sleepers = summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name);
@@ -93,9 +102,15 @@ impl AdviceScreen {
                 advice.policy.host(host).is_some_and(|settings| !settings.can_wake())
             }));
         let result = match review.lets_a_host_sleep() {
-            true if !without_mac.is_empty() => phrase!(ADVISE, "saves/no_mac", hosts = without_mac),
-            true => phrase!(ADVISE, "saves", saving = review.savings.a_year),
-            false => phrase!(ADVISE, "saves/nothing"),
+            true if !without_mac.is_empty() => format!(
+                "The saving is not known yet: spot has no MAC address to wake {without_mac}. A \
+                 host stays on until it has one."
+            ),
+            true => format!(
+                "That saves {saving} a year, compared with hosts that are always on.",
+                saving = review.savings.a_year
+            ),
+            false => "No host can sleep, so this saves nothing.".to_owned(),
         };
         AdviceScreen { rows, result, remarks: remarks(console, home, review) }
     }
@@ -113,7 +128,7 @@ impl AdviceScreen {
             let lead = if with_numbers { format!("{number:>3} ") } else { " ".into() };
             vec![format!("{lead} {}", plain(subject)), plain(sentence)]
         });
-        title(console, &phrase!(ADVISE, "title/summary"))
+        title(console, "What will happen")
             + &table(console, &Vec::from_iter(rows))
             + "\n"
             + &text(console, "  ", &self.result)
@@ -141,9 +156,20 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
         remarks.extend(advice.votes.sentences.iter().cloned());
     }
     if let Some(votes) = votes::spare_for_ha(home) {
-        remarks.push(phrase!(ADVISE, "spare/risk") + " " + &phrase!(ADVISE, "spare/remedy", votes));
+        remarks.push(
+            phrase!(ADVISE, "spare/risk")
+                + " "
+                + &format!(
+                    "Run `spot up --all` before every reboot, or keep a spare vote with `--spare \
+                     {votes}`."
+                ),
+        );
     } else if home.policy.quorum().spare > 0 {
-        remarks.push(phrase!(ADVISE, "spare/kept", votes = home.policy.quorum().spare));
+        remarks.push(format!(
+            "Votes kept above the quorum: {votes}. With `--spare 0` more hosts may sleep, but HA \
+             may reset a host when another reboots.",
+            votes = home.policy.quorum().spare
+        ));
     }
     let can_sleep = |host: &&PlayedHost| {
         review.summary.hosts.iter().any(|it| it.name == host.name && it.can_sleep)
@@ -151,31 +177,35 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     for PlayedHost { name: host, blocked_by, hours_off, .. } in week.hosts.iter().filter(can_sleep)
     {
         match blocked_by {
-            Some(block) => remarks.push(phrase!(
-                ADVISE,
-                "saves/blocked",
-                host,
+            Some(block) => remarks.push(format!(
+                "{host} stayed on longest for this reason: {block}.",
                 block = console.localised(block)
             )),
-            None if *hours_off == 0.0 && !review.lets_a_host_sleep() => {
-                remarks.push(phrase!(ADVISE, "obstacle/hours", host))
-            }
+            None if *hours_off == 0.0 && !review.lets_a_host_sleep() => remarks.push(format!(
+                "{host} is needed at all hours. `--off {host}=01:00-07:00` gives it hours in \
+                 which it may be off."
+            )),
             None => {}
         }
     }
     let missed = std::collections::BTreeSet::from_iter(week.missed.iter().map(|it| it.guest));
     if !missed.is_empty() {
-        remarks.push(phrase!(
-            ADVISE,
-            "missed/short",
+        remarks.push(format!(
+            "In the last week, {guests} would have been off at times of use.",
             guests = list(missed.into_iter().map(|it| home.label(it)))
         ));
     }
-    remarks.extend(
-        (week.failed_backups > 0)
-            .then(|| phrase!(ADVISE, "saves/backups", count = week.failed_backups)),
-    );
-    remarks.extend((!advice.doors.is_empty()).then(|| phrase!(ADVISE, "door/capability")));
+    remarks.extend((week.failed_backups > 0).then(|| {
+        format!(
+            "{count} backups would have failed, because their storage was off.",
+            count = week.failed_backups
+        )
+    }));
+    remarks.extend((!advice.doors.is_empty()).then(|| {
+        "For a door the service needs the capability CAP_NET_RAW. With that it could read all \
+         traffic of its machine. `--door GUEST=none` declines a door."
+            .to_owned()
+    }));
     remarks.extend(advice.proposal.iter().flat_map(|proposal| proposal.notes.iter().cloned()));
     remarks.extend(home.may_save().err().filter(|_| advice.proposal.is_some()));
     remarks

@@ -20,8 +20,14 @@ pub(super) fn choose(
         (Some(given), _) => given,
         (None, Some(proposed)) if occasion.yes || ask.is_interactive() => {
             output::remark(&phrase!(ADVISE, "spare/risk"));
-            output::remark(&phrase!(ADVISE, "spare/proposed"));
-            let keeps = ask.accept("--spare", &phrase!(ADVISE, "spare/ask"))? == Some(true);
+            output::remark(
+                "A spare vote prevents such a reset, but fewer hosts can sleep. In a cluster of \
+                 three hosts with one vote each, none can.",
+            );
+            let keeps = ask.accept(
+                "--spare",
+                "Keep a spare vote? If you answer no, you accept the risk of a reset by HA.",
+            )? == Some(true);
             if keeps { proposed } else { 0 }
         }
         (None, _) => return Ok(()),

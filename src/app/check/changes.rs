@@ -17,15 +17,20 @@ pub(super) async fn since(
         anyhow::bail!(phrase!(CHECK, "against/no_folder"));
     };
     let files = read_at_revision(path, revision).await.map_err(|why| {
-        anyhow::anyhow!(phrase!(CHECK, "against/failed", path = path.display(), revision, why))
+        anyhow::anyhow!(format!(
+            "{path} cannot be compared with {revision}: {why}",
+            path = path.display()
+        ))
     })?;
     if files.is_empty() {
-        return Ok(vec![phrase!(CHECK, "against/first", revision)]);
+        return Ok(vec![format!("everything is new, because {revision} has no policies here")]);
     }
     // A change that repairs the policies must not fail the check.
     Ok(match text::read(&files).policy {
         Some(before) => preview(&before, policy, crate::now()),
-        None => vec![phrase!(CHECK, "against/invalid", revision)],
+        None => vec![format!(
+            "the changes cannot be listed, because the policies of {revision} are not valid"
+        )],
     })
 }
 
@@ -41,7 +46,7 @@ pub(super) fn print(
     }
     policy.zone().cloned().into_iter().for_each(output::set_time_zone);
     let console = Console::stdout(crate::now());
-    output::line(&format!("\n{}", plain(&phrase!(CHECK, "against", revision))))?;
+    output::line(&format!("\n{}", plain(&format!("Compared with {revision}:"))))?;
     for change in changes {
         output::line(&format!("- {}", console.localised(&plain(change))))?;
     }

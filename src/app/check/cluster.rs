@@ -13,7 +13,7 @@ use std::time::Duration;
 use serde::Serialize;
 use spot_advise::{MOVE_TAG, STOP_TAG};
 use spot_backend::RealClock;
-use spot_messages::{advice, phrase};
+use spot_messages::advice;
 use spot_model::quorum::disorder::written_device_votes;
 use spot_model::{
     Answer, HostName, Observation, ObservationPart, ObservedGuest, Question, RunState, Vmid,
@@ -96,10 +96,13 @@ fn hibernated(guest: &ObservedGuest) -> bool {
 /// Why no member answers.
 pub fn why_no_answer(seen: &Observation) -> String {
     if let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) {
-        return phrase!(CHECK, "silent/standalone", host = only.host);
+        return format!(
+            "{host} is off or does not answer, and there is no other host; spot up {host} --for 1h",
+            host = only.host
+        );
     }
     let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
-    phrase!(CHECK, "silent", why = gaps.join("; "))
+    format!("no member of the cluster could be asked: {why}", why = gaps.join("; "))
 }
 
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
@@ -118,7 +121,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
     questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
-    output::remark(&phrase!(CHECK, "asks"));
+    output::remark("Asking the cluster about its hosts and guests; that takes up to 11 seconds.");
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
     config.beside.describe(&mut seen);
@@ -178,7 +181,9 @@ impl ClusterComparison {
         }
         if ctx.seen.guest_facts(vmid).is_none() {
             let gap = ctx.seen.gap(&Question::Guest(vmid)).map(ToString::to_string);
-            self.gaps.push(gap.unwrap_or_else(|| phrase!(CHECK, "guest_late", guest = vmid)));
+            self.gaps.push(gap.unwrap_or_else(|| {
+                format!("the configuration of guest {vmid} could not be read in time")
+            }));
         } else if let Some(Forecast { why, then, .. }) = for_guest(ctx, guest) {
             self.stuck.push(StuckGuest { guest: found, why: format!("it {why}"), then });
         }
@@ -218,12 +223,17 @@ impl ClusterComparison {
         for (host, mark) in &marks.hosts {
             if !names.is_empty() && !self.listed.contains(host) && !self.machines.contains(host) {
                 let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
-                let (why, help) = advice!(CHECK, "host/unknown", node, known = names.join(", "));
+                let why = format!("the cluster has no node named `{node}`");
+                let help = format!(
+                    "its hosts are {known}; set `node` to its node name in PVE",
+                    known = names.join(", ")
+                );
                 faults.push(mark.error(why, help));
             }
         }
         for host in self.listed.iter().filter(|host| policy.host(host).is_none()) {
-            let (why, help) = advice!(CHECK, "host/unmanaged", host);
+            let why = format!("the cluster has a host {host} that no policy describes");
+            let help = "describe it under `hosts`; until then it is left as it is".to_owned();
             faults.extend(first.map(|mark| mark.warning(why, help)));
         }
         let mark_of = |subject: &WarningSubject| match subject {
@@ -247,7 +257,10 @@ impl ClusterComparison {
             // A guest whose name PVE has forgotten, because its host has been off for long, may
             // still match.
             if unmatched && !is_for_later_guests && self.guests_seen && (self.all_named || !named) {
-                let (why, help) = advice!(CHECK, "guests/none");
+                let why = "no guest of the cluster matches this rule".to_owned();
+                let help = "check its `match`, and whether earlier rules already match those \
+                            guests"
+                    .to_owned();
                 faults.push(mark.warning(why, help));
             }
         }
@@ -255,7 +268,10 @@ impl ClusterComparison {
             let never = never_off(policy, votes, crate::now());
             faults.extend(never.iter().map(|one| {
                 let at = one.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
-                let (why, help) = advice!(CHECK, "votes", why = one.sentence());
+                let why = format!("{why}", why = one.sentence());
+                let help = "spot keeps enough hosts on by itself; a QDevice would let more of \
+                            them sleep"
+                    .to_owned();
                 at.warning(why, help)
             }));
         }

@@ -1,6 +1,5 @@
 //! Compares the hooks that the policies name with those of `spot.yaml`; none is run.
 
-use spot_messages::advice;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, SourceMarks};
 
@@ -12,7 +11,10 @@ pub fn warnings_of(policy: &Policy, marks: &SourceMarks, config: &Config) -> Vec
     for (host, settings) in policy.hosts() {
         let named = settings.before_off.iter().chain(&settings.after_on);
         for hook in named.filter(|hook| !config.host_hooks.contains_key(*hook)) {
-            let (sentence, help) = advice!(DOCTOR, "hook/undefined", host, hook);
+            let sentence = format!(
+                "the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook"
+            );
+            let help = format!("add `{hook}` under `hooks:` in spot.yaml");
             warnings.extend(marks.hosts.get(host).map(|mark| mark.warning(sentence, help)));
         }
     }

@@ -4,7 +4,6 @@
 use std::collections::BTreeMap;
 
 use spot_io::signals::{SignalProtocol, SignalSource};
-use spot_messages::advice;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::{Condition, Policy, Rule};
 use spot_yaml::reader::nearest;
@@ -34,7 +33,15 @@ pub fn no_list(rule: &Rule, signals: &BTreeMap<String, SignalSource>) -> Option<
     let lists = signals
         .get(signal)
         .is_some_and(|source| matches!(source.protocol, SignalProtocol::List(..)));
-    (!lists).then(|| advice!(CHECK, "signal/no_list", signal, policy))
+    (!lists).then(|| {
+        (
+            format!(
+                "spot.yaml has no signal {signal} with a `list`, so policy {policy} finds no \
+                 prices"
+            ),
+            "copy the lines for your tariff from docs/prices.md".to_owned(),
+        )
+    })
 }
 
 pub fn doubt(
@@ -44,8 +51,14 @@ pub fn doubt(
     let name = &condition.signal;
     let Some(source) = signals.get(name) else {
         return Some(match nearest(name, signals.keys().map(String::as_str)) {
-            Some(near) => advice!(CHECK, "signal/misspelt", signal = name, condition, near),
-            None => advice!(CHECK, "signal/unknown", signal = name, condition),
+            Some(near) => (
+                format!("spot.yaml names no signal `{name}`, so `{condition}` is never true"),
+                format!("did you mean `{near}`?"),
+            ),
+            None => (
+                format!("spot.yaml names no signal `{name}`, so `{condition}` is never true"),
+                format!("add `{name}` under `signals:` in spot.yaml"),
+            ),
         });
     };
     let values = source.values()?;
@@ -55,7 +68,7 @@ pub fn doubt(
         let range = if values.len() > 2 { "from" } else { "either" };
         let and = if values.len() > 2 { "to" } else { "or" };
         let values = format!("{range} {first} {and} {last}");
-        advice!(CHECK, "signal/never", signal = name, condition, values)
+        (format!("`{condition}` is never true"), format!("{name} is {values}"))
     })
 }
 

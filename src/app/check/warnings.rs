@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use serde::Serialize;
-use spot_messages::{advice, list, phrase};
+use spot_messages::list;
 use spot_model::rights::{ROLES, RightsScope};
 use spot_model::{Answer, CpuModel, HostName, Mac, Observation, Question, StampedAnswer, Tier};
 use spot_planner::plan::reports::checks::policies_without_job;
@@ -94,7 +94,11 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
         match seen.answers.get(&Question::WakeAddress(one.host.clone())).map(|one| &one.answer) {
             Some(Ok(_)) => {}
             Some(Err(gap)) => gaps.push(gap.to_string()),
-            None => gaps.push(phrase!(CHECK, "mac/gap", host = one.host)),
+            None => gaps.push(format!(
+                "could not compare the MAC address of {host} with PVE's setting, because {host} \
+                 is not on",
+                host = one.host
+            )),
         }
     }
     for question in [Question::BackupJobs, Question::Storages, Question::Permissions] {
@@ -142,7 +146,17 @@ fn mixed(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
     let (other, another) = makers.find(|(_, one)| *one != maker)?;
     Some(PolicyWarning::of(
         WarningSubject::Host(other.clone()),
-        advice!(CHECK, "makers", host = first, maker, other, another),
+        (
+            format!(
+                "{first} has a CPU from {maker}, {other} one from {another}; live migration may \
+                 crash a VM"
+            ),
+            format!(
+                "try it with a VM you can spare: `qm migrate VMID {other} --online`; if it \
+                 crashes, give VMs the lowest type that both have (`x86-64-v2-AES`), or their \
+                 rules `otherwise: shutdown`"
+            ),
+        ),
     ))
 }
 
@@ -160,24 +174,30 @@ fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
         warnings.push(match (host.macs.as_slice(), theirs) {
             (_, None) => continue,
             ([], Some(_)) if host.tier == Tier::Low || host.can_wake() => continue,
-            ([], Some(mac)) => {
-                PolicyWarning::of(about, advice!(CHECK, "mac/none", host = name, mac))
-            }
+            ([], Some(mac)) => PolicyWarning::of(
+                about,
+                (
+                    format!("{name} has no `mac`, and PVE would wake it at {mac}"),
+                    format!("write `mac: \"{mac}\"`; without it {name} cannot be woken"),
+                ),
+            ),
             (macs, Some(mac)) if macs.contains(&mac) => continue,
             (macs, Some(mac)) => {
                 let other = macs.iter().find_map(|mac| owners.get(mac));
                 let whose = other.map_or(String::new(), |other| format!(", which is {other}'s"));
                 PolicyWarning::of(
                     about,
-                    advice!(
-                        CHECK,
-                        "mac/differs",
-                        host = name,
-                        macs = list(macs),
-                        whose,
-                        mac,
-                        node = host.node,
-                        first = macs[0]
+                    (
+                        format!(
+                            "{name} is woken at {macs}{whose}, and PVE would wake it at {mac}",
+                            macs = list(macs)
+                        ),
+                        format!(
+                            "write `mac: \"{mac}\"`, or correct PVE: `pvesh set \
+                             /nodes/{node}/config --wakeonlan {first}`",
+                            node = host.node,
+                            first = macs[0]
+                        ),
                     ),
                 )
             }
@@ -202,13 +222,15 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Policy
         .map(|one| {
             PolicyWarning::of(
                 WarningSubject::Guests(at),
-                advice!(
-                    CHECK,
-                    "hibernation",
-                    right = one.privilege,
-                    path = one.path,
-                    what = one.what_for,
-                    grant = one.grant(&permissions.token)
+                (
+                    format!(
+                        "guests are hibernated by this rule, and the API token lacks {right} on \
+                         {path} ({what})",
+                        right = one.privilege,
+                        path = one.path,
+                        what = one.what_for
+                    ),
+                    format!("{grant}", grant = one.grant(&permissions.token)),
                 ),
             )
         })

@@ -4,7 +4,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_io::machines::MachinesConfig;
-use spot_messages::phrase;
 use spot_model::{Moment, Observation, PACKET};
 use spot_planner::plan::unknown_ways;
 use spot_planner::reasons::Blocked;
@@ -24,8 +23,8 @@ pub fn warnings_of(
     let warning = |(way, unknown): (&String, Blocked)| {
         let known = setup.ways.keys().map(String::as_str).chain([PACKET]);
         let help = match nearest(way, known) {
-            _ if way.contains(',') => phrase!(MACHINES, "way_unknown/list", way),
-            Some(near) if near != way => phrase!(MACHINES, "way_unknown/near", near),
+            _ if way.contains(',') => format!("write a list: `by: [{way}]`"),
+            Some(near) if near != way => format!("did you mean `{near}`?"),
             Some(_) | None => unknown.remedy.into(),
         };
         Some(marks.hosts.get(unknown.host.as_ref()?)?.warning(unknown.sentence, help))

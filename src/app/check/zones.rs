@@ -6,7 +6,6 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZoneDatabase;
-use spot_messages::advice;
 use spot_policy::text::{Diagnostic, SourceMarks};
 use spot_policy::zones::first_difference;
 
@@ -31,11 +30,10 @@ fn differ(marks: &SourceMarks, now: Timestamp, system: &TimeZoneDatabase) -> Vec
             let shown = |zone: &jiff::tz::TimeZone| {
                 at.to_zoned(zone.clone()).strftime("%Y-%m-%d %H:%M").to_string()
             };
-            let (why, help) = advice!(
-                CHECK,
-                "zone",
-                zone = name,
-                at = format!("{at:.0}"),
+            let why = format!("this machine reads {name} with different time zone rules than spot");
+            let help = format!(
+                "from {at:.0} on spot reads {ours} and this machine {theirs}; update the system's \
+                 tzdata, or spot",
                 ours = shown(zone),
                 theirs = shown(&other)
             );

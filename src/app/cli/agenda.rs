@@ -11,7 +11,6 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::ledger::OnKind;
 use spot_planner::status::week::{WeekPeriod, kind_name};
@@ -145,7 +144,10 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         }
     }
     if out.contains(OTHER_REASON) {
-        out += &format!("\n{OTHER_REASON} {}\n", phrase!(WEEK, "agenda/other_reason"));
+        out += &format!(
+            "\n{OTHER_REASON} on outside its windows, for example because the quorum needs its \
+             vote\n"
+        );
     }
     if let Some(at) = agenda.cut_at {
         out += &format!(

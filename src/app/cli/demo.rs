@@ -27,7 +27,7 @@ use jiff::{SignedDuration, Timestamp};
 use narrator::{EventPrinter, Narrator};
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
 use spot_io::wol::NetworkWaker;
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{Here, HostName, Mode, Tier};
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestTraits, Policy};
@@ -194,14 +194,22 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
 fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
     let program = program();
     let all = [
-        (args.page.is_none(), "demo --page 127.0.0.1:8010", phrase!(COMMANDS, "demo/next/page")),
-        (args.seed.is_none(), "demo --seed 7", phrase!(COMMANDS, "demo/next/faults")),
-        (true, "demo --advise", phrase!(ADVISE, "demo/next")),
-        (true, "demo --story FILE", phrase!(COMMANDS, "demo/next/story")),
-        (true, "demo --setup", phrase!(COMMANDS, "demo/next/setup")),
-        (true, "setup", phrase!(COMMANDS, "demo/next/real")),
+        (
+            args.page.is_none(),
+            "demo --page 127.0.0.1:8010",
+            "watch the demo in the web UI at a slow pace, and try its buttons".to_owned(),
+        ),
+        (args.seed.is_none(), "demo --seed 7", "the same day with random faults".to_owned()),
+        (true, "demo --advise", "see how a policy is found from a month of history".to_owned()),
+        (
+            true,
+            "demo --story FILE",
+            "simulate a scenario of your own (`--help` shows how)".to_owned(),
+        ),
+        (true, "demo --setup", "go through the setup on a simulated cluster".to_owned()),
+        (true, "setup", "set spot up for your cluster, beginning with a dry run".to_owned()),
     ];
-    let mut out = format!("\n{}\n", console.style(Style::Bold, &phrase!(COMMANDS, "demo/next")));
+    let mut out = format!("\n{}\n", console.style(Style::Bold, "What to try next"));
     for (_, command, what) in all.into_iter().filter(|(fits, ..)| *fits) {
         out += &format!("  {what}:\n    {program} {command}\n");
     }
@@ -227,8 +235,11 @@ fn name_unused_rules(policy: &Policy, world: &World) {
     let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
     let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
     if !unused.is_empty() {
-        let (sentence, remedy) =
-            spot_messages::advice!(CHECK, "guests/none/demo", rules = list(&unused));
+        let sentence = format!(
+            "No guest of the simulated cluster matches {rules} of the policies.",
+            rules = list(&unused)
+        );
+        let remedy = "`--bundle` simulates your own cluster, and `--world` any other.".to_owned();
         output::remark(&format!("{sentence} {remedy}"));
     }
 }

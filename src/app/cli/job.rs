@@ -46,7 +46,11 @@ pub async fn up(
 ) -> anyhow::Result<Exit> {
     let has_times =
         args.from.is_some() || args.lease.until.is_some() || args.lease.length.is_some();
-    anyhow::ensure!(!has_times && !args.no_wait, phrase!(COMMANDS, "job/options"));
+    anyhow::ensure!(
+        !has_times && !args.no_wait,
+        "the lease lasts while the program runs; leave out --for, --until, --from and --no-wait"
+            .to_owned()
+    );
     let (job, program) = (Job::new(service).await?, Program::new(&args.program)?);
     let because = args.because.clone().or_else(|| Some(program.name()));
     let (guest, alone) = (args.guest.clone(), args.alone);
@@ -75,11 +79,14 @@ async fn run_when_ready(
         _ => Vec::new(),
     };
     if !leases.is_empty() {
-        output::remark(&phrase!(COMMANDS, "job/extended", program = program.name()));
+        output::remark(&format!(
+            "spot extends the lease while {program} runs, and ends it afterwards.",
+            program = program.name()
+        ));
     }
     let work = async {
         if signals.unless_interrupted(job.is_carried_out(reply)).await.transpose()? != Some(true) {
-            output::remark(&phrase!(COMMANDS, "job/not_run", program = program.name()));
+            output::remark(&format!("{program} was not run.", program = program.name()));
             return Ok(None);
         }
         program.run(None, &mut signals).await.map(Some)
@@ -142,8 +149,11 @@ impl<'a> Job<'a> {
             pause(EXTEND_EVERY).await;
             let why = match self.take_step(JobStep::Extend).await {
                 Ok(kept) if needed.iter().all(|lease| kept.contains(lease)) => None,
-                Ok(_) => Some(phrase!(COMMANDS, "job/lease_ended")),
-                Err(why) => Some(phrase!(COMMANDS, "job/not_extended", why)),
+                Ok(_) => Some(
+                    "A lease of this program was ended, so its host may go off. See spot history."
+                        .to_owned(),
+                ),
+                Err(why) => Some(format!("spot cannot extend the lease: {why}.")),
             };
             if let (Some(why), false) = (&why, has_failed) {
                 output::remark(why);
@@ -155,7 +165,9 @@ impl<'a> Job<'a> {
     /// A failure changes no exit code, because the leases run out by themselves.
     async fn end(&self) {
         if let Err(why) = retry(ENDED_WITHIN, || self.take_step(JobStep::End)).await {
-            output::remark(&phrase!(COMMANDS, "job/not_ended", why));
+            output::remark(&format!(
+                "spot could not end the lease, which runs out within an hour: {why}."
+            ));
         }
     }
 }

@@ -2,7 +2,7 @@
 
 use std::path::Path;
 
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_planner::ledger::Presence;
 use spot_service::journal::Journal;
 
@@ -15,9 +15,15 @@ pub fn hosts_off(config_file: &Path) -> anyhow::Result<Exit> {
     let ledger = Journal::read_only(&connect::journal_path(&config))?.replay()?;
     for (host, settings) in check::current_policy(&config)?.hosts() {
         if ledger.host(host).presence() == Presence::Off {
-            output::line(&phrase!(COMMANDS, "removal/off", host))?;
+            output::line(&format!(
+                "{host} is off, and spot will no longer wake it. Its power button switches it on."
+            ))?;
             if !settings.macs.is_empty() {
-                output::line(&phrase!(COMMANDS, "removal/packet", macs = list(&settings.macs)))?;
+                output::line(&format!(
+                    "A wake-up packet to {macs} also switches it on; `pvenode wakeonlan` sends \
+                     one.",
+                    macs = list(&settings.macs)
+                ))?;
             }
         }
     }

@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use spot_backend::link::Program;
 use spot_io::process;
-use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::block_on;
@@ -54,8 +53,12 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
          secret once; `spot init` asks for it.",
     );
     output::remark(&match args.read_only {
-        true => phrase!(COMMANDS, "rights/later"),
-        false => phrase!(COMMANDS, "rights/again"),
+        true => "`spot doctor` confirms that the token can only read. Before `mode: act`, the \
+                 commands that `spot rights HOST…` prints add the other rights to the same token."
+            .to_owned(),
+        false => "If the user or the token exists already, PVE says so and the other commands \
+                  still work."
+            .to_owned(),
     });
     Ok(Exit::Success)
 }

@@ -1,7 +1,7 @@
 //! Status, plan and why for people, with the most important information at the top.
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, ReasonCode, Text, advice, phrase};
+use spot_messages::{BlockCode, ReasonCode, Text, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, BookingView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView,
@@ -103,7 +103,9 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         out += &format!("{}\n", console.wrapped("  → ", "    ", &remedy));
     }
     if status.here.is_none() {
-        let (why, remedy) = advice!(DOCTOR, "here/unknown");
+        let why = "spot does not know where it runs, so it powers nothing off".to_owned();
+        let remedy =
+            "write `here: HOST`, `here: { vmid: N }` or `here: outside` into spot.yaml".to_owned();
         out += &format!("{}\n", console.wrapped("! ", "  ", &format!("{why}; {remedy}")));
     }
     out
@@ -208,7 +210,7 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
     let mut parts = Vec::new();
     if let Some(wake) = &host.wake {
         let since = console.when(wake.since);
-        parts.push(phrase!(COMMANDS, "packets", packets = wake.wake_rounds, since));
+        parts.push(format!("wake-up packets since {since}: {packets}", packets = wake.wake_rounds));
     }
     let reasons = host.reasons.first().into_iter().chain(host.kept_on_by());
     let reasons = reasons.map(|shown| reason(console, shown));
@@ -219,7 +221,7 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
     if host.testing_wake
         && host.reasons.first().is_none_or(|reason| reason.code != ReasonCode::Proving)
     {
-        parts.push(phrase!(COMMANDS, "proving"));
+        parts.push("its test wake is under way".to_owned());
     }
     parts.join("; ")
 }
@@ -493,11 +495,13 @@ fn hold_lines(console: &Console, holds: &[BlockView]) -> String {
 pub fn plan(console: &Console, plan: &PlanView) -> String {
     let mut out = String::new();
     if plan.mode == ModeCode::DryRun {
-        let text = phrase!(COMMANDS, "dry");
+        let text = "Dry run: only manual commands are carried out. `mode: act` in spot.yaml lets \
+                    spot act by itself."
+            .to_owned();
         out += &format!("{}\n\n", styled(console, Style::Yellow, &console.wrapped("", "", &text)));
     }
     match plan.moves.as_slice() {
-        [] => out += &format!("{}\n", phrase!(COMMANDS, "no_moves")),
+        [] => out += &"Nothing to do.\n".to_owned(),
         moves => {
             for one in moves {
                 out += &planned(console, one);
@@ -521,7 +525,7 @@ pub fn plan(console: &Console, plan: &PlanView) -> String {
 
 /// Shown instead of a plan while no service runs.
 pub fn unplanned(console: &Console, plan: &PlanView) -> String {
-    phrase!(COMMANDS, "no_plan") + "\n" + &held(console, &plan.holds)
+    "There is no plan, because no service runs.".to_owned() + "\n" + &held(console, &plan.holds)
 }
 
 fn planned(console: &Console, one: &MoveView) -> String {
@@ -569,11 +573,10 @@ pub fn why(console: &Console, why: &WhyView) -> String {
         out += &format!("{}\n", console.wrapped("  guests: ", "    ", &list.join(", ")));
     }
     let proof = if host.proven {
-        phrase!(COMMANDS, "proven")
+        "it can be woken".to_owned()
     } else {
-        phrase!(
-            COMMANDS,
-            "unproven",
+        format!(
+            "it has not passed a test wake, so spot does not power it off by itself; run {test}",
             test = adapt_commands(&format!("spot test-wake {}", host.name))
         )
     };

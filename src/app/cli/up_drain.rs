@@ -29,7 +29,7 @@ pub async fn up(cli: &Cli, service: Target<'_>, args: &UpArgs) -> anyhow::Result
         return job::up(cli, service, args, hosts).await.or_else(fail_on_closed_output);
     }
     if args.all && hosts.is_empty() {
-        output::line(&phrase!(COMMANDS, "all/on"))?;
+        output::line("All hosts are on, and spot switches none of them off.")?;
         return Ok(Exit::Success);
     }
     let up = change::up(service, args, hosts)?;
@@ -41,7 +41,13 @@ pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::
     if !program.is_empty() {
         return job::drain(cli, service, args).await.or_else(fail_on_closed_output);
     }
-    let [host] = &hosts[..] else { anyhow::bail!(phrase!(COMMANDS, "rolling/one_host")) };
+    let [host] = &hosts[..] else {
+        anyhow::bail!(
+            "to drain several hosts, name a program to run for each, as in `spot drain host2 \
+             host3 -- ./update`"
+                .to_owned()
+        )
+    };
     let drain = Command::Drain { host: host.clone(), leave_others: false };
     execute(cli, service, drain, !args.no_wait).await
 }
@@ -64,7 +70,9 @@ fn hosts_and_program<'a>(
     }
     let hosts = after_dashes.iter().map(|word| {
         let word = word.to_string_lossy();
-        parse::host(&word).ok().with_context(|| phrase!(COMMANDS, "job/no_host", word))
+        parse::host(&word).ok().with_context(|| {
+            format!("`{word}` is not the name of a host; to run a program, name a host before `--`")
+        })
     });
     Ok((hosts.collect::<anyhow::Result<_>>()?, &[]))
 }
@@ -97,7 +105,10 @@ async fn switchable_hosts(service: Target<'_>) -> anyhow::Result<Vec<HostName>> 
             .filter(|host| policy.host(host).is_some_and(|settings| settings.tier != Tier::Low))
             .collect());
     };
-    anyhow::ensure!(status.commands.is_some(), phrase!(COMMANDS, "all/unknown"));
+    anyhow::ensure!(
+        status.commands.is_some(),
+        "the service does not know the hosts yet; `spot status` says why".to_owned()
+    );
     let hosts = status.hosts.into_iter().filter(|host| {
         host.node.is_some()
             && (host.switchable() || host.answering.is_none() || host.state.is_down())

@@ -2,7 +2,7 @@
 
 use jiff::Timestamp;
 use serde::Serialize;
-use spot_messages::{advice, list, phrase};
+use spot_messages::list;
 use spot_model::{HostName, RunState};
 use spot_planner::status::{
     BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, Problem, RunCode, Status,
@@ -79,17 +79,33 @@ fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Res
         (None, []) => {
             let known = narrow::host_names(status);
             match status.gaps.first().filter(|_| status.quorate.is_none()) {
-                Some(why) => advice!(COMMANDS, "guest/unread", name, why = plain(why), known),
+                Some(why) => (
+                    format!(
+                        "spot knows no host called {name}, and cannot look for such a guest now: \
+                         {why}",
+                        why = plain(why)
+                    ),
+                    format!("try again when spot sees the cluster; known hosts: {known}"),
+                ),
                 None if name.parse::<u32>().is_ok() => (
                     format!("spot knows no guest with the number {name}"),
                     "check the number in PVE, and that the API token may see the guest".to_owned(),
                 ),
-                None => advice!(COMMANDS, "guest/unknown", name, known),
+                None => (
+                    format!("spot knows no host or guest called {name}"),
+                    format!(
+                        "for a guest on a host that is off, try its number; known hosts: {known}"
+                    ),
+                ),
             }
         }
-        (None, all) => {
-            advice!(COMMANDS, "guest/ambiguous", name, numbers = list(all.iter().map(|it| it.vmid)))
-        }
+        (None, all) => (
+            format!("several guests are named {name}"),
+            format!(
+                "name one by its number: {numbers}",
+                numbers = list(all.iter().map(|it| it.vmid))
+            ),
+        ),
     };
     anyhow::bail!("{why}; {remedy}")
 }
@@ -99,11 +115,11 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     let (guest, host) = (console.guest(one.vmid), plain(one.host.as_str()));
     let unseen = RunCode::from(RunState::Unknown.word());
     let mut out = match &one.status {
-        RunCode::Running => phrase!(COMMANDS, "guest/runs", guest, host),
+        RunCode::Running => format!("{guest} runs on {host}."),
         state if *state == unseen => {
-            phrase!(COMMANDS, "guest/unseen", guest, host)
+            format!("{guest} was last seen on {host}.")
         }
-        state => phrase!(COMMANDS, "guest/is", guest, state = plain(state.as_str()), host),
+        state => format!("{guest} is {state} on {host}.", state = plain(state.as_str())),
     } + "\n";
     for line in causes(console, status, one).into_iter().chain(placement(console, status, one)) {
         out += &format!("{}\n", console.wrapped("  ", "    ", &line));
@@ -119,24 +135,36 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     if let Some(away) = &one.put_away {
         let (how, since) = (show::how_stopped(away.how), console.when(away.since));
-        lines.push(phrase!(COMMANDS, "guest/put_away", how, since));
+        lines.push(format!("It has been off since {since}: {how}."));
         lines.extend(away.why.as_deref().map(plain));
     } else if let Some(since) = one.left_off {
-        lines.push(phrase!(COMMANDS, "guest/left_off", since = console.when(since)));
+        lines.push(format!(
+            "It has been off since {since}. spot did not stop it, so it stays off.",
+            since = console.when(since)
+        ));
     } else if one.is_stopped() && one.asked.is_none() {
-        lines.push(phrase!(COMMANDS, "guest/never_ran"));
+        lines.push("spot did not stop it, and has not seen it run.".to_owned());
     }
     if !lines.is_empty() && one.asked.is_none() {
-        lines.push(adapt_commands(&phrase!(COMMANDS, "guest/start", guest = one.vmid)));
+        lines.push(adapt_commands(&format!(
+            "`spot up --guest {guest}` starts it now.",
+            guest = one.vmid
+        )));
     }
     if let Some(in_use) = one.in_use {
         lines.push(match in_use.over_at {
-            Some(until) => phrase!(COMMANDS, "guest/was_in_use", until = console.when(until)),
-            None => phrase!(COMMANDS, "guest/in_use"),
+            Some(until) => format!(
+                "It was in use a moment ago, and counts as in use until {until}.",
+                until = console.when(until)
+            ),
+            None => "It is in use.".to_owned(),
         });
         lines.extend(one.use_signs().map(|signs| plain(&signs)));
         if let Some(limit) = in_use.limit {
-            lines.push(phrase!(COMMANDS, "guest/use_limit", until = console.when(limit)));
+            lines.push(format!(
+                "spot waits for the guest to become idle, until {until} at the latest.",
+                until = console.when(limit)
+            ));
         }
     }
     for host in &status.hosts {
@@ -144,16 +172,16 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
             let until =
                 lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
             let (by, host) = (plain(&lease.by), plain(host.name.as_str()));
-            lines.push(phrase!(COMMANDS, "guest/lease", by, host, until));
+            lines.push(format!("{by} has a lease for it on {host}{until}."));
         }
     }
     if !one.needs.is_empty() {
         let guests = list(one.needs.iter().map(|vmid| console.guest(*vmid)));
-        lines.push(phrase!(COMMANDS, "guest/needs", guests));
+        lines.push(format!("It needs {guests}, which spot starts before it."));
     }
     if !one.needed_by.is_empty() {
         let guests = list(one.needed_by.iter().map(|vmid| console.guest(*vmid)));
-        lines.push(phrase!(COMMANDS, "guest/needed_by", guests));
+        lines.push(format!("It is needed by {guests}, so spot does not interrupt it."));
     }
     let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
     let sentences =
@@ -169,19 +197,34 @@ fn placement(console: &Console, status: &Status, one: &GuestView) -> Vec<String>
     match &one.rule {
         // Without an observation it is unknown which rule matches.
         None if status.quorate.is_none() => {}
-        None => lines.push(phrase!(COMMANDS, "guest/no_rule")),
+        None => lines.push("No rule of the policies matches it.".to_owned()),
         Some(rule) => {
             if rule.pinned {
-                lines.push(phrase!(COMMANDS, "guest/pinned"));
+                lines.push("Its rule pins it, so it is never moved.".to_owned());
             } else if !rule.prefer.is_empty() {
                 prefer = &rule.prefer;
-                lines.push(phrase!(COMMANDS, "guest/prefers", hosts = plain(&list(prefer))));
+                lines.push(format!(
+                    "Its rule prefers {hosts}, in this order.",
+                    hosts = plain(&list(prefer))
+                ));
             }
             lines.extend(match rule.otherwise {
-                OtherwiseCode::Migrate => Some(phrase!(COMMANDS, "guest/migrate")),
-                OtherwiseCode::Hibernate => Some(phrase!(COMMANDS, "guest/hibernate")),
-                OtherwiseCode::ShutDown => Some(phrase!(COMMANDS, "guest/shutdown")),
-                OtherwiseCode::KeepAwake => Some(phrase!(COMMANDS, "guest/keep_awake")),
+                OtherwiseCode::Migrate => Some(
+                    "If its host goes off and no preferred host is on, it moves to any other."
+                        .to_owned(),
+                ),
+                OtherwiseCode::Hibernate => Some(
+                    "If its host goes off and no preferred host takes it, it is hibernated."
+                        .to_owned(),
+                ),
+                OtherwiseCode::ShutDown => Some(
+                    "If its host goes off and no preferred host takes it, it is shut down."
+                        .to_owned(),
+                ),
+                OtherwiseCode::KeepAwake => Some(
+                    "As long as it cannot move to a preferred host, it keeps its present host on."
+                        .to_owned(),
+                ),
                 OtherwiseCode::Other(_) => None,
             });
         }

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use jiff::Timestamp;
-use spot_messages::{Text, advice, phrase, reply};
+use spot_messages::{Text, advice, phrase, text};
 use spot_model::HostName;
 use spot_planner::status::{
     CommandPreview, CommandWant, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
@@ -85,7 +85,7 @@ pub async fn confirm_and_submit(
                 // not agreed to that, so a changed preview is confirmed again.
                 match preview(&command, &submit).await? {
                     Some(now) if now.affected() != shown.affected() => {
-                        output::remark(&phrase!(COMMANDS, "meanwhile"));
+                        output::remark("The situation changed while spot waited for your answer:");
                         now.print(&now.sentences)?;
                         shown = now;
                     }
@@ -182,7 +182,7 @@ pub async fn preview(
             return Ok(None);
         };
         if plan.mode == ModeCode::DryRun {
-            sentences.push(reply!("dry/acts"));
+            sentences.push(text!(REPLIES, "dry/acts"));
         }
         let known = !effects.iter().any(CommandPreview::unknown);
         seen = Some(DrainPreview { sentences, others, effects });
@@ -207,7 +207,7 @@ pub async fn preview_test_wake(
 ) -> anyhow::Result<Option<TestWakePreview>> {
     let test = Command::TestWake { host: host.clone() };
     let Some(mut shown) = preview(&test, submit).await? else { return Ok(None) };
-    let of_every_test = [reply!("prove", host), reply!("dry/acts")];
+    let of_every_test = [text!(REPLIES, "prove", host), text!(REPLIES, "dry/acts")];
     shown.sentences.retain(|sentence| !of_every_test.contains(sentence));
     Ok(shown.effects.pop().map(|effect| TestWakePreview { effect, warnings: shown.sentences }))
 }
@@ -224,7 +224,9 @@ async fn wait_for_card(
         if !shown.is_some_and(|shown| shown.effects.iter().any(|effect| effect.reading_card)) {
             break;
         }
-        progress.get_or_insert_with(|| Progress::start(&phrase!(COMMANDS, "reading_card")));
+        progress.get_or_insert_with(|| {
+            Progress::start("Reading whether Wake-on-LAN is enabled on the network card.")
+        });
         tokio::time::sleep(CARD_POLL).await;
     }
     Ok(())
@@ -256,7 +258,7 @@ pub fn print_reply(reply: &CommandReply) -> anyhow::Result<Exit> {
         CommandReply::Refused { sentence, remedy } => {
             let console = output::Console::stdout(crate::now());
             let why = console.localised(&output::plain(sentence));
-            print_refusal(&phrase!(COMMANDS, "not_done", why), &console.localised(remedy));
+            print_refusal(&format!("Not done: {why}"), &console.localised(remedy));
             Ok(Exit::Failure)
         }
         CommandReply::Confirm { sentence } => {
@@ -281,7 +283,9 @@ pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
         sentence.push('.');
     }
     if !std::io::stdin().is_terminal() {
-        anyhow::bail!(phrase!(COMMANDS, "no_terminal", question = sentence));
+        anyhow::bail!(format!(
+            "{sentence} There is no terminal for an answer; confirm it with --yes"
+        ));
     }
     prompt_yes_no(&format!("{sentence} ")).await
 }
@@ -334,8 +338,11 @@ pub async fn print_progress(
             Ok(None) | Err(ControlError::Broken(_)) => {
                 printer.clear();
                 let now = crate::now();
-                let stopped =
-                    phrase!(COMMANDS, "stopped", until = format!("{:.0}", now + RESTART_TIMEOUT));
+                let stopped = format!(
+                    "The service has stopped. This command waits until {until} for it to start \
+                     again: systemctl start spot",
+                    until = format_args!("{:.0}", now + RESTART_TIMEOUT)
+                );
                 output::remark(&output::Console::stdout(now).localised(&stopped));
                 news = wait_for_restart(service).await?;
             }
@@ -426,9 +433,9 @@ impl ProgressPrinter {
         for one in &unfulfilled {
             let why = console.localised(&output::plain(&one.sentence));
             let sentence = if one.has_ended() {
-                phrase!(COMMANDS, "not_done", why)
+                format!("Not done: {why}")
             } else {
-                phrase!(COMMANDS, "not_done/yet", why)
+                format!("Not done yet: {why}")
             };
             print_refusal(&sentence, &console.localised(&one.remedy));
         }

@@ -2,7 +2,6 @@
 //! `SPOT_API_TOKEN` one on another machine.
 
 use jiff::tz::TimeZone;
-use spot_messages::advice;
 use spot_pve::Secret;
 use spot_remote::control::{ControlClient, ControlError, Query, RemoteService};
 
@@ -64,7 +63,8 @@ impl Remote {
     /// Asks the service that the environment names for its time zone.
     pub async fn open() -> anyhow::Result<Remote> {
         let Some(token) = variable("SPOT_API_TOKEN").map(Secret::new) else {
-            let (sentence, remedy) = advice!(API, "remote/no_token");
+            let sentence = "SPOT_URL is set, but SPOT_API_TOKEN is not".to_owned();
+            let remedy = "set it to one of `page.tokens` in the service's spot.yaml".to_owned();
             anyhow::bail!("{sentence}; {remedy}");
         };
         let url = variable("SPOT_URL").unwrap_or_default();

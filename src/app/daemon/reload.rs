@@ -12,7 +12,6 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use serde_json::json;
 use spot_backend::{Backend, Clock};
 use spot_io::machines::RealLink;
-use spot_messages::{advice, phrase};
 use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
 use spot_pve::CallCounts;
@@ -67,16 +66,42 @@ impl RunningConfig {
         let (place, state) = (self.place.display(), self.state());
         let (sentence, remedy) = match (Config::read_discreetly(&self.place, false), &state.refused)
         {
-            (Err(faults), _) => advice!(SERVICE, "config/faulty", place, why = faults.first()?),
-            (Ok(read), Some((refused, why))) if read == *refused => {
-                advice!(SERVICE, "config/refused", place, why)
-            }
+            (Err(faults), _) => (
+                format!(
+                    "the service still runs on the old {place}, because the new one has a fault: \
+                     {why}",
+                    why = faults.first()?
+                ),
+                format!(
+                    "correct it before the next restart; `spot check {place}` shows every fault"
+                ),
+            ),
+            (Ok(read), Some((refused, why))) if read == *refused => (
+                format!(
+                    "the service still runs on the old {place}, because it refused the new one: \
+                     {why}"
+                ),
+                "correct it, and then: systemctl reload spot".to_owned(),
+            ),
             (Ok(read), _) => {
                 let ConfigChanges { taken, restart, .. } = ConfigChanges::of(&state.config, &read);
                 if !restart.is_empty() {
-                    advice!(SERVICE, "config/restart", place, keys = restart.join(", "))
+                    (
+                        format!(
+                            "{place} has a change that needs a restart ({keys})",
+                            keys = restart.join(", ")
+                        ),
+                        "systemctl restart spot".to_owned(),
+                    )
                 } else if !taken.is_empty() {
-                    advice!(SERVICE, "config/changed", place, keys = taken.join(", "))
+                    (
+                        format!(
+                            "{place} has changed ({keys}), and the service still runs on the old \
+                             one",
+                            keys = taken.join(", ")
+                        ),
+                        "systemctl reload spot".to_owned(),
+                    )
                 } else {
                     return None;
                 }
@@ -106,7 +131,7 @@ impl<C: Clock> Reloader<C> {
             loop {
                 tokio::select! {
                     () = hangup.notified() => {
-                        tracing::info!("{}", phrase!(SERVICE, "config/hangup"));
+                        tracing::info!("SIGHUP: spot.yaml and the policies are read again");
                         // The log has the outcome.
                         let _logged = self.reload().await;
                     }
@@ -166,7 +191,10 @@ impl<C: Clock> Reloader<C> {
         if next != old {
             self.parts.renew(&old, &next).await;
             self.running.state().config = next;
-            tracing::warn!("{}", phrase!(SERVICE, "config/withdrawn"));
+            tracing::warn!(
+                "the new spot.yaml is refused, but secrets whose files were deleted or changed \
+                 are revoked"
+            );
         }
     }
 
@@ -242,13 +270,25 @@ impl<C: Clock> Reloader<C> {
         let cluster = links.cluster.as_str();
         if let Some(other) = reported_name(&mut backend).await {
             let same = cluster == other || cluster == NAMELESS;
-            anyhow::ensure!(same, phrase!(SERVICE, "config/cluster", cluster, other));
+            anyhow::ensure!(
+                same,
+                format!(
+                    "the hosts in spot.yaml belong to the cluster `{other}`, but spot's data is \
+                     for `{cluster}`"
+                )
+            );
         } else {
             // A standalone host may be off, and an address that stays leads to the same cluster.
             let known = |url: &String| old.access.addresses.values().any(|it| it.url == *url);
             let stays = next.access.addresses.values().any(|api| known(&api.url));
             let same = stays || next.standalone || cluster == NAMELESS;
-            anyhow::ensure!(same, phrase!(SERVICE, "config/silent", cluster));
+            anyhow::ensure!(
+                same,
+                format!(
+                    "no host answers at the new addresses, so they may not belong to the cluster \
+                     `{cluster}`"
+                )
+            );
         }
         Ok(Some((backend, calls)))
     }
@@ -262,7 +302,7 @@ fn try_new_addresses(old: &Config, next: &Config) -> anyhow::Result<()> {
         // The service itself may have the port, and gives it up for the new listener.
         let is_own = fault.kind() == ErrorKind::AddrInUse
             && own.iter().any(|present| overlaps(*present, address));
-        anyhow::ensure!(is_own, phrase!(SERVICE, "config/unbound", key, address, fault));
+        anyhow::ensure!(is_own, format!("spot cannot listen at {address} (`{key}`): {fault}"));
     }
     Ok(())
 }

@@ -3,7 +3,6 @@
 use std::collections::BTreeMap;
 
 use spot_io::stand_in::{self, Doorbell};
-use spot_messages::phrase;
 use spot_model::door::{Caller, StandInOrder, StandInReport};
 use spot_service::{DoorVisits, StandInOrders, StandInReports};
 use tokio::sync::watch;
@@ -51,9 +50,9 @@ impl Doorbell for Bell {
             return false;
         }
         if report == StandInReport::StandingIn {
-            tracing::info!("{}", phrase!(PAGE, "door/stands_in", door));
+            tracing::info!("door {door} now answers at the address of its guest or machine");
         } else if former == StandInReport::StandingIn {
-            tracing::info!("{}", phrase!(PAGE, "door/falls_silent", door));
+            tracing::info!("door {door} no longer answers at the address of its guest or machine");
         }
         self.reports.send_modify(|reports| drop(reports.insert(door.clone(), report)));
         true

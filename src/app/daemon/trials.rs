@@ -3,7 +3,6 @@
 
 use serde_json::{Value, json};
 use spot_io::checks;
-use spot_messages::advice;
 use spot_model::HostName;
 use spot_planner::status::ServiceTrouble;
 
@@ -27,6 +26,7 @@ fn ensure_known(config: &Config, host: &HostName) -> Result<(), ServiceTrouble> 
 }
 
 fn unknown(name: &str) -> ServiceTrouble {
-    let (sentence, remedy) = advice!(SERVICE, "upkeep/unknown", name);
+    let sentence = format!("the spot.yaml that the service runs with does not have `{name}`");
+    let remedy = "systemctl reload spot".to_owned();
     ServiceTrouble { sentence, remedy }
 }

@@ -43,27 +43,52 @@ async fn door(
 ) {
     let absent = visit.is_off(host);
     let url = visit.config.access.addresses.get(host).map_or("", |door| door.url.as_str());
-    let mut by = checks.by(told!("endpoint", url));
+    let mut results = checks.start("endpoint", format!("GET /cluster/status at {url}"));
     let why = match answer(&visit.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if absent => {
             let outside = blocked!("outside", host);
-            return by.add_block(FindingState::Fault, outside);
+            return results.add_block(FindingState::Fault, outside);
         }
-        Some(Ok(_)) => return by.good(told!("endpoint/valid", host, url)),
-        Some(Err(why)) if absent => return by.unknown(told!("endpoint/off", why, host)),
+        Some(Ok(_)) => {
+            return results.good(
+                "endpoint",
+                format!("{host} answers at {url}; its certificate and the API token are valid"),
+            );
+        }
+        Some(Err(why)) if absent => {
+            return results.unknown(
+                "endpoint",
+                format!("{host} is off, so its address cannot be checked ({why})"),
+                "try again while it is on",
+            );
+        }
         Some(Err(why)) => why,
-        None => return by.fault(told!("endpoint/late", host, url)),
+        None => {
+            return results.fault(
+                "endpoint",
+                format!("{host} at {url} did not answer in time"),
+                format!("ssh root@{host} systemctl status pveproxy"),
+            );
+        }
     };
     if let Some(told) = other_certificate(visit, host).await {
-        return by.fault(told);
+        return results.record(FindingState::Fault, told);
     }
     if visit.survey.refuses_the_token(host).await {
         if let Some(first) = refused {
-            return by.unknown(told!("endpoint/refused", first, host));
+            return results.unknown(
+                "endpoint",
+                format!("{host} does not accept the API token either, like {first}"),
+                "fix the problem above first",
+            );
         }
         *refused = Some(host.clone());
     }
-    by.fault(told!("endpoint/failed", why, host));
+    results.fault(
+        "endpoint",
+        why.to_string(),
+        format!("check `url`, the token's name and its secret, and whether {host} is on"),
+    );
 }
 
 /// The fault and its remedy, if the host shows a certificate that is not in spot.yaml. If another
@@ -89,27 +114,87 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
         && known.is_none_or(|known| known == new)
         && !matches!(door.trust, Trust::Pins(_))
     {
-        return Some(told!("endpoint/expired", host, date = ended.strftime("%F")));
+        return Some((
+            "endpoint",
+            format!(
+                "the certificate of {host} expired on {date}, so spot cannot connect to it",
+                date = ended.strftime("%F")
+            ),
+            format!(
+                "renew it, as root on {host}:\n    pvecm updatecerts --force && systemctl restart \
+                 pveproxy\n\
+                 For a certificate from ACME, run `pvenode acme cert renew` instead."
+            ),
+        ));
     }
     Some(match (known, shown.public_name(node), &door.trust) {
-        (Some(known), _, _) if known != new => told!("endpoint/stranger", host, url),
-        (_, Some(name), _) => told!("endpoint/public", host, url, name),
-        (_, None, Trust::Public { name, .. }) => told!("endpoint/not_public", host, name, new),
-        (Some(_), None, _) => told!("endpoint/renewed", host, url, new),
-        (None, None, _) => told!("endpoint/strange", host, url, new),
+        (Some(known), _, _) if known != new => (
+            "endpoint",
+            format!(
+                "{host} at {url} shows a certificate that the cluster does not know as its own"
+            ),
+            format!("another machine answers at that address: check which one has {url}"),
+        ),
+        (_, Some(name), _) => (
+            "endpoint",
+            format!(
+                "{host} at {url} shows a public certificate for {name}, which spot.yaml does not \
+                 accept"
+            ),
+            format!(
+                "if that is its name, write this line for {host} in spot.yaml; then systemctl \
+                 reload spot:\n    certificate_name: {name}"
+            ),
+        ),
+        (_, None, Trust::Public { name, .. }) => (
+            "endpoint",
+            format!(
+                "the certificate of {host} is not signed for {name} by a CA that this system \
+                 trusts"
+            ),
+            format!(
+                "if it is one that `pvenode cert info` shows there, add this line for {host} in \
+                 spot.yaml:\n    pins: [\"{new}\"]"
+            ),
+        ),
+        (Some(_), None, _) => (
+            "endpoint",
+            format!(
+                "{host} at {url} has a new certificate, which the cluster knows and spot.yaml \
+                 does not"
+            ),
+            format!(
+                "add this line under `pins` of {host} in spot.yaml, then systemctl reload \
+                 spot:\n          - \"{new}\""
+            ),
+        ),
+        (None, None, _) => (
+            "endpoint",
+            format!("{host} at {url} shows a certificate that is not pinned in spot.yaml: {new}"),
+            format!(
+                "compare it with `pvenode cert info` on {host} itself; if they match, add this \
+                 line under `pins` of {host} in spot.yaml, then systemctl reload spot:\n          \
+                 - \"{new}\""
+            ),
+        ),
     })
 }
 
 async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
     let Some(door) = visit.config.access.addresses.get(host) else { return };
     let Some(node) = visit.awake.get(host) else { return };
-    let mut by = checks.by(told!("certificate", url = door.url));
+    let mut results =
+        checks.start("certificate", format!("the certificate shown at {url}", url = door.url));
     let shown = match spot_pve::presented_certificate(&door.url).await {
         Ok(shown) => shown,
-        Err(why) => return by.unknown(told!("certificate/unread", why)),
+        Err(why) => return results.unknown("certificate", why.to_string(), "try again"),
     };
     let Some((_, until)) = shown.holds else {
-        return by.unknown(told!("certificate/undated", host));
+        return results.unknown(
+            "certificate",
+            format!("the dates of {host}'s certificate cannot be read"),
+            "pvenode cert info",
+        );
     };
     let days = (until.as_second() - crate::now().as_second()).div_euclid(86_400);
     let date = until.strftime("%Y-%m-%d");
@@ -131,34 +216,77 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
     };
     let only = matches!(&door.trust, Trust::Pins(pins) if pins.len() == 1);
     if days < 0 {
-        return by.warning(told!("certificate/expired", date, pinned, host));
+        return results.warning(
+            "certificate",
+            format!("the certificate of {host} expired on {date}; it is {pinned}"),
+            format!(
+                "renew it, as root on {host}:\n    pvecm updatecerts --force && systemctl restart \
+                 pveproxy\n\
+                 For a certificate from ACME, run `pvenode acme cert renew` instead."
+            ),
+        );
     }
     if let Trust::Pins(pins) | Trust::Either(pins, _) = &door.trust
         && pins.contains(&shown.fingerprint)
         && let Some(name) = shown.public_name(node)
     {
-        return by.warning(told!("certificate/public", host, name));
+        return results.warning(
+            "certificate",
+            format!(
+                "the public certificate of {host} is pinned, so spot rejects it after its next \
+                 renewal"
+            ),
+            format!(
+                "replace `pins` of {host} in spot.yaml by this line, then systemctl reload \
+                 spot:\n    certificate_name: {name}"
+            ),
+        );
     }
     if days <= 2 * RENEWED_DAYS_BEFORE && only {
-        return by.warning(told!("certificate/expires", date, host));
+        return results.warning(
+            "certificate",
+            format!(
+                "PVE renews {host}'s certificate before {date}; the new one has no pin, so spot \
+                 rejects it"
+            ),
+            "use the cluster's CA instead of pins: copy `/etc/pve/pve-root-ca.pem` beside \
+             spot.yaml and write `ca: pve-root-ca.pem`",
+        );
     }
-    by.good(told!("certificate/valid", date, pinned, host));
+    results.good(
+        "certificate",
+        format!("the certificate of {host} is valid until {date}; it is {pinned}"),
+    );
 }
 
 async fn version(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("version", host));
+    let mut results = checks.start("version", format!("GET /version of {host}"));
     let version = match visit.survey.version(host).await {
         Ok(version) => version,
-        Err(why) => return by.unknown(told!("version/unknown", why, host)),
+        Err(why) => {
+            return results.unknown(
+                "version",
+                format!("the version of {host} is not known: {why}"),
+                "try again",
+            );
+        }
     };
     let mut parts = version.split('.').map_while(|part| part.parse::<u64>().ok());
     let known = (parts.next().unwrap_or(0), parts.next().unwrap_or(0));
     if known >= MADE_FOR {
-        by.good(told!("version/good", version, host));
+        results.good("version", format!("{host} runs PVE {version}"));
     } else if known.0 >= OLDEST_MAJOR {
-        by.warning(told!("version/old", version, host));
+        results.warning(
+            "version",
+            format!("{host} runs PVE {version}; spot is made for 8.4 and later"),
+            format!("ssh root@{host} 'apt update && apt full-upgrade'"),
+        );
     } else {
-        by.fault(told!("version/too_old", version, host));
+        results.fault(
+            "version",
+            format!("{host} runs PVE {version}, which is too old"),
+            "upgrade it to 8.4 or later",
+        );
     }
 }
 
@@ -168,32 +296,53 @@ async fn clock(
     node: &str,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("host_clock", node));
+    let mut results =
+        checks.start("host_clock", format!("GET /nodes/{node}/time, against this machine's clock"));
     let before = crate::now();
     match visit.survey.clock_seconds(host, node).await {
         Ok(seconds) => {
             let middle = middle(before, crate::now());
             let apart = i64::try_from(seconds).unwrap_or(i64::MAX).saturating_sub(middle);
             if apart.abs() <= CLOCKS_APART_SECONDS {
-                by.good(told!("host_clock/right", host))
+                results
+                    .good("host_clock", format!("the clock of {host} agrees with this machine's"))
             } else {
                 let way = if apart > 0 { "ahead of" } else { "behind" };
                 let apart = format!("{} {way}", about(Duration::from_secs(apart.unsigned_abs())));
-                by.warning(told!("host_clock/apart", apart, host))
+                results.warning(
+                    "host_clock",
+                    format!("the clock of {host} is {apart} this machine's"),
+                    format!("ssh root@{host} chronyc makestep"),
+                )
             }
         }
-        Err(why) => by.unknown(told!("host_clock/unknown", why, host)),
+        Err(why) => results.unknown(
+            "host_clock",
+            format!("the clock of {host} is not known: {why}"),
+            "try again",
+        ),
     }
-    let mut by = checks.by(told!("host_time_service", node));
+    let mut results = checks.start("host_time_service", format!("GET /nodes/{node}/services"));
     match visit.survey.services(host, node).await {
         Ok(services) => {
             let daemons = ["chrony", "systemd-timesyncd", "ntp", "ntpsec", "openntpd"];
             match daemons.iter().find(|daemon| services.contains(**daemon)) {
-                Some(daemon) => by.good(told!("host_time_service/runs", keeper = daemon, host)),
-                None => by.warning(told!("host_time_service/none", host)),
+                Some(daemon) => results.good(
+                    "host_time_service",
+                    format!("{daemon} synchronises the clock of {host}"),
+                ),
+                None => results.warning(
+                    "host_time_service",
+                    format!("no known service synchronises the clock of {host}"),
+                    format!("ssh root@{host} 'apt install chrony'"),
+                ),
             }
         }
-        Err(why) => by.unknown(told!("host_time_service/unknown", why, host)),
+        Err(why) => results.unknown(
+            "host_time_service",
+            format!("the services of {host} are not known: {why}"),
+            "try again",
+        ),
     }
 }
 
@@ -205,7 +354,13 @@ fn middle(before: Timestamp, after: Timestamp) -> i64 {
 pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let seen = &visit.seen;
     if seen.quorate.is_none() {
-        return checks.by(told!("names")).unknown(told!("names/unseen"));
+        return checks
+            .start("names", "comparing policies and spot.yaml with GET /cluster/status")
+            .unknown(
+                "names",
+                "the cluster's hosts could not be seen",
+                "fix the problem above first",
+            );
     }
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
     let there: Vec<&HostName> = seen.hosts.keys().filter(|host| listed(host)).collect();
@@ -215,19 +370,37 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
         Some(host) => visit.survey.cluster(host).await.map(|found| found.nodes).unwrap_or_default(),
         None => Vec::new(),
     };
-    let mut by = checks.by(told!("names"));
+    let mut results =
+        checks.start("names", "comparing policies and spot.yaml with GET /cluster/status");
     let mut agree = true;
     for name in visit.policy.into_iter().flat_map(|policy| policy.hosts().keys()) {
         if !seen.knows(name) {
             agree = false;
-            by.fault(told!("names/policy", host = name, known = list(&there)));
-            by.covers((BlockCode::UnknownHost, name));
+            results.fault(
+                "names",
+                format!(
+                    "the policy names {name}, but the cluster has {known}",
+                    known = list(&there)
+                ),
+                "use the host's node name in PVE, or set `node:` for it in its policy",
+            );
+            results.covers((BlockCode::UnknownHost, name));
         }
     }
     for (name, _) in &visit.config.hosts {
         if !listed(name) && visit.policy.is_none_or(|policy| policy.host(name).is_none()) {
             agree = false;
-            by.fault(told!("names/config", host = name, known = list(&there)));
+            results.fault(
+                "names",
+                format!(
+                    "spot.yaml names {name}, which is not a node of the cluster; it has {known}",
+                    known = list(&there)
+                ),
+                format!(
+                    "take {name} out of `hosts:` in spot.yaml, or set its `node:` to its node \
+                     name in PVE"
+                ),
+            );
         }
     }
     for (name, look) in &seen.hosts {
@@ -238,16 +411,28 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
             let address = address.unwrap_or_else(|| "ADDRESS".into());
             let pin = found.and_then(|one| one.fingerprint);
             let pin = pin.map_or("SHA256".into(), |pin| pin.to_string());
-            by.fault(told!("names/no_address", host = name, address, pin));
-            by.covers((BlockCode::NoUrl, name));
+            results.fault(
+                "names",
+                format!("{name} has no address in spot.yaml, so nothing is powered off"),
+                format!(
+                    "add these lines under `hosts:` in spot.yaml, then systemctl reload \
+                     spot:\n    {name}:\n      url: \"https://{address}:8006\"\n      pins: \
+                     [\"{pin}\"]"
+                ),
+            );
+            results.covers((BlockCode::NoUrl, name));
         }
     }
     for name in there.iter().filter(|_| visit.policy.is_some()) {
         if visit.policy.is_some_and(|policy| policy.host(name).is_none()) {
-            by.warning(told!("names/unmanaged", host = name));
+            results.warning(
+                "names",
+                format!("no policy names {name}, so spot leaves it alone"),
+                format!("add `{name}: {{ tier: … }}` under `hosts:` of a policy"),
+            );
         }
     }
     if agree {
-        by.good(told!("names/same"));
+        results.good("names", "policies, spot.yaml and the cluster name the same hosts");
     }
 }

@@ -13,19 +13,31 @@ pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     if !waits {
         return;
     }
-    let mut by = checks.by(told!("backup_jobs"));
+    let mut results = checks.start("backup_jobs", "GET /cluster/backup, against `for_backups`");
     match answer(&visit.seen, &Question::BackupJobs) {
         Some(Ok(Answer::BackupJobs(jobs))) => {
             let without = warnings::jobless(policy, &visit.seen);
             if without.is_empty() {
-                by.good(told!("backup_jobs/seen", count = jobs.len()));
+                results.good(
+                    "backup_jobs",
+                    format!(
+                        "the API token can see PVE's backup jobs ({count})",
+                        count = jobs.len()
+                    ),
+                );
             }
             for one in without {
-                by.add(FindingState::Warning, (one.sentence, one.remedy));
-                by.covers(BlockCode::NoBackupJob);
+                results.add(FindingState::Warning, (one.sentence, one.remedy));
+                results.covers(BlockCode::NoBackupJob);
             }
         }
-        Some(Err(why)) => by.fault(told!("backup_jobs/unread", why)),
-        Some(Ok(_)) | None => by.unknown(told!("backup_jobs/late")),
+        Some(Err(why)) => results.fault(
+            "backup_jobs",
+            format!("PVE's backup jobs cannot be read, so hosts with `for_backups` stay on: {why}"),
+            "remove that cause, and try again",
+        ),
+        Some(Ok(_)) | None => {
+            results.unknown("backup_jobs", "no host listed PVE's backup jobs in time", "try again")
+        }
     }
 }

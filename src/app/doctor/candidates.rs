@@ -1,7 +1,7 @@
 //! Servers of PVE's storages that could sleep as machines, with the lines that `spot.yaml` and a
 //! policy need for them. `spot init` and `spot doctor` offer them.
 
-use spot_messages::{advice, list};
+use spot_messages::list;
 use spot_model::HostName;
 use spot_pve::Survey;
 
@@ -52,5 +52,8 @@ fn offer(server: &str, storages: &[(String, String)]) -> Option<(String, String)
         "    hosts:\n      {name}: {{ tier: medium, mac: \"MAC\", serves: [{serves}] }}{rule}"
     );
     let storages = list(storages.iter().map(|(name, _)| name));
-    Some(advice!(MACHINES, "machine_offer", server, storages, config, policy))
+    Some((
+        format!("{server} serves {storages}, and could be off while no host needs that storage"),
+        format!("in spot.yaml:\n{config}\nin a policy (docs/machines.md explains both):\n{policy}"),
+    ))
 }

@@ -32,15 +32,35 @@ pub(super) async fn door_addresses(
     let status = client::query_service(visit.config, Query::Status).await.ok().flatten();
     capability(status.as_ref(), checks);
     if let Here::Guest(guest) = visit.config.here {
-        checks.by(told!("door_mac_filter")).unknown(told!("door_mac_filter/unknown", guest));
+        checks.start("door_mac_filter", "`here` and the doors of spot.yaml").unknown(
+            "door_mac_filter",
+            format!(
+                "if PVE's firewall is on for guest {guest}, its MAC filter blocks doors with \
+                 `ports`"
+            ),
+            format!(
+                "set Firewall > Options > MAC filter to No for guest {guest}, in which spot runs"
+            ),
+        );
     }
     for (name, door) in &doors {
         let Some(own) = &door.own_address else { continue };
-        let mut by = checks.by(told!("door_address", door = name));
+        let mut results = checks.start(
+            "door_address",
+            format!("door `{name}` of spot.yaml, this machine's interfaces, and ARP requests"),
+        );
         match door_address::sleeper(name, (door, own), policy, &seen, &ledger) {
-            Ok(Some(sleeper)) => network(name, door, &sleeper, (&seen, &ledger), &mut by).await,
-            Ok(None) => by.unknown(told!("door_address/unseen", door = name)),
-            Err(unusable) => fault(&mut by, unusable),
+            Ok(Some(sleeper)) => {
+                network(name, door, &sleeper, (&seen, &ledger), &mut results).await
+            }
+            Ok(None) => results.unknown(
+                "door_address",
+                format!(
+                    "the network cards of the guest or machine of door {name} could not be read"
+                ),
+                "",
+            ),
+            Err(unusable) => fault(&mut results, unusable),
         }
     }
     Ok(())
@@ -75,14 +95,28 @@ pub(super) async fn with_cards(
 
 /// Only the service itself knows what it may do, because this command may run as another user.
 fn capability(status: Option<&Status>, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("door_capability"));
-    let Some(status) = status else { return by.unknown(told!("door_capability/unknown")) };
+    let mut results = checks.start("door_capability", "the status of the running service");
+    let Some(status) = status else {
+        return results.unknown(
+            "door_capability",
+            "doors with `ports` need the capability CAP_NET_RAW; start the service to check for it",
+            "",
+        );
+    };
     let has_block = |code: BlockCode| status.holds.iter().any(|block| block.code == code);
     if has_block(BlockCode::DoorNotPermitted) {
-        by.fault(told!("door_capability/missing"));
-        by.covers(BlockCode::DoorNotPermitted);
+        results.fault(
+            "door_capability",
+            "the service lacks the capability CAP_NET_RAW, so doors with `ports` wake nothing",
+            "in a container, add NET_RAW to `cap_add` and run it as root, as compose.yaml shows; \
+             else:\n    mkdir -p /etc/systemd/system/spot.service.d\n    cp \
+             /usr/share/doc/spot/examples/raw-frames.conf \
+             /etc/systemd/system/spot.service.d/\n    systemctl daemon-reload && systemctl \
+             restart spot",
+        );
+        results.covers(BlockCode::DoorNotPermitted);
     } else if !has_block(BlockCode::DoorUnusable) {
-        by.good(told!("door_capability/granted"));
+        results.good("door_capability", "the service may listen at the addresses of guests");
     }
 }
 
@@ -91,40 +125,71 @@ async fn network(
     door: &Door,
     sleeper: &Sleeper,
     (seen, ledger): (&Observation, &Ledger),
-    by: &mut CheckRecorder<'_>,
+    results: &mut CheckRecorder<'_>,
 ) {
     let address = sleeper.address;
     if let Some(wrong) = door_address::wrong_address(name, door, sleeper, seen, ledger) {
-        return fault(by, wrong);
+        return fault(results, wrong);
     }
     let interface = match Interface::in_subnet_of(address) {
         Ok(Some(interface)) => interface,
-        Ok(None) => return fault(by, blocked!("door_unusable/interface", door = name, address)),
-        Err(why) => return fault(by, blocked!("door_unusable/failed", door = name, why)),
+        Ok(None) => {
+            return fault(results, blocked!("door_unusable/interface", door = name, address));
+        }
+        Err(why) => return fault(results, blocked!("door_unusable/failed", door = name, why)),
     };
     if interface.is_wireless() {
-        return by.fault(told!("door_address/wireless", door = name, interface = interface.name));
+        return results.fault(
+            "door_address",
+            format!(
+                "door {name} would listen on {interface}, and Wi-Fi passes on no frames for other \
+                 devices",
+                interface = interface.name
+            ),
+            "connect the machine of spot by cable",
+        );
     }
     if let Some((bridge, vlan)) = interface.vlan_on_plain_bridge() {
-        return by.warning(told!("door_address/plain_bridge", door = name, bridge, vlan));
+        return results.warning(
+            "door_address",
+            format!("door {name} listens on {bridge}.{vlan}, but {bridge} is not VLAN-aware"),
+            format!("move that address to the bridge {bridge}v{vlan}, or make {bridge} VLAN-aware"),
+        );
     }
     if !is_permitted() {
-        return by.unknown(told!("door_address/unasked", address));
+        return results.unknown(
+            "door_address",
+            format!("only root can check whether another device has {address}"),
+            "run spot doctor as root",
+        );
     }
     let may_run = door_address::sleep(door, seen, ledger) == Sleep::MayRun;
     match who_answers(&interface, sleeper).await {
-        Err(why) => fault(by, blocked!("door_unusable/failed", door = name, why)),
+        Err(why) => fault(results, blocked!("door_unusable/failed", door = name, why)),
         Ok(Some(mac)) if !sleeper.cards.contains(&mac) => {
-            fault(by, blocked!("door_address_taken", door = name, address, mac));
+            fault(results, blocked!("door_address_taken", door = name, address, mac));
         }
-        Ok(None) if may_run => by.fault(told!("door_address/silent", door = name, address)),
+        Ok(None) if may_run => results.fault(
+            "door_address",
+            format!("the guest or machine of door {name} is on, but nothing answers at {address}"),
+            format!(
+                "correct the `address` of door {name}, and make it fixed or reserve it in your \
+                 DHCP server"
+            ),
+        ),
         Ok(Some(_) | None) => {
-            by.good(told!("door_address/good", door = name, address, interface = interface.name));
+            results.good(
+                "door_address",
+                format!(
+                    "door {name} can listen for {address} on {interface}",
+                    interface = interface.name
+                ),
+            );
         }
     }
 }
 
 /// In the words of the status.
-fn fault(by: &mut CheckRecorder<'_>, blocked: Blocked) {
-    by.add_block(FindingState::Fault, blocked);
+fn fault(results: &mut CheckRecorder<'_>, blocked: Blocked) {
+    results.add_block(FindingState::Fault, blocked);
 }

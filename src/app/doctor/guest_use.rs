@@ -20,16 +20,28 @@ pub(super) async fn guest_use(
     let facts = Facts::new(policy, &seen, &ledger, seen.at.civil);
     let by_load = Vec::from_iter(facts.guests().filter(|guest| is_judged_by_load(*guest)));
     let read = with_cards(visit, by_load.iter().map(|guest| guest.vmid)).await?;
-    let mut by = checks.by(told!("guest_use"));
+    let mut results = checks
+        .start("guest_use", "the rules and configurations of guests with a door or with `in_use`");
     for guest in by_load {
         if let Some(finding) = uncounted_traffic(&read, guest) {
-            by.add_block(FindingState::Warning, finding);
+            results.add_block(FindingState::Warning, finding);
         } else if read.guest_facts(guest.vmid).is_some_and(|config| !config.cards.is_empty()) {
-            by.unknown(told!("guest_use/maybe_uncounted", guest = guest.vmid));
+            results.unknown(
+                "guest_use",
+                format!(
+                    "if the PCI device of guest {guest} is a network card, PVE does not count its \
+                     traffic",
+                    guest = guest.vmid
+                ),
+                "in that case, let a signal say when it is in use: `in_use.when` in its rule",
+            );
         }
     }
     for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {
-        by.good(told!("guest_use/outside_hours", guest = guest.vmid));
+        results.good(
+            "guest_use",
+            format!("a door starts guest {guest} outside its `run` hours too", guest = guest.vmid),
+        );
     }
     Ok(())
 }

@@ -1,14 +1,14 @@
 //! Whether `spot` runs where spot.yaml says, judged by the addresses and network cards of this
 //! machine, of the hosts and of their guests.
 
-use spot_messages::phrase;
 use spot_model::{Here, Vmid};
 
 use super::{DoctorContext, DoctorFindings};
 use crate::local_machine::LocalMachine;
 
 pub(super) fn here(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("here"));
+    let mut results =
+        checks.start("here", "`here` in spot.yaml, and this machine's addresses and network cards");
     let said = &visit.config.here;
     let proof = found(visit, &LocalMachine::this());
     if let Some((found, why)) = &proof
@@ -18,14 +18,24 @@ pub(super) fn here(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             Here::Guest(guest) => format!("here: {{ vmid: {guest} }}"),
             Here::Host(_) | Here::Outside | Here::Unknown => format!("here: {}", described(found)),
         };
-        return by.fault(told!("here/wrong", why, written));
+        return results.fault(
+            "here",
+            format!("{why}, so spot runs there, and spot.yaml does not say so"),
+            format!(
+                "write `{written}` into spot.yaml, or spot may power off the host that it runs on"
+            ),
+        );
     }
     let seen = if proof.is_some() { ", as its network shows" } else { "" };
     match said {
-        Here::Host(host) => by.good(told!("here/host", place = host, seen)),
-        Here::Guest(guest) => by.good(told!("here/guest", place = guest, seen)),
-        Here::Outside => by.good(told!("here/outside")),
-        Here::Unknown => by.fault(told!("here/unknown")),
+        Here::Host(host) => results.good("here", format!("spot runs on {host}{seen}")),
+        Here::Guest(guest) => results.good("here", format!("spot runs in guest {guest}{seen}")),
+        Here::Outside => results.good("here", "spot runs outside the cluster"),
+        Here::Unknown => results.fault(
+            "here",
+            "spot does not know where it runs, so it powers nothing off",
+            "write `here: HOST`, `here: { vmid: N }` or `here: outside` into spot.yaml",
+        ),
     }
 }
 
@@ -41,7 +51,7 @@ fn described(here: &Here) -> String {
 /// Where this machine was found, and how.
 fn found(visit: &DoctorContext<'_>, machine: &LocalMachine) -> Option<(Here, String)> {
     if let Some((host, address)) = machine.host(visit.config) {
-        let why = phrase!(DOCTOR, "here/address", host, address);
+        let why = format!("this machine has {host}'s address {address}");
         return Some((Here::Host(host.clone()), why));
     }
     let reports =
@@ -50,12 +60,12 @@ fn found(visit: &DoctorContext<'_>, machine: &LocalMachine) -> Option<(Here, Str
         // Bridges and virtual interfaces may have the same address on other machines.
         let mut own = report.nics.iter().filter(|nic| !nic.made).filter_map(|nic| nic.mac);
         if let Some(mac) = own.find(|mac| machine.has_mac(*mac)) {
-            let why = phrase!(DOCTOR, "here/card", host, mac);
+            let why = format!("this machine has {host}'s network card {mac}");
             return Some((Here::Host(host.clone()), why));
         }
         if let Some((mac, guest)) = report.guest_nics.iter().find(|(mac, _)| machine.has_mac(**mac))
         {
-            let why = phrase!(DOCTOR, "here/guest_card", mac, guest);
+            let why = format!("this machine has the network card {mac} of guest {guest}");
             return Some((Here::Guest(Vmid(*guest)), why));
         }
     }

@@ -8,20 +8,37 @@ use super::{DoctorContext, DoctorFindings};
 pub(super) async fn hooks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     for (host, settings) in visit.policy.into_iter().flat_map(Policy::hosts) {
         for hook in settings.before_off.iter().chain(&settings.after_on) {
-            let mut by = checks.by(told!("hook", hook));
+            let mut results =
+                checks.start("hook", format!("hook `{hook}` of spot.yaml, without running it"));
             let Some(defined) = visit.config.host_hooks.get(hook) else {
-                by.fault(told!("hook/undefined", host, hook));
+                results.fault(
+                    "hook",
+                    format!(
+                        "the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook"
+                    ),
+                    format!("add `{hook}` under `hooks:` in spot.yaml"),
+                );
                 continue;
             };
             if let Some(program) = defined.missing_program(host) {
-                by.fault(told!("hook/no_program", program, hook));
+                results.fault(
+                    "hook",
+                    format!("{program} of hook `{hook}` is not a program that can be run"),
+                    format!(
+                        "correct its path under `hooks:` in spot.yaml, or `chmod +x {program}`"
+                    ),
+                );
                 continue;
             }
             // Another check reports a service that is off, or has an older spot.yaml.
             let asked = Upkeep::FindHook { host: host.clone(), hook: hook.clone() };
             match visit.ask_service::<Option<String>>(asked).await.unwrap_or_default() {
-                Some(program) => by.fault(told!("hook/hidden", program, hook)),
-                None => by.good(told!("hook/defined", host, hook)),
+                Some(program) => results.fault(
+                    "hook",
+                    format!("the service cannot run {program} of hook `{hook}`, although you can"),
+                    "let the user spot run it; the service does not see /root, /home and /tmp",
+                ),
+                None => results.good("hook", format!("the hook `{hook}` of {host} is defined")),
             }
         }
     }

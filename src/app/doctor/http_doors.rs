@@ -15,22 +15,47 @@ pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
     let bearers =
         |name| seen.guests.values().filter(|guest| guest.name.as_ref() == Some(name)).count();
     for (door, config) in &visit.config.doors {
-        let (mut by, target) = (checks.by(told!("door", door)), &config.door.behind);
+        let (mut results, target) = (
+            checks.start("door", format!("door `{door}` of spot.yaml, and the cluster")),
+            &config.door.behind,
+        );
         match (target, door_without_target(&facts, door, target)) {
             // The service may know from the history which guest a name means.
             (DoorTarget::GuestNamed(guest), _) if bearers(guest) == 0 => {
-                by.unknown(told!("door/nameless", guest, door));
+                results.unknown(
+                    "door",
+                    format!(
+                        "door {door} is for guest {guest}, but no guest that can be seen now has \
+                         that name"
+                    ),
+                    "correct the name, or write its number: PVE shows no guest names for a host \
+                     that is off",
+                );
             }
             (DoorTarget::GuestNamed(guest), _) if bearers(guest) > 1 => {
-                by.warning(told!("door/ambiguous", guest, door));
+                results.warning(
+                    "door",
+                    format!("door {door} is for guest {guest}, but several guests have that name"),
+                    format!("write the number of one as `guest:` of door {door} in spot.yaml"),
+                );
             }
-            (_, Some(fault)) => by.add_block(FindingState::Fault, fault),
+            (_, Some(fault)) => results.add_block(FindingState::Fault, fault),
             (DoorTarget::Guest(guest), None) if !seen.guests.contains_key(guest) => {
-                by.unknown(told!("door/unseen", guest, door));
+                results.unknown(
+                    "door",
+                    format!("door {door} is for guest {guest}, but no guest could be seen"),
+                    "spot status",
+                );
             }
-            (DoorTarget::Guest(guest), None) => by.good(told!("door/guest", guest, door)),
-            (DoorTarget::GuestNamed(guest), None) => by.good(told!("door/guest", guest, door)),
-            (DoorTarget::Host(host), None) => by.good(told!("door/host", host, door)),
+            (DoorTarget::Guest(guest), None) => {
+                results.good("door", format!("door {door} starts guest {guest}"))
+            }
+            (DoorTarget::GuestNamed(guest), None) => {
+                results.good("door", format!("door {door} starts guest {guest}"))
+            }
+            (DoorTarget::Host(host), None) => {
+                results.good("door", format!("door {door} wakes {host}"))
+            }
         }
     }
 }

@@ -25,10 +25,10 @@ pub(super) async fn installation(
     config: &Config,
     checks: &mut DoctorFindings,
 ) -> (Option<Policy>, Option<String>) {
-    let mut by = checks.by(told!("config"));
-    by.good(told!("config/valid"));
+    let mut results = checks.start("config", "reading spot.yaml");
+    results.good("config", "spot.yaml is valid");
     for warning in &config.warnings {
-        by.add(FindingState::Warning, warning.clone());
+        results.add(FindingState::Warning, warning.clone());
     }
     mode(config, checks);
     let policy = policies(config, checks);
@@ -42,31 +42,44 @@ pub(super) async fn installation(
 }
 
 fn mode(config: &Config, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("mode"));
+    let mut results = checks.start("mode", "`mode` in spot.yaml");
     match config.mode {
-        Mode::Act => by.good(told!("mode/act")),
-        Mode::DryRun => by.warning(told!("mode/dry")),
+        Mode::Act => results.good("mode", "mode act: spot carries out its plans"),
+        Mode::DryRun => results.warning(
+            "mode",
+            "dry run: spot only reports what it would do",
+            "write `mode: act` into spot.yaml when you are satisfied with its plans",
+        ),
     }
 }
 
 fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
     let place = plain(&config.policies.to_string());
-    let mut by = checks.by(told!("policies", place));
+    let mut results = checks.start("policies", format!("reading {place}, as `spot check` does"));
     match check::current_policy(config) {
         Ok(policy) => {
-            by.good(told!("policies/valid", place));
+            results.good("policies", format!("the policies in {place} are valid"));
             for one in config.policies.in_force(&config.state).read().faults {
                 let sentence = format!("{}:{}: {}", one.file, one.line, one.message);
-                by.add(FindingState::Warning, (plain(&sentence), plain(&one.help)));
+                results.add(FindingState::Warning, (plain(&sentence), plain(&one.help)));
             }
             Some(policy)
         }
         Err(error) => {
             let why = format!("{error:#}");
-            by.fault(match &config.policies {
-                PolicyOrigin::Folder(_) => told!("policies/invalid", place, why),
-                PolicyOrigin::Branch(_) => told!("policies/unfetched", why),
-            });
+            results.record(
+                FindingState::Fault,
+                match &config.policies {
+                    PolicyOrigin::Folder(_) => {
+                        ("policies", why.to_string(), format!("spot check {place}"))
+                    }
+                    PolicyOrigin::Branch(_) => (
+                        "policies",
+                        why.to_string(),
+                        "systemctl start spot, which fetches the policies".to_owned(),
+                    ),
+                },
+            );
             None
         }
     }
@@ -76,30 +89,64 @@ fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
 async fn repository(config: &Config, checks: &mut DoctorFindings) {
     let PolicyOrigin::Branch(branch) = &config.policies else { return };
     let place = plain(&branch.to_string());
-    let mut by = checks.by(told!("repository", place));
+    let mut results = checks.start("repository", format!("git ls-remote, for {place}"));
     match branch.check_remote().await {
-        Ok(()) => by.good(told!("repository/reached", place)),
+        Ok(()) => results.good("repository", format!("{place} can be reached")),
         Err(trouble) => match trouble.split_once("; ") {
-            Some((why, remedy)) => by.fault(told!("repository/unreached", why, remedy, place)),
-            None => by.fault(told!("repository/unreached/untold", why = trouble, place)),
+            Some((why, remedy)) => results.fault(
+                "repository",
+                format!("{place} cannot be reached: {why}"),
+                remedy.to_string(),
+            ),
+            None => results.fault(
+                "repository",
+                format!("{place} cannot be reached: {trouble}"),
+                "check `policies` in spot.yaml, and the network",
+            ),
         },
     }
     if branch.transport().is_insecure() && branch.signers.is_none() {
-        by.warning(told!("repository/open"));
+        results.warning(
+            "repository",
+            "policies come over a connection that others can tamper with",
+            "use https or ssh, or `verify: signed` with your signers",
+        );
     }
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
-        by.fault(told!("repository/key", key = plain(&key.display().to_string())));
+        results.fault(
+            "repository",
+            format!("the ssh key {key} is not there", key = plain(&key.display().to_string())),
+            format!(
+                "ssh-keygen -t ed25519 -N '' -f {key}, and add {key}.pub to the repository's \
+                 deploy keys",
+                key = plain(&key.display().to_string())
+            ),
+        );
     }
     let asked: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
-        by.warning(told!("repository/service", why = plain(&unreached), command = AS_SERVICE));
+        results.warning(
+            "repository",
+            format!(
+                "the service itself cannot reach the repository: {why}",
+                why = plain(&unreached)
+            ),
+            format!("it runs as another user: {AS_SERVICE}"),
+        );
     } else if let Some(reached) = policy.reached {
         let age = crate::now().duration_since(reached).unsigned_abs();
-        by.good(told!("repository/fetched", age = about(age)));
+        results.good(
+            "repository",
+            format!("the service fetched the policies {age} ago", age = about(age)),
+        );
     }
     if let Some(refused) = policy.refused {
-        by.warning(told!("repository/refused", why = plain(&refused)));
+        results.warning(
+            "repository",
+            format!("the newest commit was refused: {why}", why = plain(&refused)),
+            "correct it and push; spot check shows every fault in the commit that was fetched last",
+        );
     }
 }
 
@@ -107,33 +154,53 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
 fn zones(config: &Config, checks: &mut DoctorFindings) {
     let marks = config.policies.in_force(&config.state).read().marks;
     let differences = check::zones::differences(&marks, crate::now());
-    let mut by = checks.by(told!("zones"));
+    let mut results = checks.start(
+        "zones",
+        "comparing spot's time zone rules with this machine's, for every window of the policies",
+    );
     if differences.is_empty() {
-        by.good(told!("zones/same", edition = zones::zone_rules()));
+        results.good(
+            "zones",
+            format!(
+                "time zones use the rules bundled with spot (tzdata {edition})",
+                edition = zones::zone_rules()
+            ),
+        );
     }
     for one in differences {
-        by.add(FindingState::Warning, (one.message, one.help));
+        results.add(FindingState::Warning, (one.message, one.help));
     }
 }
 
 async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String> {
-    let mut by = checks.by(told!("service", socket = config.socket.display()));
+    let mut results =
+        checks.start("service", format!("asking at {socket}", socket = config.socket.display()));
     match client::connect_service(config).await {
         Ok(Some(client)) => {
-            by.good(told!("service/runs"));
-            match check_service(client, &mut by).await {
+            results.good("service", "the service runs and answers at its socket");
+            match check_service(client, &mut results).await {
                 Ok(gap) => return gap,
-                Err(error) => by.add(FindingState::Fault, (format!("{error:#}"), error.remedy())),
+                Err(error) => {
+                    results.add(FindingState::Fault, (format!("{error:#}"), error.remedy()))
+                }
             }
         }
         Ok(None) => match client::unresponsive_service(config) {
-            Some((why, remedy)) => by.add(FindingState::Fault, (why, remedy.to_owned())),
+            Some((why, remedy)) => results.add(FindingState::Fault, (why, remedy.to_owned())),
             None => match sleeping_hosts(config).filter(|_| config.mode == Mode::Act) {
-                Some(hosts) => by.fault(told!("service/off/armed", hosts)),
-                None => by.warning(told!("service/off")),
+                Some(hosts) => results.fault(
+                    "service",
+                    format!("the service does not run, so nothing will wake {hosts}"),
+                    "start it: systemctl start spot; `journalctl -u spot` shows why it ended",
+                ),
+                None => results.warning(
+                    "service",
+                    "the service does not run",
+                    "start it: systemctl start spot",
+                ),
             },
         },
-        Err(error) => by.fault(told!("service/unasked", why = format!("{error:#}"))),
+        Err(error) => results.fault("service", format!("{error:#}"), "journalctl -u spot"),
     }
     None
 }
@@ -148,7 +215,12 @@ fn sleeping_hosts(config: &Config) -> Option<String> {
 /// Whether the owner would hear of a problem.
 fn alarms(config: &Config, checks: &mut DoctorFindings) {
     if config.notices.is_empty() && config.dead_man.is_none() {
-        checks.by(told!("alarms")).warning(told!("alarms/none"));
+        checks.start("alarms", "looking for `notices` and `dead_man` in spot.yaml").warning(
+            "alarms",
+            "spot cannot tell you when something fails, because it has no notification channel \
+             and no monitor",
+            "add `notices` to spot.yaml, and `dead_man` for the case that spot itself stops",
+        );
     }
 }
 
@@ -164,7 +236,7 @@ async fn service_trusts_clock(config: &Config) -> bool {
 /// see a cluster that this command sees. Returns its error if it cannot see the cluster at all.
 async fn check_service(
     mut client: ControlClient,
-    by: &mut CheckRecorder<'_>,
+    results: &mut CheckRecorder<'_>,
 ) -> Result<Option<String>, ControlError> {
     let strange = |why: serde_json::Error| ControlError::Unexpected(why.to_string());
     let status = client.query(Query::Status).await?;
@@ -172,8 +244,12 @@ async fn check_service(
     let settings = client.query(Query::Settings).await?;
     let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(strange)?;
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
-        by.fault(told!("service/trouble", why = plain(&sentence), remedy));
-        by.covers(BlockCode::Trouble);
+        results.fault(
+            "service",
+            format!("the service: {why}", why = plain(&sentence)),
+            remedy.to_string(),
+        );
+        results.covers(BlockCode::Trouble);
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
     // reported.
@@ -181,7 +257,11 @@ async fn check_service(
         return Ok(status.gaps.into_iter().next());
     }
     for gap in status.gaps {
-        by.warning(told!("service/gap", why = plain(&gap)));
+        results.warning(
+            "service",
+            format!("the service {why}", why = plain(&gap)),
+            "it tries again at every poll",
+        );
     }
     Ok(None)
 }
@@ -190,39 +270,67 @@ async fn check_service(
 /// is reported with the hosts.
 pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings) {
     let Some(gap) = gap else { return };
-    let mut by = checks.by(told!("service/sight"));
+    let mut results =
+        checks.start("service", "comparing what the service sees with what this command sees");
     if sees {
-        by.fault(told!("service/blind", why = plain(&gap), command = AS_SERVICE))
+        results.fault(
+            "service",
+            format!("the service {why}", why = plain(&gap)),
+            format!(
+                "this command sees the cluster; the service runs as another user ({AS_SERVICE}), \
+                 or needs a restart (systemctl restart spot)"
+            ),
+        )
     } else {
-        by.unknown(told!("service/blind/too"))
+        results.unknown(
+            "service",
+            "the service does not see the cluster either, and does nothing until it does",
+            "fix the problem above first",
+        )
     }
 }
 
 fn journal(config: &Config, checks: &mut DoctorFindings) {
     let place = connect::journal_path(config);
-    let mut by = checks.by(told!("journal", place = place.display()));
+    let mut results =
+        checks.start("journal", format!("opening {place} for reading", place = place.display()));
     let replayed = Journal::read_only(&place).and_then(|journal| journal.replay());
     match replayed {
-        Ok(_) => by.good(told!("journal/read", place = place.display())),
+        Ok(_) => results
+            .good("journal", format!("the journal {place} can be read", place = place.display())),
         Err(fault @ spot_service::journal::JournalError::Absent { .. }) => {
-            by.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
+            results.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
         }
-        Err(fault) => by.add(FindingState::Fault, (fault.sentence(), fault.remedy())),
+        Err(fault) => results.add(FindingState::Fault, (fault.sentence(), fault.remedy())),
     }
 }
 
 async fn clock(config: &Config, checks: &mut DoctorFindings) {
     if config.clock_trusted {
-        return checks.by(told!("clock/trust")).good(told!("clock/trusted"));
+        return checks
+            .start("clock", "`clock: trust` in spot.yaml")
+            .good("clock", "this machine's clock is trusted");
     }
-    let mut by = checks.by(told!("clock"));
+    let mut results = checks.start("clock", "timedatectl show --property=NTPSynchronized");
     match RealClock::new(false).ask_state().await {
-        ClockState::Synchronised | ClockState::Vouched => return by.good(told!("clock/right")),
-        ClockState::Unsynchronised if service_trusts_clock(config).await => {
-            by.warning(told!("clock/earlier"))
+        ClockState::Synchronised | ClockState::Vouched => {
+            return results.good("clock", "this machine's clock is synchronised");
         }
-        ClockState::Unsynchronised => by.fault(told!("clock/unsynchronised")),
-        ClockState::Unknown => by.fault(told!("clock/unknown")),
+        ClockState::Unsynchronised if service_trusts_clock(config).await => results.warning(
+            "clock",
+            "this machine's clock has lost its time server; spot trusts it until the next reboot",
+            "check the time service and its connection: timedatectl",
+        ),
+        ClockState::Unsynchronised => results.fault(
+            "clock",
+            "this machine's clock is not synchronised, so nothing is powered off",
+            "systemctl enable --now chrony",
+        ),
+        ClockState::Unknown => results.fault(
+            "clock",
+            "it is unknown whether this machine's clock is synchronised, so nothing is powered off",
+            "install systemd's timedatectl, or write `clock: trust` into spot.yaml",
+        ),
     }
-    by.covers(BlockCode::ClockUnsure);
+    results.covers(BlockCode::ClockUnsure);
 }

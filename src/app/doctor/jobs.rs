@@ -38,33 +38,71 @@ fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut Docto
         && evidence.any(|one| one.conf.device.is_some())
         && rules.any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty())
     {
-        checks.by(told!("quorum")).warning(told!("qdevice/unlocated"));
+        checks
+            .start("quorum", "pvecm status and corosync.conf in every member's own report")
+            .warning(
+                "qdevice",
+                "no policy says where the QDevice runs, so no guest is stopped while its vote is \
+                 needed",
+                "write `quorum: { qnetd: outside }` in a policy, or the VMID of the guest that \
+                 runs corosync-qnetd",
+            );
     }
 }
 
 async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("ha"));
+    let mut results = checks.start("ha", "GET /cluster/ha/resources and GET /cluster/options");
     let (services, options) =
         (visit.survey.ha_services(to).await, visit.survey.ha_options(to).await);
     let services = match services {
         Ok(services) => services,
-        Err(why) => return by.unknown(told!("ha/unknown", why)),
+        Err(why) => {
+            return results.unknown(
+                "ha",
+                format!("whether the HA manager runs guests is not known: {why}"),
+                "try again",
+            );
+        }
     };
     if services.is_empty() {
-        return by.good(told!("ha/none"));
+        return results.good("ha", "the HA manager runs no guest");
     }
     let guests = list(&services);
-    by.good(told!("ha/one_by_one"));
+    results.good(
+        "ha",
+        "spot moves HA guests one by one, because PVE's API offers no maintenance mode",
+    );
     if options.as_ref().is_ok_and(|options| options.rebalances) {
-        by.warning(told!("ha/balances"));
+        results.warning(
+            "ha",
+            "the HA manager balances guests by itself, and may fill a host that spot has just \
+             emptied",
+            "`ha-manager set SID --auto-rebalance 0` for each guest of hosts that sleep; or \
+             Datacenter → Options → Cluster Resource Scheduling",
+        );
     }
     match options.map(|options| options.shutdown_policy) {
-        Ok(Some(policy)) if policy == "migrate" => by.good(told!("ha/migrates", guests)),
+        Ok(Some(policy)) if policy == "migrate" => results.good(
+            "ha",
+            format!("the HA manager runs {guests} and migrates them when a host shuts down"),
+        ),
         Ok(policy) => {
             let policy = policy.as_deref().unwrap_or("conditional");
-            by.warning(told!("ha/stops", guests, policy));
+            results.warning(
+                "ha",
+                format!(
+                    "the HA manager runs {guests}; its shutdown policy `{policy}` stops them with \
+                     their host"
+                ),
+                "in Datacenter → Options → HA Settings, or `pvesh set /cluster/options --ha \
+                 shutdown_policy=migrate`",
+            );
         }
-        Err(why) => by.unknown(told!("ha/policy_unknown", why)),
+        Err(why) => results.unknown(
+            "ha",
+            format!("the shutdown policy of the HA manager is not known: {why}"),
+            "try again",
+        ),
     }
 }
 
@@ -81,10 +119,16 @@ async fn replication(
     to: &HostName,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("replication"));
+    let mut results = checks.start("replication", "GET /cluster/replication, against the policies");
     let jobs = match visit.survey.replications(to).await {
         Ok(jobs) => jobs,
-        Err(why) => return by.unknown(told!("replication/unknown", why)),
+        Err(why) => {
+            return results.unknown(
+                "replication",
+                format!("replication jobs are not known: {why}"),
+                "try again",
+            );
+        }
     };
     let mut collides = false;
     for job in jobs.iter().filter(|job| job.enabled) {
@@ -96,17 +140,23 @@ async fn replication(
         }
         collides = true;
         let guest = job.guest.as_deref().unwrap_or("a guest");
-        by.warning(told!(
-            "replication/fails",
-            guest,
-            host = target,
-            schedule = job.schedule,
-            windows = windows(policy, target),
-            job = job.id
-        ));
+        results.warning(
+            "replication",
+            format!(
+                "guest {guest} is replicated to {target} (`{schedule}`); while {target} is off, \
+                 PVE mails each failure",
+                schedule = job.schedule
+            ),
+            format!(
+                "let it run inside a window of {target}{windows}: pvesr update {job} --schedule \
+                 '…'",
+                windows = windows(policy, target),
+                job = job.id
+            ),
+        );
     }
     if !collides {
-        by.good(told!("replication/none"));
+        results.good("replication", "no replication runs while its target may be off");
     }
 }
 
@@ -142,11 +192,24 @@ fn backups(
     voters: &VoteOutlook,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("backups"));
+    let mut results =
+        checks.start("backups", "GET /cluster/backup, against the windows of the policies");
     let jobs = match answer(&visit.seen, &Question::BackupJobs) {
         Some(Ok(Answer::BackupJobs(jobs))) => jobs,
-        Some(Err(why)) => return by.unknown(told!("backups/unknown", why)),
-        Some(Ok(_)) | None => return by.unknown(told!("backup_jobs/late")),
+        Some(Err(why)) => {
+            return results.unknown(
+                "backups",
+                format!("backup jobs are not known: {why}"),
+                "try again",
+            );
+        }
+        Some(Ok(_)) | None => {
+            return results.unknown(
+                "backup_jobs",
+                "no host listed PVE's backup jobs in time",
+                "try again",
+            );
+        }
     };
     let storages = match answer(&visit.seen, &Question::Storages) {
         Some(Ok(Answer::Storages(storages))) => storages.clone(),
@@ -160,18 +223,29 @@ fn backups(
             for missed in missed(ctx, voters, std::slice::from_ref(job), &storages) {
                 collides = true;
                 asleep.retain(|host| missed.host.as_ref() != Some(*host));
-                by.add_block(FindingState::Warning, missed);
+                results.add_block(FindingState::Warning, missed);
             }
             let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
             let (schedule, storage) = (&job.schedule, job.storage.as_deref().unwrap_or("STORAGE"));
             for host in asleep {
                 collides = true;
-                by.warning(told!("backups/off", job = job.id, schedule, host, after, storage));
+                results.warning(
+                    "backups",
+                    format!(
+                        "backup {job} (`{schedule}`) needs {host}, which no window keeps on \
+                         then{after}",
+                        job = job.id
+                    ),
+                    format!(
+                        "add a policy: `{{ name: backups-{host}, hosts: [{host}], for_backups: {{ \
+                         storage: {storage} }} }}`"
+                    ),
+                );
             }
         }
     });
     if !collides {
-        by.good(told!("backups/fit"));
+        results.good("backups", "every host that a backup needs is on for it");
     }
 }
 
@@ -201,18 +275,21 @@ fn affected_hosts<'a>(
 /// A shared storage whose server is a host that may be powered off. PVE does not know this, so the
 /// policy must say it.
 fn serving(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("serves"));
+    let mut results = checks.start(
+        "serves",
+        "GET /storage and the addresses in the hosts' reports, against `serves` of the policies",
+    );
     if visit.seen.last_answer(&Question::Storages).is_none() {
-        return by.unknown(told!("serves/unknown"));
+        return results.unknown("serves", "the storages of PVE could not be read", "try again");
     }
     let hosts = visit.may_power_off().into_iter();
     let addresses = hosts.map(|host| (host.clone(), reported_addresses(visit, host))).collect();
     let undeclared = undeclared_storages(policy, &visit.seen, &addresses);
     if undeclared.is_empty() {
-        by.good(told!("serves/named"));
+        results.good("serves", "every storage on a host that may be off is named in its policy");
     }
     for storage in undeclared {
-        by.add_block(FindingState::Fault, storage);
+        results.add_block(FindingState::Fault, storage);
     }
 }
 

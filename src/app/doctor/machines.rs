@@ -35,7 +35,7 @@ pub(super) async fn machines(
         setup.addresses().into_iter().flat_map(|(name, address)| [name.to_owned(), address]);
     let known: Vec<String> = apis.chain(hosts.cloned()).chain(beside).collect();
     for offer in candidates::offers(&visit.survey, host, &known).await {
-        checks.by(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
+        checks.start_with(row!(MACHINES, "machine_offer/how")).add(FindingState::Good, offer);
     }
     Ok(())
 }
@@ -46,39 +46,50 @@ async fn machine(
     (host, machine): (&HostName, &MachineConfig),
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(row!(MACHINES, "machine/how", host));
+    let mut results = checks.start_with(row!(MACHINES, "machine/how", host));
     if !visit.seen.is_machine(host) {
-        return by.fault(row!(MACHINES, "machine/host", host));
+        return results.record(FindingState::Fault, row!(MACHINES, "machine/host", host));
     }
     if visit.policy.is_some_and(|policy| policy.host(host).is_none()) {
-        by.warning(row!(MACHINES, "machine/unmanaged", host));
+        results.record(FindingState::Warning, row!(MACHINES, "machine/unmanaged", host));
     }
     if !machine.seen().stoppable && visit.sleeps(host) {
-        by.warning(row!(MACHINES, "no_off", host));
+        results.record(FindingState::Warning, row!(MACHINES, "no_off", host));
     }
     if let Some(ShutdownMethod::Run(words)) = &machine.off
         && let Some(program) = words.first().filter(|program| !Path::new(program).is_file())
     {
-        by.fault(row!(MACHINES, "machine/no_program", host, program));
+        results.record(FindingState::Fault, row!(MACHINES, "machine/no_program", host, program));
     }
     match machines::probe_machine(link, host, machine).await {
-        ProbeResult::Serves(_) => by.good(row!(MACHINES, "machine/serves", host)),
-        ProbeResult::Silent(why) => return by.unknown(row!(MACHINES, "machine/silent", host, why)),
-        ProbeResult::Stranger(why) => return by.fault(row!(MACHINES, "machine/stranger", why)),
+        ProbeResult::Serves(_) => {
+            results.record(FindingState::Good, row!(MACHINES, "machine/serves", host))
+        }
+        ProbeResult::Silent(why) => {
+            return results
+                .record(FindingState::Unknown, row!(MACHINES, "machine/silent", host, why));
+        }
+        ProbeResult::Stranger(why) => {
+            return results.record(FindingState::Fault, row!(MACHINES, "machine/stranger", why));
+        }
     }
     if let Some(ShutdownMethod::Run(words)) = &machine.off
         && let Some(login) = machines::ssh_login(words)
     {
-        ssh(&visit.config.state, link, (host, login), &mut by).await;
+        ssh(&visit.config.state, link, (host, login), &mut results).await;
     }
     let MachineProbe::Pbs(api) = &machine.probe else { return };
     match machines::tasks(link, host.as_str(), api).await {
-        Ok(tasks) => by.good(row!(MACHINES, "machine_tasks", host, count = tasks.len())),
-        Err(why) => return by.fault(row!(MACHINES, "machine_tasks/unread", host, why)),
+        Ok(tasks) => results
+            .record(FindingState::Good, row!(MACHINES, "machine_tasks", host, count = tasks.len())),
+        Err(why) => {
+            return results
+                .record(FindingState::Fault, row!(MACHINES, "machine_tasks/unread", host, why));
+        }
     }
     if machine.off.is_none() && machines::may_power_off(link, host.as_str(), api).await != Ok(true)
     {
-        by.fault(row!(MACHINES, "machine_off", host));
+        results.record(FindingState::Fault, row!(MACHINES, "machine_off", host));
     }
 }
 
@@ -88,7 +99,7 @@ async fn ssh(
     state: &Path,
     link: &RealLink,
     (host, login): (&HostName, &[String]),
-    by: &mut CheckRecorder<'_>,
+    results: &mut CheckRecorder<'_>,
 ) {
     let own = Uid::effective();
     let owner = state.metadata().map_or(own, |folder| Uid::from_raw(folder.uid()));
@@ -100,24 +111,31 @@ async fn ssh(
             let words = format!("setpriv --reuid={owner} --regid={gid} --init-groups");
             (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
         }
-        Some(_) | None => return by.unknown(row!(MACHINES, "machine_login/untried", host, user)),
+        Some(_) | None => {
+            return results
+                .record(FindingState::Unknown, row!(MACHINES, "machine_login/untried", host, user));
+        }
     };
     match machines::try_login(link, &as_user, login).await {
-        Ok(()) => by.good(row!(MACHINES, "machine_login", host, user)),
+        Ok(()) => results.record(FindingState::Good, row!(MACHINES, "machine_login", host, user)),
         Err(why) => {
             let command = format!("{sudo}{} -N", login.join(" "));
-            by.fault(row!(MACHINES, "machine_login/failed", host, user, why, command));
+            results.record(
+                FindingState::Fault,
+                row!(MACHINES, "machine_login/failed", host, user, why, command),
+            );
         }
     }
 }
 
 async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
-    let (mut by, seen) = (checks.by(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
+    let (mut results, seen) =
+        (checks.start_with(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
     if seen.kind == PowerDeviceKind::Socket && !seen.sees_off {
-        by.warning(row!(MACHINES, "way/blind", way));
+        results.record(FindingState::Warning, row!(MACHINES, "way/blind", way));
     }
     if !visit.config.beside.ways[way].is_readable() {
-        return by.unknown(row!(MACHINES, "way/unread", way));
+        return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
     }
     match machines::read(link, &visit.config.beside, way).await {
         Ok(reading) => {
@@ -125,12 +143,15 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
                 reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));
             let watts =
                 reading.milliwatts.map(|milliwatts| format!("{} W", (milliwatts + 500) / 1_000));
-            by.good(match list(state.into_iter().chain(watts)) {
-                what if what.is_empty() => row!(MACHINES, "way/answers", way),
-                what => row!(MACHINES, "way/shows", way, what),
-            });
+            results.record(
+                FindingState::Good,
+                match list(state.into_iter().chain(watts)) {
+                    what if what.is_empty() => row!(MACHINES, "way/answers", way),
+                    what => row!(MACHINES, "way/shows", way, what),
+                },
+            );
         }
-        Err(why) => by.fault(row!(MACHINES, "way/silent", way, why)),
+        Err(why) => results.record(FindingState::Fault, row!(MACHINES, "way/silent", way, why)),
     }
 }
 
@@ -138,18 +159,26 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
 fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
     for (_, unknown) in unknown_ways(policy, &visit.seen) {
-        checks.by(row!(MACHINES, "way_unknown/how")).add_block(FindingState::Fault, unknown);
+        checks
+            .start_with(row!(MACHINES, "way_unknown/how"))
+            .add_block(FindingState::Fault, unknown);
     }
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
-        let (mut by, record) =
-            (checks.by(row!(MACHINES, "wake_proven/how", host)), ledger.host(host));
+        let (mut results, record) =
+            (checks.start_with(row!(MACHINES, "wake_proven/how", host)), ledger.host(host));
         for way in &settings.wake.by {
             match record.ways.get(way).map(|tried| tried.woke) {
-                Some(true) => by.good(row!(MACHINES, "way/woke", host, way)),
-                Some(false) => by.warning(row!(MACHINES, "way/in_vain", host, way)),
-                None => by.warning(row!(MACHINES, "way/untried", host, way)),
+                Some(true) => {
+                    results.record(FindingState::Good, row!(MACHINES, "way/woke", host, way))
+                }
+                Some(false) => {
+                    results.record(FindingState::Warning, row!(MACHINES, "way/in_vain", host, way))
+                }
+                None => {
+                    results.record(FindingState::Warning, row!(MACHINES, "way/untried", host, way))
+                }
             }
         }
         if !visit.seen.is_machine(host) || !settings.wake.by.is_empty() {
@@ -157,19 +186,19 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
         }
         match &record.proof {
             _ if !settings.can_wake() => {
-                by.fault(row!(BLOCKED, "no_mac", host));
-                by.covers((BlockCode::NoMac, host));
+                results.record(FindingState::Fault, row!(BLOCKED, "no_mac", host));
+                results.covers((BlockCode::NoMac, host));
             }
             Some(print) if *print == settings.wake_fingerprint() => {
-                by.good(row!(MACHINES, "wake_proven", host))
+                results.record(FindingState::Good, row!(MACHINES, "wake_proven", host))
             }
             None if settings.wake.proven && record.unproven_because.is_none() => {
-                by.good(row!(MACHINES, "wake_proven", host));
+                results.record(FindingState::Good, row!(MACHINES, "wake_proven", host));
             }
             Some(_) | None => {
                 let (code, sentence, remedy) = remedied!(BLOCKED, "unproven", host);
-                by.warning((code, sentence, remedy.into()));
-                by.covers((BlockCode::Unproven, host));
+                results.record(FindingState::Warning, (code, sentence, remedy.into()));
+                results.covers((BlockCode::Unproven, host));
             }
         }
     }

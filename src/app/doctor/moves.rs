@@ -9,7 +9,7 @@ use spot_planner::plan::{PlanContext, may_be_moved, plan_without_journal};
 use spot_planner::reasons::{Blocker, Guest};
 use spot_policy::Policy;
 
-use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings};
+use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
 
 /// The number of guests whose configuration is read, with up to three requests each.
@@ -22,18 +22,32 @@ pub(super) async fn moves(
     let is_cluster = visit.seen.standalone.is_none() && visit.seen.quorate == Some(true);
     let Some(policy) = visit.policy.filter(|_| is_cluster) else { return Ok(()) };
     let seen = observe_guests(visit, policy).await?;
-    let mut by = checks.by(told!("moves"));
+    let mut results = checks.start(
+        "moves",
+        "the configuration of each guest that may be moved, against its rule and hosts",
+    );
     let unread = seen.guests.keys().filter_map(|vmid| seen.gap(&Question::Guest(*vmid)));
     let unread: Vec<_> = unread.collect();
     if let Some(gap) = unread.first() {
-        by.unknown(told!("moves/unread", count = unread.len(), why = gap.why));
+        results.unknown(
+            "moves",
+            format!(
+                "{count} guests could not be checked: {why}",
+                count = unread.len(),
+                why = gap.why
+            ),
+            "try again",
+        );
     }
     let warnings =
         plan_without_journal(policy, &seen, |ctx| warnings(ctx, &visit.config.access.token));
     if warnings.is_empty() && unread.is_empty() {
-        by.good(told!("moves/none"));
+        results.good(
+            "moves",
+            "spot found nothing on the target hosts that would prevent a guest's migration",
+        );
     }
-    warnings.into_iter().for_each(|warning| by.warning(warning));
+    warnings.into_iter().for_each(|warning| results.record(FindingState::Warning, warning));
     Ok(())
 }
 
@@ -72,29 +86,68 @@ fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<CodedMessage> {
     }
     let by_ha: Vec<_> = moved.iter().filter(|it| it.ha.is_some()).map(|it| it.vmid).collect();
     if ctx.policy.migrations().bandwidth.is_some() && !by_ha.is_empty() {
-        warnings.push(told!("moves/ha_bandwidth", guests = list(by_ha)));
+        warnings.push((
+            "moves",
+            format!(
+                "the HA manager ignores the `bandwidth` of your policy when it migrates {guests}",
+                guests = list(by_ha)
+            ),
+            "set a limit for migrations in Datacenter → Options → Bandwidth Limits".to_owned(),
+        ));
     }
     warnings
 }
 
 fn unfit_host(guest: Guest<'_>, why: &Blocker) -> CodedMessage {
     let remedy = why.blocked().map(|blocked| blocked.remedy.to_string()).unwrap_or_default();
-    told!("moves/target", guest = guest.vmid, why, remedy)
+    (
+        "moves",
+        format!("guest {guest} prefers a host that it cannot move to: {why}", guest = guest.vmid),
+        remedy.to_string(),
+    )
 }
 
 /// What may go wrong in a move of a guest, and what `spot` cannot check beforehand.
 fn unchecked(owner: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<CodedMessage> {
     let (guest, mut warnings) = (owner.vmid, Vec::new());
     if !facts.optional_mounts.is_empty() {
-        warnings.push(told!("moves/optional", guest, mounts = list(&facts.optional_mounts)));
+        warnings.push((
+            "moves",
+            format!(
+                "container {guest} mounts {mounts} as optional, so it may move to a host that \
+                 lacks it",
+                mounts = list(&facts.optional_mounts)
+            ),
+            format!(
+                "if it needs that, remove `optional` from its `lxc.mount.entry` in \
+                 /etc/pve/lxc/{guest}.conf, and it stays on its host; if not, delete the line"
+            ),
+        ));
     }
     if let Some(script) = facts.hook_script.as_ref().filter(|script| script.is_on.is_empty()) {
         let (volume, storage) = (&script.volume, script.storage());
         let user = token.split('!').next().unwrap_or(token);
-        warnings.push(told!("moves/hook_unseen", volume, guest, storage, token, user));
+        warnings.push((
+            "moves",
+            format!("spot cannot see which hosts have {volume}, the hook script of guest {guest}"),
+            format!(
+                "keep the script on a shared storage, or on every host. PVE lists scripts only to \
+                 a token that may also delete the volumes of {storage}; to allow that:\n    pveum \
+                 role add SpotSnippets --privs Datastore.Audit,Datastore.Allocate\n    pveum acl \
+                 modify /storage/{storage} --roles SpotSnippets --tokens '{token}'\n    pveum acl \
+                 modify /storage/{storage} --roles SpotSnippets --users '{user}'"
+            ),
+        ));
     }
     if owner.kind == GuestKind::Ct && owner.ha.is_some() {
-        warnings.push(told!("moves/ha_timeout", guest));
+        warnings.push((
+            "moves",
+            format!(
+                "the HA manager stops container {guest} hard if it takes over 60 s to shut down \
+                 for a move"
+            ),
+            format!("if it needs longer: `ha-manager set ct:{guest} --state ignored`"),
+        ));
     }
     warnings
 }

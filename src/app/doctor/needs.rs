@@ -26,18 +26,29 @@ pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = policy else { return };
     let findings_before = checks.0.len();
     plan_without_journal(policy, &visit.seen, |ctx| {
-        let mut by = checks.by(told!("needs"));
-        report_faults(ctx, &mut by);
+        let mut results = checks.start(
+            "needs",
+            "the guests' configurations, against `needs` and `serves` of their rules",
+        );
+        report_faults(ctx, &mut results);
         for finding in mismatched_needs(ctx) {
-            by.add_block(FindingState::Warning, finding);
+            results.add_block(FindingState::Warning, finding);
         }
     });
     if checks.0.len() == findings_before {
-        checks.by(told!("needs")).good(told!("needs/fit"));
+        checks
+            .start(
+                "needs",
+                "the guests' configurations, against `needs` and `serves` of their rules",
+            )
+            .good(
+                "needs",
+                "PVE's start order and storages agree with `needs` and `serves` in the guest rules",
+            );
     }
 }
 
-fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
+fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
     // The name that is missing may be that of a guest whose host is off.
     let all_are_named = ctx.guests().all(|guest| guest.name.is_some());
     let mut reported = Vec::new();
@@ -48,15 +59,23 @@ fn report_faults(ctx: &PlanContext<'_>, by: &mut CheckRecorder<'_>) {
         let unknown = ctx.dependencies.unknown_needs().get(&guest.vmid);
         if let Some(need) = unknown.filter(|need| !need.candidates.is_empty()) {
             let (name, guests) = (&need.needed, list(&need.candidates));
-            by.warning(told!("needs/ambiguous", guest = guest.vmid, name, guests));
+            results.warning(
+                "needs",
+                format!(
+                    "guest {guest} needs {name}, but guests {guests} have that name",
+                    guest = guest.vmid
+                ),
+                "write the VMID of the right guest in the policy instead of its name, or rename \
+                 the others",
+            );
             continue;
         }
         let state = if is_certain { FindingState::Fault } else { FindingState::Unknown };
         let finding = (fault.sentence.clone(), fault.remedy.to_string());
         if !reported.contains(&finding) {
-            by.add(state, finding.clone());
+            results.add(state, finding.clone());
             reported.push(finding);
         }
-        by.covers(&fault);
+        results.covers(&fault);
     }
 }

@@ -8,7 +8,7 @@ use spot_io::machines::{ProbeResult, RealLink, probe_machine};
 use spot_model::HostName;
 use spot_remote::control::{ControlError, Upkeep};
 
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
 use crate::terminal::hints;
 
 pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -16,43 +16,87 @@ pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFin
     for name in visit.may_power_off().into_iter().chain(machines) {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
         for word in &host.busy_while {
-            let mut by = checks.by(told!("busy_while", host = name, check = word));
+            let mut results = checks
+                .start("busy_while", format!("asking check `{word}` of spot.yaml about {name}"));
             let Some(check) = visit.config.checks.get(word) else {
-                by.fault(told!("busy_while/undefined", host = name, check = word));
+                results.fault(
+                    "busy_while",
+                    format!(
+                        "the policy of {name} names the check `{word}`, but spot.yaml has no such \
+                         check"
+                    ),
+                    format!(
+                        "add `{word}` under `checks:` in spot.yaml, or {name} is never powered off"
+                    ),
+                );
                 continue;
             };
             if !visit.awake.contains_key(name) && !serves(visit, name).await {
-                by.unknown(if visit.is_off(name) {
-                    told!("busy_while/off", host = name, check = word)
-                } else {
-                    told!("busy_while/unasked", host = name, check = word)
-                });
+                results.record(
+                    FindingState::Unknown,
+                    if visit.is_off(name) {
+                        (
+                            "busy_while",
+                            format!("{name} is off, so `{word}` was not run for it"),
+                            "try again while it is on".to_owned(),
+                        )
+                    } else {
+                        (
+                            "busy_while",
+                            format!("{name} could not be asked, so `{word}` was not run for it"),
+                            "fix the problem above first".to_owned(),
+                        )
+                    },
+                );
                 continue;
             }
             if let Some(program) = gains_privileges(check).filter(|_| hints::uses_systemd()) {
-                by.warning(told!("busy_while/privileged", check = word, program));
+                results.warning(
+                    "busy_while",
+                    format!(
+                        "`{word}` runs {program}, which fails in the service's sandbox; that \
+                         counts as not in use"
+                    ),
+                    "use a command that the user spot may run itself, such as ssh with a key of \
+                     its own",
+                );
             }
             let asked = Upkeep::Check { host: name.clone(), check: word.clone() };
             let result: Result<bool, String> = match visit.ask_service(asked).await {
                 Ok(result) => result,
                 Err(ControlError::NotRunning { .. }) => {
-                    by.unknown(told!("busy_while/no_service", check = word));
+                    results.unknown(
+                        "busy_while",
+                        format!(
+                            "no service runs, so `{word}` is tried as your user, without the \
+                             service's sandbox"
+                        ),
+                        "run spot doctor again while the service runs",
+                    );
                     checks::busy(check, name).await
                 }
                 Err(why) => {
-                    by.unknown(told!(
-                        "busy_while/untried",
-                        check = word,
-                        why,
-                        remedy = why.remedy()
-                    ));
+                    results.unknown(
+                        "busy_while",
+                        format!("the service could not try `{word}`: {why}"),
+                        format!("{remedy}", remedy = why.remedy()),
+                    );
                     continue;
                 }
             };
             match result {
-                Ok(true) => by.good(told!("busy_while/busy", host = name, check = word)),
-                Ok(false) => by.good(told!("busy_while/idle", host = name, check = word)),
-                Err(why) => by.fault(told!("busy_while/unclear", why, host = name, check = word)),
+                Ok(true) => {
+                    results.good("busy_while", format!("`{word}` reports {name} as in use"))
+                }
+                Ok(false) => results.good("busy_while", format!("`{word}` reports {name} as idle")),
+                Err(why) => results.fault(
+                    "busy_while",
+                    format!(
+                        "`{word}` gives no clear answer, so {name} is never powered off: {why}"
+                    ),
+                    "a command exits with 0 for in use and with 1 for idle; a URL answers 200, or \
+                     204 for idle",
+                ),
             }
         }
     }

@@ -55,20 +55,27 @@ impl From<&Blocked> for ProblemPattern {
 pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     let Some(mut problems) = listed(config).await else { return };
     if problems.is_empty() {
-        return checks.by(told!("problems")).good(told!("problems/none"));
+        return checks
+            .start("problems", "the service's list of problems, or its journal if it does not run")
+            .good("problems", "the service knows of no open problem");
     }
     // A check has read more than the service, so it can print the exact lines that help.
     let reported = || checks.0.iter().flat_map(|finding| &finding.covers);
     problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
     let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
-    let mut by = checks.by(told!("problems"));
+    let mut results = checks
+        .start("problems", "the service's list of problems, or its journal if it does not run");
     for problem in problems {
         let (since, sentence) = (clock.when(problem.since), clock.localised(&problem.sentence));
         if problem.accepted {
-            by.good(told!("problems/accepted", sentence));
+            results.good("problems", format!("the policy accepts this problem: {sentence}"));
         } else {
             let remedy = clock.localised(&problem.remedy);
-            by.warning(told!("problems/open", since, sentence, remedy));
+            results.warning(
+                "problems",
+                format!("open since {since}: {sentence}"),
+                remedy.to_string(),
+            );
         }
     }
 }

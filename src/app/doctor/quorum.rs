@@ -23,8 +23,13 @@ pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
                 evidence.insert(host, found);
             }
             Ok(Err(why)) | Err(why) => {
-                let mut by = checks.by(told!("evidence", host, node));
-                by.fault(told!("evidence/none", why, host));
+                let mut results =
+                    checks.start("evidence", format!("GET /nodes/{node}/report of {host}"));
+                results.fault(
+                    "evidence",
+                    format!("{host} does not report its votes, so nothing is powered off: {why}"),
+                    format!("ssh root@{host} pvecm status"),
+                );
             }
         }
     }
@@ -34,9 +39,13 @@ pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
 }
 
 fn standalone(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("standalone", host));
+    let mut results = checks.start("standalone", format!("GET /cluster/config/join of {host}"));
     if visit.sleeps(host) && matches!(visit.config.here, Here::Host(_) | Here::Guest(_)) {
-        by.warning(told!("standalone/inside", host));
+        results.warning(
+            "standalone",
+            format!("spot does not run outside {host}, so it never powers {host} off"),
+            "run spot on another machine, with `here: outside` in spot.yaml",
+        );
     }
     // A host that does not answer has been reported already.
     if !visit.awake.contains_key(host) {
@@ -44,13 +53,35 @@ fn standalone(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFin
     }
     match answer(&visit.seen, &Question::OtherNodes(host.clone())) {
         Some(Ok(Answer::OtherNodes(others))) if others.is_empty() => {
-            by.good(told!("standalone/alone", host));
+            results.good(
+                "standalone",
+                format!("{host} is in no cluster, so it has no quorum to keep"),
+            );
         }
         Some(Ok(Answer::OtherNodes(others))) => {
-            by.fault(told!("standalone/member", host, others = list(others)));
+            results.fault(
+                "standalone",
+                format!(
+                    "{host} is standalone according to spot.yaml, but is in a cluster with \
+                     {others}",
+                    others = list(others)
+                ),
+                "remove `standalone: true` from spot.yaml, and name every host of the cluster \
+                 there",
+            );
         }
-        Some(Err(why)) => by.fault(told!("standalone/unread", host, why)),
-        Some(Ok(_)) | None => by.fault(told!("standalone/unread", host, why = "no answer in time")),
+        Some(Err(why)) => results.fault(
+            "standalone",
+            format!("it is not known whether {host} is in a cluster, so it stays on: {why}"),
+            format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),
+        ),
+        Some(Ok(_)) | None => results.fault(
+            "standalone",
+            format!(
+                "it is not known whether {host} is in a cluster, so it stays on: no answer in time"
+            ),
+            format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),
+        ),
     }
 }
 
@@ -66,9 +97,10 @@ fn members(
         visit.seen.hosts.get(host).map_or(host.to_string(), |look| look.node.clone())
     };
     let found = recognise(&views, &node);
-    let mut by = checks.by(told!("quorum"));
+    let mut results =
+        checks.start("quorum", "pvecm status and corosync.conf in every member's own report");
     for one in &found {
-        by.code = one.code();
+        results.code = one.code();
         let state = match one.about() {
             OpenQuestion::Views
             | OpenQuestion::Quorate
@@ -77,32 +109,51 @@ fn members(
             | OpenQuestion::Device => FindingState::Fault,
             OpenQuestion::Remark => FindingState::Warning,
         };
-        by.add(state, (one.to_string(), one.remedy()));
-        by.covers(BlockCode::from(one.code()));
+        results.add(state, (one.to_string(), one.remedy()));
+        results.covers(BlockCode::from(one.code()));
         if matches!(one.about(), OpenQuestion::File | OpenQuestion::Return) {
-            by.covers(BlockCode::VotesInDisorder);
+            results.covers(BlockCode::VotesInDisorder);
         }
     }
     let waits = evidence.values().any(|one| one.flags.contains("WaitForAll"));
     if waits && matches!(visit.config.here, Here::Guest(_)) {
-        by.warning(told!("wait_for_all/guest"));
+        results.warning(
+            "wait_for_all",
+            "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So \
+             spot cannot wake them after a power cut",
+            "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns \
+             it on)",
+        );
     }
     // Without quorum PVE starts no guest, so a `spot` in a guest could not wake any host either.
     let device = shown.device_votes.unwrap_or(0);
     let mut votes = shown.members.values().map(|member| member.votes.saturating_add(device));
     let alone = votes.any(|votes| votes >= shown.quorum);
     if !waits && !alone && matches!(visit.config.here, Here::Guest(_)) {
-        by.warning(told!("here_without_quorum/guest"));
+        results.warning(
+            "here_without_quorum",
+            "spot runs in a guest, which starts after a power cut only when enough other hosts \
+             are on",
+            "run spot on a host or outside the cluster, or let every host start when power returns",
+        );
     }
     if found.is_empty() {
         let needed = &shown.quorum;
-        by.good(told!("quorum/good", total = shown.total, expected = shown.expected, needed));
+        results.good(
+            "quorum",
+            format!(
+                "{total} of {expected} votes are present and {needed} are needed, as every member \
+                 shows",
+                total = shown.total,
+                expected = shown.expected
+            ),
+        );
     }
     match (&shown.conf.device, shown.device_votes) {
         (Some(_), Some(cast))
             if cast > 0 && found.iter().all(|one| one.about() != OpenQuestion::Device) =>
         {
-            by.good(told!("qdevice/votes"));
+            results.good("qdevice", "the QDevice votes for every member");
         }
         // Problems of the QDevice have been reported already; without one there is nothing to
         // report.
@@ -121,33 +172,49 @@ fn votes(
     evidence: &BTreeMap<&HostName, &Evidence>,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("votes"));
+    let mut results =
+        checks.start("votes", "GET /cluster/config/nodes, against the windows of the policies");
     let Some(policy) = visit.policy else { return };
     let file = match answer(&visit.seen, &Question::ConfiguredVotes) {
         Some(Ok(Answer::ConfiguredVotes(file))) => file,
         Some(Err(why)) => {
-            return by.unknown(told!("votes/unknown", why = visit.because(&why)));
+            return results.unknown(
+                "votes",
+                format!("the configured votes are not known{why}", why = visit.because(&why)),
+                "fix the problem above first, and try again",
+            );
         }
         Some(Ok(_)) | None => return,
     };
     if let Some(runs) = visit.seen.config_version.filter(|runs| *runs < file.config_version) {
         let (why, remedy) = not_taken_over("corosync.conf", file.config_version, runs);
-        return by.fault(told!("votes/old_file", why, remedy));
+        return results.fault(
+            "votes",
+            format!("{why}, so no host is powered off"),
+            remedy.to_string(),
+        );
     }
     // A QDevice that does not vote now has been reported already. Here it counts as in the file, as
     // for the service and `spot check --live`.
     let votes = Votes { hosts: file.hosts.clone(), device: of_device(evidence) };
     let found = never_off(policy, &votes, crate::now());
     if found.is_empty() {
-        by.good(told!("votes/enough"));
+        results.good("votes", "the votes allow every power-off that the policies plan");
     }
     for one in found {
         // If each of them can sleep while another is on, the cluster works as PVE installs it.
         if one.hosts.len() > 1 {
-            by.good(told!("votes/shared", why = one.sentence()));
+            results.good(
+                "votes",
+                format!("{why}, so spot keeps one of them on", why = one.sentence()),
+            );
         } else {
-            by.warning(told!("votes/short", why = one.sentence()));
-            by.covers(BlockCode::NeverTogether);
+            results.warning(
+                "votes",
+                format!("{why}", why = one.sentence()),
+                "spot quorum --advise",
+            );
+            results.covers(BlockCode::NeverTogether);
         }
     }
 }
@@ -158,7 +225,8 @@ fn uneven(
     evidence: &BTreeMap<&HostName, &Evidence>,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("uneven_votes"));
+    let mut results =
+        checks.start("uneven_votes", "GET /cluster/config/nodes and GET /cluster/resources");
     let Some(Ok(Answer::ConfiguredVotes(file))) = answer(&visit.seen, &Question::ConfiguredVotes)
     else {
         return;
@@ -170,8 +238,23 @@ fn uneven(
     let shared = visit.seen.storages.iter().filter(|store| store.shared);
     let shared: BTreeSet<&str> = shared.map(|store| store.name.as_str()).collect();
     if shared.is_empty() {
-        by.warning(told!("uneven_votes/alone", host));
+        results.warning(
+            "uneven_votes",
+            format!(
+                "{host} alone has the majority of votes, so the cluster stops when {host} fails"
+            ),
+            "spot quorum --advise (a QDevice is the real solution)",
+        );
     } else {
-        by.warning(told!("uneven_votes/shared", host, storages = list(shared)));
+        results.warning(
+            "uneven_votes",
+            format!(
+                "{host} alone has most votes; cut off from the others, it still writes to shared \
+                 {storages}",
+                storages = list(shared)
+            ),
+            "spot quorum --advise (a QDevice is the real solution); never add high availability \
+             to it",
+        );
     }
 }

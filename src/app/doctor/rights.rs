@@ -7,11 +7,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::{BlockCode, advice, list, row};
+use spot_messages::{BlockCode, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
 
-use super::{DoctorContext, DoctorFindings, answer, hosts_kept_on};
+use super::{DoctorContext, DoctorFindings, FindingState, answer, hosts_kept_on};
 
 pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     match answer(&visit.seen, &Question::Permissions) {
@@ -21,9 +21,24 @@ pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFinding
             too_many(visit, permissions, &account, checks);
         }
         Some(Err(why)) => {
-            checks.by(told!("rights")).unknown(told!("rights/unknown", why = visit.because(&why)));
+            checks
+                .start("rights", "GET /access/permissions, against what the policies need")
+                .unknown(
+                    "rights",
+                    format!(
+                        "the rights of the API token are not known{why}",
+                        why = visit.because(&why)
+                    ),
+                    "fix the problem above first",
+                );
         }
-        Some(Ok(_)) | None => checks.by(told!("rights")).unknown(told!("rights/unknown", why = "")),
+        Some(Ok(_)) | None => checks
+            .start("rights", "GET /access/permissions, against what the policies need")
+            .unknown(
+                "rights",
+                "the rights of the API token are not known",
+                "fix the problem above first",
+            ),
     }
 }
 
@@ -67,7 +82,12 @@ impl<'a> Account<'a> {
                 out += &format!("\n    pveum acl modify {path} --roles {name} --users '{user}'");
             }
             (lacking, true) => {
-                let (why, so) = advice!(DOCTOR, "rights/inherited", user, path);
+                let why = format!(
+                    "the user {user} lacks these rights too, and a new ACL on {path} would \
+                     replace its others"
+                );
+                let so =
+                    format!("add them to the role that {user} has (`pveum acl list` shows which):");
                 let lacking = lacking.join(",");
                 out += &format!(
                     "\n{why}; {so}\n    pveum role modify ROLE --append --privs {lacking}"
@@ -110,14 +130,29 @@ async fn missing(
         let hidden = MissingPrivilege { path: path.clone(), privilege, what_for, role };
         by_path.entry(path).or_insert_with(|| vec![hidden]);
     }
-    let mut by = checks.by(told!("rights"));
+    let mut results =
+        checks.start("rights", "GET /access/permissions, against what the policies need");
     if looks {
-        by.good(row!(COMMANDS, "rights/read_only", hosts = home.sleepers.join(" ")));
+        results.record(
+            FindingState::Good,
+            row!(COMMANDS, "rights/read_only", hosts = home.sleepers.join(" ")),
+        );
     } else if by_path.is_empty() {
-        by.good(told!("rights/all"));
+        results.good("rights", "the API token has all rights that spot needs");
     }
     if !kept_on.is_empty() {
-        by.good(told!("rights/kept_on", hosts = list(&kept_on)));
+        results.record(
+            FindingState::Good,
+            (
+                "rights",
+                format!(
+                    "the API token may not power off {hosts}, which cannot sleep at present anyway",
+                    hosts = list(&kept_on)
+                ),
+                "`spot advise` says why; when that has changed, `spot setup` grants the right"
+                    .to_owned(),
+            ),
+        );
     }
     for (path, missing) in by_path {
         let names: Vec<&str> = missing.iter().map(|one| one.privilege).collect();
@@ -125,15 +160,20 @@ async fn missing(
         uses.dedup();
         let all = |role: &&Role| names.iter().all(|name| role.holds(name));
         let role = missing.iter().map(|one| one.role).find(all).unwrap_or(missing[0].role);
-        by.fault(told!(
-            "rights/missing",
-            rights = names.join(" "),
-            path,
-            uses = uses.join("; "),
-            hosts = home.sleepers.join(" "),
-            lines = account.lines(role, &path, &names)
-        ));
-        by.covers(BlockCode::RightMissing);
+        results.fault(
+            "rights",
+            format!(
+                "the API token lacks {rights} on {path} ({uses})",
+                rights = names.join(" "),
+                uses = uses.join("; ")
+            ),
+            format!(
+                "on any host (`spot rights {hosts}` prints the commands for all rights):{lines}",
+                hosts = home.sleepers.join(" "),
+                lines = account.lines(role, &path, &names)
+            ),
+        );
+        results.covers(BlockCode::RightMissing);
     }
 }
 
@@ -195,7 +235,8 @@ fn too_many(
     account: &Account<'_>,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("rights_unused"));
+    let mut results =
+        checks.start("rights_unused", "GET /access/permissions, against all that spot ever uses");
     let unused = unused(permissions);
     let Account { token, user, .. } = account;
     if !unused.is_empty() {
@@ -204,7 +245,17 @@ fn too_many(
             0 => String::new(),
             many => format!(" and {many} more"),
         };
-        by.warning(told!("rights_unused/some", rights = some.join(", ") + &more, user));
+        results.warning(
+            "rights_unused",
+            format!(
+                "the API token has rights that spot never uses: {rights}",
+                rights = some.join(", ") + &more
+            ),
+            format!(
+                "`spot rights` prints the commands that create a user with only the rights that \
+                 spot needs; the present user is {user}"
+            ),
+        );
     }
     let mut low = Vec::new();
     for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
@@ -225,9 +276,16 @@ fn too_many(
         for (_, node) in &low {
             lines += &format!("\n    pveum acl modify /nodes/{node} --roles {} {whom}", audit.name);
         }
-        by.warning(told!("rights_unused/power", hosts = list(names), lines));
+        results.warning(
+            "rights_unused",
+            format!(
+                "the API token may power off {hosts}, which spot never does",
+                hosts = list(names)
+            ),
+            format!("make the token read-only on those hosts:{lines}"),
+        );
     }
     if unused.is_empty() && low.is_empty() {
-        by.good(told!("rights_unused/none"));
+        results.good("rights_unused", "the API token has no right that spot does not use");
     }
 }

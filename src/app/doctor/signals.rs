@@ -1,7 +1,6 @@
 //! Signals of `spot.yaml`, each read once, and signals that only a policy names.
 
 use spot_io::signals;
-use spot_messages::phrase;
 use spot_model::{Period, Signal, SignalReading};
 use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
@@ -14,20 +13,31 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
     let now = visit.seen.at.civil;
     let not_provided = visit.policy.map(|policy| of_stopped_guests(policy, &visit.seen));
     for (name, source) in &visit.config.signals {
-        let mut by = checks.by(told!("signal", signal = name));
+        let mut results =
+            checks.start("signal", format!("reading signal `{name}` of spot.yaml once"));
         if not_provided.as_ref().is_some_and(|names| names.contains(name)) {
-            by.good(told!("signal/guest_off", signal = name));
+            results.good(
+                "signal",
+                format!("{name} is not read now, because no guest that provides it runs"),
+            );
             continue;
         }
         let mut signal = Signal::default();
         signal.take(SignalReading { at: now, value: signals::read(source, now).await });
         if let Some((why, _)) = &signal.fault {
-            by.fault(told!("signal/unread", why, signal = name));
+            results.fault(
+                "signal",
+                format!("signal {name} cannot be read: {why}"),
+                format!("correct `{name}` under `signals:` in spot.yaml, or start its source"),
+            );
             continue;
         }
         let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
         let Some((value, _)) = &signal.last else {
-            by.good(told!("signal/later", list = list.unwrap_or_default(), signal = name));
+            results.good(
+                "signal",
+                format!("signal {name} has no value yet; {list}", list = list.unwrap_or_default()),
+            );
             continue;
         };
         let mut conditions = all_conditions(visit.policy);
@@ -38,21 +48,28 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
                 && doubt(one, &visit.config.signals).is_none()
         };
         match (conditions.find(odd), list) {
-            (Some(condition), _) => by.fault(told!("signal/odd", value, condition, signal = name)),
-            (None, Some(list)) => by.good(told!("signal/listed", value, list, signal = name)),
-            (None, None) => by.good(told!("signal/read", value, signal = name)),
+            (Some(condition), _) => results.fault(
+                "signal",
+                format!("signal {name} is {value}, which cannot be compared by `{condition}`"),
+                format!("correct the policy, or `{name}` under `signals:` in spot.yaml"),
+            ),
+            (None, Some(list)) => {
+                results.good("signal", format!("signal {name} is {value}; {list}"))
+            }
+            (None, None) => results.good("signal", format!("signal {name} is {value}")),
         }
     }
     for condition in all_conditions(visit.policy) {
-        let mut by = checks.by(told!("signal/condition", condition));
+        let mut results =
+            checks.start("signal", format!("`{condition}` of the policies, and spot.yaml"));
         if let Some(doubt) = doubt(condition, &visit.config.signals) {
-            by.add(FindingState::Fault, doubt);
+            results.add(FindingState::Fault, doubt);
         }
     }
     for rule in visit.policy.into_iter().flat_map(Policy::rules) {
         if let Some(doubt) = no_list(rule, &visit.config.signals) {
             checks
-                .by(told!("signal/condition", condition = "cheapest"))
+                .start("signal", "`cheapest` of the policies, and spot.yaml")
                 .add(FindingState::Fault, doubt);
         }
     }
@@ -66,9 +83,9 @@ fn all_conditions(policy: Option<&Policy>) -> impl Iterator<Item = &Condition> {
 fn summary(list: &[Period]) -> Option<String> {
     let by_value = |one: &&Period, other: &&Period| one.value.total_cmp(&other.value);
     let (lowest, highest) = (list.iter().min_by(by_value)?, list.iter().max_by(by_value)?);
-    Some(phrase!(
-        DOCTOR,
-        "signal/list",
+    Some(format!(
+        "its list has {count} values until {until}. The lowest is {lowest} from {lowest_from}, \
+         the highest {highest} from {highest_from}",
         count = list.len(),
         until = list.last()?.until,
         lowest = lowest.value,

@@ -28,21 +28,46 @@ pub(super) async fn upkeep(
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| hosts.contains(host)) {
-        let mut by = checks.by(told!("upkeep", host));
+        let mut results = checks.start(
+            "upkeep",
+            format!(
+                "the ZFS pools and certificates of {host}, or spot's last reading while it is off"
+            ),
+        );
         let pools = Question::Pools(host.clone());
         if seen.last_answer(&pools) == Some(&Answer::Pools(ObservedPools::Forbidden)) {
-            by.warning(told!("upkeep/forbidden", host));
+            results.warning(
+                "upkeep",
+                format!(
+                    "the API token may not read the ZFS pools of {host}, so no scrub or resilver \
+                     keeps it on"
+                ),
+                format!("if {host} uses ZFS, grant the token `Sys.Audit` on `/`"),
+            );
         } else if let Some(gap) = seen.gap(&pools) {
-            by.unknown(told!("upkeep/unread", host, why = gap.why));
+            results.unknown(
+                "upkeep",
+                format!(
+                    "{host} stays on as long as its ZFS pools cannot be read: {why}",
+                    why = gap.why
+                ),
+                format!("check `zpool status` on {host}, or set `inhibit: {{zfs: false}}` for it"),
+            );
         }
         let mut record = ledger.host(host).upkeep.clone();
         record.update(record.health.updated_by(&seen, host));
         let overdue = warnings(host, settings, &record, seen.at.civil);
         if overdue.is_empty() && !record.health.pools.is_empty() {
-            by.good(told!("upkeep/good", host, pools = list(record.health.pools.keys())));
+            results.good(
+                "upkeep",
+                format!(
+                    "no scrub of the ZFS pools of {host} is overdue: {pools}",
+                    pools = list(record.health.pools.keys())
+                ),
+            );
         }
         for warning in overdue {
-            by.add_block(FindingState::Warning, warning);
+            results.add_block(FindingState::Warning, warning);
         }
     }
     Ok(())

@@ -5,7 +5,7 @@
 //! is shown unless the host was seen to wake.
 
 use spot_io::wol;
-use spot_messages::{BlockCode, list, phrase};
+use spot_messages::{BlockCode, list};
 use spot_model::{HostName, Mac, PACKET, WakeCard, WolState};
 use spot_planner::ledger::HostRecord;
 use spot_planner::reasons::wake_card::endangers_wake;
@@ -13,7 +13,7 @@ use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
 
 pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -34,14 +34,28 @@ pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFinding
 
 /// The interfaces of this machine that send packets.
 fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let mut by = checks.by(told!("wake_interface"));
+    let mut results = checks.start("wake_interface", "the network interfaces of this machine");
     if !visit.config.wake_only.is_empty() {
-        return by.warning(told!("wake_interface/only", addresses = list(&visit.config.wake_only)));
+        return results.warning(
+            "wake_interface",
+            format!(
+                "wake-up packets go to {addresses} and nowhere else",
+                addresses = list(&visit.config.wake_only)
+            ),
+            "remove `wake_only` from spot.yaml to wake real hosts",
+        );
     }
     match wol::interfaces() {
-        Ok(names) if names.is_empty() => by.fault(told!("wake_interface/none")),
-        Ok(names) => by.good(told!("wake_interface/good", interfaces = list(names))),
-        Err(why) => by.unknown(told!("wake_interface/unknown", why)),
+        Ok(names) if names.is_empty() => results.fault(
+            "wake_interface",
+            "no network interface is up, so no wake-up packet can be sent",
+            "run spot in the same network segment as the hosts (in a container: host networking)",
+        ),
+        Ok(names) => results.good(
+            "wake_interface",
+            format!("wake-up packets are sent through {interfaces}", interfaces = list(names)),
+        ),
+        Err(why) => results.unknown("wake_interface", why.to_string(), "ip address"),
     }
     for name in visit.may_power_off() {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
@@ -49,15 +63,22 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             && !names.contains(wanted)
         {
             if wol::takes_frames(wanted) {
-                by.warning(told!("wake_interface/frames", host = name, interface = wanted));
+                results.warning(
+                    "wake_interface",
+                    format!("{name} is woken through {wanted}, which has no IPv4 address here"),
+                    "only raw frames leave through it; they need CAP_NET_RAW: see \
+                     deploy/raw-frames.conf",
+                );
                 continue;
             }
-            by.fault(told!(
-                "wake_interface/missing",
-                host = name,
-                interface = wanted,
-                interfaces = names.join(", ")
-            ));
+            results.fault(
+                "wake_interface",
+                format!("{name} is woken through {wanted}, which does not exist or is not up"),
+                format!(
+                    "correct `wake.interface` of {name} in its policy: {interfaces}",
+                    interfaces = names.join(", ")
+                ),
+            );
         }
     }
 }
@@ -69,21 +90,39 @@ async fn address(
     host: &Host,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("wake_mac", host = name));
+    let mut results =
+        checks.start("wake_mac", format!("`mac` of {name}, its node config and its report"));
     if host.macs.is_empty() && host.can_wake() {
         return;
     }
     if host.macs.is_empty() {
-        by.fault(told!("wake_mac/none", host = name));
-        return by.covers((BlockCode::NoMac, name));
+        results.fault(
+            "wake_mac",
+            format!("{name} has no `mac` in its policy, so it can never be woken"),
+            format!("add `mac:` to {name}; while it is on: ssh root@{name} ip -br link"),
+        );
+        return results.covers((BlockCode::NoMac, name));
     }
     let Some(node) = visit.awake.get(name) else {
         let macs = list(&host.macs);
-        return by.unknown(if visit.is_off(name) {
-            told!("wake_mac/off", host = name, macs)
-        } else {
-            told!("wake_mac/unasked", host = name, macs)
-        });
+        return results.record(
+            FindingState::Unknown,
+            if visit.is_off(name) {
+                (
+                    "wake_mac",
+                    format!("{name} is off, so its MAC address {macs} cannot be checked"),
+                    "try again while it is on".to_owned(),
+                )
+            } else {
+                (
+                    "wake_mac",
+                    format!(
+                        "{name} could not be asked, so its MAC address {macs} cannot be checked"
+                    ),
+                    "fix the problem above first".to_owned(),
+                )
+            },
+        );
     };
     let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
     let nics = nics.filter(|nics| !nics.is_empty());
@@ -93,7 +132,14 @@ async fn address(
     let wrong = host.macs.iter().find(|mac| !has(**mac));
     let property = visit.survey.wake_property(name, node).await;
     if property == Ok(None) && wrong.is_none() && !visit.config.standalone {
-        by.warning(told!("wake_mac/not_in_pve", host = name, mac = host.macs[0]));
+        results.warning(
+            "wake_mac",
+            format!(
+                "PVE has no MAC address for {name}, so `pvenode wakeonlan` cannot wake it without \
+                 spot"
+            ),
+            format!("run this on {name}: pvenode config set --wakeonlan {mac}", mac = host.macs[0]),
+        );
     }
     let property = property.ok().flatten();
     let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
@@ -101,23 +147,51 @@ async fn address(
     // cards must not be recommended as a replacement for the other.
     match (theirs, nics) {
         (Some(theirs), Some(nics)) if !has(theirs) => {
-            by.warning(told!(
-                "wake_mac/strange",
-                theirs,
-                own = own(visit, name, nics),
-                host = name
-            ));
+            results.warning(
+                "wake_mac",
+                format!("PVE would wake {name} at {theirs}, which is not one of its network cards"),
+                format!(
+                    "`pvenode config set --wakeonlan MAC` on {name}, with one of its own: {own}",
+                    own = own(visit, name, nics)
+                ),
+            );
         }
-        (Some(theirs), _) if wrong.is_none() => {
-            by.warning(told!("wake_mac/differs", theirs, host = name, macs = list(&host.macs)))
-        }
+        (Some(theirs), _) if wrong.is_none() => results.warning(
+            "wake_mac",
+            format!(
+                "PVE would wake {name} at {theirs}, and the policy at {macs}",
+                macs = list(&host.macs)
+            ),
+            format!(
+                "`ip -br link` on {name} shows which is right; then correct the policy, or there: \
+                 pvenode config set --wakeonlan {macs}",
+                macs = list(&host.macs)
+            ),
+        ),
         (Some(_) | None, _) => {}
     }
     match (nics, wrong) {
-        (None, _) => by.unknown(told!("wake_mac/unknown", host = name)),
-        (Some(_), None) => by.good(told!("wake_mac/good", host = name, macs = list(&host.macs))),
+        (None, _) => results.unknown(
+            "wake_mac",
+            format!("the network cards of {name} are not known"),
+            "try again",
+        ),
+        (Some(_), None) => results.good(
+            "wake_mac",
+            format!(
+                "{name} has the MAC address {macs} that its policy names",
+                macs = list(&host.macs)
+            ),
+        ),
         (Some(nics), Some(mac)) => {
-            by.fault(told!("wake_mac/wrong", mac, own = own(visit, name, nics), host = name));
+            results.fault(
+                "wake_mac",
+                format!("{name} has no network card {mac}"),
+                format!(
+                    "correct `mac:` of {name} in its policy; its network cards: {own}",
+                    own = own(visit, name, nics)
+                ),
+            );
         }
     }
 }
@@ -146,39 +220,106 @@ fn card(
     record: Option<&HostRecord>,
     checks: &mut DoctorFindings,
 ) {
-    let mut by = checks.by(told!("wake_card", host = name));
+    let mut results =
+        checks.start("wake_card", format!("the output of `ethtool` in the report of {name}"));
     let Some(reported) = reported_card(visit, name, host) else {
         if !host.macs.is_empty() && visit.reports.get(name).is_some_and(Result::is_ok) {
-            by.unknown(told!("wake_card/unlisted", host = name));
+            results.unknown(
+                "wake_card",
+                format!(
+                    "the report of {name} has no physical card with its MAC address, so none was \
+                     checked"
+                ),
+                format!("`ethtool IFACE` on {name} should show `Wake-on: g`"),
+            );
         }
         return;
     };
     let (card, wol) = (&reported.name, reported.wol);
     if let Some(mac) = reported.unnamed_mac(&host.macs) {
-        by.warning(told!("wake_card/bonded", card, host = name, mac));
+        results.warning(
+            "wake_card",
+            format!(
+                "card {card} of {name} is in a bond, and may listen only for its own address when \
+                 off"
+            ),
+            format!("add {mac} to the list under `mac:` of {name} in its policy"),
+        );
     }
     let (code, finding, mut remedy) = match wol {
-        WolState::Armed => return by.good(told!("wake_card/armed", card, host = name)),
-        WolState::Unknown => return by.unknown(told!("wake_card/unknown", card, host = name)),
-        WolState::Disarmed => told!("wake_card/disarmed", card, host = name),
-        WolState::Unplugged => told!("wake_card/unplugged", card, host = name),
-        WolState::Unshown | WolState::Unsupported => {
-            told!("wake_card/unsupported", card, host = name)
+        WolState::Armed => {
+            return results
+                .good("wake_card", format!("Wake-on-LAN is enabled on card {card} of {name}"));
         }
+        WolState::Unknown => {
+            return results.unknown(
+                "wake_card",
+                format!(
+                    "the report of {name} does not say whether Wake-on-LAN is enabled on its card \
+                     {card}"
+                ),
+                format!(
+                    "PVE reports that since 9.2.7; `ethtool {card}` on {name} should show \
+                     `Wake-on: g`"
+                ),
+            );
+        }
+        WolState::Disarmed => (
+            "wake_card",
+            format!("Wake-on-LAN is disabled on card {card} of {name}"),
+            format!(
+                "enable it now, as root on {name}:\n    ethtool -s {card} wol g\n\
+                 To enable it after every boot, add this line below `iface {card}` in \
+                 /etc/network/interfaces:\n    post-up /usr/sbin/ethtool -s $IFACE wol g"
+            ),
+        ),
+        WolState::Unplugged => (
+            "wake_card",
+            format!("card {card} of {name} has no link, so no wake-up packet reaches it"),
+            format!(
+                "check its cable, or write the address of a connected card as `mac:` of {name}."
+            ),
+        ),
+        WolState::Unshown | WolState::Unsupported => (
+            "wake_card",
+            format!(
+                "card {card} of {name} does not support magic packets, according to its driver"
+            ),
+            "turn on Wake-on-LAN in the firmware; or use another card, a BMC or a smart plug"
+                .to_owned(),
+        ),
         WolState::Missing => {
             let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
             let own = own(visit, name, report.map_or(&[], |report| &report.nics));
-            told!("wake_card/missing", host = name, own)
+            (
+                "wake_card",
+                format!("no physical card of {name} has the MAC address of its policy"),
+                format!(
+                    "write a card's address as `mac:` of {name}, not that of a bridge; its cards: \
+                     {own}"
+                ),
+            )
         }
     };
     // A card that nothing brings up has no link, and its `post-up` line never runs.
     if !reported.is_port && matches!(wol, WolState::Disarmed | WolState::Unplugged) {
-        remedy = format!("{remedy}\n{}", phrase!(DOCTOR, "wake_card/auto", card));
+        remedy = format!(
+            "{remedy}\n\
+             {card} is in no bridge, so it also needs the line `auto {card}` in \
+             /etc/network/interfaces."
+        );
     }
     if record.is_some_and(|record| endangers_wake(record, wol, &host.wake.by)) {
-        by.fault((code, phrase!(DOCTOR, "wake_card/no_longer", finding, host = name), remedy));
+        results.record(
+            FindingState::Fault,
+            (
+                code,
+                format!("{finding}. This has changed since its last wake, so {name} stays on"),
+                remedy,
+            ),
+        );
     } else {
-        by.warning((code, finding, remedy));
+        results.record(FindingState::Warning, (code, finding, remedy));
     }
 }
 
@@ -208,7 +349,8 @@ fn proof(
     let card = card.as_ref().filter(|card| card.wol != WolState::Missing);
     let interface = card.map_or("IFACE", |card| card.name.as_str());
     let is_card_known = card.is_some_and(|card| card.wol != WolState::Unknown);
-    let mut by = checks.by(told!("wake_proven", host = name));
+    let mut results =
+        checks.start("wake_proven", format!("the entries about {name} in spot's history"));
     let proven = record.and_then(|record| record.proof.as_ref());
     // A failed wake or a new address invalidates `proven: true`.
     let revoked = record.is_some_and(|record| record.unproven_because.is_some());
@@ -220,15 +362,46 @@ fn proof(
     match (proven, record) {
         // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
         // is shown.
-        (_, _) if vouched => by.good(told!("wake_proven/vouched", host = name)),
+        (_, _) if vouched => results.good(
+            "wake_proven",
+            format!("{name} can be woken, according to its policy (`wake: {{ proven: true }}`)"),
+        ),
         (Some(print), _) if *print == host.wake_fingerprint() => {
-            by.good(told!("wake_proven/seen", host = name))
+            results.good("wake_proven", format!("spot has woken {name} by Wake-on-LAN before"))
         }
-        (Some(_), _) => by.warning(told!("wake_proven/changed", host = name)),
+        (Some(_), _) => results.warning(
+            "wake_proven",
+            format!("{name} has woken by packet, but `mac:` or `wake:` has changed since"),
+            format!("spot test-wake {name}"),
+        ),
         (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
-            by.warning(told!("wake_proven/lost", why, host = name, interface));
+            results.warning(
+                "wake_proven",
+                format!("{name} may no longer wake by packet: {why}"),
+                format!(
+                    "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
+                     ssh root@{name} ethtool -s {interface} wol g\n    spot test-wake {name}\n\
+                     In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
+                     /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the \
+                     line `auto {interface}`. The firmware must allow waking by network, too."
+                ),
+            );
         }
-        (None, _) if is_card_known => by.warning(told!("wake_proven/untested", host = name)),
-        (None, Some(_) | None) => by.warning(told!("wake_proven/never", host = name, interface)),
+        (None, _) if is_card_known => results.warning(
+            "wake_proven",
+            format!("{name} has not passed a test wake, so spot does not power it off by itself"),
+            format!("spot test-wake {name}"),
+        ),
+        (None, Some(_) | None) => results.warning(
+            "wake_proven",
+            format!("{name} has not passed a test wake, so spot does not power it off by itself"),
+            format!(
+                "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    ssh \
+                 root@{name} ethtool -s {interface} wol g\n    spot test-wake {name}\n\
+                 In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
+                 /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the \
+                 line `auto {interface}`. The firmware must allow waking by network, too."
+            ),
+        ),
     }
 }

@@ -14,7 +14,7 @@ use jiff::tz::TimeZone;
 use spot_advise::hosts::{self, ServedStorage};
 use spot_advise::time_zone;
 use spot_io::address::Address;
-use spot_messages::{advice, list, phrase};
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Mac, Tier};
 use spot_pve::{
     Access, ApiAddress, Fingerprint, Secret, Survey, SurveyedCluster, SurveyedNode, TlsTransport,
@@ -71,8 +71,8 @@ impl DiscoveredCluster {
             .cluster(&first)
             .await
             .map_err(anyhow::Error::msg)
-            .with_context(|| phrase!(INIT, "unread"))?;
-        anyhow::ensure!(!cluster.nodes.is_empty(), phrase!(INIT, "no_hosts", url));
+            .with_context(|| "the cluster could not be read".to_owned())?;
+        anyhow::ensure!(!cluster.nodes.is_empty(), format!("the API at {url} lists no hosts"));
         // A member whose corosync has never started shows no cluster either.
         let others = match cluster.nodes.as_slice() {
             [only] => survey.other_nodes(&first, &only.node).await,
@@ -81,10 +81,19 @@ impl DiscoveredCluster {
         let alone = others.as_ref().is_ok_and(BTreeSet::is_empty);
         if cluster.name.is_none() && !alone {
             let why = match others {
-                Ok(others) => phrase!(INIT, "no_cluster/others", others = list(others)),
+                Ok(others) => {
+                    format!("its corosync.conf also names {others}", others = list(others))
+                }
                 Err(why) => why,
             };
-            let (why, remedy) = advice!(INIT, "no_cluster", url, why);
+            let (why, remedy) = (
+                format!(
+                    "the host at {url} shows no cluster, but is not known to be standalone: {why}"
+                ),
+                "`pvecm status` and `systemctl status pve-cluster corosync` there show what is \
+                 wrong"
+                    .to_owned(),
+            );
             anyhow::bail!("{why}; {remedy}");
         }
         for node in cluster.nodes.iter_mut().filter(|node| node.local) {
@@ -92,7 +101,10 @@ impl DiscoveredCluster {
             node.fingerprint = Some(pin);
         }
         if let Some(node) = cluster.nodes.iter().find(|node| node.fingerprint.is_none()) {
-            anyhow::bail!(phrase!(INIT, "no_certificate", url, host = node.node));
+            anyhow::bail!(format!(
+                "{url} does not show the certificate of {host}; start {host} and try again",
+                host = node.node
+            ));
         }
         Ok(DiscoveredCluster { url: url.to_owned(), cluster, alone, first, access, survey })
     }
@@ -242,7 +254,11 @@ impl DiscoveredCluster {
         let shown = spot_pve::presented_certificate(url).await?.fingerprint;
         match node.fingerprint {
             Some(known) if known == shown => Ok(()),
-            Some(known) => Err(phrase!(INIT, "door/other", url, host = node.node, shown, known)),
+            Some(known) => Err(format!(
+                "{url} is not {host}: it shows the certificate {shown}, but that of {host} is \
+                 {known}",
+                host = node.node
+            )),
             None => Err(phrase!(INIT, "door/unknown", host = node.node)),
         }
     }
@@ -281,7 +297,10 @@ impl DiscoveredCluster {
         });
         if let Some(node) = here {
             let address = node.address.clone().unwrap_or_default();
-            let why = phrase!(INIT, "here/host", address, host = node.node);
+            let why = format!(
+                "This machine has the address {address}, so it is {host}.",
+                host = node.node
+            );
             return (Some(SpotLocation::Host(node.node.clone())), why);
         }
         let mut whole = true;
@@ -298,7 +317,8 @@ impl DiscoveredCluster {
                 match self.survey.guest_macs(&self.first, &path).await {
                     Ok(found) => {
                         if let Some(mac) = found.iter().find(|mac| machine.has_mac(**mac)) {
-                            let why = phrase!(INIT, "here/guest", mac, guest = vmid);
+                            let why =
+                                format!("This machine has the network card {mac} of guest {vmid}.");
                             return (Some(SpotLocation::Guest(vmid)), why);
                         }
                     }
@@ -307,9 +327,15 @@ impl DiscoveredCluster {
             }
         }
         if whole {
-            (Some(SpotLocation::Outside), phrase!(INIT, "here/outside"))
+            (
+                Some(SpotLocation::Outside),
+                "This machine's addresses and network cards match no host and no guest.".to_owned(),
+            )
         } else {
-            (None, phrase!(INIT, "here/unsure"))
+            (
+                None,
+                "spot could not check every guest, so this machine may be one of them.".to_owned(),
+            )
         }
     }
 
@@ -323,7 +349,10 @@ impl DiscoveredCluster {
         }
         match text.parse() {
             Ok(vmid) => Ok(SpotLocation::Guest(vmid)),
-            Err(_) => Err(phrase!(INIT, "here/odd", text, known = self.names())),
+            Err(_) => Err(format!(
+                "`{text}` is not a host ({known}), a VMID or `outside`",
+                known = self.names()
+            )),
         }
     }
 }
@@ -332,7 +361,7 @@ impl DiscoveredCluster {
 pub(super) async fn resolves(url: &str) -> Result<(), String> {
     let place = url.trim_start_matches("https://").trim_end_matches('/');
     let found = tokio::net::lookup_host(place).await;
-    found.map(drop).map_err(|why| phrase!(INIT, "door/unresolved", url, why))
+    found.map(drop).map_err(|why| format!("{url} has a host name that cannot be resolved ({why})"))
 }
 
 /// Access to the first host, until it has reported its own name.
@@ -362,7 +391,10 @@ pub(super) async fn accepted(
 ) -> anyhow::Result<Secret> {
     let secret = bare_secret(secret, token)?;
     let (first, _, survey) = first_host(url, pin, token, &secret)?;
-    let (why, remedy) = advice!(INIT, "token/refused", url);
+    let why = format!("{url} refuses this token");
+    let remedy = "check its name and secret; `pveum user token list USER` shows when it expires, \
+                  and `pveum user token modify USER NAME --expire 0` removes the expiry date"
+        .to_owned();
     anyhow::ensure!(!survey.refuses_the_token(&first).await, "{why}; {remedy}");
     Ok(secret)
 }
@@ -378,7 +410,9 @@ pub(super) fn token_id(text: &str) -> Result<String, String> {
         {
             Ok(text.to_owned())
         }
-        Some(_) | None => Err(phrase!(INIT, "token/odd", text)),
+        Some(_) | None => {
+            Err(format!("`{text}` is not a token ID; write USER@REALM!NAME, such as spot@pve!spot"))
+        }
     }
 }
 
@@ -387,7 +421,7 @@ pub(super) fn tier(text: &str) -> Result<Tier, String> {
         "low" => Ok(Tier::Low),
         "medium" => Ok(Tier::Medium),
         "high" => Ok(Tier::High),
-        _ => Err(phrase!(INIT, "tier/odd", text)),
+        _ => Err(format!("`{text}` is not a tier; write low, medium or high")),
     }
 }
 
@@ -402,14 +436,17 @@ pub(super) fn secret_in_file(path: &Path) -> anyhow::Result<Secret> {
 pub(super) fn secret_in_variable(name: &str) -> anyhow::Result<Secret> {
     match std::env::var(name) {
         Ok(text) if !text.trim().is_empty() => Ok(Secret::new(text.trim())),
-        Ok(_) | Err(_) => anyhow::bail!(phrase!(INIT, "secret/none", name)),
+        Ok(_) | Err(_) => {
+            anyhow::bail!(format!("--token-env: the environment variable `{name}` holds no secret"))
+        }
     }
 }
 
 fn bare_secret(secret: &Secret, token: &str) -> anyhow::Result<Secret> {
     let text = bare_token(secret.reveal(), token);
     let plain = |b: u8| b.is_ascii_graphic() && b != b';' && b != b'=';
-    let (why, remedy) = advice!(INIT, "secret/words");
+    let why = "the secret holds more than one word".to_owned();
+    let remedy = "enter only the `value` that `pveum user token add` showed".to_owned();
     anyhow::ensure!(!text.is_empty() && text.bytes().all(plain), "{why}; {remedy}");
     Ok(Secret::new(text))
 }

@@ -115,7 +115,10 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     let seen = super::reports(config, &policy).await?;
     let view = super::QuorumContext::new(config, &policy, &seen);
     let Some((_, any)) = view.evidence.first_key_value() else {
-        anyhow::bail!(phrase!(QUORUM, "no_report", why = view.gaps.join("; ")));
+        anyhow::bail!(format!(
+            "spot reads corosync.conf from a host's system report, and no host has sent one: {why}",
+            why = view.gaps.join("; ")
+        ));
     };
     let Some(conf) = foresight::conf(&any.conf) else {
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
@@ -233,7 +236,7 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
         steps: Vec::new(),
     };
     match remedy {
-        Remedy::Nothing => plain(AdviceKind::Nothing, &phrase!(QUORUM, "advice/nothing")),
+        Remedy::Nothing => plain(AdviceKind::Nothing, "nothing needs to change"),
         Remedy::Impossible(why) => plain(AdviceKind::Impossible, why),
         Remedy::Change(change) => changed(conf, change, text),
     }
@@ -242,7 +245,10 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
 fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
     let (steps, sentence) = match steps(from, change, text) {
         Ok(steps) => (steps, change.sentence.clone()),
-        Err(why) => (Vec::new(), phrase!(QUORUM, "advice/no_diff", change = change.sentence, why)),
+        Err(why) => (
+            Vec::new(),
+            format!("{change} (no diff can be shown: {why})", change = change.sentence),
+        ),
     };
     let name = |algorithm| match algorithm {
         Algorithm::Ffsplit => "ffsplit",
@@ -265,7 +271,12 @@ fn risk_of_votes(conf: &Conf) -> Option<String> {
     let all: u32 = conf.nodes.values().map(|node| node.votes).sum();
     let critical = conf.nodes.values().filter(|node| node.votes * 2 >= all);
     let hosts = Vec::from_iter(critical.map(|node| node.name.as_str())).join(" or ");
-    (!hosts.is_empty() && conf.device.is_none()).then(|| phrase!(QUORUM, "advice/risk", hosts))
+    (!hosts.is_empty() && conf.device.is_none()).then(|| {
+        format!(
+            "The risk: if {hosts} fails or reboots, the other hosts lose the quorum. No guest can \
+             be started or changed until it is back. Hosts with HA guests reset themselves."
+        )
+    })
 }
 
 fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
@@ -278,13 +289,21 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
             now.device.is_some() && algorithm(&now) != algorithm(&change_step.conf);
         let (sentence, command) = match change_step.how {
             // The QDevice's server does not allow different algorithms within one cluster.
-            ConfEdit::ByHand if other_algorithm => (phrase!(QUORUM, "step/algorithm"), None),
-            ConfEdit::ByHand => (phrase!(QUORUM, "step/edit"), None),
-            ConfEdit::Remove => {
-                (phrase!(QUORUM, "step/remove"), Some("pvecm qdevice remove".to_owned()))
-            }
+            ConfEdit::ByHand if other_algorithm => (
+                "Edit corosync.conf, stop corosync-qdevice on all hosts, and only then start it \
+                 again"
+                    .to_owned(),
+                None,
+            ),
+            ConfEdit::ByHand => ("Edit corosync.conf".to_owned(), None),
+            ConfEdit::Remove => (
+                "Let PVE remove the old QDevice".to_owned(),
+                Some("pvecm qdevice remove".to_owned()),
+            ),
             ConfEdit::SetUp { forced } => (
-                phrase!(QUORUM, "step/set_up"),
+                "Let PVE set up the QDevice. It writes the device section itself, so do not add \
+                 it manually"
+                    .to_owned(),
                 Some(format!(
                     "pvecm qdevice setup ADDRESS-OF-THE-QDEVICE{}",
                     if forced { " --force" } else { "" }
@@ -309,16 +328,39 @@ fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
     if steps.is_empty() {
         return Vec::new();
     }
-    let mut said = vec![phrase!(QUORUM, "apply/all_on")];
+    let mut said = vec![
+        "Switch every host on and keep them on until the last step: one that is off cannot rejoin."
+            .to_owned(),
+    ];
     if steps.iter().any(|step| step.command.is_some()) {
-        said.push(phrase!(QUORUM, "apply/device"));
+        said.push(
+            "A QDevice needs corosync-qnetd outside the cluster, and corosync-qdevice on every \
+             host."
+                .to_owned(),
+        );
     }
     if steps.iter().any(|step| step.command.is_none()) {
-        said.push(phrase!(QUORUM, "apply/copy"));
-        said.push(phrase!(QUORUM, "apply/compare"));
-        said.push(phrase!(QUORUM, "apply/activate"));
+        said.push(
+            "Edit corosync.conf on one host only, and in a copy: `cp /etc/pve/corosync.conf \
+             /etc/pve/corosync.conf.new`"
+                .to_owned(),
+        );
+        said.push(
+            "`diff -u /etc/pve/corosync.conf /etc/pve/corosync.conf.new` must show the diff \
+             above, with a higher config_version"
+                .to_owned(),
+        );
+        said.push(
+            "`cp /etc/pve/corosync.conf /root/corosync.conf.bak`, then `mv \
+             /etc/pve/corosync.conf.new /etc/pve/corosync.conf`"
+                .to_owned(),
+        );
     }
-    said.push(phrase!(QUORUM, "apply/verify"));
+    said.push(
+        "After each step: `pvecm status` on every host, then `spot quorum`; all are quorate and \
+         expect the same votes."
+            .to_owned(),
+    );
     said
 }
 
@@ -336,15 +378,24 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     let mut say = |text: String| {
         out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
     };
-    say(phrase!(QUORUM, "awake", sets = named(&document.awake)));
+    say(format!("Hosts that the policies leave on: {sets}.", sets = named(&document.awake)));
     match document.failing.as_slice() {
-        [] => say(phrase!(QUORUM, "awake/good")),
-        failing => say(phrase!(QUORUM, "awake/failing", sets = named(failing))),
+        [] => say("With the current votes, each of these sets of hosts has quorum.".to_owned()),
+        failing => say(format!(
+            "The cluster would have no quorum with only these hosts on: {sets}.",
+            sets = named(failing)
+        )),
     }
     if document.reserve > 0 {
         match document.failing_with_reserve.as_slice() {
-            [] => say(phrase!(QUORUM, "awake/spare", spare)),
-            failing => say(phrase!(QUORUM, "awake/no_spare", spare, sets = named(failing))),
+            [] => say(format!(
+                "Each set also has the spare votes that quorum.spare ({spare}) asks for."
+            )),
+            failing => say(format!(
+                "With only these hosts on, there are fewer spare votes than quorum.spare \
+                 ({spare}): {sets}.",
+                sets = named(failing)
+            )),
         }
     }
     for warning in &document.warnings {

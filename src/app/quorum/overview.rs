@@ -1,6 +1,5 @@
 //! The output of `spot quorum` on a terminal: a short table, then the irregularities.
 
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::EvidenceCode;
 
@@ -59,8 +58,12 @@ fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
 fn then(console: &Console, off: &PowerOffOutcome) -> String {
     let Some(lost) = off.lost_with.as_deref().filter(|_| off.keeps) else { return String::new() };
     let text = match lost {
-        [] => phrase!(QUORUM, "then/safe"),
-        lost => phrase!(QUORUM, "then/lost", any = lost.join(" or ")),
+        [] => "With these hosts off, the cluster keeps its quorum through any single failure."
+            .to_owned(),
+        lost => format!(
+            "With these hosts off, the cluster loses its quorum if it loses {any}.",
+            any = lost.join(" or ")
+        ),
     };
     format!("{}\n", console.wrapped("     ", "     ", &plain(&text)))
 }
@@ -74,8 +77,11 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
     let mut out = String::new();
     if let Some(lost) = document.lost_with.as_deref() {
         let text = match lost {
-            [] => phrase!(QUORUM, "now/safe"),
-            lost => phrase!(QUORUM, "now/lost", any = lost.join(" or ")),
+            [] => "Now, the cluster keeps its quorum through any single failure.".to_owned(),
+            lost => format!(
+                "Now, the cluster loses its quorum if it loses {any}.",
+                any = lost.join(" or ")
+            ),
         };
         out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
     }
@@ -101,7 +107,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         return out + "\n" + &table(console, &rows);
     }
     if !document.hosts.is_empty() && (!document.forbidden.is_empty() || !document.sets.is_empty()) {
-        out += &format!("\n{}\n", phrase!(QUORUM, "forbidden"));
+        out += &"\nThese hosts may not be off together, even if all others are on:\n".to_owned();
         for set in &document.forbidden {
             let names: Vec<&str> = set.iter().map(HostName::as_str).collect();
             out += &format!("  {}\n", plain(&names.join(", ")));

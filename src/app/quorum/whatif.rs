@@ -89,7 +89,8 @@ pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
 fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     let mut out = String::new();
     if answers.is_empty() {
-        out += &format!("{}\n", phrase!(QUORUM, "no_steps"));
+        out +=
+            &"The `history` in the file has no steps, so there is nothing to compute.\n".to_owned();
     }
     for (step, answer) in what_if.history.iter().zip(answers) {
         let title = format!("{}. {}", answer.step, step.sentence());
@@ -100,7 +101,7 @@ fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
             out += &table(console, &rows(console, answer));
         }
         for (host, why) in &answer.refused {
-            let said = phrase!(QUORUM, "no_start", host, why);
+            let said = format!("{host} would not start corosync: {why}");
             out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&said)));
         }
         out.push('\n');

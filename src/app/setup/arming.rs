@@ -36,7 +36,8 @@ pub struct ConfigEdit {
 
 pub fn web_address(text: &str) -> Result<String, String> {
     let url = url::Url::parse(text).ok().filter(|url| ["http", "https"].contains(&url.scheme()));
-    url.map(|_| text.trim_end_matches('/').to_owned()).ok_or_else(|| phrase!(SETUP, "url/odd"))
+    url.map(|_| text.trim_end_matches('/').to_owned())
+        .ok_or_else(|| "The address must begin with https:// or http://.".to_owned())
 }
 
 impl ConfigEdit {
@@ -76,14 +77,22 @@ impl ConfigEdit {
     /// One line for each change.
     fn describe(&self) -> Vec<String> {
         let mode = self.mode.map(|mode| match mode {
-            Mode::Act => phrase!(SETUP, "edit/act"),
-            Mode::DryRun => phrase!(SETUP, "edit/dry_run"),
+            Mode::Act => "spot switches hosts and moves guests by itself (`mode: act`).".to_owned(),
+            Mode::DryRun => {
+                "spot no longer acts by itself, so hosts that are off stay off.".to_owned()
+            }
         });
-        let listen = self.listen.map(|address| phrase!(SETUP, "edit/page", address));
+        let listen = self.listen.map(|address| {
+            format!("The web UI listens at {address}. Everybody who reaches it can read it.")
+        });
         let url = self.url.as_ref().filter(|_| listen.is_none());
-        let url = url.map(|url| phrase!(SETUP, "edit/url", url));
-        let password = self.new_password.then(|| phrase!(SETUP, "edit/password"));
-        let ntfy = self.ntfy.as_ref().map(|_| phrase!(SETUP, "edit/ntfy"));
+        let url = url.map(|url| format!("Links to the web UI lead to {url}."));
+        let password =
+            self.new_password.then(|| "The buttons of the web UI get a new password.".to_owned());
+        let ntfy = self.ntfy.as_ref().map(|_| {
+            "Notifications go to your ntfy topic, including those before a host goes to sleep."
+                .to_owned()
+        });
         [mode, listen, url, password, ntfy].into_iter().flatten().collect()
     }
 
@@ -142,7 +151,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             self.show_change(&change)?;
             return self.apply(&change).await;
         }
-        heading(5, &phrase!(SETUP, "step/arm"))?;
+        heading(5, "arm spot")?;
         change.mode = Some(Mode::Act);
         if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
             change.ntfy = self.ask_for_topic()?;
@@ -152,29 +161,43 @@ impl<S: LocalSystem> Setup<'_, S> {
         let untested =
             Vec::from_iter(untested.filter(|it| sleepers.iter().any(|(host, _)| host == *it)));
         if !untested.is_empty() {
-            say(&phrase!(SETUP, "arm/untested", hosts = list(untested)))?;
+            say(&format!(
+                "These hosts have not passed a test wake, so they stay on even when spot is \
+                 armed: {hosts}.",
+                hosts = list(untested)
+            ))?;
         }
         self.show_change(&change)?;
-        if self.consent("--arm", args.arm, &phrase!(SETUP, "arm/ask"))? {
+        if self.consent("--arm", args.arm, "Arm spot, so that it switches hosts by itself?")? {
             self.apply(&change).await?;
         }
         Ok(())
     }
 
     pub(super) fn ask_for_topic(&mut self) -> anyhow::Result<Option<String>> {
-        say(&phrase!(SETUP, "ntfy/offer"))?;
-        self.ask.optional(&phrase!(SETUP, "ntfy/ask"), |text| {
-            let url = web_address(text)?;
-            let has_topic = url::Url::parse(&url).is_ok_and(|url| url.path().len() > 1);
-            if has_topic { Ok(url) } else { Err(phrase!(SETUP, "ntfy/odd")) }
-        })
+        say(
+            "spot can notify your phone by ntfy about problems, and before a host in use goes to \
+             sleep. Mail, Gotify and webhooks can be added to spot.yaml later.",
+        )?;
+        self.ask.optional(
+            "Your ntfy topic, such as https://ntfy.sh/a-secret-topic (Enter for none)",
+            |text| {
+                let url = web_address(text)?;
+                let has_topic = url::Url::parse(&url).is_ok_and(|url| url.path().len() > 1);
+                if has_topic {
+                    Ok(url)
+                } else {
+                    Err("The address must end with the name of a topic.".to_owned())
+                }
+            },
+        )
     }
 
     pub(super) fn show_change(&self, change: &ConfigEdit) -> anyhow::Result<()> {
         say(&phrase!(SETUP, "edit", file = self.file.display()))?;
         change.describe().iter().try_for_each(|line| say(&format!("  - {line}")))?;
         if let Some(command) = self.service_command(change.service_action()) {
-            say(&phrase!(SETUP, "edit/then"))?;
+            say("Then spot runs:")?;
             show(&[command])?;
         }
         Ok(())
@@ -201,7 +224,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         self.run_service_action(change.service_action()).await?;
         if change.ntfy.is_some() {
-            say(&phrase!(SETUP, "ntfy/test"))?;
+            say("A test notification goes to each channel:")?;
             notify::notify(&self.config()?).await?;
         }
         Ok(())
@@ -240,7 +263,7 @@ pub fn usable_address(config: &Config, listen: SocketAddr) -> Result<SocketAddr,
     match TcpListener::bind(listen) {
         Ok(_) => Ok(listen),
         Err(why) if why.kind() == ErrorKind::AddrInUse && is_own_port => Ok(listen),
-        Err(why) => Err(phrase!(SETUP, "page/unusable", address = listen, why)),
+        Err(why) => Err(format!("The web UI cannot listen at {listen}: {why}.")),
     }
 }
 

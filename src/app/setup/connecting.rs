@@ -25,9 +25,12 @@ impl<S: LocalSystem> Setup<'_, S> {
         let files = AccessFiles::of(self.file, &access)?;
         let mut has_consent = false;
         if let Some(LocalPve::Member { node, url, certificate, is_quorate, accounts }) = local {
-            say(&phrase!(SETUP, "on_host", host = node))?;
+            say(&format!("This is the PVE host {node}. It will run spot, so it stays on."))?;
             if !is_quorate {
-                say(&phrase!(SETUP, "pve/no_quorum"))?;
+                say(
+                    "The cluster has no quorum, so PVE accepts no new token. Switch all hosts on \
+                     first.",
+                )?;
                 return Err(Unfinished.into());
             }
             let url = access.url.get_or_insert(url).clone();
@@ -41,12 +44,15 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
         } else if !brings_token && access.token_id.is_none() {
             let (nothing_yet, id) = (PveAccounts::default(), format!("{}!spot", token::USER));
-            say(&format!("{} {}", phrase!(SETUP, "elsewhere"), phrase!(SETUP, "run_there")))?;
+            say(&format!(
+                "This machine is not a PVE host. To begin with, spot needs a read-only API token. \
+                 {}",
+                phrase!(SETUP, "run_there")
+            ))?;
             show(&token::read_only_commands(&nothing_yet, &id))?;
             say(&format!(
-                "{} {}\n",
-                phrase!(SETUP, "exists_already"),
-                phrase!(SETUP, "token/value")
+                "{} `pveum user token add` shows the secret once, as `value`.\n",
+                phrase!(SETUP, "exists_already")
             ))?;
         }
         access.token_id.get_or_insert_with(|| format!("{}!spot", token::USER));
@@ -58,15 +64,15 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(Exit::Failure);
         };
         if !has_consent {
-            self.ask_to_connect(&phrase!(SETUP, "connect/ask"))?;
+            self.ask_to_connect("Go on?")?;
         }
         {
             let _whole = whole_change().await;
             files.write(&answers)?;
         }
-        say(&phrase!(SETUP, "connect/written", file = self.file.display()))?;
+        say(&format!("Wrote {file}.", file = self.file.display()))?;
         self.run_service_action(ServiceAction::Start).await?;
-        say(&phrase!(SETUP, "connect/dry_run"))?;
+        say("The service runs as a dry run: it watches, and switches nothing.")?;
         Ok(Exit::Success)
     }
 
@@ -81,16 +87,19 @@ impl<S: LocalSystem> Setup<'_, S> {
         let own = accounts.tokens.iter().filter(|id| id.split('!').next() == Some(token::USER));
         let saved = files.token_of_secret(url, certificate, own.clone()).await;
         if let (None, Some(other)) = (&saved, own.clone().next()) {
-            say(&phrase!(SETUP, "token/other", token = other))?;
+            say(&format!(
+                "The token {other} exists, but its secret is not on this machine, so spot leaves \
+                 it alone. If another spot uses it, stop that one: a cluster must have only one \
+                 spot."
+            ))?;
         }
         let id = saved.unwrap_or_else(|| token::unused_id(accounts));
         let commands = token::read_only_commands(accounts, &id);
-        say(&phrase!(SETUP, "token/commands"))?;
+        say("These commands create an API token that can only read:")?;
         show(&commands)?;
-        self.ask_to_connect(&phrase!(SETUP, "token/ask"))?;
+        self.ask_to_connect("Run these commands?")?;
         let _whole = whole_change().await;
-        let _progress =
-            crate::terminal::questions::Progress::start(&phrase!(SETUP, "token/creating"));
+        let _progress = crate::terminal::questions::Progress::start("Creating the token.");
         for command in &commands {
             // PVE shows the secret only once.
             if let Some(secret) = token::secret_in(command, &self.execute(command).await?)? {
@@ -104,8 +113,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         let start = self.service_command(ServiceAction::Start);
         let file = self.file.display();
         say(&match start {
-            Some(_) => phrase!(SETUP, "connect/then/start", file),
-            None => phrase!(SETUP, "connect/then", file),
+            Some(_) => format!("spot then writes {file}, and starts its service as a dry run:"),
+            None => format!("spot then writes {file}."),
         })?;
         show(start.as_slice())?;
         match self.consent("--connect", self.args.connect, question)? {
@@ -121,13 +130,20 @@ impl<S: LocalSystem> Setup<'_, S> {
             if off.is_empty() || self.args.allow_off {
                 return Ok(());
             }
-            say(&phrase!(SETUP, "hosts_off", hosts = list(off)))?;
+            say(&format!(
+                "Please switch on {hosts}. PVE shows the network cards and the history of a host \
+                 only while it is on.",
+                hosts = list(off)
+            ))?;
             if !self.ask.is_interactive() {
-                say(&phrase!(SETUP, "hosts_off/option"))?;
+                say("With --allow-off the setup continues although hosts are off.")?;
                 return Err(Unfinished.into());
             }
-            let choices = [phrase!(SETUP, "hosts_off/again"), phrase!(SETUP, "hosts_off/without")];
-            if self.ask.menu(&phrase!(SETUP, "what_now"), &choices, 0)? != 0 {
+            let choices = [
+                "All hosts are on now: look again".to_owned(),
+                "Go on without the hosts that are off".to_owned(),
+            ];
+            if self.ask.menu("How do you want to go on?", &choices, 0)? != 0 {
                 return Ok(());
             }
             found.look_again().await?;

@@ -2,7 +2,7 @@
 
 use std::path::{Path, PathBuf};
 
-use spot_messages::{list, phrase};
+use spot_messages::list;
 
 use super::interrupt::whole_change;
 use super::service::ServiceAction;
@@ -44,16 +44,31 @@ impl<S: LocalSystem> Setup<'_, S> {
         let reload = ShownCommand::of(&["systemctl", "daemon-reload"]);
         let restart = self.service_command(ServiceAction::Restart);
         let commands = Vec::from_iter([reload].into_iter().chain(restart));
-        say(&format!("\n{}", phrase!(SETUP, "doors", doors, file = file.display())))?;
+        say(&format!(
+            "\nTo start {doors} when a client connects, spot must listen at a stopped guest's \
+             address. That needs the capability CAP_NET_RAW. With it, spot could read all traffic \
+             of this machine. spot writes {file}:",
+            file = file.display()
+        ))?;
         settings.iter().try_for_each(|line| say(&format!("    {line}")))?;
-        say(&phrase!(SETUP, "edit/then"))?;
+        say("Then spot runs:")?;
         show(&commands)?;
-        if !self.consent("--raw-frames", self.args.raw_frames, &phrase!(SETUP, "doors/ask"))? {
-            return say(&phrase!(SETUP, "doors/declined", doors));
+        if !self.consent(
+            "--raw-frames",
+            self.args.raw_frames,
+            "Give the service this capability?",
+        )? {
+            return say(&format!(
+                "Without CAP_NET_RAW, connecting to {doors} wakes nothing. Run `spot setup` again \
+                 to grant the capability."
+            ));
         }
         let whole = whole_change().await;
         file.parent().into_iter().try_for_each(|folder| files::folder(folder, 0o755))?;
-        let text = format!("# {}\n{}\n", phrase!(SETUP, "doors/comment"), settings.join("\n"));
+        let text = format!(
+            "# Written by `spot setup` for doors at the addresses of guests.\n{}\n",
+            settings.join("\n")
+        );
         files::put(&file, &text, 0o644)?;
         for command in &commands {
             if let Err(why) = self.execute(command).await {

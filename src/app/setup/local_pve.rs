@@ -112,7 +112,10 @@ fn certificate(folder: &Path) -> anyhow::Result<Fingerprint> {
             return Ok(Fingerprint::of(&first));
         }
     }
-    anyhow::bail!(phrase!(SETUP, "pve/no_certificate", folder = folder.display()))
+    anyhow::bail!(format!(
+        "{folder} has no certificate; `pvecm updatecerts` creates one",
+        folder = folder.display()
+    ))
 }
 
 /// `None` if the file does not exist.
@@ -121,7 +124,10 @@ fn text_of(file: &Path) -> anyhow::Result<Option<String>> {
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into_owned())),
         Err(why) if why.kind() == ErrorKind::NotFound => Ok(None),
         Err(why) if why.kind() == ErrorKind::PermissionDenied => {
-            anyhow::bail!(phrase!(SETUP, "pve/not_root", file = file.display()))
+            anyhow::bail!(format!(
+                "only root can read {file}; run this as root",
+                file = file.display()
+            ))
         }
         Err(why) => Err(why).with_context(|| format!("cannot read {}", file.display())),
     }

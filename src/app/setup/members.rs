@@ -49,13 +49,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         node: &SurveyedNode,
     ) -> anyhow::Result<bool> {
         let file = self.file.display();
-        say(&phrase!(SETUP, "joined", host, file))?;
+        say(&format!("{host} has joined the cluster, and {file} does not have it yet."))?;
         if !node.online {
-            say(&phrase!(SETUP, "joined/off", host))?;
+            say(&format!(
+                "Switch {host} on and run `spot setup` again. Until then spot powers no host off."
+            ))?;
             return Ok(false);
         }
-        if !self.offer(self.args.connect, &phrase!(SETUP, "joined/ask", host))? {
-            say(&phrase!(SETUP, "joined/later"))?;
+        if !self.offer(self.args.connect, &format!("Add {host}, and reload the service?"))? {
+            say("Until the new host is in spot.yaml, spot powers no host off. `spot setup \
+                 --connect yes` adds it.")?;
             return Ok(false);
         }
         let entry =
@@ -89,7 +92,10 @@ impl<S: LocalSystem> Setup<'_, S> {
         if incomplete.is_empty() {
             return Ok(false);
         }
-        say(&phrase!(SETUP, "incomplete", hosts = list(incomplete.keys())))?;
+        say(&format!(
+            "The policy does not say how to wake {hosts}.",
+            hosts = list(incomplete.keys())
+        ))?;
         let is_one_file = matches!(config.policies, PolicyOrigin::Folder(_))
             && config.policies.in_force(&config.state).files.len() == 1;
         if !is_one_file {
@@ -99,15 +105,20 @@ impl<S: LocalSystem> Setup<'_, S> {
         // The owner may have left a host out on purpose, so `--yes` alone adds only a new one.
         let is_left_out = !has_added && incomplete.keys().any(|host| policy.host(host).is_none());
         let given = self.args.accept.or((is_left_out && self.yes).then_some(false));
-        let completes = self.offer(given, &phrase!(SETUP, "incomplete/ask"))?;
+        let completes = self.offer(
+            given,
+            "Should spot propose the missing wake settings? Your hours and rules stay as they are.",
+        )?;
         if !completes && !self.args.answers_advice() {
-            say(&phrase!(SETUP, "incomplete/later"))?;
+            say("`spot setup --accept yes` adds the missing wake settings.")?;
         }
         Ok(completes)
     }
 
     fn print_lines_to_delete(&self, config: &Config, host: &HostName) -> anyhow::Result<()> {
-        say(&phrase!(SETUP, "left", host))?;
+        say(&format!(
+            "{host} is no longer in the cluster's corosync.conf. Delete it from these lines:"
+        ))?;
         for line in lines_about(&std::fs::read_to_string(self.file)?, host) {
             // Any other line of this file may contain a secret.
             let text = if line.is_its_entry { line.text } else { "…" };
@@ -118,7 +129,10 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!("    {}:{}: {}", file.name, line.number, line.text))?;
             }
         }
-        say(&phrase!(SETUP, "left/then", host))
+        say(&format!(
+            "Also delete a rule or policy that is only for {host}. Then run `spot check` and \
+             `spot reload`."
+        ))
     }
 }
 
@@ -141,7 +155,8 @@ async fn print_lines_to_add(
     cluster: Option<&KnownCluster>,
     hosts: &BTreeMap<HostName, String>,
 ) -> anyhow::Result<()> {
-    say(&phrase!(SETUP, "incomplete/by_hand"))?;
+    say("spot does not write policies that are in git or in several files. Add this under \
+         `hosts`, give each host its hours, and run `spot setup` again:")?;
     for (host, name) in hosts {
         let mut macs = Vec::new();
         if let Some(cluster) = cluster

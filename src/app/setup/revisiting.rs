@@ -1,6 +1,6 @@
 //! A later run at a terminal: it shows the earlier choices, and lets the owner change one.
 
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::Mode;
 
 use super::arming::{self, ConfigEdit};
@@ -27,7 +27,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         let config = self.config()?;
         let (choices, lines): (Vec<Choice>, Vec<String>) =
             self.choices(&config).await?.into_iter().unzip();
-        let change = match choices[self.ask.menu(&phrase!(SETUP, "again"), &lines, 0)?] {
+        let change = match choices[self.ask.menu(
+            "These are your earlier choices. Which one do you want to change?",
+            &lines,
+            0,
+        )?] {
             Choice::Nothing => return Ok(()),
             Choice::GoOn => return self.finish().await,
             Choice::Advice => {
@@ -48,7 +52,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             },
         };
         self.show_change(&change)?;
-        if self.ask.consent("", &phrase!(SETUP, "edit/ask"))? == Some(true) {
+        if self.ask.consent("", "Make these changes?")? == Some(true) {
             self.apply(&change).await?;
         }
         Ok(())
@@ -68,35 +72,41 @@ impl<S: LocalSystem> Setup<'_, S> {
             && self.rights_match().await?;
 
         let mut choices = Vec::new();
-        choices.extend((!is_finished).then(|| (Choice::GoOn, phrase!(SETUP, "again/go_on"))));
-        choices.push((Choice::Nothing, phrase!(SETUP, "again/nothing")));
+        choices.extend(
+            (!is_finished)
+                .then(|| (Choice::GoOn, "None: go on with the steps that are left".to_owned())),
+        );
+        choices.push((Choice::Nothing, "None: end the setup".to_owned()));
         choices.push((
             Choice::Advice,
-            phrase!(SETUP, "again/advice", hosts = or_none(list(sleepers))),
+            format!("Hours and guests (may sleep: {hosts})", hosts = or_none(list(sleepers))),
         ));
         choices.push((
             Choice::TestWakes,
-            phrase!(SETUP, "again/tests", hosts = or_none(list(passed))),
+            format!("Test wakes (passed: {hosts})", hosts = or_none(list(passed))),
         ));
         let address = or_none(config.page.iter().map(|page| page.listen.to_string()).collect());
-        choices.push((Choice::Page, phrase!(SETUP, "again/page", address)));
-        let password = || (Choice::Password, phrase!(SETUP, "again/password"));
+        choices.push((Choice::Page, format!("Address of the web UI ({address})")));
+        let password = || (Choice::Password, "Password of the web UI".to_owned());
         choices.extend(config.page.is_some().then(password));
         let channels = or_none(list(config.notices.iter().map(|it| it.provider.name())));
-        choices.push((Choice::Notifications, phrase!(SETUP, "again/notices", channels)));
+        choices.push((Choice::Notifications, format!("Notifications ({channels})")));
         choices.push(match config.mode {
-            Mode::Act => (Choice::Mode, phrase!(SETUP, "again/armed")),
-            Mode::DryRun => (Choice::Mode, phrase!(SETUP, "again/dry_run")),
+            Mode::Act => (Choice::Mode, "Mode (armed)".to_owned()),
+            Mode::DryRun => (Choice::Mode, "Mode (dry run)".to_owned()),
         });
         Ok(choices)
     }
 
     fn ask_for_page(&mut self, config: &Config) -> anyhow::Result<ConfigEdit> {
-        let (text, proposal) = (phrase!(SETUP, "page/ask"), arming::proposed_address(config)?);
+        let (text, proposal) =
+            ("Where the web UI listens".to_owned(), arming::proposed_address(config)?);
         let shown = proposal.to_string();
         let question = Prompt { flag: "--page", text: &text, given: None, proposal: Some(&shown) };
         let read = |text: &str| {
-            let listen = address::socket(text).ok_or_else(|| phrase!(SETUP, "page/odd"))?;
+            let listen = address::socket(text).ok_or_else(|| {
+                "Write an address and a port, such as 192.168.1.11:8010.".to_owned()
+            })?;
             arming::usable_address(config, listen)
         };
         ConfigEdit::of_page(config, self.ask.text(question, read)?.unwrap_or(proposal))

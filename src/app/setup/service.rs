@@ -38,12 +38,12 @@ impl<S: LocalSystem> Setup<'_, S> {
         let (action, why) = match self.outdated_settings().await? {
             Some(None) => return Ok(()),
             Some(Some(trouble)) => (ServiceAction::Restart, format!("{}.", trouble.sentence)),
-            None => (ServiceAction::Start, phrase!(SETUP, "service/stopped")),
+            None => (ServiceAction::Start, "The service does not run.".to_owned()),
         };
         say(&why)?;
         if let Some(command) = self.service_command(action) {
             show(&[command])?;
-            if !self.consent("--connect", self.args.connect, &phrase!(SETUP, "service/ask"))? {
+            if !self.consent("--connect", self.args.connect, "Run this command?")? {
                 return Err(Unfinished.into());
             }
         }
@@ -61,14 +61,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         let command = self.service_command(action);
         if command.is_none() {
             say(&match action {
-                ServiceAction::Start => phrase!(SETUP, "service/by_hand"),
+                ServiceAction::Start => "No systemd unit runs this spot. Start `spot run` in \
+                                         another terminal."
+                    .to_owned(),
                 ServiceAction::Reload | ServiceAction::Restart => {
-                    phrase!(SETUP, "service/by_hand/again")
+                    "End `spot run`, and start it again.".to_owned()
                 }
             })?;
-            self.wait_for_owner(&phrase!(SETUP, "service/by_hand/done"))?;
+            self.wait_for_owner("Press Enter when `spot run` is running")?;
         }
-        let _progress = Progress::start(&phrase!(SETUP, "service/waiting"));
+        let _progress = Progress::start("Waiting for the service.");
         if let Some(command) = command {
             self.execute(&command).await?;
         }
@@ -93,7 +95,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         let current = async || {
             query_service::<Status>(&config, Query::Status).await.ok().flatten().filter(is_current)
         };
-        poll(current).await.ok_or_else(|| anyhow::anyhow!(phrase!(SETUP, "service/no_policy")))
+        poll(current).await.ok_or_else(|| {
+            anyhow::anyhow!(
+                "the service has not loaded the policy; `spot status` says why".to_owned()
+            )
+        })
     }
 
     /// `None` if no service runs; otherwise why it does not run with `spot.yaml` as it is, if so.

@@ -1,7 +1,7 @@
 //! The last lines of the setup: the web UI, what happens next, and how to undo everything.
 
 use jiff::Timestamp;
-use spot_messages::{ReasonCode, list, phrase};
+use spot_messages::{ReasonCode, list};
 use spot_model::Mode;
 use spot_planner::status::{Agenda, HostView, StateCode, Status};
 use spot_remote::control::Query;
@@ -22,15 +22,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         let (config, status) = (self.config()?, self.status().await?);
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
         let title = match config.mode {
-            Mode::Act => phrase!(SETUP, "end/armed"),
-            Mode::DryRun => phrase!(SETUP, "end/dry_run"),
+            Mode::Act => "spot is armed.".to_owned(),
+            Mode::DryRun => "spot runs as a dry run, and switches nothing by itself.".to_owned(),
         };
         output::line(&format!("\n{}", console.style(Style::Bold, &title)))?;
         self.print_page(&config)?;
         if config.mode == Mode::Act {
             let agenda = Query::Agenda { days: AGENDA_DAYS, from: None };
             let agenda: Option<Agenda> = query_service(&config, agenda).await?;
-            say(&phrase!(SETUP, "end/tonight"))?;
+            say("What happens next:")?;
             let sleepers = status.hosts.iter().filter(|host| host.may_sleep());
             let sleepers = sleepers.filter(|host| {
                 self.sleepers.iter().any(|(name, _)| *name == host.name) || host.node.is_none()
@@ -42,26 +42,30 @@ impl<S: LocalSystem> Setup<'_, S> {
             }
         }
         if !self.kept_on.is_empty() {
-            say(&phrase!(SETUP, "end/kept_on", hosts = list(&self.kept_on)))?;
+            say(&format!(
+                "{hosts} cannot sleep at present; `spot advise` says why. When that has changed, \
+                 run `spot setup` again.",
+                hosts = list(&self.kept_on)
+            ))?;
         }
         if let Some(advice) = &self.advice {
             of_advice(advice).iter().try_for_each(|line| say(line))?;
             say(&saving(advice, config.mode, &status))?;
         }
         self.missing_macs().iter().try_for_each(|line| say(line))?;
-        say(&phrase!(SETUP, "end/next"))?;
+        say("`spot status` shows the hosts, and `spot setup` lets you change your choices.")?;
         self.print_undo(&config)
     }
 
     fn print_page(&self, config: &Config) -> anyhow::Result<()> {
         let Some(page) = &config.page else { return Ok(()) };
         let url = page.url.clone().unwrap_or_else(|| spot_remote::web::url_of(page.listen));
-        say(&phrase!(SETUP, "end/page", url))?;
+        say(&format!("Web UI: {url}"))?;
         let file = config.credentials.join(PASSWORD_CREDENTIAL);
         match &self.password {
-            Some(password) => say(&phrase!(SETUP, "end/password", password = password.reveal())),
+            Some(password) => say(&format!("Password: {password}", password = password.reveal())),
             None if file.exists() => {
-                say(&phrase!(SETUP, "end/password/file", file = file.display()))
+                say(&format!("The password of the web UI is in {file}.", file = file.display()))
             }
             None => Ok(()),
         }
@@ -69,7 +73,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     fn print_undo(&self, config: &Config) -> anyhow::Result<()> {
         let hosts = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host.as_str())).join(" ");
-        say(&phrase!(SETUP, "end/undo"))?;
+        say("To undo everything (guests that have moved stay where they are):")?;
         if !hosts.is_empty() {
             say(&hints::adapt_commands(&format!("    spot up {hosts}")))?;
         }
@@ -82,11 +86,13 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!("    systemctl disable --now {unit}; apt purge spot"))?
             }
             Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
-            None => say(&format!("    # {}", phrase!(SETUP, "end/undo/by_hand")))?,
+            None => {
+                say(&"    # end `spot run`, and delete the folder of its spot.yaml".to_owned())?
+            }
         }
         if config.access.token.split('!').next() == Some(token::USER) {
             if self.system.pve()?.is_none() {
-                say(&format!("    # {}", phrase!(SETUP, "end/undo/there")))?;
+                say(&"    # and as root on any host:".to_owned())?;
             }
             say(&format!("    pveum user delete {}", token::USER))?;
             say("    for role in Audit Look Node Guest; do pveum role delete Spot$role; done")?;
@@ -102,14 +108,21 @@ fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
         let guests = list(guests.map(|guest| &guest.label));
         lines.extend(
-            (!guests.is_empty()).then(|| phrase!(SETUP, "end/guests", guests, host, hours)),
+            (!guests.is_empty()).then(|| {
+                format!("spot stops {guests} whenever {host} sleeps; that host is {hours}.")
+            }),
         );
     }
     for once in advice.moves_once.iter().filter(|it| it.by_spot) {
-        lines.push(phrase!(SETUP, "end/move", guest = once.label, from = once.from, to = once.to));
+        lines.push(format!(
+            "spot moves {guest} from {from} to {to} for good.",
+            guest = once.label,
+            from = once.from,
+            to = once.to
+        ));
     }
     for (host, command) in &advice.commands {
-        lines.push(format!("{}\n    {command}", phrase!(SETUP, "advice/command", host)));
+        lines.push(format!("You must still run this as root on {host}:\n    {command}"));
     }
     lines
 }
@@ -122,8 +135,11 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
         .all(|(host, _)| status.hosts.iter().any(|view| view.name == *host && view.proven));
     let (file, saving) = (advice.file.display(), &advice.saving_a_year);
     match mode {
-        Mode::Act if are_tested => phrase!(SETUP, "end/saving", file, saving),
-        Mode::Act | Mode::DryRun => phrase!(SETUP, "end/saving/later", file),
+        Mode::Act if are_tested => format!("The policy {file} saves about {saving} a year."),
+        Mode::Act | Mode::DryRun => format!(
+            "The policy is {file}. A host saves power only once it has passed its test wake and \
+             spot is armed."
+        ),
     }
 }
 
@@ -143,24 +159,24 @@ fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String 
     });
     let block = view.holds.iter().find(|block| block.code.keeps_on());
     if !view.proven && !is_off {
-        return phrase!(SETUP, "end/untested", host);
+        return format!("{host} stays on until it has passed a test wake.");
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
         return carrier.sentence.clone();
     } else if let Some(reason) = open_ended {
-        return phrase!(SETUP, "end/stays", host, why = reason.sentence);
+        return format!("{host} stays on for now: {why}.", why = reason.sentence);
     } else if let Some(block) = block {
         return block.sentence.to_string();
     }
     let instant = |at: Timestamp| format!("{at:.0}");
     let off = match is_off {
-        true => phrase!(SETUP, "end/is_off", host),
+        true => format!("{host} is off"),
         false if off_at <= agenda.map_or(status.at, |agenda| agenda.at) => {
-            phrase!(SETUP, "end/goes_off/now", host)
+            format!("{host} may go off in the next minutes")
         }
-        false => phrase!(SETUP, "end/goes_off", host, at = instant(off_at)),
+        false => format!("{host} may go off at {at}", at = instant(off_at)),
     };
     match on_at {
-        Some(at) => phrase!(SETUP, "end/returns", off, at = instant(at)),
-        None => phrase!(SETUP, "end/on_demand", off, host),
+        Some(at) => format!("{off}, and is back at {at}.", at = instant(at)),
+        None => format!("{off}; `spot up {host}` wakes it."),
     }
 }

@@ -55,7 +55,9 @@ pub fn secret_in(command: &ShownCommand, output: &str) -> anyhow::Result<Option<
     }
     let document = output.find('{').map(|start| &output[start..]).unwrap_or_default();
     let document: serde_json::Value = serde_json::from_str(document).unwrap_or_default();
-    let secret = document["value"].as_str().with_context(|| phrase!(SETUP, "token/no_secret"))?;
+    let secret = document["value"]
+        .as_str()
+        .with_context(|| "`pveum user token add` has printed no secret".to_owned())?;
     Ok(Some(Secret::new(secret)))
 }
 
@@ -129,10 +131,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         say("")?;
         if !change.grants.is_empty() {
             let hosts = list(self.sleepers.iter().map(|(host, _)| host));
-            say(&phrase!(SETUP, "rights/grant", hosts))?;
+            say(&format!(
+                "The token now needs the rights to move, stop and start guests. It may also power \
+                 off {hosts}, and no other host."
+            ))?;
         }
         if !change.revocations.is_empty() {
-            say(&phrase!(SETUP, "rights/revoke", hosts = list(&change.revocations)))?;
+            say(&format!(
+                "The token loses the right to power off {hosts}.",
+                hosts = list(&change.revocations)
+            ))?;
         }
         let token = self.config()?.access.token;
         match self.system.pve()? {
@@ -144,17 +152,21 @@ impl<S: LocalSystem> Setup<'_, S> {
                 show(&change.commands(&PveAccounts::default(), &token))?;
                 say(&phrase!(SETUP, "exists_already"))?;
                 if self.args.grant != Some(false) {
-                    self.wait_for_owner(&phrase!(SETUP, "run_there/done"))?;
+                    self.wait_for_owner("Press Enter when you have run the commands")?;
                 }
             }
         }
         let left = self.rights_change().await?;
         if !left.revocations.is_empty() {
-            say(&phrase!(SETUP, "rights/kept", hosts = list(&left.revocations)))?;
+            say(&format!(
+                "The token may still power off {hosts}; `spot doctor` shows how to remove that \
+                 right.",
+                hosts = list(&left.revocations)
+            ))?;
         }
         if !left.grants.is_empty() {
             let paths = list(left.grants.iter().map(|(path, _)| path));
-            say(&phrase!(SETUP, "rights/missing", paths))?;
+            say(&format!("The token still lacks rights on {paths}, so no wake can be tested."))?;
             return Err(Unfinished.into());
         }
         Ok(())
@@ -162,7 +174,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     async fn run_with_consent(&mut self, commands: &[ShownCommand]) -> anyhow::Result<()> {
         show(commands)?;
-        if self.consent("--grant", self.args.grant, &phrase!(SETUP, "rights/ask"))? {
+        if self.consent("--grant", self.args.grant, "Run these commands?")? {
             let _whole = whole_change().await;
             for command in commands {
                 self.execute(command).await?;

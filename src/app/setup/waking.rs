@@ -23,17 +23,19 @@ pub enum Tested {
 
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn check_and_test(&mut self, tested: Tested) -> anyhow::Result<()> {
-        heading(3, &phrase!(SETUP, "step/cards"))?;
+        heading(3, "check Wake-on-LAN")?;
         let disarmed = self.check_cards().await?;
-        heading(4, &phrase!(SETUP, "step/test"))?;
+        heading(4, "test the wake")?;
         let (status, config) = (self.status().await?, self.config()?);
         let mut tests = Vec::new();
         for (host, _) in self.sleepers.clone() {
             let is_proven = status.hosts.iter().any(|it| it.name == host && it.proven);
             if is_proven && tested == Tested::Skip {
-                say(&phrase!(SETUP, "test/passed", host))?;
+                say(&format!("spot already knows that it can wake {host}."))?;
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
-                say(&phrase!(SETUP, "test/disarmed/later", host))?;
+                say(&format!(
+                    "{host} is not tested, because Wake-on-LAN is disabled on its network card."
+                ))?;
             } else {
                 let mut test = preview(&config, &host).await?;
                 if test.is_none() && self.ends_leases_for_test(&config, &host).await? {
@@ -46,7 +48,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(());
         }
         if !self.agrees_to_test(&tests)? {
-            return say(&phrase!(SETUP, "test/later"));
+            return say("The test is left for later: `spot setup` offers it again.");
         }
         let agreed: BTreeSet<Vmid> = tests.iter().flat_map(interrupted).collect();
         for shown in &tests {
@@ -65,7 +67,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// Shows the cards and any fault of the installation. Returns the hosts that will probably not
     /// wake.
     async fn check_cards(&mut self) -> anyhow::Result<Vec<HostName>> {
-        say(&phrase!(SETUP, "cards/checks"))?;
+        say("The checks of `spot doctor` only read; one runs `timedatectl show`.")?;
         // Until the service has taken up a new policy, that would be reported as a fault.
         self.status().await?;
         loop {
@@ -77,8 +79,15 @@ impl<S: LocalSystem> Setup<'_, S> {
             if (are_armed && !found.has_faults) || !self.ask.is_interactive() {
                 return Ok(found.disarmed);
             }
-            let choices = [phrase!(SETUP, "cards/again"), phrase!(SETUP, "cards/go_on")];
-            if self.ask.menu(&phrase!(SETUP, "cards/ask"), &choices, 0)? != 0 {
+            let choices =
+                ["I have fixed it: check again".to_owned(), "Go on without fixing it".to_owned()];
+            if self.ask.menu(
+                "spot does not change the network settings of a host itself. How do you want to \
+                 go on?",
+                &choices,
+                0,
+            )? != 0
+            {
                 return Ok(found.disarmed);
             }
             found.disarmed.iter().for_each(|host| self.system.card_was_armed(host));
@@ -108,10 +117,13 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         let given =
             self.args.test_in_use.then_some(true).or((!self.ask.is_interactive()).then_some(false));
-        if self.ask.decide("--test-in-use", &phrase!(SETUP, "test/release", host), given)?
-            != Some(true)
+        if self.ask.decide(
+            "--test-in-use",
+            &format!("End the leases that keep {host} on, and go on with its test wake?"),
+            given,
+        )? != Some(true)
         {
-            say(&phrase!(SETUP, "test/release/later", host))?;
+            say(&format!("`spot setup --test-in-use` tests {host} although it is in use."))?;
             return Ok(false);
         }
         Ok(command::print_reply(&submit(config, release, true).await?)? == Exit::Success)
@@ -122,18 +134,32 @@ impl<S: LocalSystem> Setup<'_, S> {
         if self.args.test_disarmed || !self.ask.is_interactive() {
             return Ok(self.args.test_disarmed);
         }
-        let question = phrase!(SETUP, "test/disarmed", host);
+        let question = format!(
+            "{host} will probably not wake, and you would have to press its power button. Test it \
+             anyway?"
+        );
         Ok(self.ask.decide("--test-disarmed", &question, None)? == Some(true))
     }
 
     fn agrees_to_test(&mut self, tests: &[TestWakePreview]) -> anyhow::Result<bool> {
-        say(&phrase!(SETUP, "test/what", hosts = list(tests.iter().map(|it| &it.effect.host))))?;
+        say(&format!(
+            "spot lets a host sleep only after it has seen it wake. So it now powers off and \
+             wakes {hosts}. Only one host is tested at a time, for about five minutes. The first \
+             test may begin up to ten minutes from now. Stopped guests start again afterwards, as \
+             does every guest with \"Start at boot\". If a host does not wake, you must press its \
+             power button.",
+            hosts = list(tests.iter().map(|it| &it.effect.host))
+        ))?;
         for TestWakePreview { effect, warnings } in tests {
-            let empty = || phrase!(SETUP, "test/no_guests", host = effect.host);
+            let empty = || format!("no guest runs on {host}", host = effect.host);
             say(&format!("  {}", effect.of_guests().unwrap_or_else(empty)))?;
             warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
         }
-        self.consent("--test-wake", self.args.test_wake, &phrase!(SETUP, "test/ask"))
+        self.consent(
+            "--test-wake",
+            self.args.test_wake,
+            "Test now? If you answer no, you can run the test later.",
+        )
     }
 }
 
@@ -145,13 +171,13 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
         if let CommandReply::Refused { sentence, remedy } =
             submit(Command::Preview { of: Box::new(test) }, false).await?
         {
-            say(&phrase!(SETUP, "test/refused", host, why = format!("{sentence}; {remedy}")))?;
+            say(&format!("{host} cannot be tested now: {sentence}; {remedy}."))?;
         }
         return Ok(None);
     };
     let effect = &shown.effect;
     if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
-        say(&phrase!(SETUP, "test/refused", host, why = effect.sentences().join("; ")))?;
+        say(&format!("{host} cannot be tested now: {why}.", why = effect.sentences().join("; ")))?;
         return Ok(None);
     }
     Ok(Some(shown))
@@ -173,7 +199,7 @@ async fn submit(
 
 /// After a failure no other host is tested, because this one may still be off.
 async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
-    say(&format!("\n{}", phrase!(SETUP, "test/begins", host)))?;
+    say(&format!("\nTesting {host}."))?;
     let exit = match submit(config, Command::TestWake { host: host.clone() }, true).await? {
         CommandReply::Accepted { follow, .. } => {
             command::print_progress(config.into(), &mut ProgressPrinter::new(follow)).await?
@@ -181,7 +207,10 @@ async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
         refusal => command::print_reply(&refusal)?,
     };
     if exit == Exit::Failure {
-        say(&phrase!(SETUP, "test/failed", host))?;
+        say(&format!(
+            "{host} has not passed the test. If it is off, switch it on; `spot doctor` lists what \
+             may help."
+        ))?;
         return Err(Unfinished.into());
     }
     Ok(())

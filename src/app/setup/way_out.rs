@@ -14,13 +14,15 @@ impl<S: LocalSystem> Setup<'_, S> {
         if commands.is_empty() {
             return Ok(());
         }
-        say(&format!("\n{}", phrase!(SETUP, "pve_macs")))?;
+        say(&"\nPVE needs the MAC address of a host, so that `pvenode wakeonlan` can wake it \
+              without spot."
+            .to_owned())?;
         if self.system.pve()?.is_none() {
             say(&phrase!(SETUP, "run_there"))?;
             return show(&commands);
         }
         show(&commands)?;
-        if self.offer(self.args.pve_macs, &phrase!(SETUP, "rights/ask"))? {
+        if self.offer(self.args.pve_macs, "Run these commands?")? {
             for command in &commands {
                 if let Err(why) = self.execute(command).await {
                     say(&why.to_string())?;

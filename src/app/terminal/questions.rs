@@ -11,7 +11,7 @@ use std::io::{BufRead, IsTerminal, Write};
 
 use nix::sys::termios::{self, FlushArg, LocalFlags, SetArg};
 pub use progress::Progress;
-use spot_messages::{advice, phrase};
+use spot_messages::phrase;
 use spot_pve::Secret;
 
 use crate::terminal::output::{Console, plain};
@@ -21,7 +21,7 @@ const SECRET_AT_MOST_BYTES: usize = 4_096;
 
 /// The user has pressed Ctrl-C at a question.
 #[derive(Debug, thiserror::Error)]
-#[error("{}", phrase!(INIT, "interrupted"))]
+#[error("{}", "cancelled".to_owned())]
 pub struct Interrupted;
 
 pub struct Prompter {
@@ -66,7 +66,8 @@ impl Prompter {
         if self.missing.is_empty() {
             return Ok(());
         }
-        let (why, or) = advice!(INIT, "no_terminal");
+        let why = "there is no terminal for questions, so these options are required:".to_owned();
+        let or = "(--yes accepts the suggested values)".to_owned();
         anyhow::bail!("{why}\n  {}\n{or}", self.missing.join("\n  "))
     }
 
@@ -96,7 +97,7 @@ impl Prompter {
                 (answer, _) => answer.to_owned(),
             };
             if answer.is_empty() {
-                prompt(&format!("  {}\n", phrase!(INIT, "needed")))?;
+                prompt(&"  An answer is needed here.\n".to_owned())?;
                 continue;
             }
             match read(&answer) {
@@ -172,7 +173,9 @@ impl Prompter {
         }
         let read = |answer: &str| {
             let number = answer.parse::<usize>().ok().filter(|it| (1..=items.len()).contains(it));
-            number.ok_or_else(|| phrase!(INIT, "menu/odd", last = items.len()))
+            number.ok_or_else(|| {
+                format!("Answer with a number from 1 to {last}.", last = items.len())
+            })
         };
         let number = self.optional(&format!("{text} [{}]", proposal + 1), read)?;
         Ok(number.map_or(proposal, |number| number - 1))
@@ -203,7 +206,7 @@ impl Prompter {
             let answer = line(&format!("{text} [{offer}] "))?;
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
-                "" => prompt(&format!("  {}\n", phrase!(INIT, "needed")))?,
+                "" => prompt(&"  An answer is needed here.\n".to_owned())?,
                 answer => match yes_or_no(answer) {
                     Ok(said) => return Ok(Some(said)),
                     Err(why) => prompt(&format!("  {why}\n"))?,
@@ -300,14 +303,17 @@ fn until_enter(from: impl BufRead) -> anyhow::Result<String> {
     for byte in from.bytes() {
         match byte? {
             b'\n' | b'\r' => return Ok(String::from_utf8_lossy(&typed).trim().to_owned()),
-            CTRL_C | CTRL_D => anyhow::bail!(phrase!(INIT, "given_up")),
+            CTRL_C | CTRL_D => anyhow::bail!("cancelled; nothing was done".to_owned()),
             CTRL_U => typed.clear(),
             byte if ERASE.contains(&byte) => {
                 typed.pop();
             }
             byte => typed.push(byte),
         }
-        anyhow::ensure!(typed.len() <= SECRET_AT_MOST_BYTES, phrase!(INIT, "secret/long"));
+        anyhow::ensure!(
+            typed.len() <= SECRET_AT_MOST_BYTES,
+            "that is too long for a secret".to_owned()
+        );
     }
     anyhow::bail!(phrase!(INIT, "ended"))
 }

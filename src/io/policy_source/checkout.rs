@@ -6,7 +6,6 @@ use std::os::unix::ffi::OsStrExt;
 use std::path::Path;
 use std::time::Duration;
 
-use spot_messages::phrase;
 use spot_policy::text::{LARGEST_FILE_BYTES, PolicyFile};
 
 use super::branch::mirror::MirrorError;
@@ -27,7 +26,9 @@ pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyF
     let commit = format!("{revision}^{{commit}}");
     let id = ask(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit]).await;
     let id = id.map_err(|fault| match fault {
-        GitError::Exited { code: Some(1), .. } => phrase!(CHECK, "against/unknown"),
+        GitError::Exited { code: Some(1), .. } => {
+            "git knows no such commit; check the name, or fetch it first".to_owned()
+        }
         other => describe(other),
     })?;
     let id = String::from_utf8_lossy(&id).trim().to_owned();

@@ -13,7 +13,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::{list, phrase, row};
+use spot_messages::{list, row};
 
 use super::conf::{Algorithm, Conf, DeviceSection, NodeId};
 use super::model::Model;
@@ -164,7 +164,8 @@ pub fn advise(given: &AdviceInput) -> Advice {
         Remedy::Nothing if stray_two_node(&given.conf) => Remedy::Change(Box::new(Change {
             votes: BTreeMap::new(),
             device: None,
-            sentence: phrase!(QUORUM, "advice/two_node"),
+            sentence: "no `two_node`, which is for two hosts; the votes stay as they are"
+                .to_owned(),
             cost: None,
             conf: home.conf.clone(),
         })),
@@ -223,7 +224,11 @@ fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remed
         return Remedy::Nothing;
     }
     if awake.iter().any(BTreeSet::is_empty) {
-        return Remedy::Impossible(phrase!(QUORUM, "advice/all_off"));
+        return Remedy::Impossible(
+            "the policies turn all hosts off at some time, which ends the quorum; make one host \
+             `tier: low`"
+                .to_owned(),
+        );
     }
     let even = with_device(conf, Algorithm::Ffsplit);
     if conf.nodes.len().is_multiple_of(2) && all(&even.conf) {
@@ -236,7 +241,11 @@ fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remed
     if all(&last.conf) {
         return Remedy::Change(last.into());
     }
-    Remedy::Impossible(phrase!(QUORUM, "advice/impossible", votes = votes(spare)))
+    Remedy::Impossible(format!(
+        "no choice of votes or QDevice always leaves {votes} to spare. Keep more hosts on, or \
+         lower `quorum.spare`",
+        votes = votes(spare)
+    ))
 }
 
 /// The remedy found, unless it is better to give hosts that are sometimes off no vote. That is the
@@ -275,9 +284,15 @@ fn more_robust(
     let shape: Vec<String> = changed.nodes.values().map(|node| node.votes.to_string()).collect();
     let (hosts, shape) = (list(votes.keys()), shape.join("/"));
     let sentence = if left == 0 {
-        phrase!(QUORUM, "advice/sturdier", hosts, shape)
+        format!(
+            "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then \
+             survives the loss of any one host"
+        )
     } else {
-        phrase!(QUORUM, "advice/sturdier/partly", hosts, shape)
+        format!(
+            "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then \
+             survives the loss of one more host"
+        )
     };
     Remedy::Change(Box::new(Change { sentence, votes, device: None, cost: None, conf: changed }))
 }
@@ -329,14 +344,22 @@ fn with_device(conf: &Conf, algorithm: Algorithm) -> Change {
     let expected = hosts + votes_of_device;
     let needed = expected / 2 + 1;
     let cost = match algorithm {
-        Algorithm::Ffsplit => phrase!(QUORUM, "advice/ffsplit_cost", needed, hosts),
-        Algorithm::Lms => phrase!(QUORUM, "advice/lms_cost", needed, expected, hosts),
+        Algorithm::Ffsplit => format!(
+            "While the QDevice is down, {needed} of {hosts} hosts must be on, as without a \
+             QDevice."
+        ),
+        Algorithm::Lms => format!(
+            "While the QDevice is down, {needed} of {expected} votes are needed: all {hosts} \
+             hosts."
+        ),
     };
     let votes = votes(votes_of_device);
     Change {
         votes: differing(conf, &changed),
         device: (conf.device != Some(device)).then_some(device),
-        sentence: phrase!(QUORUM, "advice/device", algorithm = name, votes),
+        sentence: format!(
+            "a QDevice with `algorithm: {name}` and {votes}, and one vote for every host"
+        ),
         cost: Some(cost),
         conf: changed,
     }

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::reason;
+use spot_messages::phrase;
 use spot_model::{HostName, Tier};
 use spot_policy::Host;
 
@@ -186,7 +186,7 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
             // The power button ends the pause of a `spot down` that named no end.
             let is_open_ended = record.down_since().is_some() && !record.pause_has_named_end();
             if cause == BootCause::ByHand && lease.is_some() && is_open_ended {
-                let why = reason!("over/button");
+                let why = "it was switched on manually".to_owned();
                 entries.push(Entry::ScheduleResumed { host: host.clone(), why });
             }
             entries
@@ -269,7 +269,7 @@ fn end_earlier_leases(
 ) -> Vec<Entry> {
     let leases = facts.ledger.host(host).leases.iter();
     let over = leases.filter(|lease| lease::is_shut(facts, host, lease) && ends(lease));
-    let why = || reason!("over/shut", host);
+    let why = || phrase!(REASONS, "over/shut", host);
     over.map(|lease| lease.ended(host, why(), Some(BY_HAND.to_owned()))).collect()
 }
 

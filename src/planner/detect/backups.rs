@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use spot_messages::cause;
 use spot_model::{Answer, HostName, ObservationPart, ObservedTask, Question, TaskKind};
 
 use super::ChangeDetector;
@@ -52,8 +51,8 @@ impl ChangeDetector<'_> {
         for (upid, backup) in &self.ledger.backups.running {
             let task = backups.iter().find(|task| task.upid == *upid);
             let how = match task.map(|task| &task.exit_status) {
-                _ if !there(&backup.host) => cause!("backup/host_gone"),
-                None => cause!("backup/unlisted"),
+                _ if !there(&backup.host) => "its host is gone".to_owned(),
+                None => "it is no longer listed".to_owned(),
                 Some(Some(how)) => how.clone(),
                 Some(None) => continue,
             };

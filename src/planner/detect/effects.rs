@@ -8,7 +8,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::undertaking::{InFlight, OutOfOrder, Outcome, UndertakingEvent};
 use spot_model::{HostName, Vmid};
@@ -362,7 +362,7 @@ fn effects_of_outcome(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Opt
         Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
         Outcome::Failed { sentence } => (Some(sentence.clone()), reached),
         // Without its task, nothing shows that it reached the guest. The next attempt will tell.
-        Outcome::Overdue => (Some(cause!("outcome/task_gone")), false),
+        Outcome::Overdue => (Some(phrase!(CAUSES, "outcome/task_gone")), false),
     };
     let any = Effect::Failed(guest, AttemptKind::Guest, because.clone(), None);
     let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));

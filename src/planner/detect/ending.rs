@@ -3,7 +3,7 @@
 //! They are derived anew in every turn from the ledger, so a missed turn has no effect.
 
 use jiff::Timestamp;
-use spot_messages::{about, reason};
+use spot_messages::{about, phrase};
 use spot_model::{HostName, Tier};
 
 use super::arrival::OUTAGE_REPORTED_WITHIN;
@@ -58,27 +58,35 @@ fn may_be_an_outage(facts: &Facts<'_>) -> bool {
 /// The entry that ends a lease, and says why.
 fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
     if !is_over(facts, lease) {
-        return lease.ended(host, reason!("over/shut", host), Some(BY_HAND.to_owned()));
+        return lease.ended(host, phrase!(REASONS, "over/shut", host), Some(BY_HAND.to_owned()));
     }
     let is_early = lease.until.is_none_or(|until| facts.now < until);
     let why = match lease.guest.filter(|_| is_early) {
-        Some(guest) if lease.origin == LeaseOrigin::Door => reason!("over/door", guest),
-        Some(guest) => reason!("over/guest", guest, idle = about(stays_after(facts, guest))),
-        None => reason!("over/time"),
+        Some(guest) if lease.origin == LeaseOrigin::Door => {
+            format!("guest {guest} was shut down manually")
+        }
+        Some(guest) => format!(
+            "guest {guest} was shut down {idle} ago",
+            idle = about(stays_after(facts, guest))
+        ),
+        None => "its time is over".to_owned(),
     };
     lease.ended(host, why, None)
 }
 
 fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     (facts.ledger.host(host).pause.is_some() && pause::down_or_idle(facts, host).is_none())
-        .then(|| Entry::ScheduleResumed { host: host.clone(), why: reason!("over/time") })
+        .then(|| Entry::ScheduleResumed { host: host.clone(), why: "its time is over".to_owned() })
 }
 
 fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let over =
         facts.ledger.host(host).off_bookings.iter().filter(|off| facts.has_expired(off.until));
-    let ended =
-        |booking| Entry::OffBookingEnded { host: host.clone(), booking, why: reason!("over/time") };
+    let ended = |booking| Entry::OffBookingEnded {
+        host: host.clone(),
+        booking,
+        why: "its time is over".to_owned(),
+    };
     over.cloned().map(ended).collect()
 }
 
@@ -86,7 +94,7 @@ fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     facts.ledger.host(host).manual_shutdown()?;
     let is_heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
     (is_heeded && pause::manual_shutdown(facts, host).is_none())
-        .then(|| Entry::ShutdownEnded { host: host.clone(), why: reason!("over/time") })
+        .then(|| Entry::ShutdownEnded { host: host.clone(), why: "its time is over".to_owned() })
 }
 
 fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Entry> {
@@ -95,13 +103,13 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
         && record.ready.is_some()
         && !ways::test_goes_on(facts, host);
     let why = if is_proven {
-        reason!("over/proven")
+        "the host woke".to_owned()
     } else if ways::test_is_through(facts, host, since) {
-        reason!("over/unproven")
+        "the host is back, but its uptime does not show that spot woke it".to_owned()
     } else if since + ways::PROOF_WITHIN <= facts.now {
-        reason!("over/late")
+        "it did not start within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {
-        reason!("over/outage")
+        "an outage has begun that overrides leases".to_owned()
     } else {
         return None;
     };

@@ -8,7 +8,6 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::cause;
 use spot_model::request::{Migration, Move, Request};
 use spot_model::undertaking::InFlight;
 use spot_model::{
@@ -122,7 +121,10 @@ impl ChangeDetector<'_> {
                 self.stop_entry(guest, observed, last?)
             }
             RunState::Stopped | RunState::Unknown if self.was_set_to_stopped(guest, observed) => {
-                Some(Entry::GuestLeftAlone { guest, why: cause!("shut/ha") })
+                Some(Entry::GuestLeftAlone {
+                    guest,
+                    why: "its state in the HA manager was set to stopped or disabled".to_owned(),
+                })
             }
             RunState::Stopped => self
                 .stopped_manually_meanwhile(guest, &observed.host)
@@ -215,7 +217,7 @@ impl ChangeDetector<'_> {
     ) -> (bool, String) {
         if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
-            return (false, last.map_or(String::new(), |_| cause!("started/spot")));
+            return (false, last.map_or(String::new(), |_| "started by spot".to_owned()));
         }
         // The HA manager starts what has gone down with a host, and its task looks like one of
         // root. A person's start of such a guest has a task that passes the request on.
@@ -232,10 +234,12 @@ impl ChangeDetector<'_> {
                 let down_since = self.ledger.host(&observed.host).down_since();
                 let started = observed.up_since(self.at).unwrap_or(self.at).max(task.started);
                 let is_last_word = down_since <= Some(started);
-                (is_last_word, cause!("started/by_hand", label = task.label))
+                (is_last_word, format!("started manually ({label})", label = task.label))
             }
             // PVE starts it at boot, whoever switched the host on.
-            Some(task) if task.starter == TaskStarter::System => (false, cause!("started/host")),
+            Some(task) if task.starter == TaskStarter::System => {
+                (false, "started with its host".to_owned())
+            }
             Some(_) | None => (false, String::new()),
         }
     }
@@ -272,7 +276,7 @@ impl ChangeDetector<'_> {
                 starts_again(self.stopped_for(guest, &host, None))
             }
             Some(task) if task.by_others() && !with_host => {
-                stays_off(cause!("shut/task", label = task.label))
+                stays_off(format!("it was shut down ({label})", label = task.label))
             }
             _ if with_host => starts_again(StopCause::WithHost),
             _ if observed.locked_by_migration() => {
@@ -285,7 +289,7 @@ impl ChangeDetector<'_> {
             }
             // A host without a report may have lost power and booted between two looks.
             _ if !reported => return None,
-            Some(_) | None => stays_off(cause!("shut/inside")),
+            Some(_) | None => stays_off("it was shut down from inside, or died".to_owned()),
         })
     }
 
@@ -311,7 +315,10 @@ impl ChangeDetector<'_> {
         if how == StopCause::WithHost
             && let Some(label) = self.stopped_in_bulk(host, last.at)
         {
-            return Some(Entry::GuestLeftAlone { guest, why: cause!("shut/task", label) });
+            return Some(Entry::GuestLeftAlone {
+                guest,
+                why: format!("it was shut down ({label})"),
+            });
         }
         let task = self
             .tasks_of(guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop))
@@ -320,7 +327,7 @@ impl ChangeDetector<'_> {
                 let done = task.succeeded() == Some(true);
                 done && over && task.started > last.at && self.by_person(task)
             })?;
-        let why = cause!("shut/again", label = task.label);
+        let why = format!("it was started and stopped manually ({label})", label = task.label);
         Some(Entry::GuestLeftAlone { guest, why })
     }
 
@@ -386,7 +393,7 @@ impl ChangeDetector<'_> {
             let task = latest.filter(|task| task.kind == TaskKind::Stop && self.by_person(task))?;
             // PVE still showed it as running.
             let shown = self.seen.guests.get(guest).is_none_or(|observed| observed.host == *host);
-            shown.then(|| (*guest, cause!("shut/task", label = task.label)))
+            shown.then(|| (*guest, format!("it was shut down ({label})", label = task.label)))
         };
         let stopped: Vec<_> = self.ledger.guests.iter().filter_map(is_manual).collect();
         for (guest, why) in stopped {
@@ -600,7 +607,7 @@ impl ChangeDetector<'_> {
             Request::ShutDownGuest { guest, .. }
                 if self.was_stopped(*guest, asked.requested_at) =>
             {
-                let (guest, why) = (*guest, cause!("shut/just_before"));
+                let (guest, why) = (*guest, "it was shut down manually just before".to_owned());
                 self.note(Entry::GuestLeftAlone { guest, why });
             }
             Request::ShutDownGuest { guest, kind, host, .. } => {
@@ -609,12 +616,13 @@ impl ChangeDetector<'_> {
             }
             Request::StartGuest { guest, host, .. } => {
                 if self.ledger.guest(*guest).runs().is_none() {
-                    let (guest, host, why) = (*guest, Some(host.clone()), cause!("started/spot"));
+                    let (guest, host, why) =
+                        (*guest, Some(host.clone()), "started by spot".to_owned());
                     self.note(Entry::GuestRunning { guest, why, by_others: false, host });
                 }
             }
             Request::ResumeGuest { guest, host } => {
-                let (guest, host, why) = (*guest, Some(host.clone()), cause!("started/resumed"));
+                let (guest, host, why) = (*guest, Some(host.clone()), "resumed by spot".to_owned());
                 self.note(Entry::GuestRunning { guest, why, by_others: false, host });
             }
             Request::Wake { .. } | Request::PowerOff { .. } => {}

@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::{Migration, Request, RequestResult};
 use spot_model::undertaking::{InFlight, Outcome};
 use spot_model::{
@@ -109,7 +109,12 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
     {
         return failed(sentence.clone()).filter(|_| answers);
     }
-    answers.then(|| without_effect(asked, cause!("outcome/host_ignores", host)))
+    answers.then(|| {
+        without_effect(
+            asked,
+            format!("{host} accepted the request but did not begin to shut down within 10 min"),
+        )
+    })
 }
 
 /// PVE accepted the request, so it has failed; any other never began.
@@ -125,7 +130,7 @@ fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
 /// exist and may still be at work, so its effect is waited for.
 fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Option<Outcome> {
     if asked.upid().is_none() {
-        return Some(without_effect(asked, cause!("outcome/task_gone")));
+        return Some(without_effect(asked, phrase!(CAUSES, "outcome/task_gone")));
     }
     let mut allowed = EFFECT_WITHIN;
     if let Request::ShutDownGuest { timeout_seconds, .. } = &asked.request {
@@ -245,7 +250,7 @@ fn migrate_outcome(
         return None;
     }
     let Some(observed) = seen.guests.get(&guest) else {
-        return failed(cause!("outcome/guest_gone", guest));
+        return failed(format!("guest {guest} is no longer listed"));
     };
     let task = &task_of(pending, from);
     let source_gone = gone(from, ledger, seen);
@@ -269,9 +274,9 @@ fn migrate_outcome(
     }
     let elsewhere = observed.host != *from;
     match task {
-        _ if source_gone => host_left(cause!("outcome/source_gone", from, guest)),
+        _ if source_gone => host_left(format!("{from} was lost while guest {guest} was moving")),
         _ if elsewhere && observed.lock.is_none() => {
-            failed(cause!("outcome/moved_by_others", guest, host = observed.host))
+            failed(format!("guest {guest} was moved manually to {host}", host = observed.host))
         }
         // While it is locked the migration is not over, unless the lock was left behind.
         TaskState::Ended { .. } if observed.locked_by_migration() => {
@@ -291,8 +296,10 @@ fn migrate_outcome(
         TaskState::Ended { ok: true, ended_at, .. } => {
             let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
             let sentence = match observed.ha {
-                Some(_) => cause!("outcome/not_moved/ha", guest),
-                None => cause!("outcome/not_moved", guest),
+                Some(_) => {
+                    format!("the HA manager accepted the request, but did not move guest {guest}")
+                }
+                None => format!("its task ended OK, and guest {guest} did not move"),
             };
             failed(sentence).filter(|_| waited)
         }
@@ -386,7 +393,8 @@ fn left_locked(
     let still = seen.tasks.iter().any(moves);
     let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
     let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
-    (locked && !still && late).then(|| cause!("outcome/left_locked", text, guest))
+    (locked && !still && late)
+        .then(|| format!("its task ended ({text}) and left guest {guest} locked (migrate)"))
 }
 
 /// Whether the task of a request has ended.
@@ -432,7 +440,9 @@ fn to_be_started(
 fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
     match matches!(task, TaskState::Ended { ok: true, .. }) {
         true => Outcome::Effective,
-        false => Outcome::HostLeft { sentence: cause!("outcome/target_left", to, guest) },
+        false => Outcome::HostLeft {
+            sentence: format!("{to} left before guest {guest} was seen to run there"),
+        },
     }
 }
 
@@ -469,10 +479,10 @@ fn arrival_outcome(
         RunState::Stopped => "does not run".into(),
     };
     let Some(TaskState::Ended { ok: false, text, ended_at, .. }) = migration_task(pending) else {
-        return failed(cause!("outcome/arrived_so", guest, to, how));
+        return failed(format!("guest {guest} moved to {to} and {how} there"));
     };
     let why = result_with_cause(pending, &text, ended_at)?;
-    failed(cause!("outcome/arrived_so/why", guest, to, how, why))
+    failed(format!("guest {guest} moved to {to} and {how} there ({why})"))
 }
 
 /// The outcome of a start, resume, shutdown or hibernation: whether the guest is seen running.
@@ -487,10 +497,10 @@ fn guest_outcome(
         return None;
     }
     let Some(observed) = seen.guests.get(&guest) else {
-        return failed(cause!("outcome/guest_gone", guest));
+        return failed(format!("guest {guest} is no longer listed"));
     };
     if gone(host, ledger, seen) {
-        return host_left(cause!("outcome/host_left", host, guest));
+        return host_left(format!("{host} left the cluster during a request for guest {guest}"));
     }
     let known = observed.status != RunState::Unknown;
     let asleep = should_run && observed.status.is_suspended();
@@ -521,7 +531,7 @@ fn guest_outcome(
         TaskState::Ended { ok: true, ended_at, .. } => {
             let waited = seen.at.civil >= over_since(asked, ended_at) + EFFECT_WITHIN;
             let state = if should_run { "does not run" } else { "still runs" };
-            failed(cause!("outcome/no_change", guest, state)).filter(|_| waited)
+            failed(format!("its task ended OK, and guest {guest} {state}")).filter(|_| waited)
         }
         TaskState::Absent if runs == should_run && known => {
             is_state_current(pending, observed, None).then_some(Outcome::Effective)

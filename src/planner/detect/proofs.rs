@@ -3,7 +3,6 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::reason;
 use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, WolState};
 use spot_policy::Host;
@@ -91,9 +90,10 @@ pub(super) fn settings_changed(facts: &Facts<'_>) -> Vec<Entry> {
     let changes = facts.policy.hosts().iter().filter_map(|(host, settings)| {
         let has_proof = facts.ledger.hosts.get(host)?.proof.is_some();
         match (has_proof, facts.proven(host)) {
-            (true, false) => {
-                Some(Entry::WakeUnproven { host: host.clone(), why: reason!("over/ways") })
-            }
+            (true, false) => Some(Entry::WakeUnproven {
+                host: host.clone(),
+                why: "its MAC address or `wake:` has changed".to_owned(),
+            }),
             (false, true) => {
                 Some(Entry::WakeVouched { host: host.clone(), print: settings.wake_fingerprint() })
             }
@@ -134,11 +134,11 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
     // one that returns with an old corosync.conf. None of these shows that it does not wake.
     let asleep = record.presence() == Presence::Off && facts.seen.quorate == Some(true);
     if asleep && ledger.config_version <= record.config_version_at_leave && facts.proven(host) {
-        let why = reason!("over/wake_failed", why);
+        let why = format!("a wake failed: {why}");
         entries.push(Entry::WakeUnproven { host: host.clone(), why });
     }
     if ledger.test_wakes.contains_key(host) {
-        entries.push(Entry::TestWakeEnded { host: host.clone(), why: reason!("over/failed", why) });
+        entries.push(Entry::TestWakeEnded { host: host.clone(), why: format!("it failed: {why}") });
     }
     entries
 }

@@ -12,7 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use jiff::Timestamp;
 use serde::Deserialize;
 use serde_json::Value;
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::entry::{Entry, LeaveCause, StopCause, Wants};
@@ -233,7 +233,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
     match &entry {
         // A host had one lease, and each new one replaced it.
         Entry::LeaseOrPause { host, .. } => {
-            let (host, why) = (host.clone(), cause!("lease/replaced"));
+            let (host, why) = (host.clone(), phrase!(CAUSES, "lease/replaced"));
             vec![Entry::LeaseEnded { host, why, by: None, guest: None, ended_by: None }, entry]
         }
         Entry::LeaseFollowed { guest, from, to } => {
@@ -241,7 +241,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
             let Some(lease) = leases.iter().find(|lease| lease.guest == Some(*guest)) else {
                 return Vec::new();
             };
-            let (host, why) = (from.clone(), cause!("done/runs", guest, host = to));
+            let (host, why) = (from.clone(), phrase!(CAUSES, "done/runs", guest, host = to));
             let ended =
                 Entry::LeaseEnded { host, why, by: None, guest: Some(*guest), ended_by: None };
             vec![ended, grant(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]

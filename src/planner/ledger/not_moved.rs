@@ -6,7 +6,6 @@
 use std::fmt;
 
 use serde::{Deserialize, Serialize};
-use spot_messages::cause;
 
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(tag = "cause", content = "detail", rename_all = "snake_case")]
@@ -34,12 +33,14 @@ impl NotMoved {
 impl fmt::Display for NotMoved {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
-            NotMoved::Pinned => cause!("obstacle/pinned"),
-            NotMoved::BatchWork => cause!("obstacle/preemptible"),
-            NotMoved::NoOtherHost => cause!("obstacle/no_other_host"),
-            NotMoved::OtherHostsOff => cause!("obstacle/others_off"),
+            NotMoved::Pinned => "is pinned".to_owned(),
+            NotMoved::BatchWork => "is preemptible (it runs only on spare capacity)".to_owned(),
+            NotMoved::NoOtherHost => "may run on no other host under its rule".to_owned(),
+            NotMoved::OtherHostsOff => {
+                "may move only to hosts that are off or take no guests now".to_owned()
+            }
             NotMoved::Obstacle(obstacle) => obstacle.clone(),
-            NotMoved::NoHostTakesIt(why) => cause!("obstacle/nowhere", why),
+            NotMoved::NoHostTakesIt(why) => format!("cannot run elsewhere ({why})"),
         })
     }
 }

@@ -4,7 +4,7 @@ use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{ModeCode, about, entry, list, phrase, purpose, takes};
+use spot_messages::{ModeCode, about, list, phrase, purpose, takes};
 use spot_model::WolState;
 use spot_model::request::Request;
 use spot_model::undertaking::UndertakingEvent;
@@ -68,15 +68,18 @@ impl Entry {
 
 fn health_seen(host: &spot_model::HostName, health: &HostHealth) -> String {
     let pools = health.pools.iter().map(|(pool, record)| match (record.running, record.scrubbed) {
-        (Some((kind, _)), _) => entry!("health_seen/running", kind, pool),
-        (None, Some(at)) => entry!("health_seen/scrubbed", pool, date = at.strftime("%F")),
-        (None, None) => entry!("health_seen/pool", pool),
+        (Some((kind, _)), _) => format!("a {kind} of the ZFS pool {pool} is running"),
+        (None, Some(at)) => {
+            format!("the ZFS pool {pool} was scrubbed on {date}", date = at.strftime("%F"))
+        }
+        (None, None) => format!("the ZFS pool {pool} shows no scrub"),
     });
     let ends = health.certificates.iter().map(|certificate| certificate.ends).min();
-    let ends = ends.map(|ends| entry!("health_seen/certificate", date = ends.strftime("%F")));
+    let ends = ends
+        .map(|ends| format!("the certificate is valid until {date}", date = ends.strftime("%F")));
     match health.has_chores() {
-        true => entry!("health_seen", host, facts = list(pools.chain(ends))),
-        false => entry!("health_seen/nothing", host),
+        true => format!("on {host}, {facts}", facts = list(pools.chain(ends))),
+        false => format!("{host} no longer shows a ZFS pool or a certificate"),
     }
 }
 
@@ -84,47 +87,78 @@ impl fmt::Display for Entry {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
             Entry::Started { version, mode, .. } if *mode != ModeCode::Act => {
-                entry!("started/dry", version)
+                format!("spot {version} started in dry-run mode")
             }
-            Entry::Started { version, .. } => entry!("started", version),
-            Entry::Stopped => entry!("stopped"),
+            Entry::Started { version, .. } => format!("spot {version} started"),
+            Entry::Stopped => "spot stopped".to_owned(),
             Entry::LeaseOrPause { .. } => lease_granted(self),
-            Entry::LeaseEnded { host, why, by: None, .. } => entry!("lease_ended/all", host, why),
+            Entry::LeaseEnded { host, why, by: None, .. } => {
+                format!("all leases for {host} ended: {why}")
+            }
             Entry::LeaseEnded { host, why, by: Some(by), guest, .. } => match guest {
-                Some(guest) if by == BY_HAND => entry!("lease_ended/guest", guest, host, why),
-                Some(guest) => entry!("lease_ended/for_guest", by, guest, host, why),
-                None if by == BY_HAND => entry!("lease_ended/by_hand", host, why),
-                None => entry!("lease_ended", by, host, why),
+                Some(guest) if by == BY_HAND => {
+                    format!("guest {guest} no longer keeps {host} on: {why}")
+                }
+                Some(guest) => {
+                    format!("the lease of {by} for guest {guest} on {host} ended: {why}")
+                }
+                None if by == BY_HAND => format!("the automatic lease of {host} ended: {why}"),
+                None => format!("the lease of {by} for {host} ended: {why}"),
             },
             Entry::DoorCalled { door, caller, .. } => match caller.port {
-                Some(port) => entry!("door_called/port", client = caller.client, port, door),
-                None => entry!("door_called", client = caller.client, door),
+                Some(port) => format!(
+                    "{client} connected to port {port} at the address of {door}",
+                    client = caller.client
+                ),
+                None => format!("{client} sent a request to {door}", client = caller.client),
             },
             Entry::DoorUnanswered { door, address } => match address {
-                Some(address) => entry!("door_unanswered", door, address),
-                None => entry!("door_unanswered/over", door),
+                Some(address) => format!(
+                    "the guest or machine of {door} is on, but does not answer at {address}"
+                ),
+                None => format!("the guest or machine of {door} answers at its address again"),
             },
             Entry::DoorReconnecting { door, clients } if clients.is_empty() => {
-                entry!("door_reconnecting/none", door)
+                format!(
+                    "{door} no longer ignores the clients that connected right after a shutdown"
+                )
             }
             Entry::DoorReconnecting { door, clients } => {
-                entry!("door_reconnecting", door, clients = spot_messages::list(clients))
+                format!(
+                    "{door} ignores {clients} for now, because requests right after a shutdown \
+                     may be automatic",
+                    clients = spot_messages::list(clients)
+                )
             }
             Entry::DoorQuiet { door, host, battery: true, .. } => {
-                entry!("door_quiet/battery", door, host = behind("", host.as_ref()))
+                format!(
+                    "{door} no longer keeps {host} on: the UPS is on battery",
+                    host = behind("", host.as_ref())
+                )
             }
-            Entry::DoorQuiet { door, seconds: None, .. } => entry!("door_quiet/gone", door),
+            Entry::DoorQuiet { door, seconds: None, .. } => {
+                format!("{door} is no longer in spot.yaml, or leads elsewhere now")
+            }
             Entry::DoorQuiet { door, seconds: Some(seconds), host, .. } => {
                 let idle = about(Duration::from_secs(*seconds));
                 match host {
-                    Some(host) => entry!("door_quiet", door, idle, host),
-                    None => entry!("door_quiet/open", door, idle),
+                    Some(host) => format!(
+                        "{door} has not been used for {idle}; {host} no longer stays on for it"
+                    ),
+                    None => format!("{door} has not been used for {idle}; its host may sleep"),
                 }
             }
             Entry::LinkMade { link } => {
-                entry!("link_made", host = link.host, until = end(Some(link.expires)))
+                format!(
+                    "a notification has a link that keeps {host} on for another hour, valid until \
+                     {until}",
+                    host = link.host,
+                    until = end(Some(link.expires))
+                )
             }
-            Entry::LinkUsed { host, .. } => entry!("link_used", host),
+            Entry::LinkUsed { host, .. } => {
+                format!("the link that keeps {host} on for another hour was used")
+            }
             Entry::RebootExpected { host, by } => {
                 format!("{by} runs a program that may reboot {host}")
             }
@@ -132,15 +166,24 @@ impl fmt::Display for Entry {
                 format!("spot no longer expects a program to reboot {host}")
             }
             Entry::LeaseExtended { host, by, until, .. } => {
-                entry!("lease_extended", by, host, until = end(Some(*until)))
+                format!(
+                    "{by} extended its lease of {host} until {until}",
+                    until = end(Some(*until))
+                )
             }
             Entry::LeaseBooked { host, lease } => {
                 let (from, until) = (end(Some(lease.since)), end(lease.until));
                 let because = behind(": ", lease.because.as_ref());
-                entry!("lease_booked", by = lease.by, host, from, until, because)
+                format!(
+                    "{by} booked a lease of {host} from {from} until {until}{because}",
+                    by = lease.by
+                )
             }
             Entry::BookingEnded { host, by, from, why, .. } => {
-                entry!("booking_ended", by, host, from = end(Some(*from)), why)
+                format!(
+                    "the booking of {by} for {host} from {from} is over: {why}",
+                    from = end(Some(*from))
+                )
             }
             Entry::ShutdownEnded { host, why } => {
                 format!("the manual shutdown of {host} no longer keeps it off: {why}")
@@ -154,296 +197,461 @@ impl fmt::Display for Entry {
             Entry::GuestStopRequested { guest, by, .. } => {
                 format!("{by} asked spot to shut down guest {guest}")
             }
-            Entry::ScheduleResumed { host, why } => entry!("schedule_resumed", host, why),
-            Entry::LeaseFollowed { guest, from, to } => entry!("lease_followed", from, guest, to),
-            Entry::GuestAsked { guest, host, until, by, .. } => {
-                entry!("guest_asked", by, guest, host, until = end(Some(*until)))
+            Entry::ScheduleResumed { host, why } => {
+                format!("the schedule of {host} is no longer paused: {why}")
             }
-            Entry::GuestAskOver { guest, why } => entry!("guest_ask_over", guest, why),
-            Entry::DrainRequested { host, by } => entry!("emptying_asked", by, host),
-            Entry::DrainReleased { host, by } => entry!("emptying_released", by, host),
-            Entry::Frozen { host, by, .. } => entry!("frozen", by, host),
-            Entry::Unfrozen { host, by } => entry!("thawed", by, host),
-            Entry::TestWakeRequested { host, by } => entry!("proof_asked", by, host),
-            Entry::TestWakeEnded { host, why } => entry!("proof_ended", host, why),
-            Entry::HostJoined { host, first_look: true, .. } => entry!("host_came/first", host),
-            Entry::HostJoined { host, same_boot: true, .. } => entry!("host_came/again", host),
-            Entry::HostJoined { host, .. } => entry!("host_came", host),
+            Entry::LeaseFollowed { guest, from, to } => {
+                format!("the lease of {from} moves with guest {guest} to {to}")
+            }
+            Entry::GuestAsked { guest, host, until, by, .. } => {
+                format!(
+                    "{by} needs guest {guest} on {host} until {until}",
+                    until = end(Some(*until))
+                )
+            }
+            Entry::GuestAskOver { guest, why } => {
+                format!("guest {guest} is no longer needed: {why}")
+            }
+            Entry::DrainRequested { host, by } => format!("{by} drained {host}"),
+            Entry::DrainReleased { host, by } => format!("{by} ended the drain of {host}"),
+            Entry::Frozen { host, by, .. } => format!("{by} froze {host}"),
+            Entry::Unfrozen { host, by } => format!("{by} unfroze {host}"),
+            Entry::TestWakeRequested { host, by } => format!("{by} started a test wake of {host}"),
+            Entry::TestWakeEnded { host, why } => format!("the test wake of {host} ended: {why}"),
+            Entry::HostJoined { host, first_look: true, .. } => {
+                format!("{host} is on (when spot first saw it)")
+            }
+            Entry::HostJoined { host, same_boot: true, .. } => format!("{host} is back"),
+            Entry::HostJoined { host, .. } => format!("{host} is up"),
             Entry::HostUp { host, how, until, .. } => match (how, until) {
-                (BootCause::Woken, _) => entry!("host_up/called", host),
-                (BootCause::Reboot, None) => entry!("host_up/break", host),
+                (BootCause::Woken, _) => format!("{host} booted after spot woke it"),
+                (BootCause::Reboot, None) => format!("{host} is back after an interruption"),
                 (BootCause::Reboot, Some(_)) => {
-                    entry!("host_up/break/lease", host, until = end(*until))
+                    format!(
+                        "{host} is back after an interruption; it now stays on at least until \
+                         {until}",
+                        until = end(*until)
+                    )
                 }
-                (BootCause::Watchdog, _) => entry!("host_up/watchdog", host),
-                (BootCause::PowerBack, None) => entry!("host_up/power_back", host),
+                (BootCause::Watchdog, _) => {
+                    format!("{host} is back, probably after a reset by its HA watchdog")
+                }
+                (BootCause::PowerBack, None) => format!("{host} is back after the power outage"),
                 (BootCause::PowerBack, Some(_)) => {
-                    entry!("host_up/power_back/lease", host, until = end(*until))
+                    format!(
+                        "{host} is back after the power outage; it now stays on at least until \
+                         {until}",
+                        until = end(*until)
+                    )
                 }
-                (BootCause::Found, Some(_)) => entry!("host_up/found", host, until = end(*until)),
+                (BootCause::Found, Some(_)) => format!(
+                    "{host} was on when spot first looked; it stays on at least until {until}",
+                    until = end(*until)
+                ),
                 (BootCause::ByHand, Some(_)) => {
-                    entry!("host_up/by_hand", host, until = end(*until))
+                    format!(
+                        "{host} was switched on manually; it stays on until {until}",
+                        until = end(*until)
+                    )
                 }
                 (BootCause::CameBack, Some(_)) => {
-                    entry!("host_up/came_back", host, until = end(*until))
+                    format!(
+                        "{host} came up within 10 min of its power-off; it stays on until {until}",
+                        until = end(*until)
+                    )
                 }
-                (BootCause::ByHand | BootCause::CameBack, None) => entry!("host_up/enforced", host),
-                (BootCause::Found, None) => entry!("host_up/always_on", host),
+                (BootCause::ByHand | BootCause::CameBack, None) => format!(
+                    "{host} was switched on manually, but `enforce` or a later `spot down` \
+                     overrides that"
+                ),
+                (BootCause::Found, None) => format!("{host} booted"),
             },
             Entry::PowerWasOut { from, until } if from < until => {
-                entry!("power_was_out", from = end(Some(*from)), until = end(Some(*until)))
+                format!(
+                    "the power failed after {from} and was back by {until}",
+                    from = end(Some(*from)),
+                    until = end(Some(*until))
+                )
             }
             Entry::PowerWasOut { until, .. } => {
-                entry!("power_was_out/unseen", until = end(Some(*until)))
+                format!("the power was out until {until}", until = end(Some(*until)))
             }
             Entry::HookStarted { host, hook, point, .. } => {
-                entry!("hook_started", host, hook, point)
+                format!("hook {hook} of {host} begins ({point})")
             }
-            Entry::HookEnded { host, hook, failure: None } => entry!("hook_ended", host, hook),
+            Entry::HookEnded { host, hook, failure: None } => {
+                format!("hook {hook} of {host} has succeeded")
+            }
             Entry::HookEnded { host, hook, failure: Some(why) } => {
-                entry!("hook_ended/failed", host, hook, why)
+                format!("hook {hook} of {host} failed: {why}")
             }
             Entry::HooksDue { host, hooks, given_up } => {
                 let hooks = if hooks.is_empty() { "none".to_owned() } else { list(hooks) };
                 match given_up {
-                    true => entry!("hooks_due/given_up", host, hooks),
-                    false => entry!("hooks_due", host, hooks),
+                    true => format!(
+                        "{host} stays on although its before_off hooks ran, so these hooks run \
+                         next: {hooks}"
+                    ),
+                    false => format!("{host} is ready, so these hooks run next: {hooks}"),
                 }
             }
             Entry::InventorySeen { host, inventory } => {
                 let guests = list(inventory.guests.iter().map(|guest| guest.vmid));
-                entry!("inventory", host, guests = if guests.is_empty() { "none" } else { &guests })
+                format!(
+                    "{host} is standalone and has these guests: {guests}",
+                    guests = if guests.is_empty() { "none" } else { &guests }
+                )
             }
-            Entry::HostAnswered { host, .. } => entry!("host_answered", host),
+            Entry::HostAnswered { host, .. } => format!("{host} answers"),
             Entry::HostEquipped { host, equipment } => match &equipment.version {
                 Some(version) if !equipment.bridges.is_empty() => {
-                    entry!("host_equipped", host, version, bridges = list(&equipment.bridges))
+                    format!(
+                        "{host} runs PVE {version}, and has the bridges {bridges}",
+                        bridges = list(&equipment.bridges)
+                    )
                 }
                 Some(_) | None => {
-                    entry!("host_equipped/architecture", host, name = equipment.architecture())
+                    format!("{host} has the architecture {name}", name = equipment.architecture())
                 }
             },
             Entry::HostProcessor { host, processor } => {
-                entry!("host_processor", host, processor = processor.model)
+                format!("{host} has the processor {processor}", processor = processor.model)
             }
             Entry::HostReady { host, boot_seconds: Some(boot_seconds) } => {
-                entry!("host_ready/boot", host, boot_seconds)
+                format!("{host} is ready, {boot_seconds} s after spot began to wake it")
             }
-            Entry::HostReady { host, boot_seconds: None } => entry!("host_ready", host),
+            Entry::HostReady { host, boot_seconds: None } => format!("{host} is ready"),
             Entry::StoragesMissing { host, storages } if storages.is_empty() => {
-                entry!("storages_missing/none", host)
+                format!("all storages of {host} are active again")
             }
             Entry::StoragesMissing { host, storages } => {
-                entry!("storages_missing", host, storages = list(storages))
+                format!(
+                    "{host} is on without {storages}; its next wake does not wait for those \
+                     storages",
+                    storages = list(storages)
+                )
             }
             Entry::HostLeft { host, leaving, began, .. } => match leaving {
-                LeaveCause::BySpot => entry!("host_left/ours", host),
-                LeaveCause::ByOthers => entry!("host_left/others", host),
-                LeaveCause::Vanished if began.is_some() => entry!("host_left/others", host),
-                LeaveCause::OnBattery => entry!("host_left/on_battery", host),
-                LeaveCause::BeforeFirstLook => entry!("host_left/before_first_look", host),
-                LeaveCause::Vanished => entry!("host_left/vanished", host),
+                LeaveCause::BySpot => format!("{host} is off"),
+                LeaveCause::ByOthers => phrase!(JOURNAL, "host_left/others", host),
+                LeaveCause::Vanished if began.is_some() => {
+                    phrase!(JOURNAL, "host_left/others", host)
+                }
+                LeaveCause::OnBattery => {
+                    format!("{host} was shut down while the UPS was on battery")
+                }
+                LeaveCause::BeforeFirstLook => format!("{host} is off (when spot first saw it)"),
+                LeaveCause::Vanished => {
+                    format!("{host} was lost: it left the cluster without a shutdown")
+                }
             },
             Entry::WakeEstimated { host, policy, boot_seconds, guests, move_seconds, .. } => {
                 let takes = takes(*boot_seconds, *guests, *move_seconds);
-                entry!("wake_estimated", host, policy, takes)
+                format!("{host} wakes in time for policy {policy} ({takes})")
             }
             Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
-                entry!("wake_served", host, took_seconds, expected_seconds)
+                format!(
+                    "{host} was ready for its window after {took_seconds} s ({expected_seconds} s \
+                     expected)"
+                )
             }
             Entry::StartupMeasured { host, seconds } => {
                 format!("PVE took {seconds} s for the \"Start at boot\" guests of {host}")
             }
-            Entry::PoolNeeds { host } => entry!("pool_needs", host),
-            Entry::PoolSpares { host, .. } => entry!("pool_spares", host),
-            Entry::HostWanted { host, because, .. } => entry!("host_wanted", host, because),
-            Entry::SocketRestored { host, way } => phrase!(MACHINES, "way/restored", host, way),
+            Entry::PoolNeeds { host } => {
+                format!("{host} is needed for guests that no other host can take")
+            }
+            Entry::PoolSpares { host, .. } => format!("{host} is no longer needed for guests"),
+            Entry::HostWanted { host, because, .. } => format!("{host} is in use ({because})"),
+            Entry::SocketRestored { host, way } => {
+                format!("smart plug {way} of {host} is switched on again")
+            }
             Entry::WayTried { host, way, woke: true } => phrase!(MACHINES, "way/woke", host, way),
             Entry::WayTried { host, way, woke: false } => {
-                phrase!(MACHINES, "way/failed", host, way)
+                format!("{host} did not wake by {way}")
             }
-            Entry::OnFor { host, cause, .. } => phrase!(WEEK, "entry", host, why = cause.sentence),
+            Entry::OnFor { host, cause, .. } => {
+                format!("{host} is on: {why}", why = cause.sentence)
+            }
             Entry::EnergyCounted { used, .. } => {
                 let each = used.iter().map(|(host, used)| {
                     format!("{host} {} Wh", used.all().millijoules / 3_600_000)
                 });
-                phrase!(MACHINES, "energy/counted", used = each.collect::<Vec<_>>().join(", "))
+                format!("energy used: {used}", used = each.collect::<Vec<_>>().join(", "))
             }
-            Entry::WakeProven { host, .. } => entry!("wake_proven", host),
-            Entry::WakeUnproven { host, why } => entry!("wake_unproven", host, why),
+            Entry::WakeProven { host, .. } => format!("spot has verified that it can wake {host}"),
+            Entry::WakeUnproven { host, why } => format!("{host} may no longer wake: {why}"),
             Entry::WakeCardSeen { host, card, wol } => match wol {
-                WolState::Armed => entry!("wake_card_seen/armed", host, card),
-                WolState::Disarmed => entry!("wake_card_seen/disarmed", host, card),
-                WolState::Missing => entry!("wake_card_seen/missing", host),
-                WolState::Unplugged => entry!("wake_card_seen/unplugged", host, card),
-                WolState::Unshown | WolState::Unsupported => {
-                    entry!("wake_card_seen/unsupported", host, card)
+                WolState::Armed => format!("Wake-on-LAN is enabled on card {card} of {host}"),
+                WolState::Disarmed => format!("Wake-on-LAN is disabled on card {card} of {host}"),
+                WolState::Missing => {
+                    format!("no network card of {host} has the MAC address of its policy")
                 }
-                WolState::Unknown => entry!("wake_card_seen/unknown", host, card),
+                WolState::Unplugged => format!("card {card} of {host} has no link"),
+                WolState::Unshown | WolState::Unsupported => {
+                    format!("card {card} of {host} does not support magic packets")
+                }
+                WolState::Unknown => {
+                    format!("card {card} of {host} has the MAC address of its policy")
+                }
             },
             Entry::HealthSeen { host, health } => health_seen(host, health),
             Entry::UpkeepTried { host, chore: Chore::Scrub, .. } => {
-                entry!("upkeep_tried/scrub", host)
+                format!("the monthly ZFS scrub of {host} is due")
             }
             Entry::UpkeepTried { host, chore: Chore::Renewal, .. } => {
-                entry!("upkeep_tried/renewal", host)
+                format!("the renewal of the certificate of {host} is due")
             }
-            Entry::WakeVouched { host, .. } => entry!("wake_vouched", host),
-            Entry::WakeFailed { host, attempts } => entry!("wake_failed", host, attempts),
-            Entry::GuestMoved { guest, from, to, .. } => entry!("guest_moved", guest, from, to),
-            Entry::GuestSurvived { guest, host } => entry!("guest_survived", guest, host),
+            Entry::WakeVouched { host, .. } => {
+                format!("{host} can be woken, according to its policy")
+            }
+            Entry::WakeFailed { host, attempts } => {
+                format!("{host} did not wake (attempt {attempts})")
+            }
+            Entry::GuestMoved { guest, from, to, .. } => {
+                format!("guest {guest} moved {from} → {to}")
+            }
+            Entry::GuestSurvived { guest, host } => format!(
+                "guest {guest} runs on {host} after its migration; more guests may now migrate \
+                 there"
+            ),
             Entry::GuestStartedLate { guest, host, .. } => {
-                entry!("guest_started_late", guest, host)
+                format!("guest {guest} was started on {host}, which had no other reason to be on")
             }
             Entry::GuestInUse { guest, until } => {
-                entry!("guest_in_use", guest, until = end(Some(*until)))
+                format!(
+                    "guest {guest} is in use, and is not stopped while that lasts, until {until} \
+                     at the latest",
+                    until = end(Some(*until))
+                )
             }
             Entry::SendingChanged { guest, sending } => match sending {
-                Some(Sending::Alone(_)) => entry!("sending_changed/alone", guest),
-                Some(Sending::Constant) => entry!("sending_changed/constant", guest),
-                None => entry!("sending_changed", guest),
+                Some(Sending::Alone(_)) => {
+                    format!("guest {guest} counts as in use only because it sends data")
+                }
+                Some(Sending::Constant) => format!(
+                    "guest {guest} never stops sending data, so that no longer counts as use"
+                ),
+                None => format!(
+                    "the data that guest {guest} sends counts as a normal sign of use again"
+                ),
             },
             Entry::UseChanged { host, guest, quiet_since } => {
                 let who = guest.map_or_else(|| host.to_string(), |guest| format!("guest {guest}"));
                 match quiet_since {
-                    Some(since) => entry!("use_changed/quiet", who, since = end(Some(*since))),
-                    None => entry!("use_changed", who),
+                    Some(since) => {
+                        format!("{who} has been idle since {since}", since = end(Some(*since)))
+                    }
+                    None => format!("{who} is in use"),
                 }
             }
             Entry::SleepPostponed { host, guest, is_in_use: true, until, .. } => {
-                entry!("sleep_postponed", host, guest, until = end(Some(*until)))
+                format!(
+                    "{host} stays on while guest {guest} is in use, until {until} at the latest",
+                    until = end(Some(*until))
+                )
             }
             Entry::SleepPostponed { host, is_in_use: false, .. } => {
-                entry!("sleep_postponed/may", host)
+                format!("{host} stays on for some minutes, to see whether its guests are in use")
             }
             Entry::PostponementEnded { host, stays_on: true } => {
-                entry!("postponement_ended/stays", host)
+                format!("{host} now has another reason to be on, so its power-off is no longer due")
             }
             Entry::PostponementEnded { host, stays_on: false } => {
-                entry!("postponement_ended", host)
+                format!("the power-off of {host} no longer waits for a guest in use")
             }
             Entry::GuestStartFailed { guest, host, why } => {
-                entry!("guest_start_failed", guest, host, why)
+                format!(
+                    "guest {guest} did not start with {host} ({why}); it is started once its \
+                     storage is active"
+                )
             }
             Entry::GuestHarmed { guest, to, harm } => {
-                entry!("guest_harmed", guest, to, why = harm.why)
+                format!("the move of guest {guest} to {to} failed: {why}", why = harm.why)
             }
-            Entry::GuestHarmDropped { guest, to } => entry!("guest_harm_dropped", guest, to),
-            Entry::GuestLeftPaused { guest, host } => entry!("guest_left_paused", guest, host),
+            Entry::GuestHarmDropped { guest, to } => format!(
+                "guest {guest} may move to {to} again: its configuration or PVE has changed"
+            ),
+            Entry::GuestLeftPaused { guest, host } => {
+                format!("guest {guest} arrived on {host}, but is paused there")
+            }
             Entry::GuestMovedAway { guest, from, to } => {
-                entry!("guest_moved_away", guest, from, to)
+                format!("guest {guest} was moved {from} → {to} manually or by the HA manager")
             }
-            Entry::GuestNotMoved { guest, why } => entry!("guest_not_moved", guest, why),
-            Entry::HostFenced { host, guest } => entry!("host_fenced", host, guest),
+            Entry::GuestNotMoved { guest, why } => {
+                format!("guest {guest} is not migrated, because it {why}")
+            }
+            Entry::HostFenced { host, guest } => {
+                format!("the HA manager fenced {host} while it was off, to move guest {guest} away")
+            }
             Entry::GuestNameDecided { guest, means: Some(other) } => {
-                entry!("guest_name_decided/other", guest, other)
+                format!(
+                    "guests {guest} and {other} have the same name; spot takes it to mean guest \
+                     {other}"
+                )
             }
-            Entry::GuestNameDecided { guest, means: None } => entry!("guest_name_decided", guest),
+            Entry::GuestNameDecided { guest, means: None } => format!(
+                "rules and doors that use the name of guest {guest} now apply to this guest"
+            ),
             Entry::GuestStopped { guest, host, how, not_moved: Some(why), .. } => {
                 if *how == StopCause::Hibernated {
-                    entry!("guest_parked/hibernated/why", guest, host, why)
+                    format!(
+                        "guest {guest} hibernated on {host}, because it {why}; it will be started \
+                         again"
+                    )
                 } else {
-                    entry!("guest_parked/shut_down/why", guest, host, why)
+                    format!(
+                        "guest {guest} shut down on {host}, because it {why}; it will be started \
+                         again"
+                    )
                 }
             }
             Entry::GuestStopped { guest, host, how, .. } => match how {
-                StopCause::Hibernated => entry!("guest_parked/hibernated", guest, host),
-                StopCause::ShutDown => entry!("guest_parked/shut_down", guest, host),
-                StopCause::ByPolicy => entry!("guest_parked/by_policy", guest, host),
-                StopCause::Died => entry!("guest_parked/died", guest, host),
-                StopCause::WithHost => entry!("guest_parked/with_host", guest, host),
+                StopCause::Hibernated => {
+                    format!("guest {guest} hibernated on {host}; it will be started again")
+                }
+                StopCause::ShutDown => {
+                    format!("guest {guest} shut down on {host}; it will be started again")
+                }
+                StopCause::ByPolicy => format!(
+                    "guest {guest} shut down on {host}; it runs again when its policy allows"
+                ),
+                StopCause::Died => format!(
+                    "guest {guest} stopped during its migration to {host}; it will be started \
+                     again"
+                ),
+                StopCause::WithHost => {
+                    format!("guest {guest} stopped with {host}; it will be started again")
+                }
             },
             Entry::GuestRunning { guest, why, host, .. } => {
                 let on = behind(" on ", host.as_ref());
                 match why.as_str() {
-                    "" => entry!("guest_back", guest, on),
-                    why => entry!("guest_back/why", guest, on, why),
+                    "" => format!("guest {guest} runs{on}"),
+                    why => format!("guest {guest} runs{on}: {why}"),
                 }
             }
-            Entry::GuestLeftAlone { guest, why } => entry!("guest_left_alone", guest, why),
-            Entry::GuestGone { guest } => entry!("guest_gone", guest),
-            Entry::GuestUnlisted { guest } => entry!("guest_unlisted", guest),
-            Entry::GuestKnown { guest, name: Some(name), .. } => {
-                entry!("guest_known", guest, name)
+            Entry::GuestLeftAlone { guest, why } => format!("guest {guest} stays off: {why}"),
+            Entry::GuestGone { guest } => {
+                format!("guest {guest} was deleted, or its number belongs to another guest now")
             }
-            Entry::GuestKnown { guest, name: None, .. } => entry!("guest_known/none", guest),
+            Entry::GuestUnlisted { guest } => format!(
+                "guest {guest} is not listed: it was deleted, or spot's API token cannot see it"
+            ),
+            Entry::GuestKnown { guest, name: Some(name), .. } => {
+                format!("the guest with ID {guest} is called {name}")
+            }
+            Entry::GuestKnown { guest, name: None, .. } => format!("guest {guest} has no name"),
             Entry::GuestCards { guest, macs, .. } => {
-                entry!("guest_cards", guest, macs = list(macs))
+                format!("guest {guest} has the MAC address {macs}", macs = list(macs))
             }
             Entry::ConditionChanged { condition, counts, reading } => {
                 let signal = condition.split(' ').next().unwrap_or_default();
                 if *counts {
-                    entry!("signal_turned", signal, reading, condition)
+                    format!("{signal} is {reading}: `{condition}` applies from now on")
                 } else {
-                    entry!("signal_turned/over", signal, reading, condition)
+                    format!("{signal} is {reading}: `{condition}` no longer applies")
                 }
             }
             Entry::HoursChosen { hours: Hours { policy, from, until, price, .. } } => {
                 let (from, until) = (end(Some(*from)), end(Some(*until)));
                 match price {
-                    Some(price) => entry!("hours_chosen", policy, from, until, price),
-                    None => entry!("hours_chosen/unpriced", policy, from, until),
+                    Some(price) => format!(
+                        "policy {policy} takes the cheapest hours: {from} to {until}, at {price}"
+                    ),
+                    None => format!(
+                        "policy {policy} has no prices, and keeps its hosts on from {from} to \
+                         {until}"
+                    ),
                 }
             }
-            Entry::ConfigVersion { version } => entry!("config_version", version),
+            Entry::ConfigVersion { version } => {
+                format!("corosync.conf has config_version {version}")
+            }
             Entry::VotesSeen { votes, .. } => {
                 let votes = votes.iter().map(|(host, votes)| format!("{host} {votes}"));
-                entry!("votes_seen", votes = votes.collect::<Vec<_>>().join(", "))
+                format!(
+                    "votes in corosync.conf: {votes}",
+                    votes = votes.collect::<Vec<_>>().join(", ")
+                )
             }
             Entry::VotersChosen { hosts, called } => match (hosts.is_empty(), called.is_empty()) {
-                (true, _) => entry!("voters_chosen/none"),
-                (false, true) => entry!("voters_chosen", hosts = list(hosts)),
+                (true, _) => "no host has to stay on for its vote".to_owned(),
+                (false, true) => format!("kept on for the quorum: {hosts}", hosts = list(hosts)),
                 (false, false) => {
-                    entry!("voters_chosen/next", hosts = list(hosts), next = list(called))
+                    format!(
+                        "kept on for the quorum: {hosts}, to be replaced by {next}",
+                        hosts = list(hosts),
+                        next = list(called)
+                    )
                 }
             },
-            Entry::DeviceSeen { votes: 0, .. } => entry!("device_seen/none"),
+            Entry::DeviceSeen { votes: 0, .. } => "there is no QDevice".to_owned(),
             Entry::DeviceSeen { votes, cast, .. } => {
                 let votes = spot_model::quorum::votes(*votes);
                 if *cast {
-                    entry!("device_seen/casts", votes)
+                    format!("the QDevice has {votes} and casts them")
                 } else {
-                    entry!("device_seen/silent", votes)
+                    format!("the QDevice has {votes} but does not cast them")
                 }
             }
             Entry::BackupJobs { jobs } => backup_jobs(jobs),
             Entry::BackupBegan { host, storages, .. } => {
                 let storages: Vec<&str> = storages.iter().map(String::as_str).collect();
-                entry!("backup_began", storages = storages.join(" or "), host)
+                format!(
+                    "a backup to {storages} started on {host}",
+                    storages = storages.join(" or ")
+                )
             }
             Entry::BackupJudged { job, result } => format!("backup job {job} {}", result.summary()),
-            Entry::BackupOver { host, how, .. } => entry!("backup_over", host, how),
-            Entry::PowerOffFailed { host, sentence } => entry!("stop_failed", host, sentence),
-            Entry::PowerOffDeclined { host, declined } => {
-                entry!("sleep_declined", host, again = format!("{:.0}", declined.again))
+            Entry::BackupOver { host, how, .. } => format!("the backup on {host} ended: {how}"),
+            Entry::PowerOffFailed { host, sentence } => {
+                format!("{host} did not power off: {sentence}")
             }
-            Entry::RestInVain { host, why } => entry!("rest_in_vain", host, why),
+            Entry::PowerOffDeclined { host, declined } => {
+                format!(
+                    "{host} stays on for now; the next try to switch it off is at {again}",
+                    again = format_args!("{:.0}", declined.again)
+                )
+            }
+            Entry::RestInVain { host, why } => format!(
+                "{host} stays on, and guests that were stopped for its power-off start again: \
+                 {why}"
+            ),
             Entry::ClockCorrected { correction } => {
                 let length = about(correction.by.unsigned_abs());
                 let direction = if correction.by.is_negative() { "back" } else { "forward" };
-                entry!("clock_corrected", direction, length)
+                format!(
+                    "spot has set its time {direction} by {length}; new leases keep their length"
+                )
             }
-            Entry::ClockStepped { seconds: 0, .. } => entry!("clock_stepped/unsynchronised"),
+            Entry::ClockStepped { seconds: 0, .. } => "the clock is not synchronised".to_owned(),
             Entry::ClockStepped { seconds, .. } => {
                 let length = about(Duration::from_secs(seconds.unsigned_abs()));
-                entry!("clock_stepped", length)
+                format!("the clock differs from that of the hosts by {length}")
             }
-            Entry::ClockSettled => entry!("clock_settled"),
-            Entry::OtherInstanceSeen { what, .. } => entry!("stranger_seen", what),
+            Entry::ClockSettled => "the clock is right again".to_owned(),
+            Entry::OtherInstanceSeen { what, .. } => {
+                format!("another program uses spot's API token: {what}")
+            }
             Entry::Begun { purpose: what, because, .. } => {
-                entry!("begun", what = purpose(&what.to_string()), because)
+                format!("{what}: {because}", what = purpose(&what.to_string()))
             }
             Entry::Progress { event, .. } => return event.fmt(f),
-            Entry::Blocked { code, sentence, .. } if code.is_limit() => entry!("limit", sentence),
+            Entry::Blocked { code, sentence, .. } if code.is_limit() => {
+                format!("a limit of this cluster: {sentence}")
+            }
             Entry::Blocked { sentence, for_seconds: Some(seconds), .. } => {
-                entry!("held/long", hours = seconds / 3600, sentence)
+                format!("blocked for {hours} h: {sentence}", hours = seconds / 3600)
             }
-            Entry::Blocked { sentence, .. } => entry!("held", sentence),
-            Entry::BlockLifted { sentence, .. } => entry!("hold_lifted", sentence),
+            Entry::Blocked { sentence, .. } => format!("blocked: {sentence}"),
+            Entry::BlockLifted { sentence, .. } => format!("no longer blocked: {sentence}"),
             Entry::Refused { request: Request::PowerOff { host }, sentence, .. } => {
-                entry!("refused/power_off", host, sentence)
+                format!("{host} stays on: {sentence}")
             }
-            Entry::Refused { request, sentence, .. } => entry!("refused", request, sentence),
+            Entry::Refused { request, sentence, .. } => {
+                format!("the safety check refused to {request}: {sentence}")
+            }
             Entry::PolicyApplied { commit, author, subject, rewritten, changes, .. } => {
                 let by = subject.as_ref().zip(author.as_ref());
                 let by = by.map(|(subject, by)| format!(" (\"{subject}\" by {by})"));
@@ -452,14 +660,19 @@ impl fmt::Display for Entry {
                 let changes = Some(changes.join("; ")).filter(|changes| !changes.is_empty());
                 let changes = behind("; it changes: ", changes);
                 let (commit, by) = (short(commit), by.unwrap_or_default());
-                entry!("policy_taken", commit, by, rewritten, changes)
+                format!("policy {commit} is in force{by}{rewritten}{changes}")
             }
             Entry::ConfigReloaded { changes } => {
-                entry!("config_reloaded", changes = changes.join(", "))
+                format!(
+                    "spot.yaml was reloaded; it changes: {changes}",
+                    changes = changes.join(", ")
+                )
             }
-            Entry::PolicyRefused { sentence } => entry!("policy_refused", sentence),
-            Entry::PoliciesUnreached { sentence } => entry!("policies_unreached", sentence),
-            Entry::PoliciesReached => entry!("policies_reached"),
+            Entry::PolicyRefused { sentence } => format!("policy refused: {sentence}"),
+            Entry::PoliciesUnreached { sentence } => {
+                format!("{sentence}; the policy in force stays")
+            }
+            Entry::PoliciesReached => "the policies can be fetched again".to_owned(),
         })
     }
 }
@@ -486,25 +699,30 @@ fn lease_granted(granted: &Entry) -> String {
     let with = behind(" for guest ", guest.as_ref());
     match (wants, origin, guest) {
         (Wants::Off, _, _) if PausedBy::from(by.clone()) == PausedBy::Idleness => {
-            entry!("lease_granted/idle", host, until)
+            format!("{host} is idle; its schedule is paused until {until}")
         }
-        (Wants::Off, _, _) => entry!("lease_granted/rest", by, host, until),
+        (Wants::Off, _, _) => format!("{by} switches {host} off until {until}"),
         (Wants::On, LeaseOrigin::Knock, Some(guest)) => {
             let because = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));
-            entry!("lease_granted/knock_guest", by, guest, because, host, until)
+            format!(
+                "{by} sent a magic packet for guest {guest}{because}; {host} stays on until \
+                 {until}"
+            )
         }
-        (Wants::On, LeaseOrigin::Knock, None) => entry!("lease_granted/knock", by, host, until),
+        (Wants::On, LeaseOrigin::Knock, None) => {
+            format!("{by} sent a magic packet for {host}; it stays on until {until}")
+        }
         (Wants::On, LeaseOrigin::Start, Some(guest)) => {
-            entry!("lease_granted/start", guest, host, until)
+            format!("guest {guest} keeps {host} on, until {until} at the latest")
         }
-        (Wants::On, LeaseOrigin::Door, _) => entry!("lease_granted/door", by, host, for = with),
+        (Wants::On, LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{with}"),
         (Wants::On, origin, _) if origin.is_manual() => match because {
-            Some(guest) => entry!("lease_granted/at_work", because = guest, host, until),
-            None => entry!("lease_granted/again", host, until),
+            Some(guest) => format!("guest {guest} is in use; {host} stays on until {until}"),
+            None => format!("the automatic lease of {host} applies again, until {until}"),
         },
         (Wants::On, _, _) => {
             let because = behind(": ", because.as_ref());
-            entry!("lease_granted", by, host, until, for = with, because)
+            format!("{by} keeps {host} on until {until}{with}{because}")
         }
     }
 }
@@ -522,7 +740,7 @@ fn backup_jobs(jobs: &[BackupJob]) -> String {
         job.next_run.map(|at| format!("{} to {storage} at {at}", job.id))
     };
     match jobs.iter().filter_map(next).collect::<Vec<_>>().as_slice() {
-        [] => entry!("backup_jobs/none"),
-        coming => entry!("backup_jobs", jobs = coming.join(", ")),
+        [] => "no backup jobs scheduled".to_owned(),
+        coming => format!("next backups: {jobs}", jobs = coming.join(", ")),
     }
 }

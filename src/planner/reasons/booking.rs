@@ -1,7 +1,7 @@
 //! Leases that begin later. Until then each is like a window: its host is woken in time.
 //! Then it becomes an ordinary lease.
 
-use spot_messages::{cause, coded, reason};
+use spot_messages::coded;
 use spot_model::HostName;
 
 use super::facts::Facts;
@@ -51,9 +51,9 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             // A drained host that is off may be open for repair, so a booking must not wake it.
             let drained = record.drained().is_some() && !record.member;
             let why = match (lasts, drained) {
-                (true, false) => reason!("over/begins"),
-                (true, true) => cause!("drained", host),
-                (false, _) => reason!("over/time"),
+                (true, false) => "the lease begins".to_owned(),
+                (true, true) => format!("{host} is drained"),
+                (false, _) => "its time is over".to_owned(),
             };
             entries.push(booked.unbooked(host, why));
             entries.extend((lasts && !drained).then(|| booked.clone().granted(host)));

@@ -4,7 +4,7 @@
 //! it sleeps early: its windows and leases end, except leases with an explicit end.
 
 use jiff::Timestamp;
-use spot_messages::{about, coded, reason};
+use spot_messages::{about, coded};
 use spot_model::{HostName, LoadRecord};
 use spot_policy::Idle;
 
@@ -80,7 +80,7 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
         since.max(measured) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
     };
     let leases: Vec<&Lease> = active(facts, host).collect();
-    let why = reason!("over/idle", host, idle = about(idle.lasts));
+    let why = format!("{host} has been idle for {idle}", idle = about(idle.lasts));
     let ended_leases = ended(&leases, &|lease| lease.origin.open() && is_idle_since(lease.since));
     let mut entries = Vec::from_iter(ended_leases.map(|it| it.ended(host, why.clone(), None)));
     let windows = schedule::reasons(facts, host);

@@ -2,7 +2,7 @@
 //!
 //! Every obstacle is a predicate of its guest: `has a PCI device (hostpci0)`.
 
-use spot_messages::{cause, list};
+use spot_messages::{list, phrase};
 use spot_model::request::Migration;
 use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, VolumeKind};
 use spot_policy::LocalDisks;
@@ -112,13 +112,18 @@ fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Bl
     let remedy = if has_no_key {
         Vec::from_iter(found.iter().map(|(_, blocked)| blocked.remedy.to_string())).join("; also ")
     } else if guest.rule.is_some() {
-        cause!("remedy/rule_keys", keys = list(keys.iter().map(|key| format!("`{key}`"))), vmid)
+        phrase!(
+            CAUSES,
+            "remedy/rule_keys",
+            keys = list(keys.iter().map(|key| format!("`{key}`"))),
+            vmid
+        )
     } else {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
-        cause!("remedy/rule_new", rule)
+        phrase!(CAUSES, "remedy/rule_new", rule)
     };
     let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
-    let sentence = cause!("obstacle/also", first = first.sentence, more);
+    let sentence = format!("{first}; it also {more}", first = first.sentence);
     Some(Blocked { sentence, ..first.clone() }.remedy(remedy))
 }
 
@@ -127,7 +132,7 @@ pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
     if shuts_down(guest) {
         return obstacle;
     }
-    let remedy = cause!("remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
+    let remedy = phrase!(CAUSES, "remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
     obstacle.remedy(remedy)
 }
 

@@ -6,7 +6,6 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::reason;
 use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
@@ -69,7 +68,9 @@ pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
         let exempt = started.is_some_and(|last| last.at >= since)
             || (is_up && facts.has_ceased(&rest.is))
             || (!rest.over_leases && asked(facts, guest));
-        (!exempt).then(|| reason!("timed/rested", policy = rule.name, condition = rest.is))
+        (!exempt).then(|| {
+            format!("{condition} (policy {policy})", condition = rest.is, policy = rule.name)
+        })
     })
 }
 
@@ -90,7 +91,7 @@ fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let runs = guest.status.may_run() && facts.seen.is_member(&guest.host);
     let unknown = runs && guest.record.runs().is_none();
     (!goes_on && !has_notice && !unknown && !asked(facts, guest) && !keeps_running(facts, guest))
-        .then(|| reason!("timed/closed"))
+        .then(|| "none of its windows is open".to_owned())
 }
 
 /// Whether a lease for the guest stands: of a person, a magic packet or a door.

@@ -3,7 +3,6 @@
 //! Some firmware wakes a host whatever Linux shows. So a card keeps its host on only if it has
 //! changed for the worse since the last wake that `spot` saw.
 
-use spot_messages::cause;
 use spot_model::{HostName, PACKET, WakeCard, WolState};
 
 use super::facts::Facts;
@@ -66,7 +65,7 @@ pub fn doubts_about_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
 
 fn lost_proof(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     let record = facts.ledger.host(host);
-    let changed = record.proof.is_some().then(|| cause!("wake_changed"));
+    let changed = record.proof.is_some().then(|| "its wake settings changed".to_owned());
     let why = record.unproven_because.clone().or(changed)?;
     Some(blocked!("unproven/lost", host, why))
 }

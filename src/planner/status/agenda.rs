@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{about, list, reason};
+use spot_messages::{about, list, phrase};
 use spot_model::{BackupRun, HostName, Hours, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
@@ -73,38 +73,58 @@ pub struct OnDemandView {
 impl OnDemandView {
     fn all(policy: &Policy) -> Vec<OnDemandView> {
         let of_host = |(name, host): (&HostName, &Host)| {
-            let knock = host.knock.then(|| reason!("demand/knock"));
+            let knock = host.knock.then(|| "a magic packet for it keeps it on".to_owned());
             let first = |rule: &&GuestRule| rule.knock && rule.prefer.first() == Some(name);
-            let guests =
-                policy.guest_rules().iter().filter(first).map(|rule| {
-                    reason!("demand/knock_guest", guests = guests_matching(&rule.matches))
-                });
+            let guests = policy.guest_rules().iter().filter(first).map(|rule| {
+                format!(
+                    "a magic packet for {guests} wakes it and starts them",
+                    guests = guests_matching(&rule.matches)
+                )
+            });
             let idle = host.idle.map(|idle| {
                 let (below, lasts) = (idle.below_percent, about(idle.lasts));
-                reason!("demand/idle", below, lasts)
+                format!("it sleeps after {lasts} with less than {below} % of its processors in use")
             });
             let signals = policy.rules().iter().filter(|rule| rule.hosts.contains(name));
             let signals = signals.flat_map(|rule| {
                 let policy = &rule.name;
                 let when = rule.when.iter().map(move |condition| match rule.run.as_slice() {
-                    [] => reason!("demand/signal", policy, condition),
-                    _ => reason!("demand/signal_window", policy, condition),
+                    [] => format!("policy {policy} switches it on when {condition}"),
+                    _ => format!(
+                        "policy {policy} switches it on during its windows when {condition}"
+                    ),
                 });
                 let rests = rule.rest_when.iter();
                 let rests = rests.map(|rest| match rest.over_leases {
-                    true => reason!("demand/suspends", policy, condition = rest.is),
-                    false => reason!("demand/rests", policy, condition = rest.is),
+                    true => format!(
+                        "policy {policy} pauses its schedule and its leases when {condition}",
+                        condition = rest.is
+                    ),
+                    false => format!(
+                        "policy {policy} pauses its schedule when {condition}",
+                        condition = rest.is
+                    ),
                 });
                 when.chain(rests).collect::<Vec<_>>()
             });
             let batch = policy.guest_rules().iter().filter(|rule| rule.preemptible);
-            let batch = batch
-                .filter(|rule| rule.prefer.contains(name))
-                .map(|rule| reason!("demand/preemptible", guests = guests_matching(&rule.matches)));
-            let pressure = policy.when_full_rules(name).map(|full| {
-                reason!("demand/pressure", hosts = list(&full.hosts), limits = full.limits())
+            let batch = batch.filter(|rule| rule.prefer.contains(name)).map(|rule| {
+                format!(
+                    "{guests} run there while it is on and has room",
+                    guests = guests_matching(&rule.matches)
+                )
             });
-            let upkeep = host.upkeep.then(|| reason!("demand/upkeep"));
+            let pressure = policy.when_full_rules(name).map(|full| {
+                format!(
+                    "it takes over guests when {hosts} use {limits}",
+                    hosts = list(&full.hosts),
+                    limits = full.limits()
+                )
+            });
+            let upkeep = host.upkeep.then(|| {
+                "it is woken at night when a ZFS scrub or the renewal of its certificate is due"
+                    .to_owned()
+            });
             let others = batch.chain(pressure).chain(idle).chain(signals).chain(upkeep);
             let sentences = knock.into_iter().chain(guests).chain(others);
             let shown = |sentence| OnDemandView { host: name.clone(), sentence };
@@ -142,7 +162,7 @@ impl WindowView {
 
     /// A lease that begins later.
     pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowView {
-        let (host, policy) = (host.clone(), reason!("booked", by = lease.by));
+        let (host, policy) = (host.clone(), phrase!(REASONS, "booked", by = lease.by));
         WindowView { host, policy, opens: lease.since, closes: lease.until, cheapest: None }
     }
 
@@ -324,8 +344,8 @@ impl WindowList {
 
 fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
     let cheapest = rule.needs(window).map(|_| match rule.chosen(window) {
-        Some(Hours { price: Some(price), .. }) => reason!("cheapest", price),
-        Some(_) | None => reason!("cheapest/unknown"),
+        Some(Hours { price: Some(price), .. }) => phrase!(REASONS, "cheapest", price),
+        Some(_) | None => "no prices yet".to_owned(),
     });
     let Opening { opens, closes } = rule.within(window);
     WindowView { host: host.clone(), policy: rule.name.clone(), opens, closes, cheapest }

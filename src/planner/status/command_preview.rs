@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use spot_messages::{cause, codes, list, phrase};
+use spot_messages::{codes, list, phrase};
 use spot_model::{HostName, Moment, Observation, Vmid};
 use spot_policy::Policy;
 
@@ -68,7 +68,7 @@ impl GuestPreview {
             GuestOutcome::Unknown => (OutcomeCode::Unknown, None, None),
         };
         let unexpected = not_moved.filter(|why| !why.follows_from_policy());
-        let why = unexpected.map(|why| cause!("not_moved", guest, why));
+        let why = unexpected.map(|why| format!("guest {guest} is not migrated, because it {why}"));
         GuestPreview { guest, name, outcome, to, why, in_use, optional_mounts: Vec::new() }
     }
 
@@ -80,7 +80,13 @@ impl GuestPreview {
 
     fn possible_loss(&self) -> Option<String> {
         let to = self.to.as_ref().filter(|_| !self.optional_mounts.is_empty())?;
-        Some(cause!("without_mounts", guest = self.guest, mounts = list(&self.optional_mounts), to))
+        Some(phrase!(
+            CAUSES,
+            "without_mounts",
+            guest = self.guest,
+            mounts = list(&self.optional_mounts),
+            to
+        ))
     }
 
     pub fn interrupted(&self) -> bool {
@@ -118,8 +124,8 @@ impl CommandPreview {
         // The reply itself names the leases that remain.
         let reasons = desired.into_iter().flat_map(|desired| &desired.reasons);
         let reasons = reasons.filter(|one| !one.commanded());
-        let reasons =
-            reasons.map(|one| phrase!(REPLIES, "needed", host, why = one.sentence.clone()));
+        let reasons = reasons
+            .map(|one| format!("{host} stays on for now: {why}", why = one.sentence.clone()));
         let blocked = plan.blocked.iter().filter(|one| one.host.as_ref() == Some(host));
         let matters = on && record.drained().is_none();
         let reasons: Vec<String> = reasons.filter(|_| matters).collect();
@@ -156,7 +162,7 @@ impl CommandPreview {
         for one in &self.guests {
             let name = one.name.clone().unwrap_or_else(|| format!("guest {}", one.guest));
             let name = match one.in_use && one.interrupted() {
-                true => phrase!(REPLIES, "leave/in_use", guest = name),
+                true => format!("{name} (in use)"),
                 false => name,
             };
             alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
@@ -164,19 +170,19 @@ impl CommandPreview {
         let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
             let (guests, to) = (list(guests), to.map(HostName::as_str).unwrap_or_default());
             match outcome {
-                OutcomeCode::Moves => phrase!(REPLIES, "leave/moves", guests, to),
-                OutcomeCode::Restarts => phrase!(REPLIES, "leave/restarts", guests, to),
-                OutcomeCode::Hibernates => phrase!(REPLIES, "leave/hibernates", guests),
-                OutcomeCode::ShutsDown => phrase!(REPLIES, "leave/shuts_down", guests),
-                OutcomeCode::Stays => phrase!(REPLIES, "leave/stays", guests),
-                _ => phrase!(REPLIES, "leave/unknown", guests),
+                OutcomeCode::Moves => format!("moves {guests} to {to}"),
+                OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
+                OutcomeCode::Hibernates => format!("hibernates {guests}"),
+                OutcomeCode::ShutsDown => format!("shuts down {guests}"),
+                OutcomeCode::Stays => format!("leaves {guests} in place"),
+                _ => format!("still has to check {guests}"),
             }
         };
         let what: Vec<String> = alike.iter().map(told).collect();
         let notes =
             self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss()));
         let what = Vec::from_iter([what.join(", ")].into_iter().chain(notes)).join("; ");
-        (!what.is_empty()).then(|| phrase!(REPLIES, "leave", host, what))
+        (!what.is_empty()).then(|| format!("guests on {host}: spot {what}"))
     }
 }
 

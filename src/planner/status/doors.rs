@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{BlockCode, about, list, reason};
+use spot_messages::{BlockCode, about, list};
 use spot_model::{Door, DoorTarget, HostName, Observation, ObservedGuest, RunState, Vmid};
 
 use crate::ledger::{GuestState, Ledger};
@@ -100,8 +100,13 @@ impl DoorView {
         let host = self.host.as_ref().map_or(String::new(), |host| host.to_string());
         let (door, idle) = (&self.name, about(Duration::from_secs(self.idle_seconds)));
         match self.guest {
-            Some(guest) => reason!("door/guest", host, door, guest, idle),
-            None => reason!("door/host", host, door, idle),
+            Some(guest) => format!(
+                "{host} is also on while {door} (guest {guest}) gets requests, and for {idle} \
+                 afterwards"
+            ),
+            None => {
+                format!("{host} is also on while {door} gets requests, and for {idle} afterwards")
+            }
         }
     }
 
@@ -109,10 +114,19 @@ impl DoorView {
     pub fn describe_address(&self) -> Vec<String> {
         let Some(own) = &self.own_address else { return Vec::new() };
         let (ports, idle) = (own.ports.join(", "), about(Duration::from_secs(self.idle_seconds)));
-        let listens =
-            own.address.map(|address| reason!("door/address", door = self.name, address, ports));
-        let ignores = (!own.reconnecting.is_empty())
-            .then(|| reason!("door/reconnecting", clients = list(&own.reconnecting), idle));
+        let listens = own.address.map(|address| {
+            format!(
+                "door {door} listens at {address}, port {ports}, while its guest or machine is off",
+                door = self.name
+            )
+        });
+        let ignores = (!own.reconnecting.is_empty()).then(|| {
+            format!(
+                "spot ignores {clients}, which kept reconnecting after the shutdown. That ends \
+                 after {idle} without a request",
+                clients = list(&own.reconnecting)
+            )
+        });
         listens.into_iter().chain(ignores).collect()
     }
 }

@@ -5,7 +5,6 @@
 use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
-use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::{Thousandths, Usage};
@@ -87,7 +86,7 @@ impl EnergyView {
             format!("{:.1} kWh{}", kwh.number(), money.unwrap_or_default())
         };
         let marked = |figure: String, estimated| match estimated {
-            true => phrase!(MACHINES, "energy/estimated", figure),
+            true => format!("{figure} (estimated)"),
             false => figure,
         };
         let newest = self.months.first().map(|first| &first.month);
@@ -97,17 +96,11 @@ impl EnergyView {
             let usage = one.host.as_ref().filter(|_| Some(&one.month) == newest).and_then(&now);
             let draws = usage.and_then(|usage| {
                 let figure = format!("{} W", usage.watts?);
-                Some(if usage.measured {
-                    figure
-                } else {
-                    phrase!(MACHINES, "energy/about", figure)
-                })
+                Some(if usage.measured { figure } else { format!("about {figure}") })
             });
             [
                 one.month.clone(),
-                one.host
-                    .as_ref()
-                    .map_or_else(|| phrase!(MACHINES, "energy/together"), HostName::to_string),
+                one.host.as_ref().map_or_else(|| "together".to_owned(), HostName::to_string),
                 draws.unwrap_or_default(),
                 marked(amount(one.kwh, one.money), one.estimated),
                 amount(one.saved_kwh, one.saved_money),

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{cause, codes, list, phrase};
+use spot_messages::{codes, list};
 use spot_model::request::{Migration, Request};
 use spot_model::{GuestKind, HostName, Observation, ObservedGuest, RunState, Vmid};
 use spot_policy::{BytesPerSecond, GuestRule, GuestTraits, Matcher, Otherwise, Policy};
@@ -117,7 +117,8 @@ pub struct StoppedBySpotView {
 impl StoppedBySpotView {
     pub fn of(record: &GuestRecord) -> Option<StoppedBySpotView> {
         let (last, how) = record.stopped()?;
-        let why = record.not_moved.as_ref().map(|why| cause!("stopped/not_moved", why));
+        let why =
+            record.not_moved.as_ref().map(|why| format!("It was not migrated, because it {why}."));
         Some(StoppedBySpotView { how, since: last.at, why })
     }
 
@@ -127,9 +128,12 @@ impl StoppedBySpotView {
         let (_, _, sent) =
             ledger.in_flight().find(|(.., sent)| sent.request.guest() == Some(vmid))?;
         let (how, why) = match &sent.request {
-            Request::Migrate { to, how: Migration::Restart, .. } => {
-                (StopCause::ShutDown, Some(cause!("stopped/migrating", to)))
-            }
+            Request::Migrate { to, how: Migration::Restart, .. } => (
+                StopCause::ShutDown,
+                Some(format!(
+                    "It was shut down for its migration to {to}, which has not finished."
+                )),
+            ),
             Request::ShutDownGuest { .. } => (StopCause::ShutDown, None),
             Request::Hibernate { .. } => (StopCause::Hibernated, None),
             Request::Migrate { .. }
@@ -269,13 +273,13 @@ impl GuestView {
         let rate = bytes_per_second.map(BytesPerSecond);
         let sent = sent_bytes_per_second.map(BytesPerSecond);
         let signs = [
-            cpu_percent.map(|percent| phrase!(COMMANDS, "guest/use_signs/cpu", percent)),
-            rate.map(|rate| phrase!(COMMANDS, "guest/use_signs/traffic", rate)),
-            sent.map(|rate| phrase!(COMMANDS, "guest/use_signs/sent", rate)),
-            when.map(|condition| phrase!(COMMANDS, "guest/use_signs/signal", condition)),
+            cpu_percent.map(|percent| format!("at {percent} % CPU usage or more")),
+            rate.map(|rate| format!("at {rate} or more of network and disk traffic")),
+            sent.map(|rate| format!("while it sends {rate} or more")),
+            when.map(|condition| format!("while {condition} is true or its signal cannot be read")),
         ];
         let signs = list(signs.into_iter().flatten());
-        (!signs.is_empty()).then(|| phrase!(COMMANDS, "guest/use_signs", signs))
+        (!signs.is_empty()).then(|| format!("It counts as in use {signs}."))
     }
 
     pub fn is_stopped(&self) -> bool {

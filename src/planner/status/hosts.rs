@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, phrase, takes, text};
+use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
@@ -153,13 +153,18 @@ impl WakeAheadView {
         let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
         if estimate.late_seconds > 0 {
             let late = estimate.late_seconds;
-            takes = phrase!(PAGE, "ahead/late", takes, late);
+            takes = format!("{takes}, plus {late} s because an earlier wake finished late");
         }
         let (wakes, ready) = (wakes_at, serves_at);
         let sentence = match (estimate.quiet_until, estimate.begun) {
-            (Some(until), _) => phrase!(PAGE, "ahead/quiet", until, wakes, ready, takes),
-            (None, Some(_)) => phrase!(PAGE, "ahead/begun", wakes, ready, takes),
-            (None, None) => phrase!(PAGE, "ahead", wakes, ready, takes),
+            (Some(until), _) => format!(
+                "would wake at {wakes} to be ready by {ready}, but has quiet hours until {until} \
+                 ({takes})"
+            ),
+            (None, Some(_)) => {
+                format!("has been waking since {wakes} to be ready by {ready} ({takes})")
+            }
+            (None, None) => format!("wakes at {wakes} to be ready by {ready} ({takes})"),
         };
         WakeAheadView {
             host: host.clone(),
@@ -294,7 +299,7 @@ impl StatusInputs<'_> {
             MainReason::Needed(reason) => return Some(ReasonView::of(host, reason.into())),
             MainReason::GoingOff => return None,
             MainReason::DryRun => {
-                ("dry_run", phrase!(WEEK, "dry_run"), text!(WEEK, "change/dry_run"), None)
+                ("dry_run", "spot is in a dry run".to_owned(), text!(WEEK, "change/dry_run"), None)
             }
             MainReason::Blocked(block) => {
                 (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), block.until)

@@ -1,7 +1,7 @@
 //! The hosts that stay on for guests when all windows and leases have ended.
 
 use serde::{Deserialize, Serialize};
-use spot_messages::{cause, list, reason};
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Tier, Vmid};
 use spot_policy::GuestTraits;
 
@@ -27,13 +27,13 @@ impl CarrierView {
         let (why, remedy) = match obstacle {
             Some((guest, Blocked { sentence, remedy, .. })) => {
                 let why = carries.coded().1;
-                (cause!("night/obstacle", why, guest, sentence), remedy.to_string())
+                (format!("{why}; guest {guest} {sentence}"), remedy.to_string())
             }
             None => (carries.coded().1, remedy(host, carries, inputs)),
         };
         let sentence = match inputs.seen.is_member(host) {
-            true => reason!("night", host, why),
-            false => cause!("night/woken", host, why),
+            true => phrase!(REASONS, "night", host, why),
+            false => format!("{host} is to be woken in place of a more expensive host: {why}"),
         };
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
@@ -58,16 +58,22 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
     }
     let has_device = matches!(ledger.device, Some((_, 1.., _)));
     if has_it && has_device && policy.is_some_and(|policy| !policy.locates_qnetd()) {
-        return reason!("night/qnetd");
+        return "any guest may run the QDevice; if none does, set `quorum: { qnetd: outside }` in \
+                a policy"
+            .to_owned();
     }
     let stops = !lacking.is_empty();
     let guests = CarriedGuests { guests: lacking, ..carries.clone() }.named();
     let hosts = list(carries.full.first());
     match (carries.bytes.div_ceil(1 << 30), stops) {
-        (0, true) => reason!("night/stop", guests),
-        (0, false) => reason!("night/see", host),
-        (gib, true) => reason!("night/memory", gib, hosts, guests),
-        (gib, false) => reason!("night/only_memory", gib, hosts),
+        (0, true) => format!("set `otherwise: shutdown` for {guests}"),
+        (0, false) => {
+            format!("`spot why {host}` shows what keeps its guests there once it is not needed")
+        }
+        (gib, true) => {
+            format!("add {gib} GiB of memory to {hosts}, or set `otherwise: shutdown` for {guests}")
+        }
+        (gib, false) => format!("add {gib} GiB of memory to {hosts}"),
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, codes, phrase};
+use spot_messages::{ReasonCode, codes};
 use spot_model::{Answer, EvidenceKind, HostName, Observation, Question};
 use spot_policy::EvidencePolicy;
 
@@ -109,6 +109,10 @@ pub(super) fn evidence_word(evidence: EvidencePolicy) -> EvidenceCode {
 pub(super) fn weaker(evidence: EvidencePolicy) -> Option<String> {
     match EvidenceKind::from(evidence) {
         EvidenceKind::Runtime => None,
-        EvidenceKind::Configured => Some(phrase!(PAGE, "evidence/configured")),
+        EvidenceKind::Configured => Some(
+            "with `quorum: {evidence: configured}`, spot cannot see changed votes or a dead \
+             QDevice"
+                .to_owned(),
+        ),
     }
 }

@@ -13,7 +13,7 @@ use past::OnTime;
 pub use past::OnTimes;
 pub use planned::{HostHours, Outlook};
 use serde::{Deserialize, Serialize};
-use spot_messages::{Text, phrase};
+use spot_messages::Text;
 use spot_model::{HostName, Vmid};
 
 use super::{Published, VERSION};
@@ -159,7 +159,7 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
     })?;
     let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
     let (hours, why) = (total.hours(), &total.sentence);
-    let sentence = phrase!(WEEK, "saves_most", host, hours, energy, why);
+    let sentence = format!("{host} was on for {hours}{energy}: {why}");
     Some(BestChange { host: host.clone(), sentence, remedy: total.remedy.clone() })
 }
 
@@ -196,15 +196,15 @@ impl CauseTotal {
 /// What the legend calls a kind.
 pub fn kind_name(kind: OnKind) -> String {
     match kind {
-        OnKind::AlwaysOn => phrase!(WEEK, "kind/always_on"),
-        OnKind::Schedule => phrase!(WEEK, "kind/schedule"),
-        OnKind::Person => phrase!(WEEK, "kind/person"),
-        OnKind::InUse => phrase!(WEEK, "kind/in_use"),
-        OnKind::Guests => phrase!(WEEK, "kind/guests"),
-        OnKind::Vote => phrase!(WEEK, "kind/vote"),
-        OnKind::Blocked => phrase!(WEEK, "kind/blocked"),
-        OnKind::LeftAlone => phrase!(WEEK, "kind/left_alone"),
-        OnKind::Switching => phrase!(WEEK, "kind/switching"),
+        OnKind::AlwaysOn => "always on".to_owned(),
+        OnKind::Schedule => "schedule".to_owned(),
+        OnKind::Person => "asked for".to_owned(),
+        OnKind::InUse => "in use".to_owned(),
+        OnKind::Guests => "for guests".to_owned(),
+        OnKind::Vote => "vote".to_owned(),
+        OnKind::Blocked => "blocked".to_owned(),
+        OnKind::LeftAlone => "left alone".to_owned(),
+        OnKind::Switching => "switching".to_owned(),
     }
 }
 

@@ -2,7 +2,7 @@
 
 use std::fmt::Write;
 
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::GuestKind;
 
 use super::told;
@@ -19,24 +19,21 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
         match is.iter().position(|other| other == label).and_then(|place| after.get(place)) {
             Some(now) if now == rule => {}
             Some(now) => {
-                changes.push(phrase!(
-                    POLICIES,
-                    "guests/rule",
-                    guests = label,
-                    changes = treatment(rule, now)
-                ));
+                changes.push(format!("{label}: {changes}", changes = treatment(rule, now)));
             }
-            None => changes.push(phrase!(POLICIES, "guests/gone", guests = label)),
+            None => changes.push(format!("{label}: their rule is removed")),
         }
     }
     for (label, rule) in is.iter().zip(after).filter(|(label, _)| !was.contains(label)) {
-        changes.push(phrase!(POLICIES, "guests/new", guests = label, rule = describe(rule)));
+        changes.push(format!("{label}: a new rule, {rule}", rule = describe(rule)));
     }
     let kept = |labels: &[String], others: &[String]| -> Vec<String> {
         labels.iter().filter(|label| others.contains(label)).cloned().collect()
     };
     if kept(&was, &is) != kept(&is, &was) {
-        changes.push(phrase!(POLICIES, "guests/order"));
+        changes.push(
+            "the order of the guest rules changes; the first that matches applies".to_owned(),
+        );
     }
 }
 

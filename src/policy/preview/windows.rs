@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::HostName;
 
 use crate::calendar::{Opening, Window};
@@ -67,7 +67,10 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
             continue;
         }
         if both.any(|host| differ(host, week, end)) {
-            changes.push(phrase!(POLICIES, "policy/later", policy = rule.name));
+            changes.push(format!(
+                "policy {policy}: its windows change, but not in the next 7 days",
+                policy = rule.name
+            ));
         }
     }
 }
@@ -87,12 +90,12 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
     let (was, is) = (coming(before, now), coming(after, now));
     for (policy, Opening { opens, .. }) in &was {
         if !is.iter().any(|(name, once)| name == policy && once.opens == *opens) {
-            changes.push(phrase!(POLICIES, "policy/once/gone", policy, opens));
+            changes.push(format!("policy {policy} no longer has its window of {opens}"));
         }
     }
     for (policy, Opening { opens, closes }) in is.difference(&was) {
         let length = length(closes.map_or(AT_ALL, |at| at.duration_since(*opens)).unsigned_abs());
-        changes.push(phrase!(POLICIES, "policy/once", policy, opens, length));
+        changes.push(format!("policy {policy} opens once, at {opens}, for {length}"));
     }
 }
 
@@ -103,7 +106,8 @@ fn needs(was: &Rule, is: &Rule) -> Option<String> {
         if lengths.is_empty() { "all".to_owned() } else { list(lengths.into_iter().map(length)) }
     };
     let (from, to) = (said(was), said(is));
-    (from != to).then(|| phrase!(POLICIES, "policy/needs", policy = is.name, from, to))
+    (from != to)
+        .then(|| format!("policy {policy} needs {to} of its window, not {from}", policy = is.name))
 }
 
 /// The periods between two instants in which windows keep a host on, with adjacent ones merged.
@@ -156,12 +160,12 @@ fn week(
     let (hours_before, hours) = (total(was), total(is));
     match (was.is_empty(), is.is_empty()) {
         (_, true) => {
-            changes.push(phrase!(POLICIES, "window/none", host = name));
+            changes.push(format!("{name} has no window in the next 7 days any more"));
             return;
         }
         (true, false) => {
             let hours = length(hours);
-            changes.push(phrase!(POLICIES, "window/hours/new", host = name, hours));
+            changes.push(format!("{name} is scheduled for {hours} of the next 7 days"));
             return;
         }
         (false, false) => {}
@@ -173,17 +177,17 @@ fn week(
         let days = named_days(&days.into_iter().map(weekday).collect());
         let dates = list(dates);
         changes.extend((!days.is_empty()).then(|| match lost {
-            true => phrase!(POLICIES, "window/days/lost", host = name, days),
-            false => phrase!(POLICIES, "window/days/won", host = name, days),
+            true => format!("{name} no longer runs on {days}"),
+            false => format!("{name} also runs on {days}"),
         }));
         changes.extend((!dates.is_empty()).then(|| match lost {
-            true => phrase!(POLICIES, "window/dates/lost", host = name, days = dates),
-            false => phrase!(POLICIES, "window/dates/won", host = name, days = dates),
+            true => format!("{name} has no window on {dates}"),
+            false => format!("{name} has an additional window on {dates}"),
         }));
     }
     if hours != hours_before {
         let (hours, before) = (length(hours), length(hours_before));
-        changes.push(phrase!(POLICIES, "window/hours", host = name, hours, before));
+        changes.push(format!("{name} is scheduled for {hours} of the next 7 days, not {before}"));
     }
 }
 
@@ -199,16 +203,15 @@ fn next(
     let open = |stretch: Option<WindowPeriod>| stretch.is_some_and(|(opens, _)| opens <= now);
     let (before, after) = (first(was), first(is));
     match (open(before), open(after), after) {
-        (true, false, _) => return changes.push(phrase!(POLICIES, "window/ends", host = name)),
-        (false, true, Some((_, closes))) if closes < end => {
-            return changes.push(phrase!(
-                POLICIES,
-                "window/opens/until",
-                host = name,
-                until = closes
+        (true, false, _) => {
+            return changes.push(format!(
+                "{name} has no open window now; without another reason it goes off in half an hour"
             ));
         }
-        (false, true, _) => return changes.push(phrase!(POLICIES, "window/opens", host = name)),
+        (false, true, Some((_, closes))) if closes < end => {
+            return changes.push(format!("{name} has an open window now, until {closes}"));
+        }
+        (false, true, _) => return changes.push(format!("{name} has an open window now")),
         (true, true, _) | (false, false, _) => {}
     }
     let (Some((opened, closed)), Some((opens, closes))) = (before, after) else { return };
@@ -219,12 +222,12 @@ fn next(
     };
     if opened > now && opens > now && opened != opens {
         let shift = shift(opened, opens);
-        changes.push(phrase!(POLICIES, "window/next", host = name, shift));
+        changes.push(format!("the next window of {name} opens {shift}"));
     }
     // Changes beyond the week are unknown here.
     if closed != closes && closed < end && closes < end {
         let shift = shift(closed, closes);
-        changes.push(phrase!(POLICIES, "window/off", host = name, shift));
+        changes.push(format!("the next window of {name} closes {shift}"));
     }
 }
 

@@ -8,7 +8,6 @@ use std::time::Duration;
 use http::header::{AUTHORIZATION, CONTENT_TYPE, HeaderValue, LOCATION};
 use spot_backend::Secret;
 use spot_io::http::{Proxy, USER_AGENT, cause, client};
-use spot_messages::advice;
 use spot_planner::status::ServiceTrouble;
 use url::{Host, Url};
 
@@ -33,9 +32,19 @@ pub struct RemoteService {
 impl RemoteService {
     /// `url` is the page's address; `/api/v1` at its end does no harm.
     pub fn new(url: &str, token: &Secret) -> Result<RemoteService, ControlError> {
-        let page = page_address(url).ok_or_else(|| refused(advice!(API, "remote/url")))?;
+        let page = page_address(url).ok_or_else(|| {
+            refused((
+                "SPOT_URL is not a valid address for spot's web UI".to_owned(),
+                "write it without a login or a query, such as https://spot.example.org".to_owned(),
+            ))
+        })?;
         let mut authorization = HeaderValue::from_str(&format!("Bearer {}", token.reveal()))
-            .map_err(|_| refused(advice!(API, "remote/odd_token")))?;
+            .map_err(|_| {
+                refused((
+                    "SPOT_API_TOKEN contains a character that is not allowed in a token".to_owned(),
+                    "set it to the token alone".to_owned(),
+                ))
+            })?;
         authorization.set_sensitive(true);
         // A proxy could read the token of a request without TLS.
         let tunnelled = page.scheme() == "https" && !is_loopback(&page);
@@ -48,7 +57,16 @@ impl RemoteService {
     /// The warning and its remedy, if the token would cross a network unencrypted.
     pub fn exposure(&self) -> Option<(String, String)> {
         let exposed = self.page.scheme() == "http" && !is_loopback(&self.page);
-        exposed.then(|| advice!(API, "remote/plain", url = self.page))
+        exposed.then(|| {
+            (
+                format!(
+                    "Warning: the API token goes to {url} unencrypted, so others in the network \
+                     can read it",
+                    url = self.page
+                ),
+                "put a proxy with TLS in front of the page, and use https://".to_owned(),
+            )
+        })
     }
 
     /// Sends one request, and returns its answer for reading.
@@ -63,9 +81,21 @@ impl RemoteService {
         let header = |name| response.headers().get(name).and_then(|value| value.to_str().ok());
         let status = response.status();
         if let Some(target) = header(LOCATION).filter(|_| status.is_redirection()) {
-            return Err(refused(advice!(API, "remote/moved", url, target)));
+            return Err(refused((
+                format!("{url} redirects to {target}, and the API token is not sent there"),
+                "if that is spot's page, write its address in SPOT_URL".to_owned(),
+            )));
         }
-        let foreign = || refused(advice!(API, "remote/foreign", url, status));
+        let foreign = || {
+            refused((
+                format!(
+                    "{url} answers with {status}, but the answer does not come from spot's API"
+                ),
+                "check SPOT_URL, a proxy in front of the page, and that the service is not an \
+                 older version"
+                    .to_owned(),
+            ))
+        };
         if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
             return Err(foreign());
         }
@@ -138,9 +168,17 @@ fn is_loopback(url: &Url) -> bool {
 fn unreached(url: &Url, fault: reqwest::Error) -> ControlError {
     let why = cause(fault);
     refused(if why.contains("certificate") {
-        advice!(API, "remote/certificate", url, why)
+        (
+            format!("the certificate of {url} is not accepted: {why}"),
+            "add the CA that signed it to this machine's trusted CAs, or name its file in \
+             SSL_CERT_FILE"
+                .to_owned(),
+        )
     } else {
-        advice!(API, "remote/unreached", url, why)
+        (
+            format!("spot at {url} cannot be reached: {why}"),
+            "check SPOT_URL, and that the service runs and has `page:` in its spot.yaml".to_owned(),
+        )
     })
 }
 

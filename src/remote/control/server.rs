@@ -70,10 +70,16 @@ pub struct ControlServer {
 pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
     if let Ok(there) = std::fs::symlink_metadata(path) {
         if !there.file_type().is_socket() {
-            return Err(trouble(advice!(SERVICE, "socket/no_socket", path = path.display())));
+            return Err(trouble((
+                format!("{path} is in the way: it is not a socket", path = path.display()),
+                "give another path as `socket:` in spot.yaml, or move that file away".to_owned(),
+            )));
         }
         if std::os::unix::net::UnixStream::connect(path).is_ok() {
-            return Err(trouble(advice!(SERVICE, "socket/taken", path = path.display())));
+            return Err(trouble((
+                format!("another service answers at {path}", path = path.display()),
+                "stop it first: systemctl stop spot".to_owned(),
+            )));
         }
         std::fs::remove_file(path).map_err(|fault| cannot_open(path, &fault))?;
     }
@@ -86,7 +92,10 @@ pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
 fn cannot_open(path: &Path, fault: &io::Error) -> ServiceTrouble {
     let folder = path.parent().map(Path::to_path_buf).unwrap_or_else(|| PathBuf::from("/"));
     let (path, folder) = (path.display(), folder.display());
-    trouble(advice!(SERVICE, "socket/unopened", path, folder, why = fault))
+    trouble((
+        format!("cannot open the socket {path}: {fault}"),
+        format!("make sure that {folder} exists and spot may write there"),
+    ))
 }
 
 fn trouble((sentence, remedy): (String, String)) -> ServiceTrouble {
@@ -231,7 +240,10 @@ impl ControlServer {
             let line = match silent.next_line(&mut read).await {
                 Some(ReadLine::Whole(line)) => line,
                 Some(ReadLine::TooLong) => {
-                    let said = error(advice!(SERVICE, "too_long", most = LINE_BYTES / 1024));
+                    let said = error((
+                        format!("the request is longer than {most} KiB", most = LINE_BYTES / 1024),
+                        "send one short JSON line per request".to_owned(),
+                    ));
                     // The rest of a line that is too long cannot be told from a new one, so the
                     // connection ends.
                     let _gone_anyway = send_message(&mut write, said).await;
@@ -259,7 +271,10 @@ impl ControlServer {
     /// The one answer to a message of the user `by`. A follower reads [`Self::feed`] instead.
     pub async fn answer(&self, what: ClientMessage, by: &str, confirmed: bool) -> ServerMessage {
         match what {
-            ClientMessage::Follow(_) => error(advice!(SERVICE, "follow")),
+            ClientMessage::Follow(_) => error((
+                "`follow` can only be true".to_owned(),
+                "close the connection to stop following".to_owned(),
+            )),
             ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
             ClientMessage::Query(look) => self.query(look),
             ClientMessage::Upkeep(what) => self.pass_on(what).await,
@@ -286,7 +301,10 @@ impl ControlServer {
             Submission { command: ask, by: by.to_owned(), confirmed, reply_to: Some(answer) };
         if let Err(full) = self.mailbox.try_send(submission) {
             return match full {
-                mpsc::error::TrySendError::Full(_) => error(advice!(SERVICE, "too_many")),
+                mpsc::error::TrySendError::Full(_) => error((
+                    "too many requests at once".to_owned(),
+                    "wait a few seconds and ask again".to_owned(),
+                )),
                 mpsc::error::TrySendError::Closed(_) => stopping(),
             };
         }
@@ -344,7 +362,12 @@ impl ControlServer {
                 None if let Some(trouble) = &status.trouble => {
                     return ServerMessage::Error(trouble.clone());
                 }
-                None => return error(advice!(SERVICE, "no_agenda")),
+                None => {
+                    return error((
+                        "there is no valid policy yet, so there is no agenda".to_owned(),
+                        "spot check shows what is wrong with the policy files".to_owned(),
+                    ));
+                }
             },
             Query::History { host, since, limit } => {
                 match (self.read_history)(host.as_ref(), since, limit) {
@@ -430,7 +453,10 @@ fn unknown_host(status: &Status, host: &spot_model::HostName) -> ServerMessage {
 }
 
 fn stopping() -> ServerMessage {
-    error(advice!(SERVICE, "stopping"))
+    error((
+        "the service is stopping".to_owned(),
+        "ask again when it runs: systemctl status spot".to_owned(),
+    ))
 }
 
 enum ReadLine {
@@ -461,14 +487,21 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     let strange = |why: serde_json::Error| trouble(advice!(SERVICE, "not_understood", why));
     let versioned: Versioned = serde_json::from_slice(line).map_err(strange)?;
     if versioned.v != VERSION {
-        return Err(trouble(advice!(SERVICE, "version", ours = VERSION, theirs = versioned.v)));
+        return Err(trouble((
+            format!("this service speaks version {VERSION}, not {theirs}", theirs = versioned.v),
+            "use the `spot` command of the service's own version, or restart the service"
+                .to_owned(),
+        )));
     }
     let request: ClientEnvelope = serde_json::from_slice(line).map_err(strange)?;
     // A command has limits of its own, which the service judges with the command.
     if let ClientMessage::Query(Query::Agenda { from: Some(time), .. }) = &request.what
         && !outside_time::is_plausible(time)
     {
-        return Err(trouble(advice!(SERVICE, "implausible_time", time)));
+        return Err(trouble((
+            format!("there is no agenda for {time}"),
+            "name a time in the years 1970 to 8999".to_owned(),
+        )));
     }
     Ok(request)
 }
@@ -484,8 +517,14 @@ async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Re
 
 async fn turn_away(stream: UnixStream) {
     let (_read, mut write) = stream.into_split();
-    let _gone_anyway =
-        send_message(&mut write, error(advice!(SERVICE, "full", peers = PEERS))).await;
+    let _gone_anyway = send_message(
+        &mut write,
+        error((
+            format!("{PEERS} connections to the service are open already"),
+            "close one, or try again in a moment".to_owned(),
+        )),
+    )
+    .await;
 }
 
 /// The shortest pause before the next attempt to accept a peer.

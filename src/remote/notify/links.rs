@@ -7,7 +7,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::Secret;
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::{ModeCode, Status, plain};
 use spot_service::{Command, CommandReply, LinkKey, Submission};
@@ -43,8 +42,8 @@ impl HourOffer {
 
     pub(super) fn label(&self) -> String {
         plain(&match self.goes_off {
-            Some(_) => phrase!(NOTICES, "hour/keep", host = self.host),
-            None => phrase!(NOTICES, "hour/wake", host = self.host),
+            Some(_) => format!("Keep {host} on for another hour", host = self.host),
+            None => format!("Wake {host} for an hour", host = self.host),
         })
     }
 }
@@ -73,7 +72,13 @@ impl LinkMaker {
             Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
             Ok(_) | Err(_) => "the service did not answer".to_owned(),
         };
-        tracing::warn!("{}", plain(&phrase!(NOTICES, "hour/log", host = offer.host, why)));
+        tracing::warn!(
+            "{}",
+            plain(&format!(
+                "a notification about {host} is sent without its link: {why}",
+                host = offer.host
+            ))
+        );
         None
     }
 }

@@ -15,7 +15,7 @@ use axum::routing::get;
 use jiff::Timestamp;
 use maud::{Markup, html};
 use serde::Deserialize;
-use spot_messages::{BlockCode, advice, phrase};
+use spot_messages::{BlockCode, advice};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
@@ -149,7 +149,8 @@ impl ActionForm {
     fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
         let mut filled = [&self.from, &self.until].into_iter().filter(|field| !field.is_empty());
         let is_wrong = filled.any(|field| local_time(ctx, field) <= Some(ctx.status().at));
-        let (why, so) = advice!(PAGE, "mistimed");
+        let why = "That time is not in the future.".to_owned();
+        let so = "Go back and choose a later time, or leave the field empty.".to_owned();
         is_wrong.then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
     }
 
@@ -219,7 +220,7 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                         // The card shows a block by itself, with its remedy.
                         @let held = one.hold.iter().any(shown);
                         p {
-                            @if held { (phrase!(PAGE, "waits")) } @else { (ctx.words(&one.sentence)) }
+                            @if held { "the command is waiting" } @else { (ctx.words(&one.sentence)) }
                             span.dim {
                                 @if let Some(by) = &one.by { " · " (plain(by)) }
                                 " · " (ctx.when(one.since))
@@ -275,7 +276,8 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
 }
 
 pub(super) fn nothing_there() -> Response {
-    let (why, so) = advice!(PAGE, "nothing_there");
+    let why = "No such host, or no such action.".to_owned();
+    let so = "The overview shows every host and what can be done with it.".to_owned();
     refusal(StatusCode::NOT_FOUND, &why, &so)
 }
 
@@ -330,12 +332,11 @@ async fn ask(
             refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
         }
         Ok(CommandReply::Confirm { sentence }) => {
-            let (why, so) = advice!(PAGE, "confirm", question = ctx.localise(&sentence));
+            let why = format!("{question}", question = ctx.localise(&sentence));
+            let so = "Use the command line for this.".to_owned();
             refusal(StatusCode::CONFLICT, &why, &so)
         }
-        Ok(CommandReply::Preview { .. }) => {
-            refusal(StatusCode::CONFLICT, &phrase!(PAGE, "undone"), "")
-        }
+        Ok(CommandReply::Preview { .. }) => refusal(StatusCode::CONFLICT, "Nothing was done.", ""),
         Err(trouble) => {
             refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
         }
@@ -344,7 +345,9 @@ async fn ask(
 
 pub(super) fn unknown_asker(web: &Web) -> Response {
     match web.0.settings.password {
-        Some(_) => login::login_required(Some(&phrase!(PAGE, "log_in"))),
+        Some(_) => {
+            login::login_required(Some("Log in to start guests, and to turn hosts on and off."))
+        }
         None => login::read_only(),
     }
 }
@@ -376,12 +379,20 @@ pub(super) async fn put(web: &Web, ask: Command, by: &str) -> Result<CommandRepl
     match web.0.feed.mailbox.try_send(asking) {
         Ok(()) => {}
         Err(TrySendError::Closed(_)) => return Err(trouble(advice!(PAGE, "stopping"))),
-        Err(TrySendError::Full(_)) => return Err(trouble(advice!(PAGE, "too_many"))),
+        Err(TrySendError::Full(_)) => {
+            return Err(trouble((
+                "spot has too many requests to answer".to_owned(),
+                "Wait a few seconds and try again.".to_owned(),
+            )));
+        }
     }
     match tokio::time::timeout(TURN_WITHIN, answered).await {
         Ok(Ok(asked)) => Ok(asked),
         Ok(Err(_dropped)) => Err(trouble(advice!(PAGE, "stopping"))),
-        Err(_late) => Err(trouble(advice!(PAGE, "busy"))),
+        Err(_late) => Err(trouble((
+            "spot is busy and may still carry out your command".to_owned(),
+            "The history shows whether it did.".to_owned(),
+        ))),
     }
 }
 
@@ -409,15 +420,17 @@ fn confirmation(
     let host = asked.host();
     let door = given.door(ctx).filter(|_| want == HostAction::Up && host.is_some());
     let action = plain(&match (asked, door) {
-        (_, Some(door)) => phrase!(PAGE, "start/title", guest = door.name),
-        (Action::Start(GuestRef::Name(guest)), _) => phrase!(PAGE, "start/title", guest),
+        (_, Some(door)) => format!("Start {guest}", guest = door.name),
+        (Action::Start(GuestRef::Name(guest)), _) => format!("Start {guest}"),
         (Action::Start(GuestRef::Number(vmid)), _) => {
-            phrase!(PAGE, "start/title", guest = ctx.guest(*vmid))
+            format!("Start {guest}", guest = ctx.guest(*vmid))
         }
         (Action::ReleaseGuest(vmid), _) => {
-            phrase!(PAGE, "release/guest/title", guest = ctx.guest(*vmid))
+            format!("End your request for {guest}", guest = ctx.guest(*vmid))
         }
-        (Action::Host(HostAction::Undo, host), _) => phrase!(PAGE, "undo/title", host = host.name),
+        (Action::Host(HostAction::Undo, host), _) => {
+            format!("Undo turning off {host}", host = host.name)
+        }
         (Action::Host(want, host), _) => {
             format!("{} {}", want.label_and_description(host).0, host.name)
         }
@@ -436,11 +449,12 @@ fn confirmation(
                 p.note.warn { (ctx.words(why)) }
             }
             @if !given.form.is_empty() && !given.times_were_shown() {
-                p.note role="status" { (phrase!(PAGE, "confirm/time")) }
+                p.note role="status" { "Nothing has been done yet. This preview now uses the time \
+                                        you entered. Check it, and confirm." }
             }
             (what_happens(ctx, host, shown))
             @if possible && ctx.status().mode == ModeCode::DryRun {
-                p.note.warn { (phrase!(PAGE, "dry/ask")) }
+                p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
             }
             form.fields method="post" {
                 @let has_length = matches!(want, HostAction::Up | HostAction::Down);
@@ -481,7 +495,8 @@ fn later(given: &ActionForm) -> Markup {
 
 fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
     let tomorrow = ctx.local.at(ctx.status().at).date().tomorrow().ok();
-    let (label, meaning) = advice!(PAGE, "down/until");
+    let label = "Or until a date, for example the end of a holiday".to_owned();
+    let meaning = "The host follows its schedule again from the start of that day.".to_owned();
     html! {
         label for="until" { (label) }
         input id="until" name="until" type="date" min=[tomorrow] value=(given.until)
@@ -526,7 +541,7 @@ fn what_happens(
         }
         Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, ctx.words(remedy)),
         Ok(CommandReply::Accepted { .. } | CommandReply::Confirm { .. }) => {
-            return html! { p.note.bad { (phrase!(PAGE, "unforeseen")) } };
+            return html! { p.note.bad { "No preview is available for this action." } };
         }
     };
     let its = |hold: &&BlockView| match (&hold.host, host) {
@@ -544,7 +559,8 @@ fn what_happens(
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
                 @for reason in stays_on { p { strong { (ctx.words(reason)) "." } } }
-                p { (phrase!(PAGE, "down/stays")) }
+                p { "You can still confirm. spot then powers the host off as soon as it is no \
+                     longer needed." }
             }
         }
         @for one in others { p.note.warn { (ctx.text(one)) } }

@@ -13,7 +13,7 @@ use axum::routing::{get, post};
 use jiff::Timestamp;
 use maud::{Markup, html};
 use serde::Deserialize;
-use spot_messages::{Text, advice, phrase};
+use spot_messages::{Text, advice};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{HostView, ModeCode, ServiceTrouble, StateCode, Status, plain};
 use spot_service::{Command, CommandReply, LinkKey};
@@ -37,7 +37,8 @@ async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response 
     let published = web.published();
     let link = published.links.valid(&LinkKey::given(key).digest(), published.status.at);
     let Some(link) = link else { return spent() };
-    let (question, effect) = advice!(PAGE, "hour/question", host = link.host);
+    let question = format!("Another hour for {host}?", host = link.host);
+    let effect = "It stays on for one more hour, or is woken for it.".to_owned();
     let body = html! {
         section.card {
             h1 { (plain(&question)) }
@@ -54,7 +55,7 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
     let ctx = PageContext::new(&web, &HeaderMap::new());
     let digest = LinkKey::given(key).digest();
     let answer = if ctx.published.links.valid(&digest, ctx.status().at).is_some() {
-        let by = phrase!(PAGE, "hour/by");
+        let by = "the notification link".to_owned();
         match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, &by).await) {
             // The further sentences name commands, which the visitor may not be able to give.
             Ok(sentences) => {
@@ -71,7 +72,8 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
 }
 
 fn spent() -> Response {
-    let (sentence, remedy) = advice!(PAGE, "hour/spent");
+    let sentence = "This link has been used, or is older than two hours.".to_owned();
+    let remedy = "Use the web UI, or the link in a newer notification.".to_owned();
     refusal(StatusCode::GONE, &sentence, &remedy)
 }
 
@@ -86,7 +88,7 @@ fn accepted(
             refusal(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.localise(&remedy))
         }
         Ok(CommandReply::Confirm { .. } | CommandReply::Preview { .. }) => {
-            refusal(StatusCode::CONFLICT, &phrase!(PAGE, "undone"), "")
+            refusal(StatusCode::CONFLICT, "Nothing was done.", "")
         }
         Err(trouble) => {
             refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
@@ -127,7 +129,7 @@ pub(super) fn confirmation(ctx: &PageContext<'_>, host: &HostView, query: Option
         div.notes id="confirmed" data-live {
             @if let Some(until) = own.filter_map(|lease| lease.until).max() {
                 p.note.good role="status" {
-                    (ctx.words(&phrase!(PAGE, "hour/given", host = host.name, until)))
+                    (ctx.words(&format!("Done: {host} stays on until {until}.", host = host.name)))
                 }
             }
         }

@@ -56,7 +56,11 @@ async fn always_json(answer: Response) -> Response {
     let kind = answer.headers().get(header::CONTENT_TYPE);
     let is_json = kind.is_some_and(|kind| kind == "application/json");
     if answer.status() == StatusCode::BAD_REQUEST && !is_json {
-        return ApiError::bad(advice!(API, "path")).into_response();
+        return ApiError::bad((
+            "the path is not valid UTF-8".to_owned(),
+            "write the name as the policy or PVE has it".to_owned(),
+        ))
+        .into_response();
     }
     answer
 }

@@ -61,19 +61,48 @@ impl HostAction {
     pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
         let paused = || host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off);
         match self {
-            HostAction::Up if is_on(host) => advice!(PAGE, "up/on"),
+            HostAction::Up if is_on(host) => {
+                ("Keep on".to_owned(), "It stays on for as long as you choose.".to_owned())
+            }
             HostAction::Up => advice!(PAGE, "up"),
-            HostAction::Down => advice!(PAGE, "down"),
-            HostAction::Drain => advice!(PAGE, "empty"),
+            HostAction::Down => (
+                "Turn off".to_owned(),
+                "Its guests move, hibernate or stop by their rules, then it is powered off."
+                    .to_owned(),
+            ),
+            HostAction::Drain => (
+                "Drain".to_owned(),
+                "Its guests are moved away or stopped, and no others move to it. It stays on \
+                 until you undrain it."
+                    .to_owned(),
+            ),
             HostAction::Undrain => advice!(PAGE, "release/drain"),
             HostAction::Release if host.draining => advice!(PAGE, "release/drain"),
-            HostAction::Release if host.testing_wake => advice!(PAGE, "release/test"),
-            HostAction::Release if paused() => advice!(PAGE, "release/pause"),
-            HostAction::Release => advice!(PAGE, "release"),
-            HostAction::TestWake => advice!(PAGE, "prove"),
-            HostAction::Freeze => advice!(PAGE, "freeze"),
-            HostAction::Unfreeze => advice!(PAGE, "thaw"),
-            HostAction::Undo => advice!(PAGE, "undo"),
+            HostAction::Release if host.testing_wake => {
+                ("Cancel test wake".to_owned(), "The test is cancelled.".to_owned())
+            }
+            HostAction::Release if paused() => {
+                ("Resume schedule".to_owned(), "The host follows its schedule again.".to_owned())
+            }
+            HostAction::Release => (
+                "End lease".to_owned(),
+                "It turns off when no other reason keeps it on.".to_owned(),
+            ),
+            HostAction::TestWake => (
+                "Test wake".to_owned(),
+                "It is powered off and woken once, to see whether Wake-on-LAN works.".to_owned(),
+            ),
+            HostAction::Freeze => (
+                "Freeze".to_owned(),
+                "It and its guests stay exactly as they are until you unfreeze it.".to_owned(),
+            ),
+            HostAction::Unfreeze => ("Unfreeze".to_owned(), "spot manages it again.".to_owned()),
+            HostAction::Undo => (
+                "Undo".to_owned(),
+                "The host gets back the leases and the schedule that it had before you turned it \
+                 off."
+                    .to_owned(),
+            ),
         }
     }
 

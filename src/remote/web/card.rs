@@ -1,7 +1,7 @@
 //! A host as a card: its state, what is wrong with it, one line of why, and one button.
 
 use maud::{Markup, html};
-use spot_messages::{BlockCode, phrase};
+use spot_messages::BlockCode;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WindowView, plain};
 
@@ -22,7 +22,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
     let (name, status) = (plain(host.name.as_str()), ctx.status());
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {
-        Some(down) => (phrase!(PAGE, "turning_off"), Some(down.since)),
+        Some(down) => ("turning off".to_owned(), Some(down.since)),
         None => (host.state.word().to_owned(), host.state_since(&status.undertakings)),
     };
     html! {

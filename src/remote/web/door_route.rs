@@ -16,7 +16,7 @@ use axum::response::{Html, IntoResponse, Response};
 use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
 use spot_backend::Secret;
-use spot_messages::{ModeCode, phrase};
+use spot_messages::ModeCode;
 use spot_model::door::Ignored;
 use spot_planner::status::{DoorState, about, plain};
 
@@ -65,7 +65,7 @@ pub(super) async fn handle(
     if is_ignored || (ignored.is_some() && asked.page.is_some()) {
         let standing = doors.look_at(&name).await;
         if is_ignored && standing.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
-            let sentence = phrase!(PAGE, "door/ignored", door = name) + "\n";
+            let sentence = format!("{name} is off, and its door ignores this request") + "\n";
             let uncached = [(header::CACHE_CONTROL, "no-store")];
             return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
         }
@@ -181,8 +181,8 @@ fn said(web: &Web, name: &str, standing: &DoorOutcome) -> (String, String) {
         (None, None) => name.to_owned(),
     };
     if let Some(why) = &standing.probe_failure {
-        let more = plain(&phrase!(PAGE, "door/silent", what, why));
-        return (phrase!(PAGE, "door/waiting", door = name), more);
+        let more = plain(&format!("{what} runs, and its service does not answer yet: {why}"));
+        return (format!("waiting for {name}"), more);
     }
     let ctx = PageContext::new(web, &HeaderMap::new());
     let why = door.why.as_deref().map(|why| ctx.localise(why));
@@ -193,8 +193,8 @@ fn said(web: &Web, name: &str, standing: &DoorOutcome) -> (String, String) {
         }
         DoorState::Refused => (format!("{name} is off"), why.unwrap_or_default()),
         DoorState::Opening | DoorState::Closed if ctx.status().mode != ModeCode::Act => {
-            let more = plain(&phrase!(PAGE, "door/dry_run", what));
-            (phrase!(PAGE, "door/waiting", door = name), more)
+            let more = plain(&format!("{what} is off, and spot does not start it in a dry run"));
+            (format!("waiting for {name}"), more)
         }
         DoorState::Opening | DoorState::Closed => {
             let ready = about(Duration::from_secs(door.ready_in_seconds));
@@ -224,7 +224,7 @@ fn waiting(title: &str, more: &str, comes_back: Option<u64>, button: Option<Stri
                     p { (more) "." }
                     @if let Some(address) = button {
                         // The address of this page may contain the door's token.
-                        p { a href=(address) rel="noreferrer" { (phrase!(PAGE, "start_anyway")) } }
+                        p { a href=(address) rel="noreferrer" { "Start anyway" } }
                     }
                     @if comes_back.is_some() { p { small { "This page reloads by itself." } } }
                 }

@@ -1,7 +1,6 @@
 //! Energy and money by month, as a table.
 
 use maud::{Markup, html};
-use spot_messages::phrase;
 use spot_planner::status::{MonthView, Thousandths, plain};
 
 use super::page::PageContext;
@@ -21,7 +20,7 @@ pub(super) fn energy(ctx: &PageContext<'_>) -> Markup {
                         (month(ctx, rows))
                     }
                 } }
-                p.small { (phrase!(PAGE, "energy/estimates")) }
+                p.small { "Figures marked ≈ are estimated, not measured." }
             }
         }
     }

@@ -9,7 +9,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use socket2::{SockRef, TcpKeepalive};
-use spot_messages::phrase;
 use spot_model::door::DoorForward;
 use spot_planner::status::{DoorState, ServiceTrouble, about, plain};
 use tokio::io::{AsyncReadExt, AsyncWriteExt, Interest};
@@ -93,7 +92,10 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
         let Some(place) = places.take().await else {
             if !std::mem::replace(&mut full, true) {
                 let (own, shared) = (places.each, SHARED_PLACES);
-                tracing::warn!("{}", phrase!(PAGE, "door/full", door, own, shared));
+                tracing::warn!(
+                    "door {door} refuses connections: its own {own} and the {shared} shared ones \
+                     are all in use"
+                );
             }
             continue;
         };
@@ -105,7 +107,10 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
             if doors.ignored.get(&door).is_some_and(|ignored| ignored.has_client(from)) {
                 pass_if_open(&doors, &door, client, &to).await;
             } else if let Err(why) = pass(&doors, &door, (client, from), &to, &crowded).await {
-                tracing::warn!("{}", plain(&phrase!(PAGE, "door/dropped", door, from, why)));
+                tracing::warn!(
+                    "{}",
+                    plain(&format!("door {door} closed a connection of {from}: {why}"))
+                );
             }
             drop(place);
         });
@@ -114,12 +119,13 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
 
 async fn bound(doors: &Doors, door: &str, DoorForward { listen, to }: &DoorForward) -> TcpListener {
     let refused = |fault: std::io::Error| {
-        let (sentence, remedy) = spot_messages::advice!(PAGE, "door/unbound", door, listen, fault);
+        let sentence = format!("door {door} cannot listen at {listen}: {fault}");
+        let remedy = "give it another `listen` in spot.yaml, or stop what listens there".to_owned();
         doors.faults.report(Some(door), ServiceTrouble { sentence, remedy })
     };
     let listener = socket::once_available(*listen, refused).await;
     let listen = listener.local_addr().unwrap_or(*listen);
-    tracing::info!("{}", phrase!(PAGE, "door/listens", door, listen, to));
+    tracing::info!("door {door} listens at {listen} and leads to {to}");
     listener
 }
 
@@ -140,7 +146,8 @@ async fn pass(
         biased;
         service = reach(doors, door, to) => service?,
         () = leaves(&mut client, &mut early, CLOSED_WAITS, crowded) => {
-            return if early.is_empty() { Ok(()) } else { Err(phrase!(PAGE, "door/left")) };
+            return if early.is_empty() { Ok(()) } else { Err("the client had closed its side, and \
+                the service behind the door did not answer in time".to_owned()) };
         }
     };
     tune(&service);
@@ -203,7 +210,12 @@ async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String>
                 Err(why) => format!("{to}: {why}"),
             },
             (_, Some(why)) => why,
-            (_, None) => return Err(phrase!(PAGE, "door/late", time = about(WAITS_AT_MOST))),
+            (_, None) => {
+                return Err(format!(
+                    "its guest or host was not ready within {time}; `spot status` says why",
+                    time = about(WAITS_AT_MOST)
+                ));
+            }
         };
         if auth::now() >= until {
             return Err(why);

@@ -47,7 +47,7 @@ pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
                 }
                 @if !folded.is_empty() {
                     details.more id="stopped-guests" {
-                        summary { (phrase!(PAGE, "stopped")) " (" (folded.len()) ")" }
+                        summary { "Other stopped guests" " (" (folded.len()) ")" }
                         (rows(ctx, &folded))
                     }
                 }
@@ -55,7 +55,7 @@ pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
             // Outside the live part, which would lose what is being typed.
             @if ctx.offers_actions() {
                 form.search.other method="get" action="/ask/guest" {
-                    label.small for="guest" { (phrase!(PAGE, "start/other")) }
+                    label.small for="guest" { "Start a guest by its name or number" }
                     input id="guest" name="name" type="text" maxlength="63" required
                         autocapitalize="none" autocomplete="off";
                     button type="submit" { (phrase!(PAGE, "start")) }
@@ -109,8 +109,12 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
 fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let start =
         can_start(guest).then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
-    let release = own_request(ctx, guest)
-        .map(|_| (release_guest(guest.vmid), advice!(PAGE, "release/guest")));
+    let release = own_request(ctx, guest).map(|_| {
+        (
+            release_guest(guest.vmid),
+            ("End request".to_owned(), "The guest no longer keeps its host on for you.".to_owned()),
+        )
+    });
     html! {
         @for (address, (label, meaning)) in start.into_iter().chain(release) {
             a.button href=(address) title=(meaning) {

@@ -41,7 +41,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
             @for fault in unlisted.take(NAMED) { p.fault { (ctx.words(fault)) } }
             (guests::shortcut(ctx))
             p.next {
-                @if status.mode != ModeCode::Act { (phrase!(PAGE, "dry")) " " }
+                @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }
                 @match status.blocked_actions() {
                     0 => {},
                     1 => "1 action is blocked. ",
@@ -59,11 +59,11 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
 /// The most urgent state; if there is none, which hosts are on.
 pub(super) fn whole(status: &Status) -> String {
     if status.trouble.is_some() {
-        return phrase!(PAGE, "trouble");
+        return "spot is not switching any hosts at the moment".to_owned();
     }
     match status.quorate {
         Some(true) => {}
-        Some(false) => return phrase!(PAGE, "quorum/lost"),
+        Some(false) => return "The cluster has lost its quorum".to_owned(),
         None => return phrase!(PAGE, "quorum/unseen"),
     }
     let of = |state: &StateCode| -> Vec<&HostView> {
@@ -80,19 +80,19 @@ pub(super) fn whole(status: &Status) -> String {
     let going = status.hosts.iter().filter(|host| turning_off(status, host).is_some());
     let going: Vec<&HostView> = going.collect();
     if !going.is_empty() {
-        return are(&going, &phrase!(PAGE, "turning_off"));
+        return are(&going, "turning off");
     }
     let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
     match (on.len(), off.len()) {
         (1, 0) if all == 1 => are(&on, StateCode::On.word()),
         (0, 1) if all == 1 => are(&off, StateCode::Off.word()),
-        (2, 0) if all == 2 => phrase!(PAGE, "on/both"),
-        (many, 0) if many == all && many > 1 => phrase!(PAGE, "on/all", all),
+        (2, 0) if all == 2 => "Both hosts are on".to_owned(),
+        (many, 0) if many == all && many > 1 => format!("All {all} hosts are on"),
         (1.., 1..) if on.len() + off.len() == all && on.len() <= NAMED && off.len() <= NAMED => {
             format!("{}, {}", are(&on, StateCode::On.word()), are(&off, StateCode::Off.word()))
         }
-        (1, _) => phrase!(PAGE, "on/one", all),
-        (many, _) => phrase!(PAGE, "on/some", on = many, all),
+        (1, _) => format!("1 of {all} hosts is on"),
+        (many, _) => format!("{many} of {all} hosts are on"),
     }
 }
 

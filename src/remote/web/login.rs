@@ -7,7 +7,6 @@ use axum::routing::{get, post};
 use axum::{Extension, Router};
 use maud::html;
 use serde::Deserialize;
-use spot_messages::{advice, phrase};
 
 use super::auth::{self, LoginRefusal};
 use super::{PeerAddress, Web, page};
@@ -56,14 +55,14 @@ async fn log_in(
             let (status, why) = match kept {
                 LoginRefusal::Wrong => {
                     tracing::warn!("{from} gave a wrong password to the page");
-                    (StatusCode::FORBIDDEN, phrase!(PAGE, "wrong_password"))
+                    (StatusCode::FORBIDDEN, "The password is wrong.".to_owned())
                 }
                 LoginRefusal::Waits(wait) => {
                     let seconds = wait.as_secs() + 1;
                     tracing::warn!(
                         "{from} may not log in to the page for {seconds} s, after wrong passwords"
                     );
-                    let why = phrase!(PAGE, "wrong_password/wait", seconds);
+                    let why = format!("Too many wrong passwords. Try again in {seconds} s.");
                     (StatusCode::TOO_MANY_REQUESTS, why)
                 }
             };
@@ -148,11 +147,15 @@ pub(super) fn login_required(why: Option<&str>) -> Response {
 
 /// Without a password the page is read-only.
 pub(super) fn read_only() -> Response {
-    let (why, so) = advice!(PAGE, "read_only");
+    let why = "This page is read-only: it has no password.".to_owned();
+    let so = "To turn hosts on and off here, set `page: { password: { file: page-password } }` in \
+              spot.yaml and reload spot."
+        .to_owned();
     page::refusal(StatusCode::FORBIDDEN, &why, &so)
 }
 
 pub(super) fn invalid_form() -> Response {
-    let (why, so) = advice!(PAGE, "strange_form");
+    let why = "This form has expired, or it came from another site. Nothing was done.".to_owned();
+    let so = "Go back, reload the page and try again.".to_owned();
     page::refusal(StatusCode::FORBIDDEN, &why, &so)
 }

@@ -55,7 +55,8 @@ impl HealthTracker {
         let turned = *self.last_turn();
         let age = turned.map(|turned| auth::now().saturating_duration_since(turned));
         let stale = age.filter(|age| *age > STALE_AFTER);
-        let stale = stale.map(|age| phrase!(PAGE, "stale", age = about(age)));
+        let stale = stale
+            .map(|age| format!("spot has not looked at the cluster for {age}", age = about(age)));
         stale.or_else(|| status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen")))
     }
 
@@ -118,7 +119,7 @@ async fn one(
     };
     let why = host.why().map(|reason| format!(": {}", reason.sentence));
     let state = host.state.word();
-    let fine = phrase!(PAGE, "ok/host", host = name, state, why = why.unwrap_or_default());
+    let fine = format!("{name} is {state}{why}", why = why.unwrap_or_default());
     verdict(&ctx, web.0.watch.of_host(status, host).as_slice(), &fine)
 }
 
@@ -136,13 +137,14 @@ fn of_guest(ctx: &PageContext<'_>, name: &str) -> Response {
     }
     let Some(first) = meant.first() else {
         let known = list(status.hosts.iter().map(|host| &host.name));
-        let sentence = ctx.localise(&phrase!(PAGE, "ok/unknown", host = name, known));
+        let sentence =
+            ctx.localise(&format!("no host or guest is named {name}; the hosts are {known}"));
         return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
     };
     let fine = if runs(first) {
-        phrase!(PAGE, "ok/guest", guest = first.vmid, host = first.host)
+        format!("guest {guest} runs on {host}", guest = first.vmid, host = first.host)
     } else {
-        phrase!(PAGE, "ok/guest/off", guest = first.vmid)
+        format!("guest {guest} is off on purpose", guest = first.vmid)
     };
     let faults = Vec::from_iter(meant.iter().filter_map(|guest| guest_fault(guest, status)));
     verdict(ctx, &faults, &fine)

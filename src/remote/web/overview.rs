@@ -7,7 +7,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
-use spot_messages::{BlockCode, list, phrase};
+use spot_messages::{BlockCode, list};
 use spot_planner::status::{
     Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
     WindowView, about, plain,
@@ -42,7 +42,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
         (warnings(&ctx))
         section id="hosts" data-live aria-labelledby="hosts-title" {
             h2.unseen id="hosts-title" { "Hosts" }
-            @if hosts.is_empty() { p.card.empty { (phrase!(PAGE, "no_hosts")) } } @else {
+            @if hosts.is_empty() { p.card.empty { "No hosts yet: spot has not seen the cluster, and no policy names a host." } } @else {
                 div.hosts.many[hosts.len() > CARDS] {
                     @for shown in hosts { (card::card(&ctx, shown, &windows)) }
                 }
@@ -75,7 +75,8 @@ fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
     html! {
         div.notes id="alarms" data-live {
             @if status.quorate == Some(false) {
-                p.note.bad role="alert" { (phrase!(PAGE, "no_quorum")) }
+                p.note.bad role="alert" { "Until more hosts are back, no guest can start or move, \
+                                           and no host is powered off." }
             }
             @for trouble in status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble)).chain(unread) {
                 p.note.bad role="alert" {
@@ -93,13 +94,14 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
         div.notes id="notes" data-live {
             @if let Some(refused) = &status.policy.refused && !status.has_problem(BlockCode::PolicyRefused) {
                 p.note.bad {
-                    strong { (phrase!(PAGE, "refused")) " " }
+                    strong { "The newest policy is invalid; the one before stays in force." " " }
                     (ctx.words(refused))
                 }
             }
             @if let Some(unreached) = &status.policy.unreached && !status.has_problem(BlockCode::PolicyUnreached) {
                 p.note.warn {
-                    strong { (phrase!(PAGE, "unreached")) " " }
+                    strong { "The policy repository does not answer; the last policy stays in \
+                              force." " " }
                     (ctx.words(unreached))
                 }
             }
@@ -123,7 +125,8 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
                     summary {
                         @match status.gaps.as_slice() {
                             [one] => (ctx.localise(one)),
-                            many => (phrase!(PAGE, "gaps", many = many.len())),
+                            many => (format!("spot could not read {many} items from the cluster, \
+                                and keeps hosts on until it can", many = many.len())),
                         }
                     }
                     ul { @for gap in &status.gaps { li { (ctx.localise(gap)) } } }
@@ -185,7 +188,7 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
                 @if !week.is_empty() && savings.week != savings.total { span.label { "last 7 days: " (week) } }
             } @else {
                 span.figure.word { "Nothing saved yet" }
-                span.label { (phrase!(PAGE, "saved/nothing")) }
+                span.label { "savings are shown once hosts have been off for an hour" }
             }
             a.label href="/week" { "See why hosts were on" }
         }
@@ -198,8 +201,8 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
     if status.standalone {
         return html! {
             div.tile {
-                span.figure.word { (phrase!(PAGE, "standalone")) }
-                span.label { (phrase!(PAGE, "standalone/label")) }
+                span.figure.word { "Standalone" }
+                span.label { "the host is not part of a cluster, so it needs no quorum" }
             }
         };
     }
@@ -215,7 +218,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
         return html! {
             div.tile {
                 span.figure.word.bad-text[bad] { (word) }
-                span.label { (phrase!(PAGE, "votes/unknown")) }
+                span.label { "the votes are not known" }
                 (quorum_details(ctx))
             }
         };
@@ -266,8 +269,8 @@ fn quorum_details(ctx: &PageContext<'_>) -> Markup {
 fn spare(status: &Status) -> Option<String> {
     let lost = status.hosts.iter().any(|host| host.state == StateCode::Lost);
     Some(match status.votes.spare? {
-        0 if lost => phrase!(PAGE, "votes/edge"),
-        0 => phrase!(PAGE, "votes/kept"),
+        0 if lost => "if one more host fails, the cluster loses quorum".to_owned(),
+        0 => "spot keeps enough hosts on for quorum".to_owned(),
         spare @ 1.. => format!("{spare} to spare"),
         short => format!("{} short", -short),
     })

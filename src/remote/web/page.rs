@@ -7,7 +7,7 @@ use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 use spot_io::address::Address;
-use spot_messages::{BlockCode, Text, phrase};
+use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, guest_names, plain,
@@ -104,7 +104,7 @@ impl<'a> PageContext<'a> {
             @for (piece, offer) in text.pieces() {
                 @if let Some(offer) = offer
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
-                    @if offer.until { (phrase!(PAGE, "until_pressed")) " " }
+                    @if offer.until { "until you press" " " }
                     a href=(address) { "“" (plain(&label)) "”" }
                 } @else { (with_code(&plain(piece))) }
             }

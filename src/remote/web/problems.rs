@@ -1,7 +1,6 @@
 //! Open problems with their remedies, at the top of a page.
 
 use maud::{Markup, html};
-use spot_messages::phrase;
 use spot_planner::status::{Problem, Severity};
 
 use super::page::PageContext;
@@ -22,8 +21,8 @@ pub(super) fn list<'p>(
                 h2.unseen { "Open problems" }
                 (rows(ctx, first))
             }
-            (folded(ctx, "more-problems", &phrase!(PAGE, "problems/more"), more))
-            (folded(ctx, "remarks", &phrase!(PAGE, "problems/minor"), &minor))
+            (folded(ctx, "more-problems", "More problems", more))
+            (folded(ctx, "remarks", "Remarks and accepted problems", &minor))
         }
     }
 }

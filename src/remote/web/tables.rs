@@ -2,7 +2,6 @@
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::{WindowView, plain};
 
@@ -60,7 +59,7 @@ pub(super) fn coming(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
                     @for sentence in door.describe_address() { br; (sentence) "." }
                     @if let Some(address) = start_anyway(door).filter(|_| ctx.offers_actions()) {
                         " It does not wake anything at the moment. "
-                        a href=(address) { (phrase!(PAGE, "start_anyway")) }
+                        a href=(address) { "Start anyway" }
                     }
                 }
             }

@@ -43,7 +43,7 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
                 }
             }
         }
-        p.small { (phrase!(WEEK, "estimate")) }
+        p.small { "Energy is estimated from what each host usually draws while it is on." }
         div.pair {
             (tables::coming(&ctx, &overview::windows(&ctx)))
             (energy::energy(&ctx))

@@ -6,7 +6,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::reply;
+use spot_messages::text;
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, HourLink, LeaseOrigin, PausedBy};
 use spot_planner::reasons::paused;
@@ -36,7 +36,10 @@ impl CommandContext<'_> {
     /// A link that is refused is not used up.
     pub(super) fn use_link(&self, digest: &str, by: &str) -> Result<Accepted, CommandReply> {
         let Some(link) = self.ledger.links.valid(digest, self.now.civil) else {
-            return Err(refused!("hour/spent"));
+            return Err(CommandReply::refused(
+                "this link has been used, or is older than two hours",
+                "use the web UI, or the link in a newer notification",
+            ));
         };
         let mut granted = self.another_hour(&link.host, link.goes_off, by)?;
         granted
@@ -55,7 +58,10 @@ impl CommandContext<'_> {
         let settings = self.known_host(host)?;
         self.not_set_aside(host)?;
         if self.despite_outage(host, None, false).is_err() {
-            return Err(refused!("hour/battery", host));
+            return Err(CommandReply::refused(
+                format!("the UPS of {host} is on battery"),
+                "try again when the power is back",
+            ));
         }
         let begins = goes_off.unwrap_or(self.now.civil).max(self.now.civil);
         let lease_request = LeaseRequest {
@@ -69,7 +75,7 @@ impl CommandContext<'_> {
         };
         let mut granted = self.up(host, settings, &lease_request)?;
         if let Some(until) = self.later_end(host, begins + EXTENSION) {
-            granted.sentences = vec![reply!("hour/longer", host, until)];
+            granted.sentences = vec![text!(REPLIES, "hour/longer", host, until)];
         }
         Ok(granted)
     }
@@ -90,7 +96,10 @@ impl CommandContext<'_> {
     fn not_dry_run(&self) -> Result<(), CommandReply> {
         match self.mode {
             Mode::Act => Ok(()),
-            Mode::DryRun => Err(refused!("hour/dry")),
+            Mode::DryRun => Err(CommandReply::refused(
+                "this link has no effect while spot is in a dry run",
+                "write `mode: act` in spot.yaml",
+            )),
         }
     }
 
@@ -102,7 +111,10 @@ impl CommandContext<'_> {
             return Err(refused!("in_use/drained", host));
         }
         if self.ledger.test_wakes.contains_key(host) {
-            return Err(refused!("hour/test_wake", host));
+            return Err(CommandReply::refused(
+                format!("the wake of {host} is being tested"),
+                "try again when that is over",
+            ));
         }
         let paused_at = self.ledger.host(host).pause.as_ref().map(|pause| pause.since);
         let mut leases = self.active_leases(host).into_iter();

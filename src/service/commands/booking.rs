@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, reply};
+use spot_messages::{Text, text};
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
 use spot_planner::status::BookingView;
@@ -51,7 +51,7 @@ impl CommandContext<'_> {
             if self.mode == Mode::DryRun {
                 granted.sentences.push("in a dry run, spot powers no host off for this".into());
             } else if self.seen.is_member(host) && !self.facts().is_some_and(|it| it.proven(host)) {
-                granted.sentences.push(reply!("booking/unproven", host));
+                granted.sentences.push(text!(REPLIES, "booking/unproven", host));
             }
             Ok(granted)
         })
@@ -63,13 +63,21 @@ impl CommandContext<'_> {
         let mut alike = self.bookings(host, REPLACED);
         alike.retain(|(known, _)| known.wants == new.wants);
         if alike.len() >= BOOKINGS {
-            return Err(refused!("up/many", host, most = BOOKINGS));
+            return Err(CommandReply::refused(
+                format!("{host} already has {BOOKINGS} bookings"),
+                "cancel one; spot status lists them",
+            ));
         }
         alike.retain(|(known, _)| known.from == *from && known.key() == new.key());
         let sentence = format!("{host} will be {state} from {from:.0} until {until:.0}");
         Ok(Accepted {
             entries: alike.into_iter().map(|(_, ended)| ended).collect(),
-            afterwards: vec![reply!("booking/cancel", host, from = self.typed_beginning(new))],
+            afterwards: vec![text!(
+                REPLIES,
+                "booking/cancel",
+                host,
+                from = self.typed_beginning(new)
+            )],
             ..Accepted::said(sentence.into())
         })
     }
@@ -118,7 +126,7 @@ impl CommandContext<'_> {
         let all = BookingView::all(self.ledger).into_iter().filter(|it| it.host == *host);
         all.map(|booking| {
             let from = self.typed_beginning(&booking);
-            reply!("booking/stays", booking = booking.describe(), host, from)
+            text!(REPLIES, "booking/stays", booking = booking.describe(), host, from)
         })
         .collect()
     }

@@ -6,7 +6,7 @@
 //! manually stays off for as long as its schedule is paused.
 
 use jiff::Timestamp;
-use spot_messages::{about, reason};
+use spot_messages::about;
 use spot_model::{Door, DoorTarget, HostName, RunState, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, PausedBy};
 use spot_planner::plan::constraints::unstartable::why_unstartable;
@@ -88,7 +88,7 @@ impl CommandContext<'_> {
         let mut entries = Vec::new();
         if let (Some((from, lease)), Some(to)) = (held, runs_on) {
             let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
-            let why = reason!("over/moved", guest, host = to);
+            let why = format!("guest {guest} runs on {to} now");
             entries.push(lease.ended(from, why, None));
         }
         for mut entry in granted {
@@ -170,7 +170,10 @@ impl CommandContext<'_> {
     /// Whether a request at a door may have a host on.
     fn may_wake(&self, door: &Door, host: &HostName) -> Result<(), CommandReply> {
         if self.despite_outage(host, door.guest(), false).is_err() {
-            return Err(refused!("door/battery", host));
+            return Err(CommandReply::refused(
+                format!("the UPS of {host} is on battery"),
+                "the door works again when the power is back",
+            ));
         }
         let record = self.ledger.host(host);
         if record.member || self.asked_for(host).next().is_some() {

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::{Text, reason, reply, text};
+use spot_messages::{Text, text};
 use spot_model::quorum::votes;
 use spot_model::{Here, HostName, ObservedHost};
 use spot_planner::ledger::{Entry, Presence};
@@ -23,19 +23,24 @@ impl CommandContext<'_> {
         let record = self.ledger.host(name);
         let id = host_id(CommandWant::Drain, name);
         if record.drained().is_some() {
-            return Ok(Accepted::said(reply!("drain/already", host = name)).followed(id));
+            return Ok(
+                Accepted::said(Text::from(format!("{name} is already drained"))).followed(id)
+            );
         }
         // Guests that were started manually are not named: their user is probably the one who
         // drains.
         let (others, told) = self.others(name, asker.by, false);
-        let told = reply!("others/drain", leases = told);
+        let told = text!(REPLIES, "others/drain", leases = told);
         if !others.is_empty() && !asker.confirmed && !leave_others {
             return Err(CommandReply::Confirm { sentence: told.into() });
         }
         let leaves = self.ledger.power_off_progress(name).is_requested();
         let off = leaves || record.presence() != Presence::On;
-        let said =
-            if off { reply!("drain/off", host = name) } else { reply!("drain", host = name) };
+        let said = if off {
+            text!(REPLIES, "drain/off", host = name)
+        } else {
+            text!(REPLIES, "drain", host = name)
+        };
         let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned() };
         let mut granted = Accepted::one(asked, said);
         if !others.is_empty() {
@@ -45,7 +50,7 @@ impl CommandContext<'_> {
         if let Here::Guest(own) = self.here
             && let Some(guest) = self.seen.guests.get(own).filter(|guest| guest.host == *name)
         {
-            granted.sentences.push(reply!("drain/own", kind = guest.kind, guest = own));
+            granted.sentences.push(text!(REPLIES, "drain/own", kind = guest.kind, guest = own));
         }
         Ok(granted.followed(id))
     }
@@ -73,7 +78,8 @@ impl CommandContext<'_> {
             Some((host, _)) => text!(CAUSES, "remedy/up_first", host),
             None => text!(CAUSES, "remedy/leave_on"),
         };
-        Some(reply!(
+        Some(text!(
+            REPLIES,
             "drain/quorum",
             host = name,
             votes = votes(count.present),
@@ -91,30 +97,30 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).drained().is_some() {
             let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned() };
-            let mut granted = Accepted::one(ended, reply!("undrain", host = name));
+            let mut granted = Accepted::one(ended, text!(REPLIES, "undrain", host = name));
             // The host is back in service, so a `spot down` for the same work ends too.
             let down = self.ledger.host(name).pause.as_ref().filter(|pause| pause.asked());
             if down.is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
-                let why = reason!("over/by", by);
+                let why = format!("{by} ended it");
                 let resumed = Entry::ScheduleResumed { host: name.clone(), why };
-                granted.add(Accepted::one(resumed, reply!("release/pause", host = name)));
+                granted.add(Accepted::one(resumed, text!(REPLIES, "release/pause", host = name)));
             }
             return Ok(granted);
         }
         self.known_host(name)?;
-        Ok(Accepted::said(reply!("undrain/not", host = name)))
+        Ok(Accepted::said(Text::from(format!("{name} is not drained"))))
     }
 
     pub(super) fn freeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         self.known_host(name)?;
         let record = self.ledger.host(name);
         if let Some(mark) = record.frozen() {
-            let already = reply!("freeze/already", host = name, by = mark.by);
+            let already = Text::from(format!("{name} is already frozen, by {by}", by = mark.by));
             return Ok(Accepted::said(already));
         }
         let frozen = Entry::Frozen { host: name.clone(), by: by.to_owned(), keeps_drain: true };
-        let mut granted = Accepted::one(frozen, reply!("freeze", host = name));
-        granted.sentences.extend(record.drained().map(|_| reply!("freeze/drained")));
+        let mut granted = Accepted::one(frozen, text!(REPLIES, "freeze", host = name));
+        granted.sentences.extend(record.drained().map(|_| Text::from("it also stays drained")));
         Ok(granted)
     }
 
@@ -123,9 +129,9 @@ impl CommandContext<'_> {
     pub(super) fn unfreeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {
         if self.ledger.host(name).frozen().is_some() {
             let unfrozen = Entry::Unfrozen { host: name.clone(), by: by.to_owned() };
-            return Ok(Accepted::one(unfrozen, reply!("thaw", host = name)));
+            return Ok(Accepted::one(unfrozen, Text::from(format!("{name} is no longer frozen"))));
         }
         self.known_host(name)?;
-        Ok(Accepted::said(reply!("thaw/not", host = name)))
+        Ok(Accepted::said(Text::from(format!("{name} is not frozen"))))
     }
 }

@@ -1,7 +1,7 @@
 //! `spot up` also runs the hooks of `after_on` again that have failed, as `spot down` does for
 //! those of `before_off`. A door or a packet does not, because the cause is still there then.
 
-use spot_messages::{list, reply};
+use spot_messages::{list, text};
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Entry;
 use spot_policy::Host;
@@ -25,7 +25,7 @@ impl CommandContext<'_> {
             Tier::Low => Accepted::default(),
             Tier::Medium | Tier::High => self.up(name, host, lease_request)?,
         };
-        let said = reply!("up/hooks", host = name, hooks = list(&hooks));
+        let said = text!(REPLIES, "up/hooks", host = name, hooks = list(&hooks));
         let due = Entry::HooksDue { host: name.clone(), hooks, given_up: false };
         granted.add(Accepted::one(due, said));
         Ok(granted)

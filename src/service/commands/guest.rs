@@ -5,7 +5,7 @@
 //! hibernated guest resumes where its memory is, a guest on a host that is off cannot leave it, and
 //! a guest that uses a device of its host stays there. The reply says which applies, and why.
 
-use spot_messages::{Text, list, reply};
+use spot_messages::{Text, list, text};
 use spot_model::request::Request;
 use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
 use spot_planner::reasons::obstacle::migration_method;
@@ -39,10 +39,15 @@ impl CommandContext<'_> {
         let facts = self.facts().filter(|_| !runs);
         let needed = Vec::from_iter(facts.iter().flat_map(|it| it.dependencies.needs_of(vmid)));
         if !needed.is_empty() {
-            granted.sentences.push(reply!("guest/needs", guest = vmid, needed = list(needed)));
+            granted.sentences.push(text!(
+                REPLIES,
+                "guest/needs",
+                guest = vmid,
+                needed = list(needed)
+            ));
         }
         if let Some(lock) = guest.busy_lock().filter(|_| !runs || guest.host != *host) {
-            granted.sentences.push(reply!("guest/locked", guest = vmid, lock));
+            granted.sentences.push(text!(REPLIES, "guest/locked", guest = vmid, lock));
         }
         Ok(granted)
     }
@@ -53,15 +58,22 @@ impl CommandContext<'_> {
         for (host, record) in self.ledger.hosts.iter() {
             let leases = record.leases.iter();
             for lease in leases.filter(|lease| lease.by == by && lease.guest == Some(guest)) {
-                let sentence = reply!("release/guest", guest, host);
+                let sentence = Text::from(format!(
+                    "your request for guest {guest} ends, and no longer keeps {host} on"
+                ));
                 granted.add(Accepted::one(self.end_lease(host, lease, by), sentence));
             }
         }
         if granted.entries.is_empty() {
-            return Err(refused!("release/guest/none", guest));
+            return Err(CommandReply::refused(
+                format!("you have no request for guest {guest}"),
+                "it may have ended already, or it was made under another name",
+            ));
         }
         granted.sentences.dedup();
-        granted.sentences.push(reply!("release/guest/then"));
+        granted
+            .sentences
+            .push(Text::from("the guest then follows its rule again, which may move or stop it"));
         Ok(granted)
     }
 
@@ -78,8 +90,14 @@ impl CommandContext<'_> {
         let found: Vec<Vmid> = self.seen.guests.iter().filter_map(called).collect();
         match found[..] {
             [one] => Ok(one),
-            [] => Err(refused!("no_guest_called", name)),
-            _ => Err(refused!("same_name", name, guests = list(&found))),
+            [] => Err(CommandReply::refused(
+                format!("no guest is called {name}, or spot's API token cannot see it"),
+                "spot status lists the guests; for one on a host that is off, give its number",
+            )),
+            _ => Err(CommandReply::refused(
+                format!("guests {guests} are all called {name}", guests = list(&found)),
+                "name the guest by its number: spot up --guest NUMBER",
+            )),
         }
     }
 
@@ -89,7 +107,10 @@ impl CommandContext<'_> {
             return Err(refused!("no_guest", guest = vmid));
         };
         if guest.template {
-            return Err(refused!("template", guest = vmid));
+            return Err(CommandReply::refused(
+                format!("guest {vmid} is a template, which never runs"),
+                "name a guest made from it: spot up --guest NUMBER",
+            ));
         }
         // A lock refuses nothing: the lease waits for it, as a window does.
         Ok(guest)
@@ -113,15 +134,17 @@ impl CommandContext<'_> {
             return Ok(TargetHost { host: first.clone(), because: None });
         }
         if rule.pinned {
-            return there(Some(reply!("guest/pinned")));
+            return there(Some(Text::from("its rule pins it there")));
         }
         if guest.lock.is_some() && guest.busy_lock().is_none() {
-            return there(Some(reply!("guest/hibernated")));
+            return there(Some(Text::from("it is hibernated there and has to run first")));
         }
         let (host, known) = (&guest.host, rule.prefer.contains(&guest.host));
         if !self.seen.is_member(host) {
             if known {
-                return there(Some(reply!("guest/lies", host)));
+                return there(Some(Text::from(format!(
+                    "it is stopped on {host}, and guests cannot migrate from a host that is off"
+                ))));
             }
             return Err(refused!("lies_off", guest = vmid, host));
         }
@@ -187,11 +210,11 @@ fn describe(vmid: Vmid, guest: &ObservedGuest, runs: bool, goal: &TargetHost) ->
     let suspended = guest.status.is_suspended();
     let (guest, from, to) = (vmid, &guest.host, &goal.host);
     let what = match (from == to, runs || suspended) {
-        (true, true) if suspended => reply!("guest/resumes", guest, to),
-        (true, true) => reply!("guest/runs", guest, to),
-        (true, false) => reply!("guest/starts", guest, to),
-        (false, true) => reply!("guest/moves", guest, from, to),
-        (false, false) => reply!("guest/moves_and_starts", guest, from, to),
+        (true, true) if suspended => text!(REPLIES, "guest/resumes", guest, to),
+        (true, true) => text!(REPLIES, "guest/runs", guest, to),
+        (true, false) => text!(REPLIES, "guest/starts", guest, to),
+        (false, true) => text!(REPLIES, "guest/moves", guest, from, to),
+        (false, false) => text!(REPLIES, "guest/moves_and_starts", guest, from, to),
     };
     goal.because
         .as_ref()

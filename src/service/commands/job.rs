@@ -39,7 +39,17 @@ impl CommandContext<'_> {
             JobStep::End => Ok(Accepted { entries: self.end_job(&holder), ..Accepted::default() }),
             JobStep::CheckHosts(hosts) => self.each(&hosts, |host, _| {
                 self.unfrozen(host)?;
-                self.not_here(host).map_err(|_| refused!("job/own_host", host))?;
+                self.not_here(host).map_err(|_| {
+                    CommandReply::refused(
+                        format!(
+                            "spot itself runs on {host}, so it could not watch that host reboot"
+                        ),
+                        format!(
+                            "leave {host} out; to update it, run `spot up --all`, and then drain \
+                             it without a program"
+                        ),
+                    )
+                })?;
                 Ok(Accepted::default())
             }),
             JobStep::ExpectReboot(host) if self.ledger.host(&host).drained().is_some() => {

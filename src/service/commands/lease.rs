@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, exactly, reason, reply};
+use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Tier, Vmid};
 use spot_planner::ledger::{Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
@@ -28,11 +28,19 @@ impl CommandContext<'_> {
     ) -> Result<Option<Timestamp>, CommandReply> {
         let now = from.unwrap_or(self.now.civil);
         if now > self.now.civil + BOOKED_WITHIN {
-            return Err(refused!("up/far"));
+            return Err(CommandReply::refused(
+                "a booking can begin within a year at most",
+                "write its date into a policy",
+            ));
         }
         let end = match (until, seconds) {
             (None, None) => return Ok(None),
-            (Some(_), Some(_)) => return Err(refused!("two_ends")),
+            (Some(_), Some(_)) => {
+                return Err(CommandReply::refused(
+                    "both an end and a length were given",
+                    "give one: --for 4h or --until 18:00",
+                ));
+            }
             (Some(until), None) => Some(until),
             (None, Some(seconds)) => now.checked_add(Duration::from_secs(seconds)).ok(),
         };
@@ -42,7 +50,11 @@ impl CommandContext<'_> {
             }
             Some(end) if end <= now => Err(refused!("past", until = end)),
             Some(end) if end.duration_since(now).unsigned_abs() <= LONGEST_LEASE => Ok(Some(end)),
-            Some(_) | None => Err(refused!("too_long")),
+            Some(_) | None => Err(CommandReply::refused(
+                "that is longer than a year",
+                "give a shorter time, such as --for 30d; a host that should always run is of tier \
+                 low",
+            )),
         }
     }
 
@@ -53,7 +65,10 @@ impl CommandContext<'_> {
         lease_request: &LeaseRequest<'_>,
     ) -> Result<Accepted, CommandReply> {
         if self.seen.is_member(name) && host.tier == Tier::Low {
-            return Err(refused!("is_low/on", host = name));
+            return Err(CommandReply::refused(
+                format!("{name} is of tier low, so it is always on"),
+                "spot status shows it",
+            ));
         }
         self.lease(name, host, lease_request, None)
     }
@@ -91,7 +106,13 @@ impl CommandContext<'_> {
             let waits = self.facts().is_some_and(|facts| outage::keeps_off(&facts, name));
             let confirmed = lease_request.confirmed || waits;
             let warning = soon.then(|| self.despite_outage(name, guest, confirmed)).transpose()?;
-            let warning = waits.then(|| reply!("outage/later", host = name)).or(warning.flatten());
+            let warning = waits
+                .then(|| {
+                    Text::from(format!(
+                        "{name} is woken for a later lease only when the power is back"
+                    ))
+                })
+                .or(warning.flatten());
             let mut booked = self.book_on(name, lease)?;
             booked.sentences.splice(..0, warning);
             return Ok(booked);
@@ -99,25 +120,25 @@ impl CommandContext<'_> {
         let mut granted = Accepted::default();
         granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
         if self.ledger.test_wakes.contains_key(name) {
-            let why = reason!("over/by", by = lease_request.by);
+            let why = format!("{by} ended it", by = lease_request.by);
             granted.entries.push(Entry::TestWakeEnded { host: name.clone(), why });
         }
         let short = until <= now + SHORT_STAY;
         let guests = if record.drained().is_some() {
-            reply!("up/drained", host = name)
+            text!(REPLIES, "up/drained", host = name)
         } else if guest.is_some() || self.seen.is_machine(name) {
             Text::default()
         } else if lease_request.alone || short {
-            reply!("up/alone")
+            Text::from(", without its guests")
         } else {
-            reply!("up/guests")
+            Text::from(", and guests that prefer it move there")
         };
         let length = exactly(until.duration_since(now).unsigned_abs());
         let until_shown = format!("{until:.0}");
         granted.sentences.push(match host.tier {
-            Tier::Low => reply!("up/low", host = name),
+            Tier::Low => Text::from(format!("{name} is always on")),
             Tier::Medium | Tier::High => {
-                reply!("up", host = name, length, until = until_shown, guests)
+                text!(REPLIES, "up", host = name, length, until = until_shown, guests)
             }
         });
         // A new lease does not shorten an earlier one of the same holder.
@@ -126,10 +147,10 @@ impl CommandContext<'_> {
         let longer = longer.filter_map(|lease| lease.until).max().filter(|longer| *longer > until);
         if let Some(longer) = longer {
             let longer = format!("{longer:.0}");
-            granted.sentences.push(reply!("up/longer", host = name, until = longer));
+            granted.sentences.push(text!(REPLIES, "up/longer", host = name, until = longer));
         }
         if let Some(until) = self.paused_until(name, until) {
-            granted.sentences.push(reply!("up/paused", host = name, until));
+            granted.sentences.push(text!(REPLIES, "up/paused", host = name, until));
         }
         granted.entries.push(lease.granted(name));
         Ok(granted.followed(up_id(name, guest, lease_request.by)))
@@ -151,7 +172,7 @@ impl CommandContext<'_> {
         if over_leases {
             return Err(refused!("outage/refused", host, condition, policy));
         }
-        let sentence = reply!("outage", host, condition, policy);
+        let sentence = text!(REPLIES, "outage", host, condition, policy);
         if confirmed {
             Ok(Some(sentence))
         } else {

@@ -199,7 +199,7 @@ impl ProgressTracker {
                     let (why, remedy) = (&blocked.sentence, blocked.remedy.clone());
                     let why = match turn.ahead(blocked.until) {
                         Some(at) if again => {
-                            phrase!(COMMANDS, "waits/again", why, at = format!("{at:.0}"))
+                            format!("{why}; the next try is at {at:.0}")
                         }
                         None if !lasts => {
                             phrase!(COMMANDS, "waits/limit", why, at = format!("{lasts_from:.0}"))
@@ -212,7 +212,11 @@ impl ProgressTracker {
             }
         }
         if turn.now >= one.since + LONGEST {
-            let late = phrase!(COMMANDS, "missed/late", host = one.host, longest = about(LONGEST));
+            let late = format!(
+                "{host} took longer than {longest}",
+                host = one.host,
+                longest = about(LONGEST)
+            );
             return one.with_state(turn.now, CommandState::Late, late);
         }
         // A migration needs no polling, because its end triggers a turn.
@@ -336,31 +340,41 @@ impl TurnSnapshot<'_> {
                 let has_started = self.ledger.guest(guest).runs().is_some();
                 let guest = format!("guest {guest}");
                 (runs && !placing && has_started)
-                    .then(|| (phrase!(COMMANDS, "reached/runs", guest, host), true))?
+                    .then(|| (format!("{guest} runs on {host}"), true))?
             }
             (CommandWant::Up, None) => {
                 let ready = state == HostState::On && self.ledger.host(host).ready.is_some();
                 let sentence = match guests.as_slice() {
                     [] => phrase!(COMMANDS, "reached/serves", host),
                     all => {
-                        phrase!(COMMANDS, "reached/serves/guests", host, guests = all.join(", "))
+                        format!("{host} is on and ready, with {guests}", guests = all.join(", "))
                     }
                 };
                 ready.then(|| (self.with_unstarted_guests(host, sentence), false))?
             }
             (CommandWant::Down, _) => {
                 let off = state == HostState::Off;
-                off.then(|| (phrase!(COMMANDS, "reached/rests", host), true))?
+                off.then(|| (format!("{host} is off"), true))?
             }
-            (CommandWant::Drain, _) if state == HostState::Off => {
-                (self.with_remains(host, phrase!(COMMANDS, "reached/empty/off", host)), true)
-            }
+            (CommandWant::Drain, _) if state == HostState::Off => (
+                self.with_remains(
+                    host,
+                    format!("{host} is off, and drained until spot undrain {host}"),
+                ),
+                true,
+            ),
             // Another host may first have to replace its votes.
             (CommandWant::Drain, _) => {
                 let needed =
                     self.its_blocks(one).any(|blocked| blocked.code == BlockCode::VotesShort);
                 (state.serves() && guests.is_empty() && !needed).then(|| {
-                    (self.with_remains(host, phrase!(COMMANDS, "reached/empty", host)), false)
+                    (
+                        self.with_remains(
+                            host,
+                            format!("{host} runs no guests and stays on until spot undrain {host}"),
+                        ),
+                        false,
+                    )
                 })?
             }
             // A test wake ends with a journal entry of its own.
@@ -378,7 +392,7 @@ impl TurnSnapshot<'_> {
         }
         let later = desired.reasons.iter().find(|reason| reason.since > one.since);
         if let Some(by) = later.and_then(holder) {
-            let sentence = phrase!(COMMANDS, "ended/by", by, host, state = "on");
+            let sentence = format!("{by} has since switched {host} on");
             let remedy = text!(COMMANDS, "ended/down", host);
             return Some(CommandView {
                 remedy,
@@ -388,7 +402,7 @@ impl TurnSnapshot<'_> {
         let (reason, until) = (desired.strongest()?, desired.until());
         let why = match until {
             Some(_) => reason.sentence.clone(),
-            None => phrase!(COMMANDS, "missed/stays", host, why = reason.sentence),
+            None => format!("{host} stays on: {why}", why = reason.sentence),
         };
         Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
     }
@@ -495,9 +509,9 @@ impl TurnSnapshot<'_> {
         let sentence = match (one.want, untold) {
             (CommandWant::Down, Some(until)) => {
                 let until = format!("{until:.0}");
-                phrase!(COMMANDS, "waits/off", host = one.host, until, why)
+                format!("{host} goes off at {until}: {why}", host = one.host)
             }
-            (_, Some(until)) => phrase!(COMMANDS, "waits", until = format!("{until:.0}"), why),
+            (_, Some(until)) => format!("it waits until {until:.0}: {why}"),
             (_, None) => why.to_owned(),
         };
         CommandView { remedy, until, ..one.clone().with_state(self.now, state, sentence) }
@@ -530,8 +544,8 @@ impl TurnSnapshot<'_> {
                 };
             }
             let sentence = match ways.is_empty() {
-                true => phrase!(COMMANDS, "reached/proven", host),
-                false => phrase!(MACHINES, "tested", host, ways),
+                true => format!("{host} woke by packet: the test wake has passed"),
+                false => format!("{host} woke by {ways}: the test wake has passed"),
             };
             return one.with_state(self.now, CommandState::Done, sentence);
         }

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use spot_messages::{reason, reply};
+use spot_messages::{Text, text};
 use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, Pause};
 use spot_planner::reasons::paused;
@@ -81,27 +81,27 @@ impl CommandContext<'_> {
         self.known_host(host)?;
         self.unfrozen(host)?;
         let lasts = |until: Option<Timestamp>| until.is_none_or(|until| self.now.civil < until);
-        let why = reason!("over/undone", by = asker.by);
+        let why = format!("{by} undid the power-off", by = asker.by);
         let mut granted = Accepted::default();
         granted.entries.push(Entry::ScheduleResumed { host: host.clone(), why });
         match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
             Some(Pause { by, until, .. }) => granted.add(Accepted::one(
                 Entry::pause(host, by.clone(), *until, None),
-                reply!("undo/paused", host),
+                Text::from(format!("the schedule of {host} is paused as it was before")),
             )),
-            None => granted.sentences.push(reply!("release/pause", host)),
+            None => granted.sentences.push(text!(REPLIES, "release/pause", host)),
         }
         let own = self.ledger.host(host).leases.iter().filter(|lease| lease.by == asker.by);
         for lease in own {
             granted.add(Accepted::one(
                 self.end_lease(host, lease, asker.by),
-                reply!("release/lease", host),
+                text!(REPLIES, "release/lease", host),
             ));
         }
         for lease in taken.leases.iter().filter(|lease| lasts(lease.until) && !self.is_spent(lease))
         {
             granted.sentences.extend(self.despite_outage(host, lease.guest, asker.confirmed)?);
-            let said = reply!("undo/lease", host, lease = super::described(host, lease));
+            let said = text!(REPLIES, "undo/lease", host, lease = super::described(host, lease));
             granted.add(Accepted::one(lease.clone().granted(host), said));
         }
         Ok(granted)

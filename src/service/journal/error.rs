@@ -3,7 +3,6 @@
 use std::fmt;
 
 use rusqlite::ErrorCode;
-use spot_messages::advice;
 
 /// Why the journal cannot be used.
 #[derive(Debug, thiserror::Error)]
@@ -106,19 +105,62 @@ impl JournalError {
         match self {
             JournalError::Locked { place, by } => {
                 let process = by.as_ref().map(|pid| format!(" (process {pid})"));
-                advice!(SERVICE, "journal/held", place, what = process.unwrap_or_default())
+                (
+                    format!(
+                        "another spot{what} uses the journal {place}",
+                        what = process.unwrap_or_default()
+                    ),
+                    "stop the other one first: systemctl stop spot (other commands work while it \
+                     runs)"
+                        .to_owned(),
+                )
             }
-            JournalError::Absent { place } => advice!(SERVICE, "journal/absent", place),
-            JournalError::Closed { place } => advice!(SERVICE, "journal/closed", place),
-            JournalError::Newer { place, what } => advice!(SERVICE, "journal/newer", place, what),
-            JournalError::Foreign { place } => advice!(SERVICE, "journal/foreign", place),
-            JournalError::Full { place, .. } => advice!(SERVICE, "journal/full", place),
-            JournalError::ReadOnly { place, .. } => advice!(SERVICE, "journal/read_only", place),
-            JournalError::Gone { place } => advice!(SERVICE, "journal/gone", place),
-            JournalError::Damaged { place, why } => {
-                advice!(SERVICE, "journal/damaged", place, what = why)
-            }
-            JournalError::Unusable { place, .. } => advice!(SERVICE, "journal/unusable", place),
+            JournalError::Absent { place } => (
+                format!("there is no journal {place}"),
+                "start the service (spot run), or set `state:` in spot.yaml to its folder"
+                    .to_owned(),
+            ),
+            JournalError::Closed { place } => (
+                format!("this user may not read the journal {place}"),
+                "run the command as root, or as the service's user".to_owned(),
+            ),
+            JournalError::Newer { place, what } => (
+                format!("{place} was written by a newer spot ({what})"),
+                "install the newer spot again, or restore the copy in the folder before-VERSION \
+                 beside it"
+                    .to_owned(),
+            ),
+            JournalError::Foreign { place } => (
+                format!("{place} is not a journal of spot"),
+                format!("set `state:` in spot.yaml to another folder, or move {place} away"),
+            ),
+            JournalError::Full { place, .. } => (
+                format!("the disk with {place} is full"),
+                "free some space; a running spot continues by itself".to_owned(),
+            ),
+            JournalError::ReadOnly { place, .. } => (
+                format!("{place} cannot be written"),
+                "make the state folder writable for spot's user; a running spot then continues by \
+                 itself"
+                    .to_owned(),
+            ),
+            JournalError::Gone { place } => (
+                format!("{place} was moved or deleted while it was in use"),
+                "put it back, or restart spot, which then begins a new journal".to_owned(),
+            ),
+            JournalError::Damaged { place, why } => (
+                format!("{place} is damaged: {why}"),
+                format!(
+                    "stop spot, move {place} with its -wal and -shm files away and start it \
+                     again; it then begins a new journal"
+                ),
+            ),
+            JournalError::Unusable { place, .. } => (
+                format!("the journal {place} cannot be used"),
+                "check the disk (journalctl -k); a running spot continues by itself when it can \
+                 write"
+                    .to_owned(),
+            ),
         }
     }
 }

@@ -60,8 +60,8 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
             host_has_failed && (guest.asked.is_some() || guest.status == RunCode::Running)
         }
     };
-    let symptom =
-        (is_down || is_listed).then(|| phrase!(PAGE, "ok/guest/down", guest = guest.vmid));
+    let symptom = (is_down || is_listed)
+        .then(|| format!("guest {guest} should run, but does not", guest = guest.vmid));
     cause.map(|cause| cause.sentence).or(symptom)
 }
 

@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use anyhow::anyhow;
 use spot_advise::{Home, Setting, reading};
 use spot_io::policy_source::read_folder;
-use spot_messages::phrase;
 use spot_model::{Here, Mode};
 
 use crate::advise::{AdviseAnswers, AdviseArgs, Occasion, give, progress_of_reading};
@@ -23,10 +22,10 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let world = spot_sim::World::read(&text).map_err(anyhow::Error::msg)?;
     let policy = args.policies.as_deref().map(check::load_policy).transpose()?;
     let files = args.policies.as_deref().map(|path| read_folder(path).files).unwrap_or_default();
-    output::remark(&phrase!(ADVISE, "demo"));
+    output::remark("This is `spot advise` on a simulated cluster with a month of history.");
     let is_answered = args.world.is_none() && policy.is_none();
     if is_answered {
-        output::remark(&phrase!(ADVISE, "demo/answers"));
+        output::remark("Its simulated owner has answered the questions already.");
     }
     let always_on = world.hosts().find(|host| host.always_on).map(|host| host.name.clone());
     let setting = Setting {

@@ -10,7 +10,6 @@ use std::time::Duration;
 use jiff::Timestamp;
 use jiff::civil::Date;
 use serde::Serialize;
-use spot_messages::phrase;
 use spot_model::request::Move;
 use spot_planner::status::{EntryKind, EntryView, Who, guest_names};
 use spot_policy::Policy;
@@ -145,7 +144,7 @@ impl Narrator {
     fn still_runs(&self) {
         let now = self.world.lock().expect("no code panics while it holds the world").now();
         let now = self.lines.console.local(now).strftime("%A, %H:%M").to_string();
-        output::remark(&phrase!(COMMANDS, "demo/quiet", now));
+        output::remark(&format!("(it is {now} in the simulated cluster)"));
     }
 
     fn name_guests(&mut self) {

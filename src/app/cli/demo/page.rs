@@ -14,7 +14,6 @@ use std::time::Duration;
 
 use jiff::tz::TimeZone;
 use spot_backend::Backend;
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_planner::status::{EntryView, Price};
 use spot_pve::Secret;
@@ -119,12 +118,15 @@ pub async fn open<S: Backend>(
             "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
              Ctrl-C ends the demo."
         ),
-        None => phrase!(COMMANDS, "demo/page", place),
+        None => format!("The page is at {place} while the demo runs."),
     });
     let mut web = Web::new(feed, settings);
     if let Some(api) = api {
         let (token, program) = (PASSWORD, super::program());
-        output::remark(&phrase!(PAGE, "demo/commands", place, token, program));
+        output::remark(&format!(
+            "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={token} \
+             {program} history --week"
+        ));
         web = web.with_api(api);
     }
     Ok(web.serve(listener))

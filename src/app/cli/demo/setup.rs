@@ -12,7 +12,6 @@ use anyhow::Context;
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::Pid;
 use spot_backend::Clock;
-use spot_messages::phrase;
 use spot_model::HostName;
 use spot_sim::file::CardSetting;
 use spot_sim::{Event, ScaledClock, Scripted, SharedWorld, World, serve};
@@ -99,7 +98,12 @@ async fn play_in(
     let url = access.hosts.iter().find(|(host, _)| *host == node.as_str());
     let url = url.context("every host is served")?.1.clone();
     let certificate = certificates.get(&node).context("every host has a certificate")?.clone();
-    output::remark(&phrase!(SETUP, "demo", speed = SPEED, file = config.display()));
+    output::remark(&format!(
+        "This is `spot setup` on a simulated cluster, whose time runs {SPEED} times as fast. Its \
+         commands are simulated too, so nothing on this machine is changed. In another terminal \
+         you can try `spot --config {file} status`.",
+        file = config.display()
+    ));
     let host = SimulatedHost {
         world,
         clock,
@@ -113,8 +117,8 @@ async fn play_in(
     let args = SetupArgs { access, ..SetupArgs::default() };
     loop {
         let exit = setup::run(&host, &host.config, &args, yes).await?;
-        let choices = [phrase!(SETUP, "demo/end"), phrase!(SETUP, "demo/again")];
-        let question = format!("\n{}", phrase!(SETUP, "demo/ask"));
+        let choices = ["End the demo".to_owned(), "Run the setup again".to_owned()];
+        let question = "\nThe simulated cluster and the web UI run until the demo ends.".to_owned();
         if Prompter::new(yes).menu(&question, &choices, 0)? == 0 {
             let broken = locked(&host.world).tally().promises_broken;
             anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
@@ -189,7 +193,9 @@ impl LocalSystem for SimulatedHost {
     }
 
     fn card_was_armed(&self, host: &HostName) {
-        output::remark(&phrase!(SETUP, "demo/card", host));
+        output::remark(&format!(
+            "(In this demo, these commands have now been run on {host} for you.)"
+        ));
         let armed = Event::Ethtool { host: host.clone(), wol: CardSetting::Armed, for_good: true };
         locked(&self.world).add_script(vec![Scripted::after(self.clock.now().monotonic, armed)]);
     }

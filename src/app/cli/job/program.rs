@@ -8,7 +8,6 @@ use std::path::Path;
 
 use nix::sys::signal::{Signal, kill};
 use nix::unistd::{AccessFlags, Pid, access, dup2_stdout, getpgid, getpgrp};
-use spot_messages::phrase;
 use spot_model::HostName;
 
 use super::signals::{GroupWitness, Signals, comes_from_terminal};
@@ -108,7 +107,7 @@ impl Program {
         let mut child = match command.args(&words[1..]).stdout(self.stdout.try_clone()?).spawn() {
             Ok(child) => child,
             Err(why) => {
-                output::remark(&phrase!(COMMANDS, "job/cannot_run", program = self.name(), why));
+                output::remark(&format!("{program} cannot be run: {why}.", program = self.name()));
                 let is_missing = why.kind() == ErrorKind::NotFound;
                 return Ok(Ending::Code(if is_missing { NOT_FOUND } else { NOT_EXECUTABLE }));
             }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use jiff::Timestamp;
-use spot_messages::{BlockCode, about, advice, list, phrase, reply};
+use spot_messages::{BlockCode, about, advice, list, phrase, text};
 use spot_model::HostName;
 use spot_planner::status::{HostView, ModeCode, StateCode, Status};
 use spot_remote::control::Query;
@@ -39,7 +39,10 @@ struct RollingDrain<'a> {
 }
 
 pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
-    anyhow::ensure!(!args.no_wait, phrase!(COMMANDS, "rolling/no_wait"));
+    anyhow::ensure!(
+        !args.no_wait,
+        "this command runs the program itself, so it has to wait; leave out --no-wait".to_owned()
+    );
     let mut named = BTreeSet::new();
     let hosts = Vec::from_iter(args.hosts.iter().filter(|host| named.insert(*host)).cloned());
     let rolling =
@@ -70,14 +73,21 @@ impl RollingDrain<'_> {
     /// Shows one preview for all hosts, and asks once.
     async fn is_confirmed(&self, hosts: &[HostName], yes: bool) -> anyhow::Result<bool> {
         let program = self.program.name();
-        output::remark(&phrase!(COMMANDS, "rolling/preview", hosts = list(hosts), program));
+        output::remark(&format!(
+            "spot takes these hosts one after the other: {hosts}. It drains each one, runs \
+             {program}, waits until the host is back, and undrains it.",
+            hosts = list(hosts)
+        ));
         let status = self.status().await?;
         let submit = async |command: Command, yes: bool| {
             command::submit(self.job.service, command, yes).await
         };
         for host in hosts {
             if ready_since(&status, host).is_none() {
-                output::remark(&phrase!(COMMANDS, "rolling/off", host));
+                output::remark(&format!(
+                    "{host} is not on, and is woken first. Guests that start at its boot are then \
+                     moved or stopped, as their rules say."
+                ));
             } else if let Some(preview) = command::preview(&drain_of(host), &submit).await? {
                 preview.print(&preview.others)?;
             }
@@ -85,7 +95,7 @@ impl RollingDrain<'_> {
         if yes {
             Ok(true)
         } else if status.mode == ModeCode::DryRun {
-            command::confirm(&reply!("dry/acts")).await
+            command::confirm(&text!(REPLIES, "dry/acts")).await
         } else if std::io::stdin().is_terminal() {
             command::prompt_yes_no("").await
         } else {
@@ -97,14 +107,13 @@ impl RollingDrain<'_> {
         for (done, host) in hosts.iter().enumerate() {
             let previous = hosts[..done].last();
             if let Err(why) = self.take_host(previous, host, hosts.get(done + 1), signals).await {
-                remark(&phrase!(COMMANDS, "rolling/stopped", host, why));
+                remark(&format!("Stopped at {host}: {why}."));
                 self.say_how_to_go_on(&hosts[done..]).await;
                 return Exit::Failure;
             }
         }
-        remark(&phrase!(
-            COMMANDS,
-            "rolling/done",
+        remark(&format!(
+            "{program} has run for {hosts}.",
             program = self.program.name(),
             hosts = list(hosts)
         ));
@@ -118,16 +127,16 @@ impl RollingDrain<'_> {
         next: Option<&HostName>,
         signals: &mut Signals,
     ) -> anyhow::Result<()> {
-        let interrupted = phrase!(COMMANDS, "rolling/interrupted");
+        let interrupted = "you interrupted the command".to_owned();
         if let Some(previous) = previous {
             let guests_are_back = self.wait_for_guests(previous, host);
             signals.unless_interrupted(guests_are_back).await.context(interrupted.clone())??;
         }
         signals.unless_interrupted(self.prepare(host)).await.context(interrupted.clone())??;
-        output::remark(&phrase!(COMMANDS, "rolling/runs", program = self.program.line(Some(host))));
+        output::remark(&format!("Running {program}", program = self.program.line(Some(host))));
         let (code, program) =
             (self.program.run(Some(host), signals).await?.code(), self.program.name());
-        anyhow::ensure!(code == 0, phrase!(COMMANDS, "rolling/failed", program, code));
+        anyhow::ensure!(code == 0, format!("{program} ended with exit code {code}"));
         signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
         if let Some(next) = next {
             // Without a lease, one of the two would go off now and be woken again at once. If the
@@ -135,7 +144,7 @@ impl RollingDrain<'_> {
             self.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
         }
         self.job.take_step(JobStep::Undrain(host.clone())).await?;
-        remark(&reply!("undrain", host));
+        remark(&text!(REPLIES, "undrain", host));
         Ok(())
     }
 
@@ -148,11 +157,11 @@ impl RollingDrain<'_> {
         // The owner has confirmed a dry run, but no update during a power outage.
         let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
         let woken = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
-        anyhow::ensure!(self.follow(woken).await?, phrase!(COMMANDS, "rolling/not_woken"));
+        anyhow::ensure!(self.follow(woken).await?, "the host could not be woken".to_owned());
         let drained = command::submit(self.job.service, drain_of(host), true).await?;
         // Another host may still bring the missing votes, and the safety check waits for that.
         let goes_on = self.follow(drained).await? || waits_for_votes(&self.status().await?, host);
-        anyhow::ensure!(goes_on, phrase!(COMMANDS, "rolling/not_drained"));
+        anyhow::ensure!(goes_on, "the drain did not finish".to_owned());
         self.wait_until_safe(host).await?;
         self.job.take_step(JobStep::ExpectReboot(host.clone())).await.map(drop)
     }
@@ -195,7 +204,7 @@ impl RollingDrain<'_> {
     }
 
     async fn wait_until_safe(&self, host: &HostName) -> anyhow::Result<()> {
-        remark(&phrase!(COMMANDS, "rolling/checks", host));
+        remark(&format!("Checking that the cluster can do without {host}."));
         let (limit, mut objection) = (self.status().await?.at + SAFE_WITHIN, None);
         loop {
             let (sentence, remedy) =
@@ -216,7 +225,9 @@ impl RollingDrain<'_> {
 
     /// Counts by the times of the service's observations, and only by those after the program.
     async fn wait_until_back(&self, host: &HostName) -> anyhow::Result<()> {
-        remark(&phrase!(COMMANDS, "rolling/waits", host));
+        remark(&format!(
+            "Waiting until {host} has been ready for two minutes, in case it reboots."
+        ));
         let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
         let mut told = BTreeSet::new();
         for _ in 0..BACK_WITHIN.as_millis() / POLL_EVERY.as_millis() {
@@ -241,18 +252,23 @@ impl RollingDrain<'_> {
                 Err(_) => stretch = ReadyStretch::default(),
             }
         }
-        anyhow::bail!(phrase!(COMMANDS, "rolling/not_back", host, limit = about(BACK_WITHIN)))
+        anyhow::bail!(format!(
+            "{host} was not ready again within {limit}",
+            limit = about(BACK_WITHIN)
+        ))
     }
 
     /// `open` begins with the host at which the command has stopped.
     async fn say_how_to_go_on(&self, open: &[HostName]) {
         let (host, status) = (&open[0], self.status_at_once().await.ok());
         if status.as_ref().and_then(|status| view(status, host)).is_none_or(|view| view.draining) {
-            remark(&phrase!(COMMANDS, "rolling/drained", host));
+            remark(&format!(
+                "{host} stays drained; `spot undrain {host}` puts it back into service."
+            ));
         }
         let hosts = Vec::from_iter(open.iter().map(HostName::as_str)).join(" ");
         let command = format!("spot drain {hosts} -- {}", self.program.line(None));
-        output::remark(&phrase!(COMMANDS, "rolling/again", host, command));
+        output::remark(&format!("To try {host} again and go on from there: {command}"));
     }
 
     async fn submit(&self, step: JobStep, confirmed: bool) -> anyhow::Result<CommandReply> {

@@ -5,7 +5,6 @@ use std::net::{IpAddr, SocketAddr};
 use std::time::Duration;
 
 use spot_io::address::{Address, host_of};
-use spot_messages::advice;
 use spot_model::door::{AddressRange, Door, DoorCheck, DoorForward, DoorTarget, reading};
 use spot_model::{HostName, Vmid};
 use spot_policy::scalars;
@@ -122,12 +121,15 @@ impl ConfigReader<'_> {
             if let Value::Scalar { text: subnet, .. } = &item.node.value
                 && let Some(address) = AddressRange::device_in_subnet(subnet)
             {
-                self.warnings.push(advice!(
-                    SERVICE,
-                    "config/ignores_subnet",
-                    door,
-                    subnet,
-                    address
+                self.warnings.push((
+                    format!(
+                        "door {door} ignores every client in the subnet {subnet}, not only \
+                         {address}"
+                    ),
+                    format!(
+                        "write {address} alone for that one device, or the first address of the \
+                         subnet for all"
+                    ),
                 ));
             }
         }

@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-use spot_messages::advice;
 use spot_remote::web::ApiToken;
 
 use super::{ConfigReader, Located, MappingEntries};
@@ -48,7 +47,15 @@ impl ConfigReader<'_> {
         // Deleting its file is how a token is withdrawn, so that must not stop the service.
         if !self.secretless && self.file_is_gone(&entries) {
             self.secrets.insert(at.path.clone(), None);
-            self.warnings.push(advice!(SERVICE, "config/token_gone", name));
+            self.warnings.push((
+                format!(
+                    "the service finds no file for the API token `{name}`, so that token does not \
+                     work"
+                ),
+                "remove it from `page.tokens`, or write its file; for a new credential: systemctl \
+                 restart spot"
+                    .to_owned(),
+            ));
             return None;
         }
         let (secret, place) = self.secret(&entries, at)?;

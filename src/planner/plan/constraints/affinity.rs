@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 
@@ -75,7 +75,8 @@ pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostNam
     for partner in along(ctx, guest, target) {
         match migratable(ctx, partner) {
             Err(Blocker::Intrinsic(obstacle)) => {
-                let who = cause!("partner_stays", kind = partner.kind, partner = partner.vmid);
+                let who =
+                    phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
                 return Err(Blocker::temporary(format!("{who}, {}", obstacle.sentence)));
             }
             Err(unknown) => all = Err(unknown),

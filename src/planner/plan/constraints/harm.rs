@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use spot_messages::{Text, cause, text};
+use spot_messages::{Text, text};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Question};
 
@@ -97,7 +97,10 @@ fn failing_migrations(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         let failure = ctx.ledger.guest(*guest).failures.get(&AttemptKind::Guest)?;
         let host = if matches!(undertaking.purpose, Move::Drain(_)) { from } else { to };
         let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-        let why = cause!("failed/retrying", times = failure.times, because);
+        let why = format!(
+            "its move failed {times} times in a row{because}; spot is trying again",
+            times = failure.times
+        );
         (failure.times >= FAILING_FROM).then(|| waits(*guest, host, why))
     });
     failing.collect()

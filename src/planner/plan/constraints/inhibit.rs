@@ -10,7 +10,7 @@ mod tests;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, about, cause};
+use spot_messages::{BlockCode, about};
 use spot_model::upkeep::ScanKind;
 use spot_model::{
     Answer, BackupJob, BackupSelection, CLOCK_SKEW, GuestFacts, HostName, ObservedGuest,
@@ -229,10 +229,12 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Ma
         task.host == *host && task.kind == TaskKind::Backup && task.guest.is_none()
     };
     if running(ctx).any(several) && (jobs.is_empty() || jobs.iter().any(its)) {
-        return Err(Blocker::temporary(cause!("backup/may_come", host)));
+        return Err(Blocker::temporary(format!(
+            "the backup running on {host} may not have reached it yet"
+        )));
     }
     if next_run(ctx, jobs, AT_ONCE, &its).or_else(|| awaited(ctx, Some(host), &its)).is_some() {
-        return Err(Blocker::temporary(cause!("backup/soon", host)));
+        return Err(Blocker::temporary(format!("its backup on {host} is about to begin")));
     }
     Ok(())
 }

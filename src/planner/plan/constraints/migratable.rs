@@ -7,7 +7,7 @@
 
 use std::time::Duration;
 
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::Migration;
 use spot_model::{
     Answer, GuestFacts, GuestKind, HaMoveBack, HaStatus, HostName, Observation, Question,
@@ -92,13 +92,15 @@ fn storages_allow(
     target: &HostName,
 ) -> May {
     if let Some(why) = facts.barred.get(target) {
-        return Err(Blocker::lasting(cause!("pve_refuses/why", target, why)));
+        return Err(Blocker::lasting(format!(
+            "PVE does not allow its migration to {target}: {why}"
+        )));
     }
     if facts.allowed.as_ref().is_some_and(|allowed| !allowed.contains(target)) {
-        return Err(Blocker::lasting(cause!("pve_refuses", target)));
+        return Err(Blocker::lasting(format!("PVE does not allow its migration to {target}")));
     }
     if needs_replica(guest, facts) && !facts.replicated_to.contains(target) {
-        return Err(Blocker::lasting(cause!("not_replicated", target)));
+        return Err(Blocker::lasting(format!("its disks are not replicated to {target}")));
     }
     // PVE's precondition call ignores a container's storages, and whether a storage is active.
     for name in &facts.storages {
@@ -107,9 +109,13 @@ fn storages_allow(
             continue;
         }
         match listed.find(|storage| storage.host == *target) {
-            None => return Err(Blocker::lasting(cause!("no_storage", name, target))),
+            None => {
+                return Err(Blocker::lasting(format!(
+                    "{target} has no storage {name}, or it is disabled there"
+                )));
+            }
             Some(storage) if !seen.is_active(storage) => {
-                return Err(Blocker::temporary(cause!("storage_inactive", name, target)));
+                return Err(Blocker::temporary(phrase!(CAUSES, "storage_inactive", name, target)));
             }
             Some(_) => {}
         }
@@ -154,11 +160,13 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
         return blocked!("obstacle/unknown_rule", guest = vmid, name, word);
     }
     let (by, mend) = match (back.to.is_some(), back.place.by_group) {
-        (true, true) => ("group", cause!("remedy/group_failback", name)),
-        (true, false) => ("rule", cause!("remedy/failback", vmid)),
-        (false, true) => ("group", cause!("remedy/group_nodes", not_to, name)),
-        (false, false) if back.place.avoids => ("rule", cause!("remedy/rule_avoids", not_to, name)),
-        (false, false) => ("rule", cause!("remedy/rule_nodes", not_to, name)),
+        (true, true) => ("group", phrase!(CAUSES, "remedy/group_failback", name)),
+        (true, false) => ("rule", phrase!(CAUSES, "remedy/failback", vmid)),
+        (false, true) => ("group", phrase!(CAUSES, "remedy/group_nodes", not_to, name)),
+        (false, false) if back.place.avoids => {
+            ("rule", phrase!(CAUSES, "remedy/rule_avoids", not_to, name))
+        }
+        (false, false) => ("rule", phrase!(CAUSES, "remedy/rule_nodes", not_to, name)),
     };
     let obstacle = match &back.to {
         Some(to) => blocked!("obstacle/taken_back", not_to, to, by, name, mend),
@@ -172,8 +180,12 @@ fn ha_sees_target(status: &HaStatus, target: &HostName) -> May {
     match status.hosts.get(target).map(String::as_str) {
         _ if status.ignores() => Ok(()),
         Some("online") => Ok(()),
-        Some("maintenance") => Err(Blocker::temporary(cause!("ha_maintenance", target))),
-        Some(_) | None => Err(Blocker::temporary(cause!("ha_unseen", target))),
+        Some("maintenance") => {
+            Err(Blocker::temporary(format!("{target} is in the HA manager's maintenance mode")))
+        }
+        Some(_) | None => {
+            Err(Blocker::temporary(format!("the HA manager does not see {target} online yet")))
+        }
     }
 }
 
@@ -225,7 +237,9 @@ fn target_allows(
         && guest.kind == GuestKind::Vm
         && needs > has
     {
-        return Err(Blocker::lasting(cause!("too_few_processors", target, has, needs)));
+        return Err(Blocker::lasting(format!(
+            "{target} has {has} processors, and it needs {needs}"
+        )));
     }
     let answer = ctx.seen.answer(&Question::Guest(vmid), ctx.oldest(FACTS_VALID_FOR));
     let Some(Answer::Guest(facts)) = answer else {
@@ -233,7 +247,7 @@ fn target_allows(
     };
     if facts.replicating {
         ctx.ask_facts(vmid);
-        return Err(Blocker::temporary(cause!("replicating")));
+        return Err(Blocker::temporary("PVE is replicating its disks".to_owned()));
     }
     storages_allow(ctx.seen, guest, facts, target)?;
     has_bridges(ctx, guest, (facts, how), target)?;
@@ -243,7 +257,7 @@ fn target_allows(
     }
     // PVE migrates a replicated VM live only to its replication targets.
     if !facts.replication_targets.is_empty() && !facts.replication_targets.contains(target) {
-        return Err(Blocker::lasting(cause!("replicated_elsewhere", target)));
+        return Err(Blocker::lasting(format!("it is running and not replicated to {target}")));
     }
     processor_allows(ctx, guest, facts, target)?;
     has_machine_version(ctx, guest, facts, target)
@@ -255,7 +269,12 @@ pub fn may_arrive(ctx: &PlanContext<'_>, vmid: Vmid, how: Migration, target: &Ho
     let died = ctx.ledger.host(target).failure(AttemptKind::Arrival);
     let died = died.filter(|died| how == Migration::Live && !asked_since(ctx, vmid, died.at));
     let died = died.filter(|died| ctx.waits_until(died.until(AttemptKind::Arrival)));
-    died.map_or(Ok(()), |_| Err(Blocker::temporary(cause!("arrival_failed", target, vmid))))
+    died.map_or(Ok(()), |_| {
+        Err(Blocker::temporary(format!(
+            "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} \
+             {target} --online`)"
+        )))
+    })
 }
 
 /// Whether a running VM can continue on the processor of `target`. If one of the two is unknown, it
@@ -274,7 +293,7 @@ fn processor_allows(
     let (Some(from), Some(to)) = (known(here), known(target)) else {
         let unseen = if known(here).is_none() { here } else { target };
         ctx.ask(Question::Readiness(unseen.clone()));
-        return Err(Blocker::temporary(cause!("processor_unread", unseen)));
+        return Err(Blocker::temporary(format!("the processor of {unseen} is not known yet")));
     };
     let Some(processor) = processor::unlike(facts, from, to, target) else { return Ok(()) };
     or_shut_down(guest, blocked!("obstacle/processor", guest = guest.vmid, processor)).intrinsic()

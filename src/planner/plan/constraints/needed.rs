@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
 
 use super::inhibit::{hook_to_come, restores, storage_user, unmounted_elsewhere};
@@ -63,8 +63,9 @@ fn needed_by(
     user: Guest<'_>,
     interruption: Interruption,
 ) -> May {
-    let blocked = still_needed(guest, interruption, cause!("needed/guest", user = user.vmid));
-    let blocked = blocked.remedy(cause!("remedy/user", user = user.vmid));
+    let blocked =
+        still_needed(guest, interruption, phrase!(CAUSES, "needed/guest", user = user.vmid));
+    let blocked = blocked.remedy(phrase!(CAUSES, "remedy/user", user = user.vmid));
     match interruption {
         Interruption::Restart => blocked.intrinsic(),
         Interruption::Drain if !stops_with_its_host(ctx, user, &guest.host) => blocked.lasting(),
@@ -133,10 +134,16 @@ fn no_backup_or_restore(
     let served = server.served_storages();
     let backups = ctx.ledger.backups.running.values().filter_map(|backup| {
         let storage = served.iter().find(|name| backup.storages.contains(*name))?;
-        Some((cause!("needed/backup", storage, on = backup.host), cause!("remedy/backup_ends")))
+        Some((
+            format!("serves storage {storage}, to which a backup on {on} writes", on = backup.host),
+            phrase!(CAUSES, "remedy/backup_ends"),
+        ))
     });
     let restores = served.iter().zip(restores(ctx)).map(|(storage, on)| {
-        (cause!("needed/restore", storage, on), cause!("remedy/restore_ends"))
+        (
+            format!("serves storage {storage}, which a restore on {on} may use"),
+            phrase!(CAUSES, "remedy/restore_ends"),
+        )
     });
     let Some((why, remedy)) = backups.chain(restores).next() else { return Ok(()) };
     let blocked = still_needed(server, interruption, why).remedy(remedy);
@@ -180,8 +187,8 @@ pub fn mounted_by(
     kind: &str,
 ) -> (String, String) {
     let command = restrict_storage(ctx.seen, storage, &server.host);
-    let remedy = cause!("remedy/restrict_storage", by, command, storage);
-    (cause!("needed/mounted", storage, by, kind), remedy)
+    let remedy = phrase!(CAUSES, "remedy/restrict_storage", by, command, storage);
+    (format!("serves storage {storage}, which {by} has mounted ({kind})"), remedy)
 }
 
 /// Whether a guest serves a network file system that another host, which is on, lists.

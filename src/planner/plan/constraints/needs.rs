@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, Text, cause, list, text};
+use spot_messages::{BlockCode, Text, list, phrase, text};
 use spot_model::{HostName, Question, RunState, TaskKind};
 
 use super::needed::{is_being_stopped, serves_disks};
@@ -56,7 +56,15 @@ fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
         return Ok(());
     };
     ctx.ask_every(configuration, CONFIGURATION_RETRIED_AFTER);
-    waits(user.vmid, &user.host, cause!("needs/unread", needed = server.vmid)).temporary()
+    waits(
+        user.vmid,
+        &user.host,
+        format!(
+            "its configuration cannot be read, and it may need guest {needed}",
+            needed = server.vmid
+        ),
+    )
+    .temporary()
 }
 
 /// A circle, or a needed guest that does not exist or cannot be told from another.
@@ -98,7 +106,7 @@ pub fn left_stopped(
     user: Guest<'_>,
 ) -> Option<LeftStopped> {
     let (vmid, host) = (needed.vmid, &needed.host);
-    let start_it = cause!("remedy/up_guest", vmid).into();
+    let start_it = phrase!(CAUSES, "remedy/up_guest", vmid).into();
     if ctx.needs.to_start.contains(&vmid) {
         return None;
     }
@@ -109,20 +117,26 @@ pub fn left_stopped(
             .filter(|_| !is_running(ctx, user) || !is_running(ctx, needed)),
     };
     if let Some(because) = kept_down {
-        let why = cause!("needs/kept_down", needed = vmid, because);
+        let why = format!("it needs guest {vmid}, which is to be stopped: {because}");
         return Some(LeftStopped { why, remedy: start_it });
     }
     if is_running(ctx, needed) || (needed.status == RunState::Running && ctx.seen.is_member(host)) {
         return None;
     }
     if was_stopped_manually(ctx, needed, user) {
-        return Some(LeftStopped { why: cause!("needs/stopped", needed = vmid), remedy: start_it });
+        return Some(LeftStopped {
+            why: phrase!(CAUSES, "needs/stopped", needed = vmid),
+            remedy: start_it,
+        });
     }
     if original_of(ctx, needed).is_some() {
-        return Some(LeftStopped { why: cause!("needs/copy", needed = vmid), remedy: start_it });
+        return Some(LeftStopped {
+            why: format!("it needs guest {vmid}, which looks like a copy of another guest"),
+            remedy: start_it,
+        });
     }
     let state = unavailable_host(ctx, needed, user)?;
-    let why = cause!("needs/host", needed = vmid, host, state);
+    let why = format!("it needs guest {vmid} on {host}, which {state}");
     Some(LeftStopped { why, remedy: text!(CAUSES, "remedy/why", host) })
 }
 
@@ -140,11 +154,11 @@ pub(super) fn was_stopped_manually(ctx: &Facts<'_>, needed: Guest<'_>, user: Gue
 fn unavailable_host(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> Option<String> {
     let host = &needed.host;
     if ctx.left_alone(host) {
-        return Some(cause!("host/left_alone"));
+        return Some("is frozen, in maintenance or in no policy".to_owned());
     } else if ctx.drained_by_command(host) {
-        return Some(cause!("host/drained"));
+        return Some("is drained".to_owned());
     } else if is_batch_work(ctx, user) && !ctx.lasts(host, Duration::ZERO) {
-        return Some(cause!("host/not_for_guest"));
+        return Some("is not woken or kept on for this guest".to_owned());
     }
     let stays_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).has_begun();
     if stays_on || ctx.wanted(host) { None } else { why_not_woken(ctx, needed, user) }
@@ -156,13 +170,13 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
     let only_by_its_rule = (user.has_schedule() || user.preemptible()) && !ctx.asked_for(user.vmid);
     let is_tested = ctx.desired_state(host).is_some_and(|desired| desired.off_for_test_wake);
     if only_by_its_rule || is_tested {
-        Some(cause!("host/not_for_guest"))
+        Some("is not woken or kept on for this guest".to_owned())
     } else if outage::against_use(ctx, host, Some(needed)).is_some() {
-        Some(cause!("host/on_battery"))
+        Some("is not woken or kept on during an outage".to_owned())
     } else if !ctx.ledger.host(host).member
         && pause_against(ctx, host, Wish::demand(ctx.now)).is_some()
     {
-        Some(cause!("host/switched_off"))
+        Some("was switched off manually".to_owned())
     } else {
         None
     }
@@ -172,7 +186,8 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
     let vmid = needed.vmid;
     let started = needed.record.runs().filter(|_| runs_on(ctx, needed, user)).map(|last| last.at);
     let Some(started) = started else {
-        let blocked = waits(user.vmid, &user.host, cause!("needs/not_running", needed = vmid));
+        let blocked =
+            waits(user.vmid, &user.host, format!("it needs guest {vmid}, which does not run yet"));
         return blocked.until(expected_start(ctx, needed, user)).temporary();
     };
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
@@ -183,7 +198,7 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
         return blocked.host(&user.host).temporary();
     }
     ctx.waits_until(ctx.now + READINESS_CHECKED_EVERY);
-    let why = cause!("needs/not_ready", needed = vmid, missing);
+    let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
     waits(user.vmid, &user.host, why).until(started + READY_WITHIN).temporary()
 }
 
@@ -233,16 +248,19 @@ pub fn missing_for_readiness(
     let host = if is_listed_there { user_host } else { &needed.host };
     storages.retain(|storage| storage.host == *host);
     if let Some(inactive) = storages.iter().find(|storage| !ctx.seen.is_active(storage)) {
-        return Ok(Some(cause!("storage_inactive", name = inactive.name, target = host)));
+        return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
     }
     if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
         let signal = ctx.seen.signals.get(&condition.signal);
         if let Some((why, _)) = signal.and_then(|signal| signal.fault.as_ref()) {
-            return Ok(Some(cause!("ready/unread", signal = condition.signal, why)));
+            return Ok(Some(format!(
+                "signal {signal} cannot be read ({why})",
+                signal = condition.signal
+            )));
         }
         let reading = signal.and_then(|signal| signal.last.as_ref());
         let holds = reading.is_some_and(|(value, _)| condition.holds(value) == Some(true));
-        return Ok((!holds).then(|| cause!("ready/condition", condition)));
+        return Ok((!holds).then(|| format!("`{condition}` is not true")));
     }
     if !storages.is_empty() {
         return Ok(None);
@@ -253,5 +271,5 @@ pub fn missing_for_readiness(
     }
     let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);
     let over_at = started + Duration::from_secs(seconds.unwrap_or(0).into());
-    Ok(ctx.waits_until(over_at).then(|| cause!("ready/delay")))
+    Ok(ctx.waits_until(over_at).then(|| "its startup delay is not over".to_owned()))
 }

@@ -13,7 +13,6 @@
 //! one vendor does not migrate to the other, but a virtual type may: homes with a frugal Intel host
 //! and a powerful AMD host depend on it. `spot check --live` says that this is not guaranteed.
 
-use spot_messages::cause;
 use spot_model::processor::{CpuModel, CpuVendor};
 use spot_model::{GuestFacts, HostName};
 
@@ -110,22 +109,26 @@ pub fn unlike(
         CpuRequirement::Alike => {
             let other = other(from, to)?;
             let whose = if cpu.starts_with("custom-") {
-                cause!("processor/own")
+                "has a custom CPU type, which may depend on the CPU of its host".to_owned()
             } else {
-                cause!("processor/host")
+                "uses the CPU model of its host".to_owned()
             };
-            Some(cause!("processor/other", whose, cpu, target, other))
+            Some(format!("{whose} (cpu: {cpu}), and {target} has another ({other})"))
         }
         CpuRequirement::MadeBy(maker) => {
             let there = to.maker().filter(|there| *there != maker)?;
-            Some(cause!("processor/maker", maker, cpu, target, there))
+            Some(format!("uses a CPU from {maker} (cpu: {cpu}), but {target} has one from {there}"))
         }
         CpuRequirement::Flags(flags) => {
             // A flag that the present host does not report either says nothing about the other one.
             let lacks = |flag: &&&str| from.flags.contains(**flag) && !to.flags.contains(**flag);
             let lacking: Vec<&str> = flags.iter().filter(lacks).copied().collect();
-            (!lacking.is_empty())
-                .then(|| cause!("processor/flags", target, cpu, join = lacking.join(", ")))
+            (!lacking.is_empty()).then(|| {
+                format!(
+                    "has a CPU type ({cpu}) that {target} cannot provide: it lacks {join}",
+                    join = lacking.join(", ")
+                )
+            })
         }
     }
 }
@@ -146,7 +149,10 @@ fn other(from: &CpuModel, to: &CpuModel) -> Option<String> {
     let more = differing.len().saturating_sub(NAMED);
     differing.truncate(NAMED);
     let and_more = if more > 0 { format!(" and {more} more flags") } else { String::new() };
-    Some(cause!("processor/same_model", join = differing.join(", "), and_more))
+    Some(format!(
+        "the same model, but they differ in {join}{and_more}",
+        join = differing.join(", ")
+    ))
 }
 
 #[cfg(test)]

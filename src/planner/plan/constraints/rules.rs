@@ -2,7 +2,7 @@
 //! it where it is for a while.
 
 use jiff::Timestamp;
-use spot_messages::{about, cause};
+use spot_messages::about;
 use spot_model::{GuestFacts, GuestKind, HostName, Tier, Vmid};
 use spot_policy::{OrElse, Otherwise};
 
@@ -73,7 +73,11 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> May {
         let because = failed.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let times = failed.times;
         let times = if times == 1 { String::new() } else { format!(" {times} times in a row") };
-        waits(guest, host, cause!("failed", times, because, pause))
+        waits(
+            guest,
+            host,
+            format!("its last request failed{times}{because}; spot retries after {pause}"),
+        )
     })
 }
 

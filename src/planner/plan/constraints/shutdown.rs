@@ -1,7 +1,7 @@
 //! Whether a guest can be shut down while its host stays on: by the clock, in an outage, or to make
 //! room for another one.
 
-use spot_messages::cause;
+use spot_messages::phrase;
 
 use super::migratable::device_allows_stop;
 use super::needed::{Dependent, Interruption, is_being_stopped, is_unneeded};
@@ -17,7 +17,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
         return Ok(());
     }
     if guest.ha.is_some() {
-        return runs_on(cause!("ha")).temporary();
+        return runs_on(phrase!(CAUSES, "ha")).temporary();
     }
     unlocked(guest, guest.lock.as_deref())?;
     if let Err(blocker) = device_allows_stop(ctx, vmid, None) {
@@ -27,7 +27,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     }
     if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
-        return runs_on(cause!("unresponsive", why, at)).until(until).temporary();
+        return runs_on(phrase!(CAUSES, "unresponsive", why, at)).until(until).temporary();
     }
     backoff(ctx, vmid, host)?;
     is_unneeded(ctx, guest, Interruption::Shutdown, &|dependent| match dependent {

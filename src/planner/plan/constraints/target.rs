@@ -6,7 +6,7 @@
 
 use std::time::Duration;
 
-use spot_messages::{cause, list};
+use spot_messages::{list, phrase};
 use spot_model::request::{Migration, Request};
 use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
 
@@ -150,8 +150,13 @@ pub fn name_optional_mounts(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) {
             let Request::Migrate { guest, to, .. } = request else { continue };
             let facts = ctx.seen.guest_facts(*guest);
             if let Some(facts) = facts.filter(|facts| !facts.optional_mounts.is_empty()) {
-                let note =
-                    cause!("without_mounts", guest, mounts = list(&facts.optional_mounts), to);
+                let note = phrase!(
+                    CAUSES,
+                    "without_mounts",
+                    guest,
+                    mounts = list(&facts.optional_mounts),
+                    to
+                );
                 planned.because = format!("{}; {note}", planned.because);
             }
         }

@@ -1,7 +1,7 @@
 //! What is known to keep a guest from starting, even while its host is off. Neither a door nor a
 //! wake-up packet wakes a host for such a guest.
 
-use spot_messages::cause;
+use spot_messages::phrase;
 
 use super::needs::{fault_of_needs, was_stopped_manually};
 use super::rules::waits;
@@ -26,8 +26,8 @@ fn stopped_need(facts: &Facts<'_>, user: Guest<'_>) -> Option<Blocked> {
     facts.dependencies.transitive_needs_of(user.vmid).into_iter().find_map(|vmid| {
         let needed = facts.guest(vmid)?;
         let why = was_stopped_manually(facts, needed, user)
-            .then(|| cause!("needs/stopped", needed = vmid))?;
-        Some(waits(user.vmid, &user.host, why).remedy(cause!("remedy/up_guest", vmid)))
+            .then(|| phrase!(CAUSES, "needs/stopped", needed = vmid))?;
+        Some(waits(user.vmid, &user.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid)))
     })
 }
 
@@ -43,7 +43,7 @@ fn failing_start(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let (vmid, failure) = (guest.vmid, guest.record.failures.get(&AttemptKind::Guest)?);
     let keeps_failing = failure.to.is_none() && failure.times >= FAILED_STARTS;
     (keeps_failing && facts.now < failure.until(AttemptKind::Guest)).then(|| {
-        let why = cause!("start_keeps_failing", times = failure.times);
-        waits(vmid, &guest.host, why).remedy(cause!("remedy/up_guest", vmid))
+        let why = format!("its last {times} starts have failed", times = failure.times);
+        waits(vmid, &guest.host, why).remedy(phrase!(CAUSES, "remedy/up_guest", vmid))
     })
 }

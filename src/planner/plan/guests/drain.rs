@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, REPORTED_WITHIN, TaskKind, Vmid};
 
@@ -67,7 +67,7 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
         && !departures.is_empty()
         && starts_at_boot_are_unreported(ctx, host)
     {
-        let starts = blocked!("busy", host, with = cause!("startall", host));
+        let starts = blocked!("busy", host, with = phrase!(CAUSES, "startall", host));
         return DrainStep {
             requests: Some(Vec::new()),
             objections: vec![Blocker::Temporary(starts)],

@@ -7,7 +7,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-use spot_messages::{cause, coded};
+use spot_messages::coded;
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{HostName, Vmid};
 
@@ -166,7 +166,13 @@ pub fn stop_users_first(ctx: &PlanContext<'_>, moves: &mut Vec<PlannedMove>) {
             let may_stop_now = !ctx.ledger.has_request_for(user.vmid)
                 && is_unneeded(ctx, user, Interruption::Shutdown, &|_| false).is_ok();
             let requests = Vec::from_iter(may_stop_now.then(|| shutdown(ctx, user)));
-            moves.push(PlannedMove { purpose, because: cause!("step/yields", needed), requests });
+            moves.push(PlannedMove {
+                purpose,
+                because: format!(
+                    "it is preemptible, and needs guest {needed}, which spot is about to stop"
+                ),
+                requests,
+            });
         }
     }
 }

@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{GuestKind, HostName, Vmid};
 
@@ -109,7 +109,7 @@ fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> May {
     }
     is_unneeded(ctx, partner, Interruption::Restart, &|_| false).map_err(|blocker| {
         let Blocker::Intrinsic(need) = blocker else { return blocker };
-        let who = cause!("partner_stays", kind = partner.kind, partner = partner.vmid);
+        let who = phrase!(CAUSES, "partner_stays", kind = partner.kind, partner = partner.vmid);
         Blocker::temporary(format!("{who}, {}", need.sentence))
     })
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeMap;
 
-use spot_messages::{BlockCode, cause, reason};
+use spot_messages::{BlockCode, phrase};
 use spot_model::request::{Migration, Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Vmid};
 
@@ -155,7 +155,7 @@ impl Preference<'_> {
     /// Why it moves to `host`.
     fn because(&self, host: &HostName) -> String {
         if self.relieves {
-            return reason!("pressure", hosts = self.guest.host);
+            return phrase!(REASONS, "pressure", hosts = self.guest.host);
         }
         why_preferred(self.guest, host)
     }
@@ -358,7 +358,7 @@ fn why_no_room(
 ) -> Blocker {
     let candidate = Candidate { stays: None, ..candidate(ctx, preference) };
     let unplaced = fit(ctx, promised, &[candidate]).err();
-    unplaced.map_or_else(|| Blocker::lasting(cause!("memory_needed")), first_cause)
+    unplaced.map_or_else(|| Blocker::lasting(phrase!(CAUSES, "memory_needed")), first_cause)
 }
 
 /// Plans the migration of a guest, with its request if its turn has come.
@@ -400,7 +400,7 @@ fn migration_request(
         .as_deref()
         .filter(|_| !guest.locked_by_migration() && !ctx.ledger.has_request_for(vmid));
     if let Some(lock) = others {
-        return Err(Blocker::temporary(cause!("locked", lock)));
+        return Err(Blocker::temporary(format!("it is locked ({lock})")));
     }
     // A guest that a person asked for does not wait for its backup.
     let asked = guest.record.last_event_at().is_some_and(|at| asked_since(ctx, vmid, at));
@@ -424,7 +424,7 @@ fn cannot_come(vmid: Vmid, host: &HostName, obstacle: &Blocked) -> Blocked {
 
 fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
     let ruled = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
-    if ruled { cause!("prefers", host) } else { cause!("belongs", host) }
+    if ruled { format!("its rule prefers {host}") } else { format!("it belongs on {host}") }
 }
 
 /// Removes hosts to which an earlier move did harm, and says why if none is left.

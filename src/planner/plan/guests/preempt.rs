@@ -8,7 +8,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use spot_messages::{BlockCode, reason};
+use spot_messages::{BlockCode, phrase};
 use spot_model::{HostName, RunState, Vmid};
 
 use super::start::{self, PendingStart};
@@ -85,7 +85,7 @@ pub fn start(
         .blocked
         .retain(|blocked| blocked.code != BlockCode::GuestWaits || blocked.until.is_some());
     for planned in &mut output.moves {
-        planned.because = reason!("preemptible");
+        planned.because = phrase!(REASONS, "preemptible");
     }
     output
 }

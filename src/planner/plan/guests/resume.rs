@@ -6,7 +6,6 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::cause;
 use spot_model::request::{Move, Request};
 
 use crate::ledger::{Lease, LeaseOrigin};
@@ -30,7 +29,11 @@ pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
         return StageOutput::objections([&blocker]);
     }
     let request = Request::ResumeGuest { guest: vmid, host: host.clone() };
-    StageOutput::moving(Move::Place(vmid, host.clone()), cause!("step/resumes"), vec![request])
+    StageOutput::moving(
+        Move::Place(vmid, host.clone()),
+        "it has suspended itself, and is needed again".to_owned(),
+        vec![request],
+    )
 }
 
 /// Whether it was asked for since it fell asleep, and not started or resumed for that already.

@@ -9,7 +9,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{cause, text};
+use spot_messages::{phrase, text};
 use spot_model::request::{Move, Request};
 use spot_model::{HostName, Question, REPORTED_WITHIN, RunState, TaskKind, Vmid};
 
@@ -199,11 +199,15 @@ pub fn report_host_off(
     }
     let off = |command: String| {
         let lately = ctx.desired_state(host).is_some_and(|desired| desired.may_be_rebooting);
-        if lately { cause!("off/lately", command) } else { cause!("off", command) }
+        if lately {
+            format!("was shut down or rebooted manually; if it stays off, run `{command}`")
+        } else {
+            format!("is off; run `{command}`")
+        }
     };
     if guest.has_schedule() {
-        let off = off(cause!("remedy/up_guest", vmid));
-        return Some(waits(vmid, host, cause!("window_open", host, off)));
+        let off = off(phrase!(CAUSES, "remedy/up_guest", vmid));
+        return Some(waits(vmid, host, format!("its window is open, and its host ({host}) {off}")));
     }
     if guest.pinned() {
         return None;
@@ -212,10 +216,14 @@ pub fn report_host_off(
     let on =
         others.find(|other| ctx.takes(other, vmid) && has_room(ctx, promised, guest, other))?;
     let named = guest.rule.is_some_and(|rule| rule.prefer.contains(host));
-    let command = if named { cause!("remedy/up_guest", vmid) } else { cause!("remedy/up", host) };
+    let command = if named {
+        phrase!(CAUSES, "remedy/up_guest", vmid)
+    } else {
+        phrase!(CAUSES, "remedy/up", host)
+    };
     let wake_failed = ctx.ledger.host(host).failure(AttemptKind::Wake).is_some();
-    let off = if wake_failed { cause!("off/failing") } else { off(command) };
-    let why = cause!("lies_off", on, host, off);
+    let off = if wake_failed { "does not come up".to_owned() } else { off(command) };
+    let why = format!("it cannot move to {on} from {host}, which {off}");
     Some(waits(vmid, host, why))
 }
 
@@ -229,9 +237,9 @@ pub fn fetch(
     let purpose = Move::Place(pending.guest.vmid, host.clone());
     let guest = pending.guest;
     let because = match guest.record.stranded_on(&guest.host) {
-        Some(_) => cause!("step/undo", host = guest.host),
-        None if pending.asked => cause!("step/asked"),
-        None => cause!("step/belongs"),
+        Some(_) => format!("it does not run on {host}", host = guest.host),
+        None if pending.asked => "it was requested".to_owned(),
+        None => "it belongs there".to_owned(),
     };
     if let Err(blocker) = may_start(ctx, guest) {
         return StageOutput::objections([&blocker]);
@@ -243,7 +251,7 @@ pub fn fetch(
             return StageOutput::moving(purpose, because, vec![]);
         }
         Err(Blocker::Intrinsic(Blocked { sentence, remedy, .. })) => {
-            cause!("stopped_there", sentence, from = guest.host, remedy)
+            format!("it {sentence} and is stopped on {from}; {remedy}", from = guest.host)
         }
         Err(blocker) => blocker.to_string(),
     };
@@ -270,7 +278,11 @@ pub fn start(
             || !pci_cards::known(ctx, vmid, host)
             || has_just_started(ctx, pending.guest)
         {
-            output.add(StageOutput::moving(place, cause!("step/reads"), vec![]));
+            output.add(StageOutput::moving(
+                place,
+                "its configuration is read first".to_owned(),
+                vec![],
+            ));
             continue;
         }
         match may_start(ctx, pending.guest) {
@@ -311,10 +323,12 @@ pub fn start(
         let requests = if begins && has_room { vec![start] } else { vec![] };
         delayed |= begins && startup_delay(ctx, guest) > Duration::ZERO;
         let because = match (pending.asked, pending.guest.has_schedule()) {
-            (true, _) => cause!("step/asked"),
-            (false, _) if ctx.needs.to_start.contains(&guest) => cause!("step/needed"),
-            (false, true) => cause!("step/window"),
-            (false, false) => cause!("step/ran"),
+            (true, _) => "it was requested".to_owned(),
+            (false, _) if ctx.needs.to_start.contains(&guest) => {
+                "another guest needs it".to_owned()
+            }
+            (false, true) => "its window is open".to_owned(),
+            (false, false) => "it was running before".to_owned(),
         };
         output.add(StageOutput::moving(Move::Place(guest, host.clone()), because, requests));
     }
@@ -395,18 +409,19 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     let (vmid, host) = (guest.vmid, &guest.host);
     // Without quorum PVE starts no guest, so nothing else needs to be checked.
     if ctx.seen.quorate == Some(false) {
-        return waits(vmid, host, cause!("no_quorum")).temporary();
+        return waits(vmid, host, phrase!(CAUSES, "no_quorum")).temporary();
     }
     backoff(ctx, vmid, host)?;
     if startall_runs(ctx, host) {
-        let waits = waits(vmid, host, cause!("startall", host));
-        return waits.remedy(cause!("remedy/startall", host)).temporary();
+        let waits = waits(vmid, host, phrase!(CAUSES, "startall", host));
+        return waits.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
     }
     copies::may_start(ctx, guest)?;
     needs::are_ready(ctx, guest)?;
     let asleep = crate::plan::constraints::machines::storage_asleep(ctx, vmid);
     if let Some(name) = asleep.or_else(|| missing_storage(ctx, vmid, host)) {
-        return waits(vmid, host, cause!("storage_inactive", name, target = host)).temporary();
+        return waits(vmid, host, phrase!(CAUSES, "storage_inactive", name, target = host))
+            .temporary();
     }
     // A hibernated guest is locked too, and its start resumes it.
     unlocked(guest, guest.busy_lock())

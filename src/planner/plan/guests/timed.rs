@@ -3,7 +3,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::{BlockCode, reason};
+use spot_messages::BlockCode;
 use spot_model::request::Move;
 use spot_model::{HostName, Vmid};
 
@@ -39,7 +39,10 @@ pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
         let (policy, condition) = (outage.policy, outage.condition);
         for (guest, hibernates) in dispensable_guests(ctx, host, outage) {
             hibernating.extend(hibernates.then_some(guest.vmid));
-            stopping.push((guest, reason!("timed/held", condition, policy, host)));
+            stopping.push((
+                guest,
+                format!("{condition} (policy {policy}), and {host} cannot be powered off"),
+            ));
         }
     }
     // The configurations are needed first: they have the shutdown order and the timeouts. Counting

@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::reason;
+use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
 use spot_policy::{Host, ScheduledWindow, WakeAhead};
@@ -157,7 +157,8 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     let follows = |opens| paused.is_none_or(|it| it.until.is_some_and(|until| until <= opens));
     let window = ctx.next_opening(host).filter(|it| follows(it.opening.opens));
     let window = window.map(|it| (it.opening.opens, it.policy.to_owned()));
-    let booked = record.bookings.iter().map(|it| (it.since, reason!("booked", by = it.by)));
+    let booked =
+        record.bookings.iter().map(|it| (it.since, phrase!(REASONS, "booked", by = it.by)));
     let (opens, policy) = booked.chain(window).min()?;
     let filling = ctx.incoming_guests(host);
     let mut estimate = WakeEstimate {

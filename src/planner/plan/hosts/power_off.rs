@@ -14,7 +14,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_messages::{cause, reason};
+use spot_messages::phrase;
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, BackupJob, HookPoint, HostName, Question, Vmid};
 use spot_policy::Host;
@@ -197,7 +197,7 @@ fn next_step(
 ) -> (StageOutput, PowerOffStep) {
     let rest = Move::PowerOff(host.clone());
     if let Some(run) = &ctx.ledger.host(host).hooks.running {
-        let with = cause!("hook_runs", hook = run.hook);
+        let with = format!("its hook {hook} runs", hook = run.hook);
         return match run.point {
             HookPoint::BeforeOff => (StageOutput::moving(rest, with, vec![]), PowerOffStep::Goes),
             HookPoint::AfterOn => {
@@ -238,8 +238,10 @@ fn next_step(
     // What is under way for the host continues while answers are missing.
     if !inhibitors.is_empty() {
         let requests = ctx.ledger.draining(host).then(Vec::new);
-        let (drain, because) =
-            (DrainStep { requests, ..DrainStep::default() }, cause!("step/checks"));
+        let (drain, because) = (
+            DrainStep { requests, ..DrainStep::default() },
+            "spot checks whether anything still needs it".to_owned(),
+        );
         let drain = drain.planned(host, &because);
         return (StageOutput::moving(rest, because, vec![]).and(drain), PowerOffStep::Goes);
     }
@@ -252,7 +254,7 @@ fn next_step(
         .into_iter()
         .next()
         .filter(|_| explains);
-    let because = told.map_or_else(|| reason!("nothing"), |told| told.sentence);
+    let because = told.map_or_else(|| phrase!(REASONS, "nothing"), |told| told.sentence);
     *promised = with_guests;
     let output = match drain.requests {
         None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
@@ -308,7 +310,7 @@ fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
     };
     let starting = ctx.seen.members().into_iter().find(silent);
     starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
-        blocked!("busy", host, with = cause!("starting", host = other)).temporary()
+        blocked!("busy", host, with = phrase!(CAUSES, "starting", host = other)).temporary()
     })
 }
 
@@ -347,7 +349,7 @@ fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     let mut in_flight = ctx.ledger.in_flight();
     let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.requested_at;
     let mut output =
-        StageOutput::moving(Move::PowerOff(host.clone()), cause!("step/shutting_down"), vec![]);
+        StageOutput::moving(Move::PowerOff(host.clone()), "it is shutting down".to_owned(), vec![]);
     if !ctx.waits_until(asked + SLOW_STOP) {
         output.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
     }
@@ -364,8 +366,8 @@ fn may_go_off(
     let busy = |with: String| blocked!("busy", host, with).temporary();
     match ctx.state(host) {
         HostState::ShutByOthers => return blocked!("busy/shut", host).temporary(),
-        HostState::Waking(_) => return busy(cause!("starting/it")),
-        _ if record.undecided() => return busy(cause!("boot_unread")),
+        HostState::Waking(_) => return busy("it is still starting".to_owned()),
+        _ if record.undecided() => return busy("its boot time is not known yet".to_owned()),
         HostState::On
         | HostState::ShuttingDown(_)
         | HostState::Off
@@ -375,9 +377,11 @@ fn may_go_off(
     crate::plan::constraints::machines::may_go_off(ctx, host, settings, desired)?;
     let commanded = desired.commanded();
     if let Some((guest, on)) = may_return(ctx, host) {
-        return busy(cause!("arriving", guest, on));
+        return busy(format!("guest {guest} has moved to {on} but does not run there yet"));
     } else if let Some(guest) = to_be_restarted(ctx, host).filter(|_| !commanded) {
-        return busy(cause!("arriving/again", guest));
+        return busy(format!(
+            "guest {guest} stopped when the host went off, and is started again first"
+        ));
     }
 
     if !commanded {

@@ -4,7 +4,7 @@
 //! `boot_within` has passed. After each failed wake the pause grows.
 
 use jiff::Timestamp;
-use spot_messages::{about, cause, list, phrase};
+use spot_messages::{about, list, phrase};
 use spot_model::request::{Move, Request};
 use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{Answer, HostName, PACKET, Question};
@@ -54,8 +54,12 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
                 plan_packets(ctx, host, settings, desired)
             }
             HostState::On | HostState::Waking(_) => await_ready(ctx, host, settings, desired),
-            HostState::ShuttingDown(_) => leaving(host, cause!("step/leaving")),
-            HostState::ShutByOthers => leaving(host, cause!("shut_by_hand")),
+            HostState::ShuttingDown(_) => {
+                leaving(host, "it is shutting down; spot wakes it once it is off".to_owned())
+            }
+            HostState::ShutByOthers => {
+                leaving(host, "it is being shut down or rebooted manually".to_owned())
+            }
             HostState::Unknown => StageOutput::default(),
         };
         let waits = storage_first(ctx, host, desired)
@@ -135,19 +139,26 @@ fn await_ready(
         return going.unwrap_or_default();
     }
     let why = match ctx.seen.answers.get(&Question::Readiness(host.clone())) {
-        _ if ctx.seen.quorate == Some(false) => cause!("no_quorum"),
-        None => cause!("unanswered"),
+        _ if ctx.seen.quorate == Some(false) => phrase!(CAUSES, "no_quorum"),
+        None => "it has not answered yet".to_owned(),
         Some(stamped) => match &stamped.answer {
             Err(gap) => gap.why.clone(),
-            Ok(Answer::Readiness(ready)) if !ready.quorate => cause!("no_quorum/host"),
+            Ok(Answer::Readiness(ready)) if !ready.quorate => "it has no quorum itself".to_owned(),
             Ok(Answer::Readiness(ready)) if !ready.storages_missing.is_empty() => {
-                cause!("storages_missing", join = ready.storages_missing.join(", "))
+                format!(
+                    "storages are missing there: {join}",
+                    join = ready.storages_missing.join(", ")
+                )
             }
-            Ok(_) => cause!("checked_again"),
+            Ok(_) => "it answers; spot checks it once more".to_owned(),
         },
     };
     let ending = open.map(|it| {
-        StageOutput::ending(it.id, UndertakingStage::Dropped, cause!("step/not_ready", host))
+        StageOutput::ending(
+            it.id,
+            UndertakingStage::Dropped,
+            format!("{host} is on but not ready; spot keeps checking"),
+        )
     });
     StageOutput::blocked(blocked!("not_ready", host, why)).and(ending.unwrap_or_default())
 }
@@ -169,7 +180,11 @@ fn up_already(
     if ctx.waits_until(open.since + settings.boot_within) {
         return StageOutput::moving(purpose, because(desired), vec![]);
     }
-    StageOutput::ending(open.id, UndertakingStage::Dropped, cause!("step/outside", host))
+    StageOutput::ending(
+        open.id,
+        UndertakingStage::Dropped,
+        format!("{host} is on but outside the cluster"),
+    )
 }
 
 /// The host is off: sends packets unless something prevents it.
@@ -201,9 +216,12 @@ fn plan_packets(
             let partly =
                 open.partial_failure.as_ref().map_or(String::new(), |why| format!(" ({why})"));
             let because = match open.ways.as_slice() {
-                [] => cause!("step/not_up", host, limit, partly),
+                [] => format!("{host} did not come up within {limit}{partly}"),
                 tried => {
-                    phrase!(MACHINES, "way/none", host, ways = list(tried.iter().map(|it| &it.way)))
+                    format!(
+                        "{host} did not come up by {ways}",
+                        ways = list(tried.iter().map(|it| &it.way))
+                    )
                 }
             };
             let failed = Failure::again(last_failure(ctx, host, desired), ctx.now, None);

@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use spot_messages::{BlockCode, about, cause, list};
+use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, RunState, Signal};
 
 use super::unresponsive;
@@ -240,7 +240,10 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     for (_, _, asked) in ctx.ledger.in_flight() {
         let late = !ctx.waits_until(asked.requested_at + SLOW_REQUEST);
         if let Some(guest) = asked.request.guest().filter(|_| late) {
-            let why = cause!("no_result", request = asked.request);
+            let why = format!(
+                "after an hour there is no result yet ({request})",
+                request = asked.request
+            );
             let host = asked.request.hosts().first().map(|host| (*host).clone());
             blocked.push(Blocked { host, ..blocked!("guest_waits", guest, why) });
         }

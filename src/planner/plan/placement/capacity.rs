@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use spot_messages::{BlockCode, cause};
+use spot_messages::{BlockCode, phrase};
 use spot_model::request::Request;
 use spot_model::{HostName, Memory, RunState, Vmid};
 use spot_policy::{LocalDisks, MemoryReserve};
@@ -154,7 +154,8 @@ fn room(
         true => observed.and_then(|observed| observed.memory),
         false => ctx.ledger.host(host).memory_bytes.map(expected),
     };
-    let memory = memory.ok_or_else(|| Blocker::temporary(cause!("memory_unread", host)))?;
+    let memory =
+        memory.ok_or_else(|| Blocker::temporary(phrase!(CAUSES, "memory_unread", host)))?;
     let reserve = match ctx.policy.host(host).map(|host| host.reserve) {
         _ if !reserves => 0,
         Some(MemoryReserve::Bytes(bytes)) => bytes,
@@ -362,10 +363,14 @@ pub fn place_all(
 fn needs(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> May<u64> {
     let own = ctx
         .memory(candidate.guest)
-        .ok_or_else(|| Blocker::temporary(cause!("memory_size_unread")))?;
+        .ok_or_else(|| Blocker::temporary("its memory size is not known".to_owned()))?;
     candidate.along.iter().try_fold(own, |bytes, one| {
         let unread = || {
-            Blocker::temporary(cause!("partner_memory_unread", kind = one.kind, partner = one.vmid))
+            Blocker::temporary(format!(
+                "the memory of {kind} {partner} is not known",
+                kind = one.kind,
+                partner = one.vmid
+            ))
         };
         Ok(bytes.saturating_add(ctx.memory(*one).ok_or_else(unread)?))
     })
@@ -387,13 +392,14 @@ fn workload(
     for (host, rank) in &candidate.hosts {
         let others = candidate.guest.apart().and_then(|name| Some((name, taken.get(name)?)));
         if let Some((name, _)) = others.filter(|(_, hosts)| hosts.contains(host)) {
-            barred = Some(cause!("apart", name, host));
+            barred = Some(format!("another guest of `apart: {name}` runs on {host}"));
             continue;
         }
         let keeps = |holder: &Guest<'_>| !gives_way(ctx, *holder, candidate.guest);
         let holders = holders(ctx, candidate.guest.vmid, host, promised.guests_bound_for(host));
         if let Some(holder) = holders.into_iter().find(keeps) {
-            barred = Some(cause!("card_taken", holder = holder.vmid, host));
+            barred =
+                Some(format!("guest {holder} uses its PCI card on {host}", holder = holder.vmid));
             continue;
         }
         match &known[number(host)] {
@@ -481,7 +487,10 @@ fn sentences(
             along.map(|partner| format!("{} {}", partner.kind, partner.vmid)).collect();
         let it = match along.as_slice() {
             [] => "it".to_owned(),
-            along => cause!("with_partners", join = along.join(", ")),
+            along => format!(
+                "it and {join}, which the HA manager keeps with it",
+                join = along.join(", ")
+            ),
         };
         let mut parts = Vec::new();
         for lack in short.lacks.iter().filter(|lack| lack.workload == *index) {
@@ -492,18 +501,24 @@ fn sentences(
                 MissingResource::Memory { .. } => {
                     let mib = workloads[*index].memory_bytes.div_ceil(1 << 20);
                     let cached = if has_zfs(ctx, host) { CACHE_COUNTS } else { "" };
-                    cause!("memory_short", host, mib, it, cached)
+                    format!("{host} has too little free memory for {it} ({mib} MiB){cached}")
                 }
                 MissingResource::Storage { name, bytes: Some(_) } => {
                     let bytes = workloads[*index].disks.get(name).copied().unwrap_or(0);
                     let mib = bytes.div_ceil(1 << 20);
-                    cause!("disk_short", name, host, mib)
+                    format!(
+                        "storage {name} of {host} has too little space for its disks ({mib} MiB)"
+                    )
                 }
                 MissingResource::Storage { name, bytes: None } => {
-                    cause!("disk_nowhere", host, name)
+                    format!("{host} has no storage {name} for its disks, or it is not active there")
                 }
-                MissingResource::Apart => cause!("apart_goes", host),
-                MissingResource::Processors => cause!("cpu_short", host),
+                MissingResource::Apart => {
+                    format!("a guest with the same `apart` value is moving to {host}")
+                }
+                MissingResource::Processors => {
+                    format!("the processors of {host} would be too busy")
+                }
             });
         }
         let theirs = |host: &HostName| candidates[*index].hosts.iter().any(|(one, _)| one == host);
@@ -515,9 +530,9 @@ fn sentences(
             (true, None) => {
                 let mib = workloads[*index].memory_bytes >> 20;
                 Blocker::lasting(if along.is_empty() {
-                    cause!("too_big", mib)
+                    format!("no host has enough free memory for it ({mib} MiB)")
                 } else {
-                    cause!("too_big/together", it, mib)
+                    format!("no host has enough free memory for {it} ({mib} MiB)")
                 })
             }
             (false, None) => Blocker::lasting(format!("{}{beside}", parts.join(", "))),

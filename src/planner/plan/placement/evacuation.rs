@@ -23,7 +23,7 @@ use std::fmt::Display;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{BlockCode, Text, cause, text};
+use spot_messages::{BlockCode, Text, phrase, text};
 use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
@@ -130,7 +130,10 @@ pub fn intrinsic_obstacle<'h>(
     } else if guest.preemptible() {
         return Some(NotMoved::BatchWork);
     } else if is_halted(guest) {
-        return Some(NotMoved::Obstacle(cause!("obstacle/in_state", state = guest.status)));
+        return Some(NotMoved::Obstacle(format!(
+            "is {state} and cannot be moved",
+            state = guest.status
+        )));
     } else if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
         return Some(NotMoved::Obstacle(obstacle.sentence));
     }
@@ -163,8 +166,12 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
         Err(Blocker::Lasting(block)) if block.code == BlockCode::GuestStays => block,
         // A lock or a missing answer hides the obstacle for now.
         Ok(_) | Err(_) => {
-            let remedy = cause!("remedy/stuck_on_voter", guest = guest.vmid);
-            keeps_host_on(guest, cause!("stuck_on_voter"), remedy)
+            let remedy = phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid);
+            keeps_host_on(
+                guest,
+                "it cannot move, and no rule allows spot to stop it".to_owned(),
+                remedy,
+            )
         }
     }
 }
@@ -428,7 +435,8 @@ fn apply_place(
             // The search names no cause for a guest that may stop, so it is asked for this alone.
             let alone = Candidate { local_disks, ..Candidate::new(guest, hosts) };
             let lack = fit(ctx, promised, &[alone]).err().map(first_cause);
-            let lack = lack.map_or_else(|| cause!("memory_needed"), |lack| lack.to_string());
+            let lack =
+                lack.map_or_else(|| phrase!(CAUSES, "memory_needed"), |lack| lack.to_string());
             without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
         }
         // It may fit once all others have arrived.
@@ -491,11 +499,11 @@ fn without_target(
             let all = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
             let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
             let (why, not_moved) = if all.is_empty() {
-                (cause!("no_other_host"), NotMoved::OtherHostsOff)
+                ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
             } else {
                 (all.join("; "), NotMoved::NoHostTakesIt(all.join("; ")))
             };
-            let remedy = cause!("remedy/another_host", vmid = guest.vmid);
+            let remedy = phrase!(CAUSES, "remedy/another_host", vmid = guest.vmid);
             apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
         }
     }
@@ -524,16 +532,16 @@ fn held_by_failed_stop(
     let why = failed.because.as_deref().unwrap_or("no reason given");
     let (at, host) = (format!("{until:.0}"), &guest.host);
     let why = if attempt == AttemptKind::Hibernate {
-        cause!("not_hibernated", why, at)
+        format!("its hibernation failed ({why}); spot tries again at {at}")
     } else {
-        cause!("unresponsive", why, at)
+        phrase!(CAUSES, "unresponsive", why, at)
     };
     keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
 
 fn held_by_its_state(guest: Guest<'_>) -> Blocked {
-    let why = cause!("in_state", status = guest.status);
-    keeps_host_on(guest, &why, cause!("remedy/in_state", vmid = guest.vmid))
+    let why = format!("it is {status} and can neither be moved nor stopped", status = guest.status);
+    keeps_host_on(guest, &why, phrase!(CAUSES, "remedy/in_state", vmid = guest.vmid))
 }
 
 /// What becomes of one guest, before the room on other hosts is shared out.
@@ -547,7 +555,11 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
     }
     may_leave_now(ctx, guest)?;
     if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
-        let pinned = keeps_host_on(guest, cause!("pinned"), cause!("remedy/stop", vmid));
+        let pinned = keeps_host_on(
+            guest,
+            "it is pinned there".to_owned(),
+            phrase!(CAUSES, "remedy/stop", vmid),
+        );
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }
@@ -588,7 +600,11 @@ fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     let host = &guest.host;
     ctx.ask(Question::LiveGuests(host.clone()));
     let late = ctx.ledger.host(host).ready.is_some_and(|ready| ctx.now >= ready + REPORTS_WITHIN);
-    let why = if late { cause!("unreported", host) } else { cause!("unreported/yet", host) };
+    let why = if late {
+        format!("{host} has not reported its state for 5 minutes (pvestatd)")
+    } else {
+        format!("{host} has not reported its guests yet")
+    };
     Blocker::Temporary(waits(guest.vmid, host, why))
 }
 
@@ -606,12 +622,12 @@ fn open_targets(
         if !ctx.takes_in(host) {
             // The host is coming up: no guest is stopped while it is about to be ready.
             if ctx.is_coming_up(host) {
-                return (open, Blocker::temporary(cause!("starting", host)));
+                return (open, Blocker::temporary(phrase!(CAUSES, "starting", host)));
             }
             continue;
         }
         if ctx.unmeasured(host) {
-            return (open, Blocker::temporary(cause!("memory_unread", host)));
+            return (open, Blocker::temporary(phrase!(CAUSES, "memory_unread", host)));
         }
         match may_repeat(ctx, guest, host).and_then(|()| may_go(ctx, guest, how, host)) {
             // Hosts that are on for a reason of their own are preferred to those that only stay on
@@ -640,7 +656,11 @@ fn open_targets(
 }
 
 fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
-    keeps_host_on(guest, cause!("keep_awake"), cause!("remedy/stop", vmid = guest.vmid))
+    keeps_host_on(
+        guest,
+        "its rule says `otherwise: keep-awake`".to_owned(),
+        phrase!(CAUSES, "remedy/stop", vmid = guest.vmid),
+    )
 }
 
 /// Applies `otherwise` to a guest that does not migrate. `if_it_stays` is reported if its rule does
@@ -674,7 +694,7 @@ fn apply_otherwise(
     let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
     let blocked = match (could_migrate, failed_hibernation) {
         (true, _) if rule.otherwise.shuts_down() => {
-            keeps_host_on(guest, cause!("ha"), cause!("remedy/ha", vmid))
+            keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))
         }
         (true, _) if rule.otherwise == Otherwise::KeepAwake => held_by_its_rule(guest),
         (_, Some(failure)) => held_by_failed_stop(guest, AttemptKind::Hibernate, failure),

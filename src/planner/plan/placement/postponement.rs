@@ -11,7 +11,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{ReasonCode, cause, coded};
+use spot_messages::{ReasonCode, coded};
 use spot_model::{GuestKind, HostName, LoadSample, Vmid};
 
 use super::capacity::Reservations;
@@ -398,7 +398,10 @@ fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         let signal = ctx.seen.signals.get(&condition.signal)?;
         let why = match (&signal.fault, &signal.last) {
             (Some((why, _)), _) => why.clone(),
-            (None, last) => cause!("signal_odd", reading = last.as_ref()?.0, condition),
+            (None, last) => format!(
+                "its value {reading} does not fit the condition `{condition}`",
+                reading = last.as_ref()?.0
+            ),
         };
         let (guest, signal) = (guest.vmid, &condition.signal);
         Some(blocked!("signal_unread/guest", host, guest, signal, why))

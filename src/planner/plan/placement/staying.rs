@@ -6,7 +6,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::cause;
+use spot_messages::phrase;
 use spot_model::{GuestKind, HostName, Vmid};
 
 use super::evacuation::{intrinsic_obstacle, may_stop};
@@ -71,7 +71,7 @@ pub fn lasting_need(
     let (vmid, host) = (needed.vmid, &needed.host);
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
     let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
-        (cause!("needed/guest", user), cause!("remedy/needed", user, vmid))
+        (phrase!(CAUSES, "needed/guest", user), phrase!(CAUSES, "remedy/needed", user, vmid))
     } else {
         // A hook may disable the storage before its server goes off.
         ctx.policy.host(host).filter(|settings| settings.before_off.is_empty())?;

@@ -7,7 +7,6 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
-use spot_messages::cause;
 use spot_model::{GuestKind, HostName, Question, RunState, StampedAnswer, Tier, Vmid};
 use spot_policy::Policy;
 
@@ -58,15 +57,21 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     })?;
     let restarted = guest.ha.is_some() && guest.may_be_shut_down();
     let (then, stops) = match fate {
-        _ if !sleeps => (cause!("then/stays", host), false),
-        Ok(Departure::Hibernate(_)) => (cause!("then/hibernated"), true),
-        Ok(_) => (cause!("then/shut_down"), true),
-        Err(Blocker::AwaitingData | Blocker::Temporary(_)) => (cause!("then/unknown"), true),
-        Err(_) if restarted => (cause!("then/keeps_on_ha", host), false),
-        Err(_) => (cause!("then/keeps_on", host), false),
+        _ if !sleeps => (format!("it stays on {host}"), false),
+        Ok(Departure::Hibernate(_)) => ("it will be hibernated, not migrated".to_owned(), true),
+        Ok(_) => ("it will be shut down, not migrated".to_owned(), true),
+        Err(Blocker::AwaitingData | Blocker::Temporary(_)) => {
+            ("what happens to it is not known yet".to_owned(), true)
+        }
+        Err(_) if restarted => (
+            format!("it keeps {host} on while it runs, because the HA manager would restart it"),
+            false,
+        ),
+        Err(_) => (format!("it keeps {host} on while it runs"), false),
     };
     let need = need.filter(|_| stops);
-    let then = need.map_or(then, |need| cause!("then/needed", host, why = need.sentence));
+    let then =
+        need.map_or(then, |need| format!("it keeps {host} on while it {why}", why = need.sentence));
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
 }
 

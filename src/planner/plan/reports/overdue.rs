@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{cause, text};
+use spot_messages::text;
 use spot_model::{HostName, Vmid};
 
 use crate::plan::constraints::rules::waits;
@@ -71,11 +71,11 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
         return None;
     }
     let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {
-        (cause!("drained", host), text!(CAUSES, "remedy/undrain", host))
+        (format!("{host} is drained"), text!(CAUSES, "remedy/undrain", host))
     } else if ready.is_none() {
-        (cause!("not_ready", host), text!(CAUSES, "remedy/why", host))
+        (format!("{host} is not ready"), text!(CAUSES, "remedy/why", host))
     } else {
-        (cause!("not_started", host), text!(CAUSES, "remedy/start", vmid))
+        (format!("it has not started on {host} within 10 min"), text!(CAUSES, "remedy/start", vmid))
     };
     Some(waits(vmid, &host, why).remedy(remedy))
 }

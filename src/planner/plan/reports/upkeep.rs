@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{cause, list};
+use spot_messages::list;
 use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
 use spot_model::{HostName, Question};
 use spot_policy::Host;
@@ -131,15 +131,36 @@ fn is_due(certificate: &Certificate, now: Timestamp) -> bool {
 /// How the owner renews a certificate.
 fn renewal(host: &HostName, certificate: &Certificate) -> String {
     let (renewal, key) = match certificate.issuer {
-        CertificateIssuer::Cluster => (cause!("renew/own", host), "ca"),
-        CertificateIssuer::Acme => (cause!("renew/acme", host), "certificate_name"),
-        CertificateIssuer::Custom => (cause!("renew/custom", host), "certificate_name"),
+        CertificateIssuer::Cluster => (
+            format!("run `pvecm updatecerts --force && systemctl restart pveproxy` on {host}"),
+            "ca",
+        ),
+        CertificateIssuer::Acme => {
+            (format!("run `pvenode acme cert renew` on {host}"), "certificate_name")
+        }
+        CertificateIssuer::Custom => (
+            format!("upload a new one for {host} in PVE, under System, Certificates"),
+            "certificate_name",
+        ),
     };
-    if certificate.pinned { cause!("renew/pinned", host, key, renewal) } else { renewal }
+    if certificate.pinned {
+        format!(
+            "spot would refuse a renewed one, so replace `pins` of {host} in spot.yaml by \
+             `{key}`; then {renewal}"
+        )
+    } else {
+        renewal
+    }
 }
 
 fn prevention(settings: &Host) -> String {
-    if settings.upkeep { cause!("upkeep/missed") } else { cause!("upkeep/off") }
+    if settings.upkeep {
+        "; quiet hours, a paused schedule or a freeze keep spot from waking the host for upkeep"
+            .to_owned()
+    } else {
+        "; with `upkeep: true` in its policy, spot wakes the host for scrubs and renewals"
+            .to_owned()
+    }
 }
 
 #[cfg(test)]

@@ -2,8 +2,6 @@
 
 use std::time::Duration;
 
-use spot_messages::cause;
-
 use crate::plan::context::PlanContext;
 use crate::reasons::votes::{has_ha_guests, on_when_the_rest_sleeps, votes_of};
 use crate::reasons::{Blocked, blocked};
@@ -29,8 +27,8 @@ fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
     let fatal_losses = count.present.saturating_sub(count.needed) + 1..=spare_with_all_on;
     // The failure of the only running host leaves none to be reset.
     let hosts = on.iter().filter(|_| on.len() > 1);
-    let hosts = hosts.map(|host| (votes_of(ctx, host), cause!("voter/host")));
-    let voters = [(device_votes, cause!("voter/device"))].into_iter().chain(hosts);
+    let hosts = hosts.map(|host| (votes_of(ctx, host), "another host".to_owned()));
+    let voters = [(device_votes, "the QDevice".to_owned())].into_iter().chain(hosts);
     let (spare, voter) =
         voters.filter(|(votes, _)| fatal_losses.contains(votes)).max_by_key(|(votes, _)| *votes)?;
     Some(blocked!("ha_no_spare_vote", voter, spare))

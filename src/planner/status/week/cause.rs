@@ -1,6 +1,6 @@
 //! The main reason of a host as the cause to which its present hour is attributed.
 
-use spot_messages::{ReasonCode, Text, ends_by, phrase, text};
+use spot_messages::{ReasonCode, Text, ends_by, text};
 use spot_model::{HostName, Mode};
 
 use crate::ledger::{OnCause, OnKind};
@@ -18,7 +18,8 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
         }
         MainReason::Needed(reason) => of_reason(host, reason),
         MainReason::DryRun => {
-            let (sentence, remedy) = (phrase!(WEEK, "dry_run"), text!(WEEK, "change/dry_run"));
+            let (sentence, remedy) =
+                ("spot is in a dry run".to_owned(), text!(WEEK, "change/dry_run"));
             cause(OnKind::LeftAlone, "dry_run", sentence, remedy)
         }
         MainReason::Blocked(block) => {
@@ -26,9 +27,12 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
             let blocked = cause(OnKind::Blocked, block.code.as_str(), sentence, remedy);
             OnCause { guest: block.guest, ..blocked }
         }
-        MainReason::GoingOff => {
-            cause(OnKind::Switching, "switching", phrase!(WEEK, "switching"), Text::default())
-        }
+        MainReason::GoingOff => cause(
+            OnKind::Switching,
+            "switching",
+            "it is about to be powered off".to_owned(),
+            Text::default(),
+        ),
     }
 }
 
@@ -37,13 +41,30 @@ fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
     let kind = if reason.code == ReasonCode::Ahead { OnKind::Switching } else { reason.kind() };
     let (sentence, remedy) = match (kind, &reason.code) {
         (OnKind::Vote, _) => return vote(),
-        (OnKind::Schedule, ReasonCode::Signal) => (phrase!(WEEK, "signal"), Text::default()),
+        (OnKind::Schedule, ReasonCode::Signal) => {
+            ("a signal in its policy keeps it on".to_owned(), Text::default())
+        }
         (OnKind::Schedule, ReasonCode::Upkeep) => (reason.sentence.clone(), Text::default()),
-        (OnKind::Schedule, _) => (reason.sentence.clone(), text!(WEEK, "change/schedule")),
-        (OnKind::Person, _) => (reason.sentence.clone(), text!(WEEK, "change/person", host)),
-        (OnKind::InUse, ReasonCode::Door) => (phrase!(WEEK, "door"), text!(WEEK, "change/in_use")),
-        (OnKind::InUse, _) => (phrase!(WEEK, "in_use"), text!(WEEK, "change/in_use")),
-        (OnKind::Guests, _) => (reason.sentence.clone(), text!(WEEK, "change/guests", host)),
+        (OnKind::Schedule, _) => (
+            reason.sentence.clone(),
+            Text::from("shorten its windows; `spot advise` shows the hours in which it was used"),
+        ),
+        (OnKind::Person, _) => (
+            reason.sentence.clone(),
+            Text::from(format!(
+                "ask for less time with `--for`, or set a shorter `lease:` for {host}"
+            )),
+        ),
+        (OnKind::InUse, ReasonCode::Door) => {
+            ("one of its doors gets requests".to_owned(), text!(WEEK, "change/in_use"))
+        }
+        (OnKind::InUse, _) => {
+            ("it or one of its guests is in use".to_owned(), text!(WEEK, "change/in_use"))
+        }
+        (OnKind::Guests, _) => (
+            reason.sentence.clone(),
+            Text::from(format!("`spot plan` shows what would let {host} sleep")),
+        ),
         (OnKind::AlwaysOn | OnKind::Blocked | OnKind::LeftAlone | OnKind::Switching, _) => {
             (reason.sentence.clone(), Text::default())
         }
@@ -53,7 +74,12 @@ fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
 
 pub(super) fn vote() -> OnCause {
     let code = ReasonCode::Votes;
-    cause(OnKind::Vote, code.as_str(), phrase!(WEEK, "vote"), text!(WEEK, "change/vote"))
+    cause(
+        OnKind::Vote,
+        code.as_str(),
+        "the cluster needs its vote".to_owned(),
+        Text::from("a QDevice lets more hosts sleep; `spot quorum --advise` shows the choices"),
+    )
 }
 
 fn cause(kind: OnKind, code: &str, sentence: String, remedy: Text) -> OnCause {

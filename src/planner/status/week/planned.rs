@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, reason};
+use spot_messages::{ReasonCode, phrase};
 use spot_model::{BackupRun, HostName};
 use spot_policy::Policy;
 
@@ -88,7 +88,12 @@ impl Outlook {
         let resumes = pauses.filter_map(|reason| reason.until).max().unwrap_or(self.from);
         let mut claims = self.claims(&host.name, resumes);
         if host.always_on() {
-            claims.push(self.claim(OnKind::AlwaysOn, self.from, None, reason!("always_on")));
+            claims.push(self.claim(
+                OnKind::AlwaysOn,
+                self.from,
+                None,
+                phrase!(REASONS, "always_on"),
+            ));
         }
         for window in self.upkeep.iter().filter(|window| window.host == host.name) {
             let sentence = window.policy.clone();
@@ -119,13 +124,18 @@ impl Outlook {
         let mut claims = Vec::new();
         for window in self.windows.iter().filter(|window| window.host == *host) {
             let until = Some(window.drawn_until(None, self.from));
-            let sentence = reason!("window", policy = window.policy);
+            let sentence = phrase!(REASONS, "window", policy = window.policy);
             claims.push(self.claim(OnKind::Schedule, window.opens.max(resumes), until, sentence));
         }
         for (_, from, until) in self.voters.iter().filter(|(voter, ..)| voter == host) {
             claims.push(self.claim(OnKind::Vote, *from, Some(*until), cause::vote().sentence));
             let goes_off = until.checked_add(NOTICE_BEFORE_SLEEP).ok();
-            claims.push(self.claim(OnKind::Switching, *until, goes_off, reason!("vote_passed")));
+            claims.push(self.claim(
+                OnKind::Switching,
+                *until,
+                goes_off,
+                phrase!(REASONS, "vote_passed"),
+            ));
         }
         claims
     }

@@ -11,7 +11,6 @@ use axum::http::{HeaderValue, StatusCode, header};
 use axum::response::{IntoResponse, Response};
 use serde::Serialize;
 use spot_backend::Secret;
-use spot_messages::{advice, phrase};
 use spot_planner::status::ServiceTrouble;
 use spot_service::Command;
 use tokio::time::Instant;
@@ -58,7 +57,7 @@ impl ApiTokens {
         let (mut state, now) = (self.state(), auth::now());
         if state.logged.is_none_or(|at| now >= at + LOGGED_EVERY) {
             state.logged = Some(now);
-            tracing::warn!("{}", phrase!(API, "token/logged", from));
+            tracing::warn!("{from} gave a wrong API token");
         }
     }
 
@@ -81,16 +80,28 @@ impl FromRequestParts<Web> for ApiCaller {
     async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ApiCaller, ApiError> {
         let refused = |said| ApiError::new(StatusCode::UNAUTHORIZED, said);
         let Some(api) = web.0.api.get().filter(|api| !api.tokens.state().tokens.is_empty()) else {
-            return Err(refused(advice!(API, "token/none")));
+            return Err(refused((
+                "spot.yaml names no API token, so the API is disabled".to_owned(),
+                "add one there: `page: { tokens: { phone: { file: phone-token } } }`".to_owned(),
+            )));
         };
         let Some(given) = auth::bearer(&parts.headers) else {
-            return Err(refused(advice!(API, "token/missing")));
+            return Err(refused((
+                "this request has no API token".to_owned(),
+                "send one of `page.tokens` in spot.yaml as the header `Authorization: Bearer \
+                 TOKEN`"
+                    .to_owned(),
+            )));
         };
         let Some((name, token)) = api.tokens.find(given) else {
             if let Some(PeerAddress(from)) = parts.extensions.get() {
                 api.tokens.log_wrong(*from);
             }
-            return Err(refused(advice!(API, "token/wrong")));
+            return Err(refused((
+                "this API token is not listed in spot.yaml; nothing was changed".to_owned(),
+                "use one of `page.tokens`; neither the page's password nor PVE's token works here"
+                    .to_owned(),
+            )));
         };
         Ok(ApiCaller { web: web.clone(), api: api.clone(), name, token })
     }
@@ -100,7 +111,13 @@ impl ApiCaller {
     /// Refuses a token that may only read.
     pub(super) fn may_act(&self) -> Result<(), ApiError> {
         if self.token.read_only {
-            let said = advice!(API, "token/read_only", name = self.name);
+            let said = (
+                format!(
+                    "the API token {name} may only read; nothing was changed",
+                    name = self.name
+                ),
+                "use another token, or remove `read_only` from this one in spot.yaml".to_owned(),
+            );
             return Err(ApiError::new(StatusCode::FORBIDDEN, said));
         }
         Ok(())
@@ -137,7 +154,12 @@ impl ApiCaller {
             ClientMessage::Upkeep(_) => {
                 return Err(ApiError::new(
                     StatusCode::FORBIDDEN,
-                    advice!(SERVICE, "upkeep/remote"),
+                    (
+                        "this request is accepted only at the service's local socket, not over \
+                         HTTP"
+                            .to_owned(),
+                        "run it on the machine where the service runs".to_owned(),
+                    ),
                 ));
             }
             ClientMessage::Query(_) | ClientMessage::Follow(_) => {

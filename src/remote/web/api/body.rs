@@ -5,7 +5,6 @@ use std::time::Duration;
 use axum::body::{Bytes, to_bytes};
 use axum::extract::{FromRequest, Request};
 use axum::http::StatusCode;
-use spot_messages::advice;
 
 use super::access::ApiError;
 
@@ -29,11 +28,17 @@ async fn read(request: Request, within: Duration) -> Result<Bytes, ApiError> {
         Ok(Ok(body)) => Ok(body),
         // A client whose connection has broken reads no answer, so only the size is named.
         Ok(Err(_)) => {
-            let said = advice!(API, "body/large", most = BODY_BYTES / 1024);
+            let said = (
+                format!("the body is larger than {most} KiB", most = BODY_BYTES / 1024),
+                "send only the options of the request".to_owned(),
+            );
             Err(ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, said))
         }
         Err(_late) => {
-            let said = advice!(API, "body/late", seconds = within.as_secs());
+            let said = (
+                format!("the body did not arrive within {seconds} s", seconds = within.as_secs()),
+                "send as many bytes as `Content-Length` says".to_owned(),
+            );
             Err(ApiError::new(StatusCode::REQUEST_TIMEOUT, said))
         }
     }

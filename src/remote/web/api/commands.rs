@@ -8,7 +8,7 @@ use axum::extract::Path;
 use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use serde::Serialize;
-use spot_messages::{about, advice, phrase};
+use spot_messages::{about, advice};
 use spot_model::HostName;
 use spot_planner::status::{CommandPreview, CommandView};
 use spot_service::{Command, CommandReply, GuestRef};
@@ -58,7 +58,10 @@ pub(super) async fn for_host(
     caller.may_act()?;
     let unknown = || {
         let known = COMMANDS.map(|(name, _)| name).join(", ");
-        ApiError::new(StatusCode::NOT_FOUND, advice!(API, "no_command", name, known))
+        ApiError::new(
+            StatusCode::NOT_FOUND,
+            (format!("there is no command {name}"), format!("use one of: {known}")),
+        )
     };
     let (_, own) = COMMANDS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
     let options = Options::read(&uri, &body, &[*own, &COMMON[..]].concat())?;
@@ -157,7 +160,10 @@ async fn execute(
     let (yes, only_shown) = (options.flag("yes")?, options.flag("preview")?);
     let wait = options.parsed("wait", caller.api.parsers.duration)?;
     if wait > Some(WAITS_AT_MOST) {
-        return Err(wrong("wait", &phrase!(API, "option/long", most = about(WAITS_AT_MOST))));
+        return Err(wrong(
+            "wait",
+            &format!("a request waits {most} at most", most = about(WAITS_AT_MOST)),
+        ));
     }
     // The place is taken first, so that a request that cannot wait changes nothing.
     let full = |_| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many"));

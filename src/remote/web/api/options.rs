@@ -9,7 +9,6 @@ use std::time::Duration;
 use axum::http::Uri;
 use jiff::{Timestamp, Zoned};
 use serde_json::{Map, Value};
-use spot_messages::{advice, phrase};
 use spot_service::GuestRef;
 use url::form_urlencoded;
 
@@ -39,14 +38,23 @@ impl Options {
         let mut options = BTreeMap::new();
         for (name, value) in given {
             if known.is_empty() {
-                return Err(ApiError::bad(advice!(API, "option/none", name)));
+                return Err(ApiError::bad((
+                    format!("`{name}` is not an option of this request"),
+                    "it has none; leave it out".to_owned(),
+                )));
             }
             if !known.contains(&name.as_str()) {
                 let known = known.join(", ");
-                return Err(ApiError::bad(advice!(API, "option/unknown", name, known)));
+                return Err(ApiError::bad((
+                    format!("`{name}` is not an option of this request"),
+                    format!("its options are: {known}"),
+                )));
             }
             if options.insert(name.clone(), value).is_some() {
-                return Err(ApiError::bad(advice!(API, "option/twice", name)));
+                return Err(ApiError::bad((
+                    format!("`{name}` is given twice"),
+                    "give it once".to_owned(),
+                )));
             }
         }
         Ok(Options(options))
@@ -69,7 +77,7 @@ impl Options {
         let flag = |text: &str| match text {
             "" | "true" | "1" => Ok(true),
             "false" | "0" => Ok(false),
-            _ => Err(phrase!(API, "option/flag")),
+            _ => Err("write true or false".to_owned()),
         };
         Ok(self.parsed(name, flag)?.unwrap_or(false))
     }
@@ -77,7 +85,7 @@ impl Options {
     pub(super) fn number(&self, name: &str, most: u32) -> Result<Option<u32>, ApiError> {
         self.parsed(name, |text| {
             let number = text.parse().ok().filter(|number| (1..=most).contains(number));
-            number.ok_or_else(|| phrase!(API, "option/number", most))
+            number.ok_or_else(|| format!("write a whole number from 1 to {most}"))
         })
     }
 
@@ -95,7 +103,10 @@ impl Options {
 }
 
 pub(super) fn wrong(name: &str, why: &str) -> ApiError {
-    ApiError::bad(advice!(API, "option/wrong", name, why))
+    ApiError::bad((
+        format!("`{name}` has an invalid value: {why}"),
+        "/api/v1/openapi.json describes each option".to_owned(),
+    ))
 }
 
 fn form(bytes: &[u8]) -> Vec<(String, String)> {
@@ -103,13 +114,17 @@ fn form(bytes: &[u8]) -> Vec<(String, String)> {
 }
 
 fn object(body: &[u8]) -> Result<Vec<(String, String)>, ApiError> {
-    let fields: Map<String, Value> =
-        serde_json::from_slice(body).map_err(|why| ApiError::bad(advice!(API, "body", why)))?;
+    let fields: Map<String, Value> = serde_json::from_slice(body).map_err(|why| {
+        ApiError::bad((
+            format!("the body is not understood: {why}"),
+            "send a JSON object, a form, or no body".to_owned(),
+        ))
+    })?;
     let option = |(name, value): (String, Value)| match value {
         Value::String(text) => Ok((name, text)),
         Value::Bool(_) | Value::Number(_) => Ok((name, value.to_string())),
         Value::Null | Value::Array(_) | Value::Object(_) => {
-            Err(wrong(&name, &phrase!(API, "option/single")))
+            Err(wrong(&name, "write a text, a number, true or false"))
         }
     };
     fields.into_iter().map(option).collect()

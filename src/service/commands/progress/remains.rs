@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use spot_messages::{list, phrase};
+use spot_messages::list;
 use spot_model::{Answer, HostName, Question};
 use spot_planner::reasons::storage::configured_at;
 use spot_policy::Serves;
@@ -13,16 +13,16 @@ impl TurnSnapshot<'_> {
     /// `sentence`, followed by what remains on `host`.
     pub(super) fn with_remains(&self, host: &HostName, sentence: String) -> String {
         let guests = self.seen.guests_on(host).map(|(guest, seen)| match seen.template {
-            true => phrase!(COMMANDS, "remains/template", guest),
-            false => phrase!(COMMANDS, "remains/guest", guest),
+            true => format!("template {guest}"),
+            false => format!("stopped guest {guest}"),
         });
         let storages = self.served_storages(host).into_iter();
-        let storages = storages.map(|storage| phrase!(COMMANDS, "remains/storage", storage));
+        let storages = storages.map(|storage| format!("the server of storage {storage}"));
         let remains = list(guests.chain(self.replication_jobs(host)).chain(storages));
         if remains.is_empty() {
             sentence
         } else {
-            phrase!(COMMANDS, "remains", sentence, host, remains)
+            format!("{sentence}. Still on {host}: {remains}")
         }
     }
 
@@ -32,7 +32,7 @@ impl TurnSnapshot<'_> {
         };
         // PVE reverses a job when its guest migrates, so the job still concerns this host.
         let jobs = all.jobs.iter().filter(|job| job.from == *host || job.to == *host);
-        jobs.map(|job| phrase!(COMMANDS, "remains/replication", guest = job.guest)).collect()
+        jobs.map(|job| format!("a replication job of guest {guest}", guest = job.guest)).collect()
     }
 
     /// Those that the policy names, and those whose server in PVE is this host.

@@ -42,7 +42,7 @@ impl TurnSnapshot<'_> {
                 Some(block) => Some(block.sentence.to_string()),
                 None => self
                     .is_planned(guest, host)
-                    .then(|| phrase!(COMMANDS, "reached/unstarted", guest)),
+                    .then(|| format!("guest {guest} has not started yet")),
             });
         Vec::from_iter([sentence].into_iter().chain(unstarted)).join("; ")
     }

@@ -28,7 +28,7 @@ impl TurnSnapshot<'_> {
     pub(super) fn step(&self, one: &CommandView, told: &mut Timestamp) -> String {
         let host = &one.host;
         if let Some(run) = &self.ledger.host(host).hooks.running {
-            return phrase!(COMMANDS, "step/hook", host, hook = run.hook);
+            return format!("hook {hook} of {host} runs", hook = run.hook);
         }
 
         let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
@@ -40,33 +40,33 @@ impl TurnSnapshot<'_> {
             {
                 phrase!(COMMANDS, "step/guests", host)
             }
-            HostState::Waking(WakeStage::Settling) => phrase!(COMMANDS, "step/boots", host),
+            HostState::Waking(WakeStage::Settling) => format!("{host} is on, and not ready yet"),
             HostState::On if one.want == CommandWant::TestWake && self.has_booted_since(one) => {
-                phrase!(COMMANDS, "step/boots", host)
+                format!("{host} is on, and not ready yet")
             }
             HostState::On | HostState::ShuttingDown(PowerOffStage::Confirming)
                 if one.want == CommandWant::Drain && !self.runs_guests(host) =>
             {
-                phrase!(COMMANDS, "step/drained", host)
+                format!("spot checks that no guest is left on {host}")
             }
             HostState::On if !self.runs_guests(host) => phrase!(COMMANDS, "step/confirms", host),
             HostState::On | HostState::ShuttingDown(PowerOffStage::Draining) => {
-                phrase!(COMMANDS, "step/leaves", host)
+                format!("guests leave {host}")
             }
             HostState::ShuttingDown(PowerOffStage::Checking) => {
-                phrase!(COMMANDS, "step/checks", host)
+                format!("spot checks whether anything still needs {host} before any guest leaves")
             }
             HostState::ShuttingDown(PowerOffStage::Confirming) => {
                 phrase!(COMMANDS, "step/confirms", host)
             }
             HostState::ShuttingDown(PowerOffStage::PoweringOff) | HostState::ShutByOthers => {
-                phrase!(COMMANDS, "leaving", host)
+                format!("{host} is shutting down")
             }
             HostState::Off | HostState::Waking(WakeStage::SendingPackets) => {
-                return self.of_wake(host, phrase!(COMMANDS, "waking", host, usual));
+                return self.of_wake(host, format!("waking {host}{usual}"));
             }
             HostState::Waking(WakeStage::Booting) => {
-                return self.of_wake(host, phrase!(COMMANDS, "step/boots", host));
+                return self.of_wake(host, format!("{host} is on, and not ready yet"));
             }
             HostState::Lost => return phrase!(COMMANDS, "missing", host),
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
@@ -77,8 +77,8 @@ impl TurnSnapshot<'_> {
             *told = end;
         }
         match *told < minute(self.now) {
-            true => phrase!(COMMANDS, "step/late", step),
-            false => phrase!(COMMANDS, "step/usual", step, at = *told),
+            true => format!("{step}; that takes longer than usual"),
+            false => format!("{step}, until about {told}"),
         }
     }
 
@@ -121,8 +121,8 @@ impl TurnSnapshot<'_> {
         let Some(wake) = shown.and_then(|shown| shown.wake.as_ref()) else { return step };
         let usual = wake.usual_seconds.map(|usual| wake.since + Duration::from_secs(usual));
         match (usual.filter(|usual| self.now < *usual + SHOWN_PRECISION), wake.until) {
-            (Some(at), _) => phrase!(COMMANDS, "step/usual", step, at = format!("{at:.0}")),
-            (None, Some(at)) => phrase!(COMMANDS, "step/limit", step, at = format!("{at:.0}")),
+            (Some(at), _) => format!("{step}, until about {at:.0}"),
+            (None, Some(at)) => format!("{step}; spot tries until {at:.0}"),
             (None, None) => step,
         }
     }

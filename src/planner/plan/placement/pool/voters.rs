@@ -26,7 +26,7 @@ mod search;
 
 use std::collections::BTreeSet;
 
-use spot_messages::{coded, reason};
+use spot_messages::coded;
 use spot_model::HostName;
 
 use self::candidates::{Candidates, Hosts, is_called};
@@ -91,6 +91,9 @@ fn announce_handover(ctx: &mut PlanContext<'_>, voter: &HostName, handover: &Han
     let reasons = ctx.desired.get_mut(voter).into_iter().flat_map(|desired| &mut desired.reasons);
     for reason in reasons.filter(|reason| reason.source == ReasonSource::Votes) {
         reason.until = handover.at;
-        reason.sentence = reason!("votes/turn", next = handover.successors);
+        reason.sentence = format!(
+            "the cluster needs its votes until it is replaced by {next}",
+            next = handover.successors
+        );
     }
 }
