@@ -200,7 +200,7 @@ async fn read_home(
     let findings =
         reading::read(&mut backend, &survey, policy.as_ref(), &progress_of_reading()).await;
     let mut findings = findings.map_err(|seen| anyhow!(check::why_no_answer(&seen)))?;
-    config.beside.describe(&mut findings.seen);
+    config.machines.describe(&mut findings.seen);
     // It knows the boot times, and where guests belong; the advice works without it.
     let journal = Journal::read_only(&connect::journal_path(config));
     let setting = Setting {

@@ -102,7 +102,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
         faults.extend(hooks::warnings_of(policy, &reading.marks, &config));
         // The comparison with the cluster has them too.
         if !args.live {
-            faults.extend(ways::warnings_of(policy, &reading.marks, &config.beside));
+            faults.extend(ways::warnings_of(policy, &reading.marks, &config.machines));
         }
     }
     let survey = match (&reading.policy, args.live) {

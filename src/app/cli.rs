@@ -491,7 +491,7 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         config = if only_asks {
             connect::read_config_for_service(place)?
         } else if matches!(command, ClusterCommand::Run(_)) {
-            connect::read_config_discreetly(place, false)?
+            connect::read_config_redacted(place, false)?
         } else {
             connect::read_config(place)?
         };

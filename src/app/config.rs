@@ -9,11 +9,11 @@
 
 pub mod address;
 pub mod changes;
-mod discretion;
 pub mod edit;
 pub mod keys;
 mod page;
 mod reading;
+mod redactor;
 pub mod reference;
 mod salvage;
 pub mod schema;
@@ -26,10 +26,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
-use discretion::Discretion;
 pub use page::*;
 use reading::ConfigReader;
 pub use reading::LONGEST_CURRENCY;
+use redactor::Redactor;
 use spot_io::checks::{BusyCheck, CheckMethod};
 use spot_io::hooks::HostHook;
 use spot_io::machines::MachinesConfig;
@@ -85,7 +85,7 @@ pub struct Config {
     /// The signal that supplies the price instead, if the price changes by the hour.
     pub price_signal: Option<String>,
     /// Machines beside the cluster, and the ways to switch something on.
-    pub beside: MachinesConfig,
+    pub machines: MachinesConfig,
     /// Commands and URLs that `busy_while` may name.
     pub checks: BTreeMap<String, BusyCheck>,
     /// Commands and URLs that `before_off` and `after_on` may name.
@@ -108,7 +108,7 @@ impl Config {
         self.hosts
             .iter()
             .map(|(host, _)| host)
-            .chain(self.beside.machines.keys())
+            .chain(self.machines.machines.keys())
             .cloned()
             .collect()
     }
@@ -140,11 +140,11 @@ impl Config {
     }
 
     /// Reads `path` for the log or the status: a fault quotes nothing of it but known keys.
-    pub fn read_discreetly(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
+    pub fn read_redacted(path: &Path, secretless: bool) -> Result<Config, Vec<String>> {
         let text = text_of(path).map_err(|why| vec![why])?;
         Config::parse(path, &text, secretless).map_err(|faults| {
-            let discretion = Discretion::of(path, &text);
-            faults.into_iter().map(|fault| describe(path, &discretion.fault(fault))).collect()
+            let redactor = Redactor::of(path, &text);
+            faults.into_iter().map(|fault| describe(path, &redactor.fault(fault))).collect()
         })
     }
 

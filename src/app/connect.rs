@@ -35,9 +35,9 @@ pub fn read_config_without_secrets(path: &Path) -> anyhow::Result<Config> {
 }
 
 /// Reads `spot.yaml` for a command whose output may end in a log, so no error quotes the file.
-pub fn read_config_discreetly(path: &Path, secretless: bool) -> anyhow::Result<Config> {
+pub fn read_config_redacted(path: &Path, secretless: bool) -> anyhow::Result<Config> {
     ensure_exists(path)?;
-    Config::read_discreetly(path, secretless).map_err(|faults| {
+    Config::read_redacted(path, secretless).map_err(|faults| {
         let quoted = format!(
             "This message does not quote the file, which may hold secrets. `spot check {place}` \
              shows the full error.",
@@ -49,7 +49,7 @@ pub fn read_config_discreetly(path: &Path, secretless: bool) -> anyhow::Result<C
 
 /// The same without secrets, but faults do not matter while the service runs and can be asked.
 pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
-    read_config_discreetly(path, true).or_else(|faults| {
+    read_config_redacted(path, true).or_else(|faults| {
         let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
         output::remark(&format!(
@@ -118,7 +118,7 @@ pub fn counted_backend<C: Clock>(
     let nodes: BTreeMap<HostName, String> = policy
         .into_iter()
         .flat_map(|policy| policy.hosts())
-        .filter(|(name, _)| !config.beside.machines.contains_key(*name))
+        .filter(|(name, _)| !config.machines.machines.contains_key(*name))
         .map(|(name, host)| (name.clone(), host.node.clone()))
         .collect();
     let keys = config.clone();

@@ -4,16 +4,16 @@
 //! still watching. Only the page's address may become available later, as after a power cut. Later,
 //! an invalid policy or `spot.yaml` is refused and the last valid one stays in force.
 
+mod arp_proxies;
 mod dead_man;
 mod handover;
 mod knocks;
 mod log;
 mod page;
 mod parts;
+mod plugs;
 mod policies;
 mod reload;
-mod sockets;
-mod stand_ins;
 mod trials;
 
 use std::net::IpAddr;
@@ -93,7 +93,7 @@ fn only_loopback(config: &Config) -> anyhow::Result<()> {
             door.url
         );
     }
-    for (name, address) in config.beside.addresses() {
+    for (name, address) in config.machines.addresses() {
         anyhow::ensure!(
             address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback()),
             "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
@@ -118,8 +118,8 @@ pub fn build_service<S: Backend>(
 ) -> anyhow::Result<Service<Equipped<S>>> {
     let store = open_journal(config, &cluster)?;
     let (here, price) = (local_machine::here(config), config.price.clone());
-    let link = RealLink::new(&config.beside).map_err(anyhow::Error::msg)?;
-    let backend = WithMachines::new(backend, config.beside.clone(), link);
+    let link = RealLink::new(&config.machines).map_err(anyhow::Error::msg)?;
+    let backend = WithMachines::new(backend, config.machines.clone(), link);
     let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
     let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
     let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
@@ -161,7 +161,7 @@ async fn serve(
     };
     let started = start.await;
     if started.is_err() {
-        sockets::restore(config).await;
+        plugs::restore(config).await;
     }
     let (listener, calls, cluster, mut service) = started?;
     let running = RunningConfig::new(place, config, calls);
@@ -173,7 +173,7 @@ async fn serve(
     let recall = move |host: Option<&HostName>, since, limit| {
         spot_service::history(&journal, host, since, limit)
     };
-    let (upkeep, upkeep_requests) = mpsc::channel(1);
+    let (admin, admin_requests) = mpsc::channel(1);
     let control = ControlServer {
         mailbox: mailbox.clone(),
         published: service.published(),
@@ -191,10 +191,10 @@ async fn serve(
             let running = running.clone();
             Arc::new(move || running.outdated())
         },
-        upkeep,
+        admin,
     };
-    let told = notify::NoticeCounts::default();
-    let (counts, log, counted) = (told.clone(), log.clone(), running.clone());
+    let notice_counts = notify::NoticeCounts::default();
+    let (counts, log, counted) = (notice_counts.clone(), log.clone(), running.clone());
     let counting: web::CountersFn = Arc::new(move || web::ProcessCounters {
         calls: counted.calls().counts(),
         notices: counts.counts(),
@@ -220,7 +220,7 @@ async fn serve(
         clock: ear_clock.clone(),
         control,
         counting,
-        told,
+        notice_counts,
         visits: visits.clone(),
         task_faults: service.task_faults(),
         signals: service.signals(),
@@ -229,7 +229,7 @@ async fn serve(
     };
     let parts = Parts::start(config, links, source, looked);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };
-    let _reloaded = tokio::task::spawn_local(reloader.follow(upkeep_requests));
+    let _reloaded = tokio::task::spawn_local(reloader.follow(admin_requests));
     let (heard, knocks) = mpsc::channel(MAILBOX);
     let _heard = tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),
@@ -237,8 +237,8 @@ async fn serve(
         ear_clock,
         heard,
     ));
-    let (orders, reports) = (service.stand_in_orders(), service.stand_in_reports());
-    let _stood_in = tokio::task::spawn_local(stand_ins::follow(orders, reports, visits.clone()));
+    let (orders, reports) = (service.arp_proxy_orders(), service.arp_proxy_reports());
+    let _stood_in = tokio::task::spawn_local(arp_proxies::follow(orders, reports, visits.clone()));
     let stop = async {
         if let Err(error) = spot_service::terminated().await {
             tracing::error!("cannot install the signal handlers: {error}");

@@ -42,7 +42,7 @@ use spot_model::{Answer, HostName, Observation, Question, Tier};
 use spot_planner::reasons::Blocked;
 use spot_policy::Policy;
 use spot_pve::{ReportFacts, Survey, TlsTransport};
-use spot_remote::control::{ControlClient, ControlError, Upkeep};
+use spot_remote::control::{Admin, ControlClient, ControlError};
 
 use crate::config::Config;
 use crate::connect;
@@ -276,7 +276,7 @@ impl<'a> DoctorContext<'a> {
     ) -> anyhow::Result<DoctorContext<'a>> {
         let mut seen = look(config, policy).await?;
         connect::complete_standalone(config, &mut seen);
-        config.beside.describe(&mut seen);
+        config.machines.describe(&mut seen);
         let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
         let survey = Rc::new(Survey::new(transport, config.access.token.clone()));
         let answered = |host: &HostName| {
@@ -322,8 +322,8 @@ impl<'a> DoctorContext<'a> {
     }
 
     /// Has the running service try something as its own user, and in its sandbox.
-    async fn ask_service<T: DeserializeOwned>(&self, what: Upkeep) -> Result<T, ControlError> {
-        ControlClient::connect(&self.config.socket).await?.upkeep(what).await
+    async fn ask_service<T: DeserializeOwned>(&self, what: Admin) -> Result<T, ControlError> {
+        ControlClient::connect(&self.config.socket).await?.admin(what).await
     }
 
     /// Why something is unknown. If no host answers, the cause has already been reported for each

@@ -66,27 +66,27 @@ pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     use std::os::unix::fs::{MetadataExt, chown};
     let cannot = || format!("cannot write {}", path.display());
     let file = path.canonicalize().with_context(cannot)?;
-    let (old, beside) = (file.metadata().with_context(cannot)?, file.with_extension("changed"));
-    put(&beside, text, old.mode() & 0o777)?;
-    chown(&beside, Some(old.uid()), Some(old.gid())).with_context(cannot)?;
+    let (old, temporary) = (file.metadata().with_context(cannot)?, file.with_extension("changed"));
+    put(&temporary, text, old.mode() & 0o777)?;
+    chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot)?;
     keep(&file)?;
-    std::fs::rename(&beside, &file).with_context(cannot)
+    std::fs::rename(&temporary, &file).with_context(cannot)
 }
 
 /// Writes a temporary file and renames it, so that no reader gets half a file.
 pub fn put(path: &Path, text: &str, mode: u32) -> anyhow::Result<()> {
-    let mut beside = path.as_os_str().to_owned();
-    beside.push(".new");
-    let beside = PathBuf::from(beside);
+    let mut temporary = path.as_os_str().to_owned();
+    temporary.push(".new");
+    let temporary = PathBuf::from(temporary);
     // Left over from an interrupted run; its permissions may be wrong.
-    let _ = std::fs::remove_file(&beside);
+    let _ = std::fs::remove_file(&temporary);
     let write = || -> std::io::Result<()> {
         let mut file =
-            std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&beside)?;
+            std::fs::OpenOptions::new().write(true).create_new(true).mode(mode).open(&temporary)?;
         file.set_permissions(Permissions::from_mode(mode))?;
         file.write_all(text.as_bytes())?;
         file.sync_all()?;
-        std::fs::rename(&beside, path)
+        std::fs::rename(&temporary, path)
     };
     write().with_context(|| format!("cannot write {}", path.display()))
 }

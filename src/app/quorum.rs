@@ -20,10 +20,10 @@ use serde::Serialize;
 use spot_backend::RealClock;
 use spot_gate::{Bounds, QuorumOutlook};
 use spot_messages::{list, phrase};
+use spot_model::operation::Operation;
 use spot_model::quorum::disorder::{VoteProblem, recognise, written_device_votes};
 use spot_model::quorum::foresight::{CalibratedModel, NextFailure};
 use spot_model::quorum::{VoteTally, sets, votes};
-use spot_model::undertaking::Undertaking;
 use spot_model::{Answer, Evidence, EvidenceKind, HostName, Observation, Question, Tier};
 use spot_planner::ledger::Ledger;
 use spot_planner::status::EvidenceCode;
@@ -185,7 +185,7 @@ struct QuorumContext<'a> {
     seen: &'a Observation,
     bounds: Bounds,
     /// Power-offs in progress count as completed.
-    under_way: Vec<Undertaking>,
+    under_way: Vec<Operation>,
     evidence: BTreeMap<HostName, &'a Evidence>,
     configured: Option<&'a BTreeMap<HostName, u32>>,
     foresight: Option<CalibratedModel>,
@@ -237,7 +237,7 @@ impl<'a> QuorumContext<'a> {
             known.map_or_else(|| node.clone(), |(host, _)| host.clone())
         };
         let foresight = if all { CalibratedModel::of(&evidence, named) } else { None };
-        let under_way = ledger.undertakings.values().cloned().collect();
+        let under_way = ledger.operations.values().cloned().collect();
         QuorumContext { policy, seen, bounds, under_way, evidence, configured, foresight, gaps }
     }
 
@@ -357,7 +357,7 @@ impl<'a> QuorumContext<'a> {
     /// same result as [`Self::outlook`], but for thousands of sets: objections to all of them and
     /// the members' data are evaluated only once.
     fn forbidden(&self, stoppable: &[HostName]) -> (Vec<BTreeSet<HostName>>, bool) {
-        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
+        let under_way: Vec<&Operation> = self.under_way.iter().collect();
         let against = |host| spot_gate::against_all(host, &under_way, self.seen, &self.bounds);
         let in_order = stoppable.first().is_some_and(|host| against(host).is_none());
         let stays = spot_gate::stays(&under_way, self.seen, &self.bounds);
@@ -373,7 +373,7 @@ impl<'a> QuorumContext<'a> {
     /// The gate's decision. If evidence is missing the configured votes are counted, because
     /// nothing else is known; a refusal of the gate remains one.
     fn outlook(&self, stops: &BTreeSet<HostName>) -> Option<QuorumOutlook> {
-        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
+        let under_way: Vec<&Operation> = self.under_way.iter().collect();
         let outlook = spot_gate::outlook(stops, &under_way, self.seen, &self.bounds)?;
         if outlook.tally.is_some() {
             return Some(outlook);

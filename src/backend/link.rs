@@ -1,4 +1,4 @@
-//! The interface to everything beside the cluster: machines, BMCs and sockets.
+//! The interface to everything beside the cluster: machines, BMCs and plugs.
 //!
 //! One implementation is real (`machines`), one is simulated (`simulated`). Calls carry
 //! credentials, so none of them can be printed.

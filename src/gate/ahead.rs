@@ -6,9 +6,9 @@
 
 use std::collections::BTreeSet;
 
+use spot_model::operation::Operation;
 use spot_model::quorum::VoteTally;
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, Observation, Question};
 
 use super::{
@@ -26,7 +26,7 @@ pub(super) fn against_its_power_off(
     stage: ClauseStage,
 ) -> Option<Objection> {
     let Move::Drain(host) = case.purpose else { return None };
-    let drain = |one: &&Undertaking| one.open() && one.purpose == *case.purpose;
+    let drain = |one: &&Operation| one.open() && one.purpose == *case.purpose;
     let begun = case.under_way.iter().copied().any(|one| drain(&one));
     // A host that a person drains stays on afterwards, so there is no power-off to check.
     if case.bounds.drained.contains(host) || begun && !case.request.stops_guest() {
@@ -47,7 +47,7 @@ pub(super) fn against_its_power_off(
 /// whether `spot` itself may switch this host are left out.
 pub fn against_reboot(
     host: &HostName,
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
 ) -> Option<(Refusal, BTreeSet<Question>)> {
@@ -72,7 +72,7 @@ pub struct QuorumOutlook {
 /// `hosts` is empty.
 pub fn outlook(
     hosts: &BTreeSet<HostName>,
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
 ) -> Option<QuorumOutlook> {
@@ -105,7 +105,7 @@ fn about_counting(clause: &Clause) -> bool {
 /// the votes.
 pub fn against_all(
     any_host: &HostName,
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
 ) -> Option<Refusal> {
@@ -119,7 +119,7 @@ pub fn against_all(
 /// Only the tally of an [`outlook`], cheap enough for thousands of sets because the members'
 /// evidence is gathered once. It is sufficient if [`against_all`] found nothing.
 pub fn stays<'a>(
-    under_way: &'a [&'a Undertaking],
+    under_way: &'a [&'a Operation],
     seen: &'a Observation,
     bounds: &'a Bounds,
 ) -> impl Fn(&BTreeSet<HostName>) -> Option<VoteTally> + 'a {
@@ -135,7 +135,7 @@ pub fn stays<'a>(
 /// The case of powering off the first host while the others have just been cleared.
 fn off_together<R>(
     hosts: &BTreeSet<HostName>,
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
     look: impl FnOnce(&ClauseInput<'_>) -> R,

@@ -331,8 +331,10 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
     };
     // A guest that the HA manager was told to move gets its lock only when the migration begins,
     // some 10 s later.
-    let told = |guest: &ObservedGuest| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
-    let moving = |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || told(guest);
+    let is_moving =
+        |guest: &ObservedGuest| matches!(guest.ha.as_deref(), Some("migrate" | "relocate"));
+    let moving =
+        |guest: &ObservedGuest| guest.lock.as_deref() == Some("migrate") || is_moving(guest);
     let arriving = case.seen.guests.iter().find(|(vmid, guest)| {
         moving(guest) && case.seen.is_member(&guest.host) && !goes_elsewhere(vmid)
     });
@@ -342,7 +344,7 @@ pub(super) fn nobody_arrives(case: &ClauseInput<'_>) -> ClauseResult {
             let of_it = |task: &spot_model::ObservedTask| {
                 task.running() && task.host == *there && task.guest == Some(*vmid)
             };
-            let running = told(guest) || case.seen.tasks.iter().any(of_it);
+            let running = is_moving(guest) || case.seen.tasks.iter().any(of_it);
             let unlock = guest.kind.unlock(*vmid, there);
             if running {
                 refuse!("arriving", vmid, there, host)

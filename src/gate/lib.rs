@@ -33,8 +33,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::Text;
+use spot_model::operation::Operation;
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::Undertaking;
 use spot_model::{EvidenceKind, Here, HostName, Mode, Moment, Observation, Question, Vmid};
 
 use self::ahead::against_its_power_off;
@@ -241,7 +241,7 @@ enum RequestClass {
     StandaloneOff,
     /// Shut down a machine beside the cluster.
     MachineOff,
-    /// Switch a socket off, during a wake.
+    /// Switch a plug off, during a wake.
     Cut,
 }
 
@@ -275,7 +275,7 @@ impl RequestClass {
 struct ClauseInput<'a> {
     purpose: &'a Move,
     request: &'a Request,
-    under_way: &'a [&'a Undertaking],
+    under_way: &'a [&'a Operation],
     /// Requests cleared earlier in this same turn.
     cleared: &'a [Cleared],
     seen: &'a Observation,
@@ -423,7 +423,7 @@ const CLAUSES: &[Clause] = &[
 /// Judges each request by the observation, together with everything in progress.
 pub fn check(
     requests: &[(Move, Request)],
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
 ) -> Ruling {
@@ -434,7 +434,7 @@ pub fn check(
 fn check_by(
     applies: &dyn Fn(&Clause) -> bool,
     requests: &[(Move, Request)],
-    under_way: &[&Undertaking],
+    under_way: &[&Operation],
     seen: &Observation,
     bounds: &Bounds,
 ) -> Ruling {

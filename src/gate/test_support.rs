@@ -5,9 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::operation::Operation;
 use spot_model::quorum::MemberVotes;
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::Undertaking;
 use spot_model::{
     Answer, CorosyncConf, DeviceLink, Evidence, EvidenceKind, GuestKind, Here, HostName, LiveGuest,
     Membership, Mode, Moment, Observation, ObservedGuest, ObservedHost, Permissions, Question,
@@ -21,7 +21,7 @@ use crate::{Bounds, Cleared, QnetdIn, Ruling, check_by};
 pub(crate) struct World {
     pub(crate) seen: Observation,
     pub(crate) bounds: Bounds,
-    pub(crate) under_way: Vec<Undertaking>,
+    pub(crate) under_way: Vec<Operation>,
     pub(crate) request: Request,
 }
 
@@ -158,7 +158,7 @@ impl World {
 
     pub(crate) fn ruling(&self, applies: &dyn Fn(&str) -> bool) -> Ruling {
         let requests = [(Move::PowerOff(host("host3")), self.request.clone())];
-        let under_way: Vec<&Undertaking> = self.under_way.iter().collect();
+        let under_way: Vec<&Operation> = self.under_way.iter().collect();
         check_by(&|clause| applies(clause.name), &requests, &under_way, &self.seen, &self.bounds)
     }
 }

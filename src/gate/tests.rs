@@ -13,9 +13,9 @@ mod votes;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use spot_model::operation::{Operation, OperationEvent};
 use spot_model::quorum::{DeviceAlgorithm, DeviceConf, MemberVotes};
 use spot_model::request::{Migration, Move, Request, WakeStep};
-use spot_model::undertaking::{Undertaking, UndertakingEvent};
 use spot_model::{
     Answer, ConfiguredVotes, DeviceLink, Evidence, EvidenceKind, Gap, GuestFacts, GuestKind, Here,
     LiveGuest, MachineInfo, Membership, Mode, Moment, ObservedGuest, ObservedHost, ObservedPower,
@@ -129,7 +129,7 @@ fn users() -> Question {
     Question::Check { host: host("filer"), check: "users".into() }
 }
 
-/// The socket of host3 is to be switched off; its meter has shown the host off for so long.
+/// The plug of host3 is to be switched off; its meter has shown the host off for so long.
 fn cut(off_seconds: Option<u64>) -> World {
     changed(wake(), |w| {
         let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
@@ -137,7 +137,7 @@ fn cut(off_seconds: Option<u64>) -> World {
         w.seen.ways.insert(
             "plug3".into(),
             PowerDeviceInfo {
-                kind: PowerDeviceKind::Socket,
+                kind: PowerDeviceKind::Plug,
                 sees_off: true,
                 measures: true,
                 asks_bmc: false,
@@ -149,7 +149,7 @@ fn cut(off_seconds: Option<u64>) -> World {
     })
 }
 
-/// The dangers of machines and sockets, by the clause that prevents each.
+/// The dangers of machines and plugs, by the clause that prevents each.
 fn dangers_beside() -> Vec<(&'static str, World)> {
     let tasks = || Question::MachineTasks(host("filer"));
     let older = |question: Question| {
@@ -297,13 +297,13 @@ impl World {
     }
 
     fn under_way(&mut self, purpose: Move, request: Request) {
-        let event = UndertakingEvent::Intended {
+        let event = OperationEvent::Intended {
             request_id: 1,
             request,
             at: at(NOW).civil,
             by_configured_votes: false,
         };
-        let one = Undertaking::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
+        let one = Operation::begun(1, purpose, at(NOW).civil).after(&event).unwrap();
         self.under_way.push(one);
     }
 
@@ -1238,7 +1238,7 @@ fn no_outlook_is_good_if_a_vote_clause_would_refuse() {
             continue;
         }
         refusing.insert(clause);
-        let under_way: Vec<&Undertaking> = world.under_way.iter().collect();
+        let under_way: Vec<&Operation> = world.under_way.iter().collect();
         let alone = BTreeSet::from([host("host3")]);
         let outlook = super::outlook(&alone, &under_way, &world.seen, &world.bounds);
         let against = outlook.expect("there are hosts").against.map(|refusal| refusal.clause);

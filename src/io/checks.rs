@@ -180,12 +180,12 @@ async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool,
 
 /// No message contains the URL, because it may include a secret and the web page shows the message.
 async fn get(url: &str, within: Duration) -> Result<bool, String> {
-    let told = |why: reqwest::Error| match why.is_timeout() {
+    let describe = |why: reqwest::Error| match why.is_timeout() {
         true => format!("it did not end within {} s", within.as_secs()),
         false => format!("its URL gave no answer: {}", why.without_url()),
     };
-    let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(told)?;
-    let status = client.get(url).send().await.map_err(told)?.status().as_u16();
+    let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;
+    let status = client.get(url).send().await.map_err(describe)?.status().as_u16();
     match status {
         200 => Ok(true),
         204 => Ok(false),
@@ -264,9 +264,9 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let fifo = folder.path().join("held");
         nix::unistd::mkfifo(&fifo, nix::sys::stat::Mode::S_IRWXU).unwrap();
-        let (told, heard) = std::sync::mpsc::channel();
+        let (describe, heard) = std::sync::mpsc::channel();
         let read = fifo.clone();
-        std::thread::spawn(move || told.send(std::fs::read(read).unwrap().len()));
+        std::thread::spawn(move || describe.send(std::fs::read(read).unwrap().len()));
         // The `sleep` process keeps the other end open as long as it runs.
         let script = format!("sleep 300 > {} & wait", fifo.display());
         let said = said(&["/bin/sh", "-c", &script], 2_000);

@@ -1,6 +1,7 @@
 //! What `spot` reads and switches beside the PVE API: packets, programs, devices and git.
 
 pub mod address;
+pub mod arp_proxy;
 pub mod checks;
 pub mod explanation;
 pub mod hooks;
@@ -9,5 +10,4 @@ pub mod machines;
 pub mod policy_source;
 pub mod process;
 pub mod signals;
-pub mod stand_in;
 pub mod wol;

@@ -1,4 +1,4 @@
-//! A [`Backend`] that also sees the machines beside the cluster, and switches by BMC, socket or
+//! A [`Backend`] that also sees the machines beside the cluster, and switches by BMC, plug or
 //! URL.
 //!
 //! Each observation asks every machine whether it serves, and adds it to the hosts. It waits only
@@ -13,7 +13,7 @@ mod plug;
 mod redfish;
 mod setup;
 mod shutdown;
-mod socket;
+mod switch;
 #[cfg(test)]
 mod tests;
 mod ways;
@@ -121,7 +121,7 @@ struct MachineReadings {
     reading: BTreeSet<String>,
     /// The first and the last of the readings in a row that show a way's machine off.
     off: BTreeMap<String, (Moment, Moment)>,
-    /// When each socket was last switched off.
+    /// When each plug was last switched off.
     cut: BTreeMap<String, Moment>,
     paths: redfish::KnownPaths,
 }
@@ -143,7 +143,7 @@ impl MachineReadings {
     }
 }
 
-/// Wraps `site` and adds the machines outside the cluster, with their BMCs and sockets.
+/// Wraps `site` and adds the machines outside the cluster, with their BMCs and plugs.
 pub struct WithMachines<S, L> {
     backend: S,
     setup: Rc<MachinesConfig>,

@@ -38,7 +38,7 @@ impl BlockCode {
         match self {
             // The quorum.
             NoQuorum => urgent(Quorum, NEW_RING_WITHIN).fault(Always),
-            RescueImpossible | RescueTold => urgent(Quorum, AT_ONCE).fault(Always),
+            RescueImpossible | RescueReported => urgent(Quorum, AT_ONCE).fault(Always),
             DeviceSilent => warning(Quorum, REBOOTS_WITHIN).fault(Always),
             HaNoSpareVote => warning(Quorum, MAY_PASS_WITHIN),
             Rescue => warning(Quorum, NEW_RING_WITHIN).until(VotesSuffice),
@@ -48,7 +48,7 @@ impl BlockCode {
             WatchdogReset => warning(Quorum, AT_ONCE).until(QuietWeek),
 
             // Hosts.
-            ConfigRose | SocketOff => urgent(Hosts, AT_ONCE).fault(Always),
+            ConfigRose | PlugOff => urgent(Hosts, AT_ONCE).fault(Always),
             HostLost => urgent(Hosts, CONFIRMED_AFTER).until(HostBack).fault(Always),
             OutageHeld => urgent(Hosts, CONFIRMED_AFTER),
             CertificateEnds | ScrubOverdue => warning(Hosts, CONFIRMED_AFTER),

@@ -1,4 +1,4 @@
-//! The purposes of undertakings, by the first word of their code in JSON.
+//! The purposes of operations, by the first word of their code in JSON.
 
 use serde::{Deserialize, Serialize};
 
@@ -26,7 +26,7 @@ impl Purpose {
     }
 }
 
-/// The displayed purpose of an undertaking: `rest host2` is to power off host2.
+/// The displayed purpose of an operation: `rest host2` is to power off host2.
 pub fn purpose(code: &str) -> String {
     let (verb, what) = code.split_once(' ').unwrap_or((code, ""));
     let found = ROWS.iter().find(|(name, ..)| *name == verb);

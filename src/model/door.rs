@@ -10,8 +10,8 @@ use std::time::Duration;
 pub use ignore::{AddressRange, Ignored};
 use jiff::Timestamp;
 pub use own_address::{
-    Caller, Duty, Gateway, OwnAddress, Port, PortRange, Protocol, Sleeper, StandInOrder,
-    StandInReport,
+    ArpProxyOrder, ArpProxyReport, Caller, Duty, Gateway, OwnAddress, Port, PortRange, Protocol,
+    Sleeper,
 };
 
 use super::{HostName, Vmid};

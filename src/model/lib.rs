@@ -19,6 +19,8 @@ pub mod host_services;
 mod hours;
 pub mod knock;
 pub mod machine;
+#[warn(clippy::wildcard_enum_match_arm)]
+pub mod operation;
 pub mod outside_time;
 pub mod processor;
 pub mod quorum;
@@ -27,8 +29,6 @@ pub mod rights;
 mod settings;
 pub mod signal;
 pub mod task;
-#[warn(clippy::wildcard_enum_match_arm)]
-pub mod undertaking;
 pub mod upkeep;
 mod wake_card;
 

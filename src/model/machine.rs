@@ -8,11 +8,11 @@ use std::time::Duration;
 
 /// The way that needs no entry in `spot.yaml`.
 pub const PACKET: &str = "packet";
-/// A machine must be measured as off for this long before its socket may be switched off.
+/// A machine must be measured as off for this long before its plug may be switched off.
 pub const OFF_PROVEN_AFTER: Duration = Duration::from_secs(60);
-/// How long a socket stays off in a wake. A power supply notices the loss of its mains by then.
+/// How long a plug stays off in a wake. A power supply notices the loss of its mains by then.
 pub const CUT_FOR: Duration = Duration::from_secs(15);
-/// Whatever draws more is at work, and its socket is never switched off.
+/// Whatever draws more is at work, and its plug is never switched off.
 pub const OFF_AT_MOST_MILLIWATTS: u64 = 30_000;
 
 /// What `spot.yaml` says about a machine.
@@ -43,7 +43,7 @@ pub enum PowerDeviceKind {
     /// Redfish or IPMI: asking twice does no harm.
     Bmc,
     /// It switches the mains; the machine starts when they return.
-    Socket,
+    Plug,
     /// Any URL that switches on. It may press a button, so it is called once.
     Button,
     /// It only measures.

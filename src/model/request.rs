@@ -77,7 +77,7 @@ pub enum Migration {
 pub struct WakeStep {
     /// `packet`, or the name of a way in `spot.yaml`.
     pub way: String,
-    /// Switches a socket off, so that its machine starts when it is switched on again.
+    /// Switches a plug off, so that its machine starts when it is switched on again.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub cut: bool,
     /// The fingerprint of all wake settings of the host.
@@ -86,7 +86,7 @@ pub struct WakeStep {
 }
 
 impl WakeStep {
-    /// Whether a BMC, a socket or a URL is asked, and no packet is sent.
+    /// Whether a BMC, a plug or a URL is asked, and no packet is sent.
     pub fn uses_power_device(&self) -> bool {
         self.way != PACKET
     }
@@ -149,14 +149,14 @@ pub enum Request {
 }
 
 impl Request {
-    /// Gives the socket `way` of `host` its power back. It belongs to no wake that was planned, so
+    /// Gives the plug `way` of `host` its power back. It belongs to no wake that was planned, so
     /// it has no fingerprint.
     pub fn restore_power(host: &HostName, way: &str) -> Request {
         let step = WakeStep { way: way.to_owned(), cut: false, fingerprint: String::new() };
         Request::Wake { host: host.clone(), targets: Vec::new(), step: Some(step) }
     }
 
-    /// Whether it gives a socket its power back, which needs no intent and no clearance.
+    /// Whether it gives a plug its power back, which needs no intent and no clearance.
     pub fn restores_power(&self) -> bool {
         matches!(self, Request::Wake { step: Some(step), .. }
             if !step.cut && step.fingerprint.is_empty())
@@ -256,7 +256,7 @@ pub enum RequestResult {
     /// Accepted, with PVE's task if there is one.
     Accepted { task: Option<String> },
     /// The packets were handed to the kernel; nothing more is known. `failures` names what
-    /// failed, one clause each. Without packets, the BMC or socket in `via` accepted it.
+    /// failed, one clause each. Without packets, the BMC or plug in `via` accepted it.
     Sent {
         packets: u32,
         #[serde(rename = "by")]

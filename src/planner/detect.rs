@@ -27,8 +27,8 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use spot_messages::phrase;
+use spot_model::operation::{InFlight, OperationEvent, OperationStage, Outcome};
 use spot_model::request::{Move, Request, RequestResult};
-use spot_model::undertaking::{InFlight, Outcome, UndertakingEvent, UndertakingStage};
 use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, RunState};
 use spot_policy::Policy;
 
@@ -117,7 +117,7 @@ pub fn notice<'a>(
     changes.note_backups();
     changes.note_other_instances();
     changes.settle_requests(|_| true);
-    changes.end_undertakings(|_| true);
+    changes.end_operations(|_| true);
     (changes.entries, changes.ledger)
 }
 
@@ -257,7 +257,7 @@ impl ChangeDetector<'_> {
         self.settle_requests(|sent| {
             sent.was_refused() || matches!(sent.request, Request::Wake { .. })
         });
-        self.end_undertakings(|purpose| matches!(purpose, Move::Wake(_)));
+        self.end_operations(|purpose| matches!(purpose, Move::Wake(_)));
     }
 
     /// Settles each selected request whose outcome can be seen.
@@ -266,8 +266,8 @@ impl ChangeDetector<'_> {
             .ledger
             .in_flight()
             .filter(|(_, _, sent)| is_selected(sent))
-            .map(|(undertaking, request_id, sent)| {
-                (undertaking.id, undertaking.purpose.clone(), request_id, sent.clone())
+            .map(|(operation, request_id, sent)| {
+                (operation.id, operation.purpose.clone(), request_id, sent.clone())
             })
             .collect();
         for (id, purpose, request_id, sent) in in_flight {
@@ -286,7 +286,7 @@ impl ChangeDetector<'_> {
             }
             self.note(Entry::Progress {
                 id,
-                event: UndertakingEvent::Settled { request_id, outcome },
+                event: OperationEvent::Settled { request_id, outcome },
             });
             if effective {
                 self.note_effect(&purpose, &sent);
@@ -300,22 +300,22 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// Ends each selected undertaking whose purpose is fulfilled.
-    fn end_undertakings(&mut self, is_selected: impl Fn(&Move) -> bool) {
+    /// Ends each selected operation whose purpose is fulfilled.
+    fn end_operations(&mut self, is_selected: impl Fn(&Move) -> bool) {
         let open: Vec<_> = self
             .ledger
-            .undertakings
+            .operations
             .values()
-            .filter(|undertaking| {
-                undertaking.open()
-                    && undertaking.in_flight.is_empty()
-                    && is_selected(&undertaking.purpose)
+            .filter(|operation| {
+                operation.open()
+                    && operation.in_flight.is_empty()
+                    && is_selected(&operation.purpose)
             })
-            .map(|undertaking| (undertaking.id, undertaking.purpose.clone()))
+            .map(|operation| (operation.id, operation.purpose.clone()))
             .collect();
         for (id, purpose) in open {
             if let Some(because) = why_fulfilled(&purpose, &self.ledger, self.seen) {
-                let event = UndertakingEvent::Ended { stage: UndertakingStage::Done, because };
+                let event = OperationEvent::Ended { stage: OperationStage::Done, because };
                 self.note(Entry::Progress { id, event });
             }
         }

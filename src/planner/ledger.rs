@@ -39,8 +39,8 @@ mod off_booking;
 mod off_times;
 mod on_cause;
 mod on_periods;
+mod plugs;
 mod sentences;
-mod sockets;
 #[cfg(test)]
 mod tests;
 pub mod upkeep;
@@ -87,11 +87,11 @@ pub use not_moved::NotMoved;
 pub use off_booking::OffBooking;
 pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
+pub use plugs::{CutPlug, CutPlugs};
 use serde::{Deserialize, Serialize};
-pub use sockets::{CutSocket, CutSockets};
 use spot_messages::{BlockCode, Text};
+use spot_model::operation::{Operation, OperationId, RequestId};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{RequestId, Undertaking, UndertakingId};
 use spot_model::{CowArc, HostName, Hours, Vmid};
 pub use uses::{LastUse, Uses};
 pub use voters::Voters;
@@ -172,18 +172,21 @@ pub struct Ledger {
     pub conditions: Conditions,
     #[serde(skip_serializing_if = "Uses::is_empty")]
     pub uses: Uses,
-    #[serde(skip_serializing_if = "CutSockets::is_empty")]
-    pub cut_sockets: CutSockets,
+    #[serde(skip_serializing_if = "CutPlugs::is_empty")]
+    #[serde(rename = "cut_sockets")]
+    pub cut_plugs: CutPlugs,
     #[serde(skip_serializing_if = "HourLinks::is_empty")]
     pub links: HourLinks,
     #[serde(skip_serializing_if = "Evictions::is_empty")]
     pub evictions: Evictions,
     /// The hours chosen for policies with `cheapest:`, those of the last week included.
     pub hours: Vec<Hours>,
-    /// Open undertakings, and ended ones that still have requests in flight.
+    /// Open operations, and ended ones that still have requests in flight.
     #[serde(with = "pairs")]
-    pub undertakings: CowArc<BTreeMap<UndertakingId, Undertaking>>,
-    pub last_undertaking: UndertakingId,
+    #[serde(rename = "undertakings")]
+    pub operations: CowArc<BTreeMap<OperationId, Operation>>,
+    #[serde(rename = "last_undertaking")]
+    pub last_operation: OperationId,
     pub last_request: RequestId,
     pub config_version: Option<u64>,
     /// When config_version last changed; `None` if never since the journal began.
@@ -301,21 +304,19 @@ impl Ledger {
         self.hosts.iter().filter_map(|(host, record)| record.frozen().map(|_| host))
     }
 
-    /// The open undertaking with this purpose.
-    pub fn undertaking(&self, purpose: &Move) -> Option<&Undertaking> {
-        self.undertakings
-            .values()
-            .find(|undertaking| undertaking.open() && undertaking.purpose == *purpose)
+    /// The open operation with this purpose.
+    pub fn operation(&self, purpose: &Move) -> Option<&Operation> {
+        self.operations.values().find(|operation| operation.open() && operation.purpose == *purpose)
     }
 
     /// The open wake of `host`.
-    pub fn waking(&self, host: &HostName) -> Option<&Undertaking> {
-        self.undertaking(&Move::Wake(host.clone()))
+    pub fn waking(&self, host: &HostName) -> Option<&Operation> {
+        self.operation(&Move::Wake(host.clone()))
     }
 
     /// Whether guests are leaving `host`.
     pub fn draining(&self, host: &HostName) -> bool {
-        self.undertaking(&Move::Drain(host.clone())).is_some()
+        self.operation(&Move::Drain(host.clone())).is_some()
     }
 
     /// Every lease with its host, whether or not it still counts.
@@ -362,16 +363,16 @@ impl Ledger {
         Some(last).filter(|last| Some(last.at) >= host.came_up.max(host.booted).max(moved))
     }
 
-    /// Every request in flight, including those of ended undertakings.
+    /// Every request in flight, including those of ended operations.
     pub fn in_flight(
         &self,
-    ) -> impl Iterator<Item = (&Undertaking, RequestId, &spot_model::undertaking::InFlight)> {
-        self.undertakings.values().flat_map(|undertaking| {
-            undertaking.in_flight.iter().map(move |(id, asked)| (undertaking, *id, asked))
+    ) -> impl Iterator<Item = (&Operation, RequestId, &spot_model::operation::InFlight)> {
+        self.operations.values().flat_map(|operation| {
+            operation.in_flight.iter().map(move |(id, asked)| (operation, *id, asked))
         })
     }
 
-    /// Every request in flight, without the undertaking that it belongs to.
+    /// Every request in flight, without the operation that it belongs to.
     pub fn requested(&self) -> impl Iterator<Item = &Request> {
         self.in_flight().map(|(_, _, asked)| &asked.request)
     }

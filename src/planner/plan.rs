@@ -40,8 +40,8 @@ pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
 pub use reports::outcome::GuestOutcome;
 use reports::{forecast, outage, outcome, overdue};
+use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{HostName, Mac, Moment, Observation, Question, RunState, Vmid};
 use spot_policy::{Condition, Policy};
 pub use state::{HostState, PowerOffStage, Transitions, WakeStage};
@@ -188,13 +188,13 @@ pub fn plan(
     if let Err(blocker) = may_act(&ctx) {
         all.add(StageOutput::objections([&blocker]));
         plan.transitions.sleeping = power_off::begun(&ctx);
-        all.add(drop_unwanted(&ctx, &all, |undertaking| wake::is_abandoned(&ctx, undertaking)));
+        all.add(drop_unwanted(&ctx, &all, |operation| wake::is_abandoned(&ctx, operation)));
     } else if !clock_allows_stops(&ctx) {
         all.blocked.push(blocked!("clock_unsure"));
         plan.transitions.sleeping = power_off::begun(&ctx);
         all.add(start_only(&ctx));
-        all.add(drop_unwanted(&ctx, &all, |undertaking| {
-            matches!(undertaking.purpose, Move::Wake(_) | Move::Place(..))
+        all.add(drop_unwanted(&ctx, &all, |operation| {
+            matches!(operation.purpose, Move::Wake(_) | Move::Place(..))
         }));
     } else {
         stop_and_move(&mut ctx, &mut plan, &mut all);
@@ -210,7 +210,7 @@ pub fn plan(
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));
-    plan.findings.extend(crate::reasons::wake_card::doubts_about_tested_hosts(&ctx));
+    plan.findings.extend(crate::reasons::wake_card::obstacles_of_tested_hosts(&ctx));
     plan.stuck_voters = reports::stuck_voters::report(&ctx, &plan.vote_outlook);
     plan.findings.extend(reports::upkeep::report(&ctx));
     plan.upkeep = reports::upkeep::windows(&ctx);
@@ -397,32 +397,32 @@ fn may_act(ctx: &PlanContext<'_>) -> May {
     rights::hidden_pool(ctx).map_or(Ok(()), Blocked::lasting)
 }
 
-/// Ends each undertaking that `may_drop` selects and that is no longer wanted, once it has no
+/// Ends each operation that `may_drop` selects and that is no longer wanted, once it has no
 /// request in flight: a running migration is finished, never aborted.
 fn drop_unwanted(
     ctx: &PlanContext<'_>,
     all: &StageOutput,
-    may_drop: impl Fn(&Undertaking) -> bool,
+    may_drop: impl Fn(&Operation) -> bool,
 ) -> StageOutput {
     let mut output = StageOutput::default();
-    for undertaking in ctx.ledger.undertakings.values() {
-        if undertaking.open() && may_drop(undertaking) && is_left_over(ctx, all, undertaking) {
-            let because = why_dropped(ctx, all, &undertaking.purpose);
-            output.add(StageOutput::ending(undertaking.id, UndertakingStage::Dropped, because));
+    for operation in ctx.ledger.operations.values() {
+        if operation.open() && may_drop(operation) && is_left_over(ctx, all, operation) {
+            let because = why_dropped(ctx, all, &operation.purpose);
+            output.add(StageOutput::ending(operation.id, OperationStage::Dropped, because));
         }
     }
     output
 }
 
-/// Whether no stage goes on with an undertaking or ends it, and it has no request in flight.
-fn is_left_over(ctx: &PlanContext<'_>, all: &StageOutput, undertaking: &Undertaking) -> bool {
-    let wanted = all.moves.iter().any(|planned| planned.purpose == undertaking.purpose)
-        || arriving(ctx, &undertaking.purpose, undertaking.since);
+/// Whether no stage goes on with an operation or ends it, and it has no request in flight.
+fn is_left_over(ctx: &PlanContext<'_>, all: &StageOutput, operation: &Operation) -> bool {
+    let wanted = all.moves.iter().any(|planned| planned.purpose == operation.purpose)
+        || arriving(ctx, &operation.purpose, operation.since);
     let ended = all
         .entries
         .iter()
-        .any(|entry| matches!(entry, Entry::Progress { id, .. } if *id == undertaking.id));
-    !wanted && !ended && undertaking.in_flight.is_empty()
+        .any(|entry| matches!(entry, Entry::Progress { id, .. } if *id == operation.id));
+    !wanted && !ended && operation.in_flight.is_empty()
 }
 
 /// The sentence of the first block that stands against a move, or else that it is not needed.

@@ -54,13 +54,13 @@ pub use savings::{PeriodSavings, Price, Savings, Thousandths};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
+use spot_model::operation::OperationId;
 use spot_model::request::Move;
-use spot_model::undertaking::UndertakingId;
 use spot_model::{BackupRun, Here, HostName, Mode, Moment, Observation, Vmid};
 use spot_policy::Policy;
 pub use spot_policy::preview::NOTHING;
-use under_way::undertakings;
-pub use under_way::{MigrationProgressView, UndertakingView};
+use under_way::operations;
+pub use under_way::{MigrationProgressView, OperationView};
 pub use usage::{PowerDraw, Usage, drawing};
 pub use votes::{EvidenceCode, VoterView, VotesView};
 use votes::{evidence_word, votes, weaker};
@@ -116,7 +116,8 @@ pub struct Status {
     /// The times in which hosts are booked to be on or off; absent where there are none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub bookings: Vec<BookingView>,
-    pub undertakings: Vec<UndertakingView>,
+    #[serde(rename = "undertakings")]
+    pub operations: Vec<OperationView>,
     /// What people and programs asked for: commands that still count, and those that ended in the
     /// last ten minutes. Null until the service has made its first plan.
     #[serde(default)]
@@ -265,7 +266,8 @@ pub struct WhyView {
     pub mode: ModeCode,
     pub host: HostView,
     /// What is in progress for it.
-    pub undertakings: Vec<UndertakingView>,
+    #[serde(rename = "undertakings")]
+    pub operations: Vec<OperationView>,
     /// What is blocked in the whole cluster, which affects this host too.
     pub holds: Vec<BlockView>,
     /// Its problems, and those of the whole cluster.
@@ -353,7 +355,7 @@ impl Status {
             doors: doors(seen, ledger, plan),
             booked: booked(ledger),
             bookings: BookingView::all(ledger),
-            undertakings: undertakings(ledger, seen),
+            operations: operations(ledger, seen),
             commands: None,
             problems: Vec::new(),
             solved: Vec::new(),
@@ -377,7 +379,7 @@ impl Status {
     /// The details of one host; `None` if it is unknown.
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
-        let about = |undertaking: &&UndertakingView| undertaking.host == *host;
+        let about = |operation: &&OperationView| operation.host == *host;
         let everywhere = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
         let released = shown.holds.iter().map(|hold| hold.remedy.clone());
         Some(WhyView {
@@ -386,7 +388,7 @@ impl Status {
             at: self.at,
             mode: self.mode.clone(),
             host: shown.clone(),
-            undertakings: self.undertakings.iter().filter(about).cloned().collect(),
+            operations: self.operations.iter().filter(about).cloned().collect(),
             holds: self.holds.iter().filter(everywhere).cloned().collect(),
             problems: self
                 .problems
@@ -574,9 +576,10 @@ pub struct EntryView {
     /// The host that its guest has left, and the one it has reached.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub moved: Option<[HostName; 2]>,
-    /// The undertaking that it belongs to.
+    /// The operation that it belongs to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub undertaking: Option<UndertakingId>,
+    #[serde(rename = "undertaking")]
+    pub operation: Option<OperationId>,
     /// The move that begins with it. Like `packets`, it is known only in the service's process.
     #[serde(skip)]
     pub begins: Option<Move>,

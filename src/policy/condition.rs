@@ -20,7 +20,7 @@ pub(super) const CONDITION: Notation<Condition> = Notation {
     schema: || defined("condition"),
     read: |reader, at, _| {
         let condition = reader.value(at, FORM, Condition::read)?;
-        if let Some(ValueError { message, help }) = condition.doubt() {
+        if let Some(ValueError { message, help }) = condition.warning() {
             reader.warning(&at.place(), message, help);
         }
         Some(condition)
@@ -137,7 +137,7 @@ impl Condition {
     }
 
     /// A warning if the value is compared as a text that its source will hardly send.
-    fn doubt(&self) -> Option<ValueError> {
+    fn warning(&self) -> Option<ValueError> {
         let left = format!("{} {}", self.signal, self.comparison.sign());
         let value = brief(&self.value);
         let bare = value.trim_matches(['"', '\'']);

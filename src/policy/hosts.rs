@@ -291,7 +291,7 @@ fn host(
     } else if let Some(fields) = reader.fields(at, Host::KEYS) {
         host = Host::take(reader, &fields, frame);
         node_place = fields.given("node").map_or(node_place, |at| at.place());
-        doubts(reader, &fields, &name, &host);
+        add_warnings(reader, &fields, &name, &host);
     }
     if host.node.is_empty() {
         host.node = name.to_string();
@@ -306,7 +306,7 @@ fn host(
 }
 
 /// Warns of settings that have no effect, or keep `spot` from its work.
-fn doubts(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, host: &Host) {
+fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, host: &Host) {
     let tier = fields.given("tier").filter(|at| !reader.refused(at)).map(|_| host.tier);
     let by = &host.wake.by;
     if !fields.has("mac") && by.iter().any(|way| way == PACKET) {

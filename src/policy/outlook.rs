@@ -74,10 +74,10 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                     if quieted.as_ref().is_none_or(|quieted| !quieted.wholly()) {
                         woken.insert(name.clone());
                     }
-                    for told in
+                    for reported in
                         quieted.iter().flat_map(|one| one.describe(name, &rule.name, window))
                     {
-                        say(false, told);
+                        say(false, reported);
                     }
                 }
             }
@@ -253,9 +253,9 @@ impl QuietEffect {
                 "move the window, or shorten the host's `quiet`".to_owned(),
             )];
         }
-        let mut told = Vec::new();
+        let mut reported = Vec::new();
         if let Some(first) = self.first_swallowed {
-            told.push((
+            reported.push((
                 format!(
                     "{host} has quiet hours in {swallowed} of {openings} openings of this window \
                      of `{policy}`, first on {day}",
@@ -272,7 +272,7 @@ impl QuietEffect {
                 format!("at {late} of {openings} times that")
             };
             let day = if opens.date() == woken.date() { "%H:%M" } else { "%a %H:%M" };
-            told.push((
+            reported.push((
                 format!(
                     "{host} has quiet hours {when} this window of `{policy}` opens. It is woken \
                      on {woken} instead of {opens}",
@@ -282,7 +282,7 @@ impl QuietEffect {
                 "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
-        told
+        reported
     }
 }
 

@@ -33,8 +33,8 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
     dated(before, after, now, &mut changes);
     later(before, after, now, &mut changes);
     guests(before.guest_rules(), after.guest_rules(), &mut changes);
-    changes.extend(told("quorum", "", before.quorum().changes(after.quorum())));
-    changes.extend(told("migrations", "", before.migrations().changes(after.migrations())));
+    changes.extend(described("quorum", "", before.quorum().changes(after.quorum())));
+    changes.extend(described("migrations", "", before.migrations().changes(after.migrations())));
     let accepted = after.accepted.iter().filter(|item| !before.accepted.contains(item));
     changes.extend(accepted.map(|item| format!("no notification is sent any more for {item}")));
     let withdrawn = before.accepted.iter().filter(|item| !after.accepted.contains(item));
@@ -52,7 +52,7 @@ pub fn preview(before: &Policy, after: &Policy, now: Timestamp) -> Vec<String> {
 
 /// Sentences about the changed keys of a section: the row for the key's new value, else the one for
 /// the key, else the one for the section. `of` is the host or policy that they belong to.
-fn told(section: &str, of: &str, changes: Vec<KeyChange>) -> impl Iterator<Item = String> {
+fn described(section: &str, of: &str, changes: Vec<KeyChange>) -> impl Iterator<Item = String> {
     changes.into_iter().map(move |KeyChange { key, from, to }| {
         let rows = [format!("{section}/{key}/{to}"), format!("{section}/{key}"), section.into()];
         let known = |row: &String| POLICIES.iter().find(|(name, ..)| name == row);
@@ -78,12 +78,12 @@ fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<Stri
     let mut settings = before.changes(after);
     // What wakes it is compared as a whole.
     settings.retain(|change| !["mac", "wake"].contains(&change.key));
-    changes.extend(told("host", name.as_str(), settings));
+    changes.extend(described("host", name.as_str(), settings));
     if before.wake_fingerprint() != after.wake_fingerprint() {
         changes.push(format!("{name}: its wake settings change; test its wake again"));
     }
     let proven = before.wake.changes(&after.wake).into_iter().filter(|one| one.key == "proven");
-    changes.extend(told("host", name.as_str(), proven.collect()));
+    changes.extend(described("host", name.as_str(), proven.collect()));
 }
 
 fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
@@ -99,7 +99,7 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
         let mut settings = rule.changes(now);
         // Windows are compared by when they open.
         settings.retain(|change| change.key != "run");
-        changes.extend(told("policy", name, settings));
+        changes.extend(described("policy", name, settings));
     }
     let new = is.keys().filter(|name| !was.contains_key(*name));
     changes.extend(new.map(|name| format!("policy {name} is new")));
@@ -161,24 +161,24 @@ quorum"
     fn a_date_is_told_however_far_ahead_unless_it_is_over() {
         let with = |window: &str| HOME.replace("for: 10h }", &format!("for: 10h }}, {window}"));
         let party = with(r#"{ from: "2026-12-24 19:00", for: 5h }"#);
-        let told = |was: &str, is: &str| preview(&must_read(was), &must_read(is), monday());
+        let described = |was: &str, is: &str| preview(&must_read(was), &must_read(is), monday());
         assert_eq!(
-            told(HOME, &party),
+            described(HOME, &party),
             ["policy office opens once, at 2026-12-24T18:00:00Z, for 5 h"]
         );
         assert_eq!(
-            told(&party, HOME),
+            described(&party, HOME),
             ["policy office no longer has its window of 2026-12-24T18:00:00Z"]
         );
-        assert_eq!(told(&party.replace("2026-12", "2025-12"), HOME), [NOTHING]);
+        assert_eq!(described(&party.replace("2026-12", "2025-12"), HOME), [NOTHING]);
         // One Saturday of a month is no new day of the week.
-        let monthly = told(HOME, &with(r#"{ from: "0 9 * * Sat#L", for: 2h }"#));
+        let monthly = described(HOME, &with(r#"{ from: "0 9 * * Sat#L", for: 2h }"#));
         assert_eq!(monthly[0], "host2 has an additional window on 2026-11-28");
     }
 
     #[test]
     fn windows_are_compared_by_their_openings() {
-        for (from, to, told) in [
+        for (from, to, described) in [
             (
                 "Sat,Sun",
                 "Sat",
@@ -208,7 +208,7 @@ quorum"
                 "host3 has no window in the next 7 days any more",
             ),
         ] {
-            assert_eq!(changed(from, to).join("; "), told, "{to}");
+            assert_eq!(changed(from, to).join("; "), described, "{to}");
         }
     }
 
@@ -253,18 +253,22 @@ quorum"
 
     #[test]
     fn a_window_that_is_open_now_takes_effect_at_once() {
-        let told = changed("hosts: [host2]", "hosts: [host2, host3]");
+        let described = changed("hosts: [host2]", "hosts: [host2, host3]");
         assert!(
-            told.contains(&"host3 has an open window now, until 2026-11-23T17:00:00Z".to_owned()),
-            "{told:?}"
+            described
+                .contains(&"host3 has an open window now, until 2026-11-23T17:00:00Z".to_owned()),
+            "{described:?}"
         );
-        assert!(told.contains(&"policy office is for host2, host3, not host2".to_owned()));
-        assert!(told[0].starts_with("host3 also runs on Mondays, Tuesdays, "), "{told:?}");
+        assert!(described.contains(&"policy office is for host2, host3, not host2".to_owned()));
+        assert!(
+            described[0].starts_with("host3 also runs on Mondays, Tuesdays, "),
+            "{described:?}"
+        );
     }
 
     #[test]
     fn all_other_settings_are_compared_directly() {
-        for (from, to, told) in [
+        for (from, to, described) in [
             (
                 "spare: 0",
                 "spare: 1, rescue: tell",
@@ -293,16 +297,16 @@ quorum"
                 "migrations at once per host 1 → 2",
             ),
         ] {
-            assert_eq!(changed(from, to).join("; "), told, "{to}");
+            assert_eq!(changed(from, to).join("; "), described, "{to}");
         }
     }
 
     #[test]
     fn added_and_removed_hosts_and_policies_are_reported() {
         let small = "hosts: { host1: { tier: low } }\n";
-        let told = preview(&must_read(HOME), &must_read(small), monday());
+        let described = preview(&must_read(HOME), &must_read(small), monday());
         assert_eq!(
-            told,
+            described,
             [
                 "host2 is no longer in the policy; spot leaves it alone",
                 "host3 is no longer in the policy; spot leaves it alone",
@@ -311,7 +315,7 @@ quorum"
                 "guests with tag gpu: their rule is removed",
             ]
         );
-        let told = preview(&must_read(small), &must_read(HOME), monday());
-        assert!(told.contains(&"host3 is new, tier high".to_owned()), "{told:?}");
+        let described = preview(&must_read(small), &must_read(HOME), monday());
+        assert!(described.contains(&"host3 is new, tier high".to_owned()), "{described:?}");
     }
 }

@@ -67,7 +67,7 @@ const OPENINGS_AT_MOST: usize = 100_000;
 /// For larger sets only the whole group that is off at the same time is reported, because more
 /// combinations would not help.
 const LARGEST_SET: usize = 3;
-const TOLD_AT_MOST: usize = 20;
+const REPORTED_AT_MOST: usize = 20;
 
 /// The smallest sets of hosts that should be off together at some time in the 400 days from `now`,
 /// but whose votes are needed.
@@ -101,7 +101,7 @@ pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff
         needed,
         hosts: set.into_iter().cloned().collect(),
     };
-    found.into_iter().take(TOLD_AT_MOST).map(describe).collect()
+    found.into_iter().take(REPORTED_AT_MOST).map(describe).collect()
 }
 
 /// Every set of hosts without an open window at some time in the 400 days from `now`; the largest

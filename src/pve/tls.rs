@@ -529,12 +529,12 @@ impl Failure {
                 "{host} ({url}) shows a certificate that the `ca` file does not vouch for: it {why}. If {host} has got another one, its fingerprint belongs under its `pins` in spot.yaml (spot doctor shows the line); if not, another machine answers in its place"
             ));
         }
-        let told = chain(&why);
+        let messages = chain(&why);
         if why.is_connect() || why.is_builder() {
-            TransportError::Unreached(format!("{host} ({url}) cannot be reached: {told}"))
+            TransportError::Unreached(format!("{host} ({url}) cannot be reached: {messages}"))
         } else {
             TransportError::Lost(format!(
-                "{host} ({url}) was lost before its answer was whole: {told}"
+                "{host} ({url}) was lost before its answer was whole: {messages}"
             ))
         }
     }
@@ -542,18 +542,18 @@ impl Failure {
 
 /// The innermost messages of an error, without the URL that reqwest would add.
 fn chain(error: &reqwest::Error) -> String {
-    let mut told: Vec<String> = Vec::new();
+    let mut messages: Vec<String> = Vec::new();
     let mut at: Option<&(dyn Error + 'static)> = error.source();
     // Error chains are shorter; the limit guards against a circular one.
     for _ in 0..10 {
         let Some(cause) = at else { break };
         let text = cause.to_string();
-        if told.last().is_none_or(|last| !last.contains(&text)) {
-            told.push(text);
+        if messages.last().is_none_or(|last| !last.contains(&text)) {
+            messages.push(text);
         }
         at = cause.source();
     }
-    match told.pop() {
+    match messages.pop() {
         Some(innermost) => innermost,
         None if error.is_timeout() => "no answer in time".into(),
         None => "the HTTP client gave up".into(),

@@ -22,13 +22,14 @@
 //! waits are limited. A connection that is silent for a minute is closed, and sooner if others need
 //! its place: a client that waits for a person opens a new one afterwards.
 
+mod admin;
 mod client;
 mod history;
 mod progress;
 mod remote;
 mod server;
-mod upkeep;
 
+pub use admin::{Admin, AdminRequest};
 pub use client::{ControlClient, Subscription};
 pub use history::HistoryDocument;
 use jiff::Timestamp;
@@ -39,7 +40,6 @@ pub use server::{ControlServer, EventFeed, bind, parse_request};
 use spot_model::HostName;
 use spot_planner::status::{EntryView, ServiceTrouble, Status};
 use spot_service::{Command, CommandReply};
-pub use upkeep::{Upkeep, UpkeepRequest};
 
 /// The protocol's version; a request with another one is refused.
 pub const VERSION: u32 = 1;
@@ -67,7 +67,8 @@ pub enum ClientMessage {
     #[serde(rename = "look")]
     Query(Query),
     Follow(bool),
-    Upkeep(Upkeep),
+    #[serde(rename = "upkeep")]
+    Admin(Admin),
 }
 
 /// The documents that a peer can read.

@@ -120,7 +120,7 @@ pub fn send_notices(
     channel: Channel,
     here: TimeZone,
     mut publications: watch::Receiver<Arc<Published>>,
-    told: NoticeCounts,
+    counters: NoticeCounts,
     links: LinkMaker,
     state_folder: &Path,
     faults: TaskFaults,
@@ -137,7 +137,7 @@ pub fn send_notices(
             channel.provider,
             waiting,
             arriving,
-            told.clone(),
+            counters.clone(),
             backlog.clone(),
             &AGAIN_AFTER,
         );
@@ -155,7 +155,7 @@ pub fn send_notices(
                 backlog.add(&notice, outbox.zone());
                 if let Err(full) = queue.try_send(notice) {
                     backlog.give_up(&full.into_inner());
-                    told.count(name, "lost");
+                    counters.count(name, "lost");
                     tracing::warn!(
                         "a notification via {name} was dropped: {QUEUE} are already queued"
                     );
@@ -190,7 +190,7 @@ async fn deliver(
     how: Provider,
     waiting: Vec<Notice>,
     mut arriving: mpsc::Receiver<Notice>,
-    told: NoticeCounts,
+    counters: NoticeCounts,
     backlog: Rc<Backlog>,
     again_after: &[u64],
 ) {
@@ -223,7 +223,7 @@ async fn deliver(
                 if !heard {
                     tracing::info!("notifications via {name} work again");
                 }
-                (heard, _) = (true, told.count(name, "told"));
+                (heard, _) = (true, counters.count(name, "told"));
                 waiting.remove(place);
                 backlog.delivered(&notice);
                 continue;
@@ -242,12 +242,12 @@ async fn deliver(
                     tracing::warn!("notices by {name} fail: {}", plain(&why));
                 }
                 heard = false;
-                told.count(name, "tried_again");
+                counters.count(name, "tried_again");
                 back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
             }
             None => {
                 tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
-                told.count(name, outcome);
+                counters.count(name, outcome);
                 backlog.give_up(&notice);
                 waiting.remove(place);
             }

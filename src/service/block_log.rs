@@ -17,7 +17,7 @@ use spot_planner::plan::Plan;
 use spot_planner::reasons::Blocked;
 
 /// A block that keeps a host on is reported again after this time, and then daily.
-const TOLD_DAILY: Duration = Duration::from_secs(24 * 3600);
+const REPORTED_DAILY: Duration = Duration::from_secs(24 * 3600);
 
 /// A refusal in the form of a block of the plan.
 pub(super) fn blocked(refusal: &Refusal) -> Blocked {
@@ -47,8 +47,8 @@ pub(super) fn refusals(
         let its =
             |purpose: &Move| purpose.guest().map_or(purpose.host() == on, |it| Some(it) == guest);
         let awaits = plan.moves.iter().any(|one| one.requests.is_empty() && its(&one.purpose));
-        let told = plan.blocked.iter().any(|one| one.key() == *key);
-        (awaits && !told).then(|| Blocked {
+        let logged = plan.blocked.iter().any(|one| one.key() == *key);
+        (awaits && !logged).then(|| Blocked {
             code,
             host,
             guest,
@@ -99,7 +99,9 @@ pub(super) fn changes(
         entries.push(match (ledger.blocked.get(key).filter(same), refusal.cloned()) {
             // A block that has kept a host on for this long is reported again, because its owner
             // pays for it.
-            (Some(standing), _) if code.keeps_on() && at >= standing.reported_at + TOLD_DAILY => {
+            (Some(standing), _)
+                if code.keeps_on() && at >= standing.reported_at + REPORTED_DAILY =>
+            {
                 let for_seconds = u64::try_from(at.duration_since(standing.since).as_secs()).ok();
                 Entry::Blocked { code, host, guest, sentence, for_seconds }
             }
@@ -163,17 +165,17 @@ mod tests {
     /// The entries for this block over three days, with a look every hour.
     fn describe(blocked: &Blocked) -> Vec<Option<u64>> {
         let mut ledger = Ledger::default();
-        let mut told = Vec::new();
+        let mut logged = Vec::new();
         for hour in 0..=60 {
             let at = Timestamp::UNIX_EPOCH + Duration::from_secs(1_000_000 + 3600 * hour);
             let plan = Plan { blocked: vec![blocked.clone()], ..Plan::default() };
             for entry in changes(&plan, &[], &ledger, true, at) {
                 apply(&mut ledger, at, &entry).unwrap();
                 let Entry::Blocked { for_seconds, .. } = entry else { panic!("{entry:?}") };
-                told.push(for_seconds.map(|seconds| seconds / 3600));
+                logged.push(for_seconds.map(|seconds| seconds / 3600));
             }
         }
-        told
+        logged
     }
 
     #[test]

@@ -365,15 +365,17 @@ impl CommandContext<'_> {
         let leases: Vec<Lease> = self.active_leases(name).into_iter().filter(theirs).collect();
         let (started, asked): (Vec<&Lease>, Vec<&Lease>) =
             leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
-        let mut told = Vec::from_iter(asked.into_iter().map(|lease| described(name, lease)));
+        let mut descriptions =
+            Vec::from_iter(asked.into_iter().map(|lease| described(name, lease)));
         let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
         if guests.len() > 1 {
             let guests = spot_messages::list(guests.iter().map(|guest| format!("guest {guest}")));
-            told.push(Text::from(format!("the leases of {guests}, which were started manually")));
+            descriptions
+                .push(Text::from(format!("the leases of {guests}, which were started manually")));
         } else {
-            told.extend(started.first().map(|lease| described(name, lease)));
+            descriptions.extend(started.first().map(|lease| described(name, lease)));
         }
-        (leases, told.join(" and "))
+        (leases, descriptions.join(" and "))
     }
 
     fn down(
@@ -388,11 +390,11 @@ impl CommandContext<'_> {
         self.unfrozen(name)?;
         self.not_here(name)?;
         let by = asker.by;
-        let (others, told) = self.others(name, by, true);
+        let (others, descriptions) = self.others(name, by, true);
         let mut granted = Accepted::default();
         if !others.is_empty() && !asker.confirmed && !leave_others {
             return Err(CommandReply::Confirm {
-                sentence: text!(REPLIES, "others/end", leases = told).into(),
+                sentence: text!(REPLIES, "others/end", leases = descriptions).into(),
             });
         }
         let ends_others = asker.confirmed && !leave_others;
@@ -420,7 +422,7 @@ impl CommandContext<'_> {
         if others.is_empty() || ends_others {
             granted.sentences.push(off);
         } else {
-            granted.names(text!(REPLIES, "others/stand", host = name, leases = told));
+            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
             granted.sentences.push(text!(REPLIES, "down/then", off));
         }
         granted.sentences.extend(self.interrupted_scans(name));
@@ -435,7 +437,7 @@ impl CommandContext<'_> {
             ));
         }
         if ends_others && !others.is_empty() {
-            granted.names(text!(REPLIES, "others/end", leases = told));
+            granted.names(text!(REPLIES, "others/end", leases = descriptions));
         }
         if let Some(other) = self.facts().and_then(|facts| stand_in(&facts, name)) {
             granted.sentences.push(text!(REPLIES, "down/voter", voter = name, host = other));
@@ -484,7 +486,7 @@ impl CommandContext<'_> {
                 Text::from(format!("the test wake of {name} is cancelled")),
             ));
         }
-        let (others, told) = self.others(name, by, true);
+        let (others, descriptions) = self.others(name, by, true);
         let own: Vec<&Lease> = record.leases.iter().filter(|lease| lease.by == by).collect();
         if !own.is_empty() {
             granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
@@ -506,11 +508,11 @@ impl CommandContext<'_> {
         granted.sentences.extend(self.standing_bookings(name));
         if !others.is_empty() && asker.confirmed {
             granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
-            granted.names(text!(REPLIES, "others/end", leases = told));
+            granted.names(text!(REPLIES, "others/end", leases = descriptions));
         } else if !others.is_empty() && granted.entries.is_empty() {
-            return Err(refused!("only_others", host = name, leases = told));
+            return Err(refused!("only_others", host = name, leases = descriptions));
         } else if !others.is_empty() {
-            granted.names(text!(REPLIES, "others/stand", host = name, leases = told));
+            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
         }
         if granted.entries.is_empty() {
             self.known_host(name)?;
@@ -582,10 +584,10 @@ impl CommandContext<'_> {
         if self.active_leases(name).iter().any(asked) {
             // `release` without a confirmation ends only the leases of the same user.
             let (others, _) = self.others(name, by, true);
-            let (_, told) = self.others(name, "", true);
+            let (_, descriptions) = self.others(name, "", true);
             return Err(match others.as_slice() {
-                [] => refused!("in_use", host = name, leases = told),
-                _ => refused!("in_use/others", host = name, leases = told),
+                [] => refused!("in_use", host = name, leases = descriptions),
+                _ => refused!("in_use/others", host = name, leases = descriptions),
             });
         }
         let id = host_id(CommandWant::TestWake, name);

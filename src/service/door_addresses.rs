@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_backend::Backend;
 use spot_model::door::{
-    AddressRange, Caller, Duty, Ignored, OwnAddress, Sleeper, StandInOrder, StandInReport,
+    AddressRange, ArpProxyOrder, ArpProxyReport, Caller, Duty, Ignored, OwnAddress, Sleeper,
 };
 use spot_model::{Door, DoorTarget, HostName, Mode, Moment, Observation};
 use spot_planner::ledger::{ClientsOfDoor, Entry, Ledger};
@@ -30,8 +30,8 @@ const ANSWERS_WITHIN: Duration = Duration::from_mins(9);
 const ANSWERS_AT_MOST: Duration = Duration::from_mins(10);
 
 /// By the name of the door.
-pub type StandInOrders = BTreeMap<String, StandInOrder>;
-pub type StandInReports = BTreeMap<String, StandInReport>;
+pub type ArpProxyOrders = BTreeMap<String, ArpProxyOrder>;
+pub type ArpProxyReports = BTreeMap<String, ArpProxyReport>;
 
 #[derive(Default)]
 pub(super) struct DoorAddresses {
@@ -40,9 +40,9 @@ pub(super) struct DoorAddresses {
     /// The address of each host as it was last seen: PVE may not name that of a host that is off.
     host_addresses: BTreeMap<HostName, IpAddr>,
     /// The orders of this turn. A turn that decides nothing leaves none, and so silences all doors.
-    decided: StandInOrders,
-    orders: watch::Sender<StandInOrders>,
-    reports: watch::Sender<StandInReports>,
+    decided: ArpProxyOrders,
+    orders: watch::Sender<ArpProxyOrders>,
+    reports: watch::Sender<ArpProxyReports>,
 }
 
 #[derive(Default)]
@@ -60,15 +60,15 @@ impl AddressWatch {
     }
 
     /// Whether the guest has taken its address over after its start, once that is known.
-    fn takes_over(&mut self, duty: Duty, report: &StandInReport, now: Timestamp) -> Option<bool> {
+    fn takes_over(&mut self, duty: Duty, report: &ArpProxyReport, now: Timestamp) -> Option<bool> {
         match (duty, report) {
-            (_, StandInReport::SleeperAnswers) => Some(true),
-            (Duty::Finish, StandInReport::StandingIn) => {
+            (_, ArpProxyReport::SleeperAnswers) => Some(true),
+            (Duty::Finish, ArpProxyReport::Proxying) => {
                 self.stood_in.take_if(|at| *at + ANSWERS_WITHIN <= now).map(|_| false)
             }
-            (Duty::Finish, StandInReport::Silent) => self.stood_in.take().map(|_| true),
+            (Duty::Finish, ArpProxyReport::Silent) => self.stood_in.take().map(|_| true),
             _ => {
-                let stands_in = duty != Duty::Silent && *report == StandInReport::StandingIn;
+                let stands_in = duty != Duty::Silent && *report == ArpProxyReport::Proxying;
                 self.stood_in = stands_in.then_some(now);
                 None
             }
@@ -79,19 +79,19 @@ impl AddressWatch {
         &self,
         door: &str,
         Sleeper { address, .. }: &Sleeper,
-        report: &StandInReport,
+        report: &ArpProxyReport,
         now: Timestamp,
     ) -> Option<Blocked> {
         match report {
-            StandInReport::Silent | StandInReport::StandingIn => None,
-            StandInReport::SleeperAnswers => {
+            ArpProxyReport::Silent | ArpProxyReport::Proxying => None,
+            ArpProxyReport::SleeperAnswers => {
                 let is_late = self.answers_since.is_some_and(|at| at + ANSWERS_AT_MOST <= now);
                 is_late.then(|| blocked!("door_unusable/answers", door, address))
             }
-            StandInReport::Taken(mac) => Some(blocked!("door_address_taken", door, address, mac)),
-            StandInReport::NoInterface => Some(blocked!("door_unusable/interface", door, address)),
-            StandInReport::NotPermitted => Some(blocked!("door_not_permitted", door)),
-            StandInReport::Failed(why) => Some(blocked!("door_unusable/failed", door, why)),
+            ArpProxyReport::Taken(mac) => Some(blocked!("door_address_taken", door, address, mac)),
+            ArpProxyReport::NoInterface => Some(blocked!("door_unusable/interface", door, address)),
+            ArpProxyReport::NotPermitted => Some(blocked!("door_not_permitted", door)),
+            ArpProxyReport::Failed(why) => Some(blocked!("door_unusable/failed", door, why)),
         }
     }
 }
@@ -134,12 +134,12 @@ impl DoorAddresses {
 
 impl<S: Backend> Service<S> {
     /// What the listeners at the addresses of guests are to do.
-    pub fn stand_in_orders(&self) -> watch::Receiver<StandInOrders> {
+    pub fn arp_proxy_orders(&self) -> watch::Receiver<ArpProxyOrders> {
         self.door_addresses.orders.subscribe()
     }
 
     /// Where those listeners report what they find.
-    pub fn stand_in_reports(&self) -> watch::Sender<StandInReports> {
+    pub fn arp_proxy_reports(&self) -> watch::Sender<ArpProxyReports> {
         self.door_addresses.reports.clone()
     }
 
@@ -151,7 +151,7 @@ impl<S: Backend> Service<S> {
         let door = self.context(seen, now).numbered(holder, door);
         let ledger = self.store.ledger();
         let stands_in = match self.door_addresses.orders.borrow().get(Door::name(holder)) {
-            Some(order) => matches!(order.duty, Duty::StandIn | Duty::StandInWhileStarting),
+            Some(order) => matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting),
             // Nothing is decided before the first turn, and its plan judges the request.
             None => self.last_observation.is_none() && !ran_last(&door, ledger),
         };
@@ -210,8 +210,8 @@ impl<S: Backend> Service<S> {
         let duty = self.duty(holder, door, sleep, seen, now);
         let report = self.door_addresses.reports.borrow().get(name).cloned().unwrap_or_default();
         let reception = match duty {
-            _ if is_open || report == StandInReport::SleeperAnswers => Reception::GuestRuns,
-            Ok(Duty::StandIn | Duty::StandInWhileStarting) => Reception::Listens,
+            _ if is_open || report == ArpProxyReport::SleeperAnswers => Reception::GuestRuns,
+            Ok(Duty::Proxy | Duty::ProxyWhileStarting) => Reception::Listens,
             Ok(Duty::Silent | Duty::Finish) => Reception::Unknown,
             Err(_) => Reception::Closed,
         };
@@ -231,7 +231,7 @@ impl<S: Backend> Service<S> {
         let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, stop, now.civil));
         watch.callers.follow(reception, stop, door.idle, now.civil);
         let answers =
-            (sleep, duty) == (Sleep::Off, Duty::StandIn) && report == StandInReport::SleeperAnswers;
+            (sleep, duty) == (Sleep::Off, Duty::Proxy) && report == ArpProxyReport::SleeperAnswers;
         watch.answers_since = answers.then(|| watch.answers_since.unwrap_or(now.civil));
         let mut news = Vec::new();
         let mut reconnecting = watch.callers.reconnecting();
@@ -242,13 +242,13 @@ impl<S: Backend> Service<S> {
             });
         }
         reconnecting.retain(|client| {
-            duty != Duty::StandInWhileStarting
+            duty != Duty::ProxyWhileStarting
                 && watch.callers.must_fall_silent(*client, &known, now.civil)
         });
         let view = DoorAddressView {
             address: sleeper.as_ref().map(|sleeper| sleeper.address).or(own.address),
             ports: own.ports.iter().map(ToString::to_string).collect(),
-            standing_in: report == StandInReport::StandingIn,
+            standing_in: report == ArpProxyReport::Proxying,
             reconnecting: reconnecting.clone(),
         };
         plan.door_addresses.insert(holder.to_owned(), view);
@@ -262,7 +262,7 @@ impl<S: Backend> Service<S> {
             plan.blocked.extend(door_address::wrong_address(name, door, &sleeper, seen, ledger));
             let (ports, gateway) = (own.ports.clone(), own.gateway);
             let ignored = self.door_addresses.ignored(door);
-            let order = StandInOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
+            let order = ArpProxyOrder { duty, sleeper, ports, gateway, ignored, reconnecting };
             self.door_addresses.decided.insert(name.to_owned(), order);
         }
         self.store.record(now, &news)
@@ -285,9 +285,9 @@ impl<S: Backend> Service<S> {
             Sleep::MayRun => Ok(Duty::Finish),
             Sleep::Unknown => Ok(Duty::Silent),
             Sleep::Off | Sleep::Lost => match context.visit(holder, door) {
-                Ok(_) if is_starting => Ok(Duty::StandInWhileStarting),
-                Ok(_) => Ok(Duty::StandIn),
-                Err(_) if context.only_awaits_silence(holder, door) => Ok(Duty::StandIn),
+                Ok(_) if is_starting => Ok(Duty::ProxyWhileStarting),
+                Ok(_) => Ok(Duty::Proxy),
+                Err(_) if context.only_awaits_silence(holder, door) => Ok(Duty::Proxy),
                 Err(closed) => Err(closed),
             },
         }
@@ -309,14 +309,14 @@ mod tests {
 
     #[test]
     fn a_guest_that_leaves_the_answers_to_spot_has_another_address() {
-        use StandInReport::{Silent, StandingIn};
+        use ArpProxyReport::{Proxying, Silent};
         let mut watch = AddressWatch::default();
         for (minute, duty, report, expected) in [
-            (0, Duty::StandInWhileStarting, StandingIn, None),
-            (8, Duty::Finish, StandingIn, None),
-            (9, Duty::Finish, StandingIn, Some(false)),
+            (0, Duty::ProxyWhileStarting, Proxying, None),
+            (8, Duty::Finish, Proxying, None),
+            (9, Duty::Finish, Proxying, Some(false)),
             (10, Duty::Finish, Silent, None),
-            (60, Duty::StandIn, StandingIn, None),
+            (60, Duty::Proxy, Proxying, None),
             (61, Duty::Finish, Silent, Some(true)),
         ] {
             let now = Timestamp::UNIX_EPOCH + Duration::from_mins(minute);

@@ -17,8 +17,8 @@ use std::collections::BTreeMap;
 use futures_util::stream::{FuturesUnordered, StreamExt};
 use spot_backend::Backend;
 use spot_gate::Cleared;
+use spot_model::operation::{OperationEvent, OperationId, RequestId};
 use spot_model::request::{Move, Request, RequestResult};
-use spot_model::undertaking::{RequestId, UndertakingEvent, UndertakingId};
 use spot_model::{HostName, Moment};
 use spot_planner::ledger::{Entry, Ledger};
 use tracing::Instrument;
@@ -28,12 +28,12 @@ use crate::spans;
 
 /// A request with its numbers.
 struct Intent<'a> {
-    undertaking: UndertakingId,
+    operation: OperationId,
     request_id: RequestId,
     clearance: &'a Cleared,
 }
 
-/// Begins an undertaking for each purpose that has none, journals every intent, sends the requests,
+/// Begins an operation for each purpose that has none, journals every intent, sends the requests,
 /// and journals every answer. `because` has the reason for each purpose.
 ///
 /// If the intents cannot be written, nothing is sent. A request whose clearance expires while they
@@ -64,18 +64,18 @@ pub async fn send_cleared<S: Backend>(
 
 /// Sends one request unless its clearance has expired, and returns the entry with its answer.
 async fn send(intent: Intent<'_>, now: Moment, backend: &impl Backend) -> Entry {
-    let Intent { undertaking, request_id, clearance } = intent;
+    let Intent { operation, request_id, clearance } = intent;
     let (purpose, request) = (clearance.purpose(), clearance.request());
-    let span = spans::undertaking(undertaking, Some(purpose.host()), request.guest());
+    let span = spans::operation(operation, Some(purpose.host()), request.guest());
     let answer = match clearance.expired(now) {
         Some(sentence) => RequestResult::Undelivered { sentence },
         None => backend.perform(request).instrument(span).await,
     };
-    Entry::Progress { id: undertaking, event: UndertakingEvent::Answered { request_id, answer } }
+    Entry::Progress { id: operation, event: OperationEvent::Answered { request_id, answer } }
 }
 
-/// Switches a socket on again, without a clearance and without an intent on disk. It may be
-/// repeated at will. The error says why the socket is not known to be on.
+/// Switches a plug on again, without a clearance and without an intent on disk. It may be
+/// repeated at will. The error says why the plug is not known to be on.
 pub async fn restore_power(
     host: &HostName,
     way: &str,
@@ -98,28 +98,28 @@ fn prepare_intents<'a>(
 ) -> (Vec<Entry>, Vec<Intent<'a>>) {
     let mut entries = Vec::new();
     let mut intents = Vec::new();
-    let mut begun: BTreeMap<&Move, UndertakingId> = BTreeMap::new();
-    let mut last_undertaking = ledger.last_undertaking;
+    let mut begun: BTreeMap<&Move, OperationId> = BTreeMap::new();
+    let mut last_operation = ledger.last_operation;
     for (request_id, clearance) in (ledger.last_request + 1..).zip(cleared) {
         let purpose = clearance.purpose();
-        let open = ledger.undertaking(purpose).map(|undertaking| undertaking.id);
+        let open = ledger.operation(purpose).map(|operation| operation.id);
         let id = open.or_else(|| begun.get(purpose).copied()).unwrap_or_else(|| {
-            last_undertaking += 1;
-            begun.insert(purpose, last_undertaking);
+            last_operation += 1;
+            begun.insert(purpose, last_operation);
             let because = because.get(purpose).cloned().unwrap_or_default();
-            let id = last_undertaking;
+            let id = last_operation;
             entries.push(Entry::Begun { id, purpose: purpose.clone(), because });
             id
         });
         let by_configured_votes = clearance.by_configured_votes();
-        let event = UndertakingEvent::Intended {
+        let event = OperationEvent::Intended {
             request_id,
             request: clearance.request().clone(),
             at: now.civil,
             by_configured_votes,
         };
         entries.push(Entry::Progress { id, event });
-        intents.push(Intent { undertaking: id, request_id, clearance });
+        intents.push(Intent { operation: id, request_id, clearance });
     }
     (entries, intents)
 }

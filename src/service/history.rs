@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::HostName;
+use spot_model::operation::{OperationEvent, OperationId};
 use spot_model::request::{Request, RequestResult};
-use spot_model::undertaking::{UndertakingEvent, UndertakingId};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, ServiceTrouble, Who};
 
@@ -36,7 +36,7 @@ pub fn entry_view(kept: &StoredEntry) -> EntryView {
             }
             _ => None,
         },
-        undertaking: match kept.entry {
+        operation: match kept.entry {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
             _ => None,
         },
@@ -48,12 +48,12 @@ pub fn entry_view(kept: &StoredEntry) -> EntryView {
     }
 }
 
-fn is_packets(event: &UndertakingEvent) -> bool {
+fn is_packets(event: &OperationEvent) -> bool {
     match event {
-        UndertakingEvent::Intended { request: Request::Wake { step, .. }, .. } => {
+        OperationEvent::Intended { request: Request::Wake { step, .. }, .. } => {
             step.as_ref().is_none_or(|step| !step.uses_power_device())
         }
-        UndertakingEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
+        OperationEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
             *packets > 0
         }
         _ => false,
@@ -87,7 +87,7 @@ fn troubled(fault: &JournalError) -> ServiceTrouble {
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct HistorySearch {
     pub host: Option<HostName>,
-    pub undertaking: Option<UndertakingId>,
+    pub operation: Option<OperationId>,
     /// All must occur in the sentence or its subject, regardless of case.
     pub words: Vec<String>,
     /// Only entries older than this one.
@@ -123,7 +123,7 @@ pub fn search(journal: &Path, wanted: &HistorySearch) -> Result<SearchResults, S
     for _ in 0..SEARCHES {
         let filter = HistoryFilter {
             host: wanted.host.clone(),
-            undertaking: wanted.undertaking,
+            operation: wanted.operation,
             before: found.before,
             limit: Some(SEARCHED_AT_ONCE),
             ..HistoryFilter::default()

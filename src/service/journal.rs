@@ -32,7 +32,7 @@ use lock::{lock, was_here};
 use nix::errno::Errno;
 use nix::unistd::{AccessFlags, access};
 use rusqlite::{Connection, OpenFlags, OptionalExtension, params};
-use spot_model::undertaking::UndertakingEvent;
+use spot_model::operation::OperationEvent;
 use spot_model::{HostName, Moment, Vmid};
 use spot_planner::detect;
 use spot_planner::ledger::{Entry, Ledger};
@@ -463,20 +463,20 @@ impl PendingEntry {
         let (host, guest) = match entry {
             Entry::Begun { purpose, .. } => (Some(purpose.host().clone()), None),
             Entry::Refused { request, .. } => (Some(request.hosts()[0].clone()), request.guest()),
-            Entry::Progress { id, event } => match (event, ledger.undertakings.get(id)) {
-                (UndertakingEvent::Intended { request, .. }, _) => {
+            Entry::Progress { id, event } => match (event, ledger.operations.get(id)) {
+                (OperationEvent::Intended { request, .. }, _) => {
                     (Some(request.hosts()[0].clone()), request.guest())
                 }
                 (
-                    UndertakingEvent::Answered { request_id, .. }
-                    | UndertakingEvent::Settled { request_id, .. },
+                    OperationEvent::Answered { request_id, .. }
+                    | OperationEvent::Settled { request_id, .. },
                     Some(one),
                 ) => {
                     let asked = one.in_flight.get(request_id);
                     let guest = asked.and_then(|asked| asked.request.guest());
                     (Some(one.purpose.host().clone()), guest)
                 }
-                (UndertakingEvent::Ended { .. }, Some(one)) => {
+                (OperationEvent::Ended { .. }, Some(one)) => {
                     (Some(one.purpose.host().clone()), None)
                 }
                 (_, None) => (None, None),

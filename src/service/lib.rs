@@ -6,7 +6,7 @@
 //! enter only here, and each becomes a journal entry before it has any effect.
 //!
 //! While the journal cannot be written, nothing is requested: `spot` reports that, keeps observing
-//! and tries again. Only a socket that it has switched off is switched on all the same.
+//! and tries again. Only a plug that it has switched off is switched on all the same.
 //!
 //! The service must not use PVE, sockets or the system clock directly. It is generic over
 //! [`Backend`], which also provides the time, so that it runs unchanged against a simulated
@@ -31,6 +31,7 @@ mod link_key;
 mod on_causes;
 pub mod outbox;
 mod pace;
+mod plugs;
 mod policies;
 mod power_off_watch;
 pub mod problems;
@@ -40,7 +41,6 @@ mod restart;
 mod return_check;
 mod run_loop;
 mod signals;
-mod sockets;
 mod spans;
 mod task_faults;
 mod timekeeping;
@@ -51,7 +51,7 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
 
 pub use bounds::bounds;
-pub use door_addresses::{StandInOrders, StandInReports};
+pub use door_addresses::{ArpProxyOrders, ArpProxyReports};
 pub use doors::DoorVisits;
 pub use history::{HistorySearch, SearchResults, backup_took, entry_view, history, past, search};
 pub use inbox::{Command, CommandReply, GuestRef, Inbox, JobStep, PolicyUpdate, Submission};
@@ -141,7 +141,7 @@ pub struct Service<S: Backend> {
     last_observation: Option<Observation>,
     time: timekeeping::Timekeeping,
     power_off_watch: power_off_watch::PowerOffWatch,
-    sockets: sockets::OwedSockets,
+    plugs: plugs::OwedPlugs,
     energy: energy::EnergyCounter,
     on_causes: on_causes::OnCauses,
     commands: commands::ProgressTracker,
@@ -207,7 +207,7 @@ impl<S: Backend> Service<S> {
             last_observation: None,
             time,
             power_off_watch: power_off_watch::PowerOffWatch::default(),
-            sockets: sockets::OwedSockets::default(),
+            plugs: plugs::OwedPlugs::default(),
             energy: energy::EnergyCounter::default(),
             on_causes: on_causes::OnCauses::default(),
             commands: commands::ProgressTracker::default(),
@@ -302,7 +302,7 @@ impl<S: Backend> Service<S> {
 
     async fn single_turn(&mut self, mut inbox: Inbox) -> TurnReport {
         let began = self.backend.now();
-        self.restore_due_sockets().await;
+        self.restore_due_plugs().await;
         let previews = self.take_previews(&mut inbox);
         let dead_jobs_ended = self.end_dead_jobs(&inbox);
         let reboot_checks = self.take_reboot_checks(&mut inbox);
@@ -348,7 +348,7 @@ impl<S: Backend> Service<S> {
                 self.display_only(&seen)
             }
         };
-        self.await_sockets(&seen, &mut concluded);
+        self.await_plugs(&seen, &mut concluded);
         self.door_addresses.give_orders();
         self.answer_previews(previews, &seen);
         self.answer_reboot_checks(reboot_checks, &seen);

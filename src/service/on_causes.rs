@@ -20,7 +20,7 @@ pub(super) struct OnCauses {
     /// The cause of each host that is on, and when it was journaled.
     known: BTreeMap<HostName, (Timestamp, OnCause)>,
     /// Since when the plan lacks that cause while it waits for answers.
-    in_doubt: BTreeMap<HostName, Timestamp>,
+    undecided: BTreeMap<HostName, Timestamp>,
 }
 
 impl OnCauses {
@@ -40,17 +40,17 @@ impl OnCauses {
         self.known.retain(|host, (at, _)| {
             ledger.host(host).member && (*at..*at + RESTATED_EVERY).contains(&now)
         });
-        let (mut entries, in_doubt) = (Vec::new(), std::mem::take(&mut self.in_doubt));
+        let (mut entries, undecided) = (Vec::new(), std::mem::take(&mut self.undecided));
         for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
             let cause = on_cause(plan, host, mode);
             let known = self.known.get(host).map(|(_, known)| known);
             let lapsed = known.is_some_and(|known| {
                 matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
             });
-            let since = in_doubt.get(host).copied().unwrap_or(now);
+            let since = undecided.get(host).copied().unwrap_or(now);
             let may_return = (since..since + ANSWERED_WITHIN).contains(&now);
             if lapsed && may_return && !plan.questions.is_empty() {
-                self.in_doubt.insert(host.clone(), since);
+                self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
                 let watts = policy.host(host).and_then(|it| while_on(it, ledger.host(host)));
                 let watts = watts.map(|watts| watts.round() as u32);

@@ -5,8 +5,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::Backend;
+use spot_model::operation::{InFlight, Operation};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{InFlight, Undertaking};
 use spot_model::{HostName, Observation, Question};
 use spot_planner::detect;
 use spot_planner::ledger::{AttemptKind, HostRecord};
@@ -18,7 +18,7 @@ use super::power_off_watch::PowerOffWatch;
 /// The interval of turns while requests are in flight, answers are missing, or a host is coming up
 /// or going down.
 pub(super) const BUSY_INTERVAL: Duration = Duration::from_secs(2);
-/// The interval while an undertaking is open that needs only time, or while the journal cannot be
+/// The interval while an operation is open that needs only time, or while the journal cannot be
 /// written.
 pub(super) const WAITING_INTERVAL: Duration = Duration::from_secs(15);
 /// The interval while nothing is in progress.
@@ -75,12 +75,12 @@ impl<S: Backend> Service<S> {
 
     pub(super) fn pace(&self, plan: &Plan, seen: &Observation, waiting: bool) -> Duration {
         let ledger = self.store.ledger();
-        let open = || ledger.undertakings.values().filter(|one| one.open());
+        let open = || ledger.operations.values().filter(|one| one.open());
         let confirms = |record: &HostRecord| record.answering.is_some() && record.ready.is_none();
         let boots = |(host, state): (&HostName, &HostState)| {
             state.in_transition() && confirms(ledger.host(host))
         };
-        let wakes = |Undertaking { purpose, .. }: &Undertaking| {
+        let wakes = |Operation { purpose, .. }: &Operation| {
             matches!(purpose, Move::Wake(_)) && !seems_dead(ledger.host(purpose.host()))
         };
         let waking = open().any(wakes) || plan.states.iter().any(boots);
@@ -94,7 +94,7 @@ impl<S: Backend> Service<S> {
             self.questions.iter().any(|one| grown_old(one) && !self.can_wait(one, seen));
         let refused = PowerOffWatch::recently_refused(ledger, seen.at.civil);
         // A drain that is between two requests goes on as soon as it can.
-        let pauses = |one: &Undertaking| {
+        let pauses = |one: &Operation| {
             matches!(one.purpose, Move::Drain(_))
                 && one.in_flight.is_empty()
                 && plan.awaits(&one.purpose)

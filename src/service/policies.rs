@@ -94,8 +94,8 @@ impl<S: Backend> Service<S> {
         if reach.successes > self.reached.0 {
             self.reached = (reach.successes, Some(now.civil));
         }
-        let told = self.store.ledger().policies_unreached.is_some();
-        let entry = match (reach.trouble, told) {
+        let was_reported = self.store.ledger().policies_unreached.is_some();
+        let entry = match (reach.trouble, was_reported) {
             (Some(sentence), false) if reach.failures >= UNREACHED_AFTER => {
                 Entry::PoliciesUnreached { sentence }
             }

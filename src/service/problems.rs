@@ -20,7 +20,7 @@ use faults::is_fault;
 pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
 use proof::Ending;
-use renewal::ToldCauses;
+use renewal::ReportedCauses;
 use serde::{Deserialize, Serialize};
 use spot_backend::Backend;
 use spot_messages::BlockCode;
@@ -65,7 +65,7 @@ struct Tracked {
     #[serde(default)]
     paused_since: Option<Timestamp>,
     #[serde(default)]
-    told: ToldCauses,
+    told: ReportedCauses,
     #[serde(skip)]
     is_found: bool,
     /// When a raised warning last explained it.

@@ -86,7 +86,7 @@ impl<S: Backend> Service<S> {
             return (CommandReply::Refused { sentence, remedy }, about_work);
         }
         let bounds = bounds(policy, seen, ledger, &self.settings, now.civil);
-        let under_way = Vec::from_iter(ledger.undertakings.values());
+        let under_way = Vec::from_iter(ledger.operations.values());
         match spot_gate::against_reboot(host, &under_way, seen, &bounds) {
             Some((refusal, questions)) => {
                 let remedy = if refusal.waiting { Text::default() } else { refusal.remedy };

@@ -1,4 +1,4 @@
-//! Takes up a changed `spot.yaml` between two turns. Leases and undertakings are in the journal,
+//! Takes up a changed `spot.yaml` between two turns. Leases and operations are in the journal,
 //! so they carry on.
 
 use std::collections::BTreeMap;
@@ -53,8 +53,8 @@ impl<S: Backend> Service<S> {
         let Reload { changes, settings, doors, price_signal, new_source, new_ways, backend } =
             reload;
         if new_ways {
-            // The way of a socket that is off may be gone afterwards.
-            self.restore_all_sockets().await;
+            // The way of a plug that is off may be gone afterwards.
+            self.restore_all_plugs().await;
         }
         backend(&mut self.backend);
         if let Some(in_force) = &self.policy {

@@ -8,7 +8,7 @@
 //!
 //! - `activity`: uses are entries, and it watches for a burst before it interrupts a guest.
 //! - `door_addresses`: clients that only reconnect are entries, and count as having just called.
-//! - `sockets`: one that was switched off is an entry, and is switched on in the first turn.
+//! - `plugs`: one that was switched off is an entry, and is switched on in the first turn.
 //! - `policy_updates`: the source of policies is read again at the start.
 
 use std::collections::BTreeMap;

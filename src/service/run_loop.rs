@@ -68,7 +68,7 @@ impl<S: Backend> Service<S> {
             }
         }
         notify_systemd(NotifyState::Stopping);
-        self.restore_all_sockets().await;
+        self.restore_all_plugs().await;
         self.stop();
         (self.backend.inner, self.store)
     }
@@ -93,7 +93,7 @@ impl<S: Backend> Service<S> {
 
     /// Journals an orderly stop.
     fn stop(&mut self) {
-        let mut entries = self.sockets.restored();
+        let mut entries = self.plugs.restored();
         entries.extend(self.energy.take().into_iter().chain([Entry::Stopped]));
         if let Err(fault) = self.store.record(self.backend.now(), &entries) {
             tracing::warn!("the end could not be written down: {}", fault.sentence());

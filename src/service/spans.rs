@@ -1,20 +1,20 @@
 //! The spans of the log, by which an owner can follow one command or one power-off.
 
-use spot_model::undertaking::UndertakingId;
+use spot_model::operation::OperationId;
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{EntryView, plain};
 use tracing::field::display;
 use tracing::{Span, info_span};
 
-pub(super) fn undertaking(id: UndertakingId, host: Option<&HostName>, guest: Option<Vmid>) -> Span {
+pub(super) fn operation(id: OperationId, host: Option<&HostName>, guest: Option<Vmid>) -> Span {
     info_span!("action", id, host = host.map(printable), guest = guest.map(display))
 }
 
 /// The span in which an entry of the journal is logged. `command` numbers the command that made it.
 pub(super) fn of_entry(view: &EntryView, command: Option<u64>) -> Span {
     let (host, guest) = (view.host.as_ref(), view.guest);
-    match (view.undertaking, command) {
-        (Some(id), _) => undertaking(id, host, guest),
+    match (view.operation, command) {
+        (Some(id), _) => operation(id, host, guest),
         (None, Some(id)) => {
             info_span!("command", id, host = host.map(printable), guest = guest.map(display))
         }

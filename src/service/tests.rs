@@ -5,17 +5,17 @@
 mod another_hour;
 mod doors;
 mod jobs;
+mod plugs;
 mod problems;
 mod replies;
-mod sockets;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_backend::revision::{Commit, Reachability};
+use spot_model::operation::{OperationEvent, OperationStage};
 use spot_model::request::{Move, Request, RequestResult};
-use spot_model::undertaking::{UndertakingEvent, UndertakingStage};
 use spot_model::{
     Answer, ClockState, HostName, ObservedHost, Permissions, ReportedStatus, StampedAnswer,
 };
@@ -394,16 +394,16 @@ async fn every_intent_of_a_turn_is_on_disk_before_its_first_request() {
     assert_eq!(first, "send a wake-up packet to host3", "the last intent");
     let history = home.service.store.journal().history(&HistoryFilter::default()).unwrap();
     let answered = |entry: &Entry| {
-        matches!(entry, Entry::Progress { event: UndertakingEvent::Answered { .. }, .. })
+        matches!(entry, Entry::Progress { event: OperationEvent::Answered { .. }, .. })
     };
     let answers = history.iter().filter(|kept| answered(&kept.entry));
     assert_eq!(answers.count(), 2);
     assert!(home.ledger().in_flight().next().is_none());
 }
 
-/// A search looks through the newest 10,000 entries, except for a given undertaking.
+/// A search looks through the newest 10,000 entries, except for a given operation.
 #[test]
-fn the_history_of_an_undertaking_is_found_by_its_number() {
+fn the_history_of_an_operation_is_found_by_its_number() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     let mut store = Journal::open(&path, "home", "host1").unwrap();
@@ -413,8 +413,7 @@ fn the_history_of_an_undertaking_is_found_by_its_number() {
     let refused = |count| Entry::PolicyRefused { sentence: format!("line {count}") };
     store.record(later, &(0..12_000).map(refused).collect::<Vec<_>>()).unwrap();
 
-    let by_number =
-        HistorySearch { undertaking: Some(128), limit: 100, ..HistorySearch::default() };
+    let by_number = HistorySearch { operation: Some(128), limit: 100, ..HistorySearch::default() };
     let found = search(&path, &by_number).unwrap();
     assert_eq!((found.entries.len(), found.looked_to), (1, None));
 
@@ -943,19 +942,19 @@ async fn a_wake_continues_after_a_restart() {
     assert_eq!(store.authority().term(), 2);
     let mut home = Try { service: Service::new(backend, store, settings(Mode::Act)) };
     home.policy(POLICY, "abc").await;
-    let undertakings: Vec<_> = home.ledger().undertakings.values().collect();
-    assert_eq!(undertakings.len(), 1, "no second undertaking for one purpose");
-    assert_eq!(undertakings[0].wake_rounds, 2);
+    let operations: Vec<_> = home.ledger().operations.values().collect();
+    assert_eq!(operations.len(), 1, "no second undertaking for one purpose");
+    assert_eq!(operations[0].wake_rounds, 2);
     assert!(home.service.store.journal().history(&HistoryFilter::default()).unwrap().iter().all(
         |kept| !matches!(
             &kept.entry,
             Entry::Progress {
-                event: UndertakingEvent::Ended { stage: UndertakingStage::Failed, .. },
+                event: OperationEvent::Ended { stage: OperationStage::Failed, .. },
                 ..
             }
         )
     ));
-    assert_eq!(undertakings[0].purpose, Move::Wake("host3".into()));
+    assert_eq!(operations[0].purpose, Move::Wake("host3".into()));
 }
 
 #[tokio::test]

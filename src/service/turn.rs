@@ -69,7 +69,7 @@ impl<S: Backend> Service<S> {
     /// Journals what has changed since the last observation, and returns whether anything has.
     fn journal_changes(&mut self, seen: &Observation, now: Moment) -> Result<bool, JournalError> {
         self.store.heartbeat(now.civil)?;
-        self.store.record(now, &self.sockets.restored())?;
+        self.store.record(now, &self.plugs.restored())?;
         let policy = self.policy.as_ref().map(|in_force| &*in_force.policy);
         let mut news = detect::changes(
             policy,
@@ -142,7 +142,7 @@ impl<S: Backend> Service<S> {
             planned.requests.iter().map(|request| (planned.purpose.clone(), request.clone()))
         });
         let requests: Vec<(Move, Request)> = requests.collect();
-        let under_way: Vec<_> = ledger.undertakings.values().collect();
+        let under_way: Vec<_> = ledger.operations.values().collect();
         spot_gate::check(
             &requests,
             &under_way,

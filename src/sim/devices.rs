@@ -1,6 +1,6 @@
-//! The APIs of simulated machines, BMCs and sockets, and a [`MachineLink`] to them in memory.
+//! The APIs of simulated machines, BMCs and plugs, and a [`MachineLink`] to them in memory.
 //!
-//! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a socket has the
+//! A backup server answers like a Proxmox Backup Server, a BMC speaks Redfish, and a plug has the
 //! commands of Tasmota. Any other machine answers at `/` and shuts down at `/poweroff`. All accept
 //! the secret of the cluster's first token, as token or password.
 //!
@@ -31,7 +31,7 @@ const RESET: &str = "/redfish/v1/Systems/1/Actions/ComputerSystem.Reset";
 const CHASSIS: &str = "/redfish/v1/Chassis/1";
 const POWER: &str = "/redfish/v1/Chassis/1/Power";
 
-/// A request to a machine, BMC or socket.
+/// A request to a machine, BMC or plug.
 pub struct DeviceRequest<'a> {
     pub method: &'a str,
     /// With its query.
@@ -58,7 +58,7 @@ impl World {
     pub(crate) fn device_answers(&self, device: &str) -> bool {
         match self.ways().get(device) {
             Some(WayFile::Redfish(host)) => self.has_power(host),
-            Some(WayFile::Plug(host)) => !self.beside.powerless.contains(host),
+            Some(WayFile::Plug(host)) => !self.devices.powerless.contains(host),
             Some(WayFile::Assistant(_)) => true,
             None => self.machines().any(|it| it.name.as_str() == device && it.answers(self.now)),
         }
@@ -83,11 +83,11 @@ impl World {
             Some(WayFile::Plug(host)) => self.tasmota(&host, request),
             Some(WayFile::Assistant(host)) => self.assistant(&host, request),
             None if request.method == "POST"
-                && self.beside.machines[&name].file.refuses_shutdown =>
+                && self.devices.machines[&name].file.refuses_shutdown =>
             {
                 Some((403, json!({ "message": "permission check failed" })))
             }
-            None if !self.beside.machines[&name].is_pbs() => self.plain(&name, request),
+            None if !self.devices.machines[&name].is_pbs() => self.plain(&name, request),
             None if by == token => self.pbs(&name, request),
             Some(WayFile::Redfish(_)) | None => Some((401, Value::Null)),
         };
@@ -105,7 +105,7 @@ impl World {
 
     fn pbs(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let (path, query) = request.path.split_once('?').unwrap_or((request.path, ""));
-        let machine = &self.beside.machines[name];
+        let machine = &self.devices.machines[name];
         let data = match (request.method, path.strip_prefix("/api2/json")?) {
             ("GET", "/nodes/localhost/status") => {
                 json!({ "uptime": self.now.duration_since(machine.booted_at).as_secs() })
@@ -140,7 +140,7 @@ impl World {
 
     fn redfish(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
         let off = self.phase(host) == Some(Phase::Off);
-        self.beside.bmc_logins += 1;
+        self.devices.bmc_logins += 1;
         let Some(path) = request.path.strip_suffix('/') else {
             return Some((308, format!("{}/", request.path).into()));
         };
@@ -170,17 +170,17 @@ impl World {
     }
 
     fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
-        self.end_socket_timer(host);
+        self.end_plug_timer(host);
         let command = request.path.strip_prefix("/cm?cmnd=")?;
         let cycle = command.strip_prefix("Backlog%20Power1%20Off%3BDelay%20");
         if let Some(tenths) = cycle.and_then(|rest| rest.strip_suffix("%3BPower1%20On")) {
-            self.switch_socket(host, false);
-            self.start_socket_timer(host, Duration::from_millis(100) * tenths.parse().ok()?);
+            self.switch_plug(host, false);
+            self.start_plug_timer(host, Duration::from_millis(100) * tenths.parse().ok()?);
             return Some((200, json!({})));
         }
         let body = match command {
             "Power1%20On" => {
-                self.switch_socket(host, true);
+                self.switch_plug(host, true);
                 json!({ "POWER": "ON" })
             }
             "State" => json!({ "POWER": if self.has_power(host) { "ON" } else { "OFF" } }),
@@ -191,11 +191,11 @@ impl World {
     }
 
     fn assistant(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
-        let available = !self.beside.powerless.contains(host);
+        let available = !self.devices.powerless.contains(host);
         let state = match (request.method, request.path.strip_prefix("/api/")?) {
             ("POST", service @ ("services/switch/turn_on" | "services/switch/turn_off")) => {
                 if available {
-                    self.switch_socket(host, service.ends_with("on"));
+                    self.switch_plug(host, service.ends_with("on"));
                 }
                 return Some((200, json!([])));
             }
@@ -208,7 +208,7 @@ impl World {
     }
 }
 
-/// Passes calls to the simulated machines, BMCs and sockets by their names; they answer at once.
+/// Passes calls to the simulated machines, BMCs and plugs by their names; they answer at once.
 #[derive(Clone)]
 pub struct MemoryLink(pub SharedWorld);
 

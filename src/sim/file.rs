@@ -36,7 +36,7 @@ pub struct WorldFile {
     pub hosts: Vec<HostFile>,
     #[serde(default)]
     pub machines: Vec<MachineFile>,
-    /// The names of BMCs and sockets in `spot.yaml`; by default `bmc-HOST` and `plug-HOST`.
+    /// The names of BMCs and plugs in `spot.yaml`; by default `bmc-HOST` and `plug-HOST`.
     #[serde(default)]
     pub ways: BTreeMap<String, WayFile>,
     #[serde(default)]
@@ -157,7 +157,7 @@ pub struct HostFile {
     /// It has a BMC that speaks Redfish.
     #[serde(default)]
     pub bmc: bool,
-    /// It is behind a switched socket with a meter, and starts when that is switched on.
+    /// It is behind a switched plug with a meter, and starts when that is switched on.
     #[serde(default)]
     pub plug: bool,
 }
@@ -217,13 +217,13 @@ pub enum MachineKind {
     Pbs,
 }
 
-/// The BMC or the socket of a host or machine.
+/// The BMC or the plug of a host or machine.
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub enum WayFile {
     Redfish(HostName),
     Plug(HostName),
-    /// The same socket through Home Assistant, and so without a timer of its own.
+    /// The same plug through Home Assistant, and so without a timer of its own.
     Assistant(HostName),
 }
 
@@ -555,7 +555,7 @@ impl WorldFile {
         file.checked()
     }
 
-    /// Every BMC and socket.
+    /// Every BMC and plug.
     pub fn switches(&self) -> Vec<WayFile> {
         let hosts = self.hosts.iter().map(|it| (&it.name, it.bmc, it.plug));
         let all = hosts.chain(self.machines.iter().map(|it| (&it.name, it.bmc, it.plug)));

@@ -47,7 +47,7 @@ impl fmt::Display for GuestAction {
 pub(crate) struct Flapping {
     acts: BTreeMap<Vmid, Vec<(Timestamp, GuestAction)>>,
     /// Guests already reported.
-    told: BTreeSet<Vmid>,
+    reported: BTreeSet<Vmid>,
     /// When each kind of task last failed for a guest.
     failures: BTreeMap<(String, Option<Vmid>), Timestamp>,
     /// From when each guest's failed migration may be tried again.
@@ -68,7 +68,7 @@ impl Flapping {
 
     fn forget_requests(&mut self) {
         self.acts.clear();
-        self.told.clear();
+        self.reported.clear();
     }
 
     /// A task of this kind has failed. A failed start interrupts nobody, so it may be repeated. So
@@ -119,7 +119,7 @@ impl Flapping {
         let before = acts.iter().rfind(|(_, one)| *one == act).map(|(at, _)| *at);
         acts.push((now, act.clone()));
         let (before, again) = (before?.strftime("%H:%M:%S"), now.strftime("%H:%M:%S"));
-        self.told.insert(guest).then(|| {
+        self.reported.insert(guest).then(|| {
             format!("guest {guest} was asked {act} at {before} and at {again} for no new reason")
         })
     }
@@ -189,8 +189,8 @@ guests:
             let mut world = World::read(WORLD).unwrap();
             world.has_news();
             assert_eq!(flaps(&mut world, calls), expected, "{calls:?}");
-            let told = &world.tally().promises_broken;
-            assert!(told.len() < 2, "each guest is reported once: {told:?}");
+            let reported = &world.tally().promises_broken;
+            assert!(reported.len() < 2, "each guest is reported once: {reported:?}");
         }
         let mut world = World::read(WORLD).unwrap();
         assert_eq!(flaps(&mut world, &[STOP, START, STOP]), [false; 3], "commands are not seen");

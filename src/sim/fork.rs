@@ -56,7 +56,7 @@ impl World {
         let told = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
         let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
-        let rest = (&self.beside, &self.replicating, self.ceph_needed, settings, faults, told);
+        let rest = (&self.devices, &self.replicating, self.ceph_needed, settings, faults, told);
         format!("{hardware}\n{hosts:?}\n{:?}\n{tasks:?}\n{due:?}\n{rest:?}", self.guests)
     }
 }

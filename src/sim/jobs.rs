@@ -252,7 +252,7 @@ backups:
         let six: Timestamp = "2026-01-05T06:00:00Z".parse().expect("an instant");
         world.advance_to(six + Duration::from_secs(60));
         let tasks = get(&mut world, "/cluster/tasks");
-        let told: BTreeSet<String> = tasks
+        let reported: BTreeSet<String> = tasks
             .as_array()
             .expect("a list")
             .iter()
@@ -260,7 +260,7 @@ backups:
             .map(|task| format!("{} {}", task["node"], task.get("status").unwrap_or(&json!("-"))))
             .collect();
         let expected = ["\"a\" \"-\"", "\"b\" \"could not activate storage 'pbs'\""];
-        assert_eq!(told, expected.map(str::to_owned).into());
+        assert_eq!(reported, expected.map(str::to_owned).into());
         assert_eq!(get(&mut world, "/cluster/backup")[0]["next-run"], 1_767_679_200);
         world.advance_to(six + Duration::from_secs(660));
         let running = world.running_tasks(&"a".into()).count();

@@ -1,7 +1,7 @@
-//! Machines beside the simulated cluster, and the BMCs and sockets of machines and hosts.
+//! Machines beside the simulated cluster, and the BMCs and plugs of machines and hosts.
 //!
 //! A backup server begins its own overdue jobs at the first full minute after its start, as PBS
-//! does. Shutting a machine down at work, and switching off the socket of anything that runs,
+//! does. Shutting a machine down at work, and switching off the plug of anything that runs,
 //! break a safety rule.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -30,11 +30,11 @@ const TASKS_KEPT: Duration = Duration::from_secs(3_600);
 pub(crate) struct ExternalDevices {
     pub machines: BTreeMap<HostName, Machine>,
     pub ways: BTreeMap<String, WayFile>,
-    /// Hosts and machines whose socket is switched off …
+    /// Hosts and machines whose plug is switched off …
     pub switched_off: BTreeSet<HostName>,
     /// … and those without power at their wall outlet.
     pub powerless: BTreeSet<HostName>,
-    /// Those whose socket will switch itself on again, and when.
+    /// Those whose plug will switch itself on again, and when.
     pub timers: BTreeMap<HostName, Timestamp>,
     /// How many requests BMCs have had; each is a login.
     pub bmc_logins: u64,
@@ -66,8 +66,8 @@ pub(crate) enum MachineStage {
     Serves,
     Scheduler,
     PowerGone,
-    /// The timer of the socket of a host or machine.
-    SocketTimer,
+    /// The timer of the plug of a host or machine.
+    PlugTimer,
 }
 
 impl Machine {
@@ -88,14 +88,14 @@ impl Machine {
 
 impl ExternalDevices {
     pub fn read(file: &WorldFile, zone: &TimeZone) -> Result<ExternalDevices, String> {
-        let mut beside = ExternalDevices { ways: file.ways.clone(), ..ExternalDevices::default() };
+        let mut devices = ExternalDevices { ways: file.ways.clone(), ..ExternalDevices::default() };
         for way in file.switches().into_iter().filter(|way| !file.ways.values().any(|it| it == way))
         {
             let name = match &way {
                 WayFile::Redfish(host) => format!("bmc-{host}"),
                 WayFile::Plug(host) | WayFile::Assistant(host) => format!("plug-{host}"),
             };
-            beside.ways.insert(name, way);
+            devices.ways.insert(name, way);
         }
         for machine in &file.machines {
             let jobs = machine.jobs.iter().zip(1..);
@@ -115,15 +115,15 @@ impl ExternalDevices {
                 reboots: false,
                 silent_until: None,
             };
-            beside.machines.insert(machine.name.clone(), machine);
+            devices.machines.insert(machine.name.clone(), machine);
         }
-        Ok(beside)
+        Ok(devices)
     }
 }
 
 impl World {
-    pub(crate) fn set_beside(&mut self, beside: ExternalDevices) {
-        self.beside = beside;
+    pub(crate) fn set_devices(&mut self, devices: ExternalDevices) {
+        self.devices = devices;
         let on = self.machines().filter(|machine| machine.phase == Phase::Up);
         for name in on.map(|machine| machine.name.clone()).collect::<Vec<_>>() {
             self.await_jobs(&name);
@@ -131,17 +131,17 @@ impl World {
     }
 
     pub fn machines(&self) -> impl Iterator<Item = &Machine> {
-        self.beside.machines.values()
+        self.devices.machines.values()
     }
 
-    /// Its BMCs and sockets, by their names in `spot.yaml`.
+    /// Its BMCs and plugs, by their names in `spot.yaml`.
     pub fn ways(&self) -> &BTreeMap<String, WayFile> {
-        &self.beside.ways
+        &self.devices.ways
     }
 
     /// The state of a host or machine.
     pub fn phase(&self, name: &HostName) -> Option<Phase> {
-        let machine = || self.beside.machines.get(name).map(|machine| machine.phase);
+        let machine = || self.devices.machines.get(name).map(|machine| machine.phase);
         self.hosts.get(name).map(|host| host.phase).or_else(machine)
     }
 
@@ -151,11 +151,11 @@ impl World {
     }
 
     fn machine(&mut self, name: &HostName) -> &mut Machine {
-        self.beside.machines.get_mut(name).expect("names of machines are checked before")
+        self.devices.machines.get_mut(name).expect("names of machines are checked before")
     }
 
     pub(crate) fn has_power(&self, name: &HostName) -> bool {
-        !self.beside.switched_off.contains(name) && !self.beside.powerless.contains(name)
+        !self.devices.switched_off.contains(name) && !self.devices.powerless.contains(name)
     }
 
     pub(crate) fn watts(&self, name: &HostName) -> f64 {
@@ -186,10 +186,10 @@ impl World {
         }
     }
 
-    pub(crate) fn switch_socket(&mut self, name: &HostName, on: bool) {
+    pub(crate) fn switch_plug(&mut self, name: &HostName, on: bool) {
         let changes = match on {
-            true => self.beside.switched_off.remove(name),
-            false => self.beside.switched_off.insert(name.clone()),
+            true => self.devices.switched_off.remove(name),
+            false => self.devices.switched_off.insert(name.clone()),
         };
         if !changes {
             return;
@@ -215,20 +215,20 @@ impl World {
         }
     }
 
-    pub(crate) fn start_socket_timer(&mut self, name: &HostName, after: Duration) {
-        self.beside.timers.insert(name.clone(), self.now + after);
-        self.after(after, QueuedEvent::Machine(name.clone(), 0, MachineStage::SocketTimer));
+    pub(crate) fn start_plug_timer(&mut self, name: &HostName, after: Duration) {
+        self.devices.timers.insert(name.clone(), self.now + after);
+        self.after(after, QueuedEvent::Machine(name.clone(), 0, MachineStage::PlugTimer));
     }
 
-    /// Switches the socket on, if its timer runs. One without power has forgotten it.
-    pub(crate) fn end_socket_timer(&mut self, name: &HostName) {
-        if self.beside.timers.remove(name).is_some() && !self.beside.powerless.contains(name) {
-            self.switch_socket(name, true);
+    /// Switches the plug on, if its timer runs. One without power has forgotten it.
+    pub(crate) fn end_plug_timer(&mut self, name: &HostName) {
+        if self.devices.timers.remove(name).is_some() && !self.devices.powerless.contains(name) {
+            self.switch_plug(name, true);
         }
     }
 
     pub fn bmc_logins(&self) -> u64 {
-        self.beside.bmc_logins
+        self.devices.bmc_logins
     }
 
     fn stage_after(&mut self, name: &HostName, after: Duration, stage: MachineStage) {
@@ -254,11 +254,10 @@ impl World {
 
     pub(crate) fn machine_stage(&mut self, name: &HostName, boot: u64, stage: MachineStage) {
         let now = self.now;
-        if matches!(stage, MachineStage::SocketTimer) && self.beside.timers.get(name) == Some(&now)
-        {
-            return self.end_socket_timer(name);
+        if matches!(stage, MachineStage::PlugTimer) && self.devices.timers.get(name) == Some(&now) {
+            return self.end_plug_timer(name);
         }
-        let Some(machine) = self.beside.machines.get_mut(name) else { return };
+        let Some(machine) = self.devices.machines.get_mut(name) else { return };
         if machine.boot != boot {
             return;
         }
@@ -280,7 +279,7 @@ impl World {
                 begun.iter().for_each(|(kind, lasts)| self.machine_works(name, kind, *lasts));
                 self.await_jobs(name);
             }
-            MachineStage::SocketTimer => {}
+            MachineStage::PlugTimer => {}
             MachineStage::PowerGone => {
                 let reboots = std::mem::take(&mut machine.reboots);
                 self.machine_stops(name, Phase::Off);
@@ -295,7 +294,7 @@ impl World {
     /// Begins a task, if `name` is a machine that is up.
     pub(crate) fn machine_works(&mut self, name: &HostName, kind: &str, lasts: Duration) {
         let now = self.now;
-        let up = self.beside.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
+        let up = self.devices.machines.get_mut(name).filter(|machine| machine.phase == Phase::Up);
         let Some(machine) = up else { return };
         machine.tasks.retain(|(_, _, until)| now < *until + TASKS_KEPT);
         machine.tasks.push((kind.to_owned(), now, now + lasts));
@@ -320,7 +319,7 @@ impl World {
 
     /// A shutdown that was requested over the network.
     pub(crate) fn ask_machine_off(&mut self, name: &HostName) {
-        let (now, machine) = (self.now, &self.beside.machines[name]);
+        let (now, machine) = (self.now, &self.devices.machines[name]);
         let long = |since: Timestamp| since + TOO_RECENT_TO_SEE < now;
         // Only a backup server shows its tasks; PVE shows the backups to any machine.
         let shown = |kind: &str| machine.is_pbs() || kind == "backup";
@@ -373,15 +372,15 @@ impl World {
             return false;
         };
         match event {
-            Event::Cut(_) => _ = self.beside.powerless.insert(name.clone()),
-            Event::MainsBack(_) => _ = self.beside.powerless.remove(name),
+            Event::Cut(_) => _ = self.devices.powerless.insert(name.clone()),
+            Event::MainsBack(_) => _ = self.devices.powerless.remove(name),
             Event::SwitchOn(_) => {
-                self.beside.powerless.remove(name);
-                self.beside.switched_off.remove(name);
+                self.devices.powerless.remove(name);
+                self.devices.switched_off.remove(name);
             }
             _ => {}
         }
-        if !self.beside.machines.contains_key(name) {
+        if !self.devices.machines.contains_key(name) {
             return matches!(event, Event::MainsBack(_)) && !self.has_power(name);
         }
         self.happens_to_machine(name, event);

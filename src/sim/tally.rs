@@ -35,7 +35,7 @@ pub enum SafetyRule {
 /// The counts so far.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Tally {
-    /// Hosts and machines started by a wake-up packet, a BMC or a socket.
+    /// Hosts and machines started by a wake-up packet, a BMC or a plug.
     pub wakes: u32,
     /// Power-offs requested over the API and carried out.
     pub power_offs: u32,

@@ -49,7 +49,7 @@ pub struct World {
     pub(crate) due: BTreeMap<(Timestamp, u64), QueuedEvent>,
     pub(crate) hardware: Box<dyn Hardware>,
     pub(crate) hosts: BTreeMap<HostName, Host>,
-    pub(crate) beside: ExternalDevices,
+    pub(crate) devices: ExternalDevices,
     pub(crate) guests: BTreeMap<Vmid, Guest>,
     pub(crate) habits: Habits,
     pub(crate) storages: BTreeMap<String, Storage>,
@@ -165,9 +165,9 @@ impl World {
         };
         let jobs = entries.into_iter().zip(1..).map(|(entry, at)| Job::read(entry, at, &zone));
         let backups = jobs.collect::<Result<_, String>>()?;
-        let beside = ExternalDevices::read(&file, &zone)?;
+        let devices = ExternalDevices::read(&file, &zone)?;
         let mut world = World::new(file, zone);
-        world.set_beside(beside);
+        world.set_devices(devices);
         world.backups = backups;
         world.schedule_backups();
         Ok(world)
@@ -204,7 +204,7 @@ impl World {
             due: BTreeMap::new(),
             hardware: Box::new(hardware),
             hosts,
-            beside: ExternalDevices::default(),
+            devices: ExternalDevices::default(),
             guests: BTreeMap::new(),
             habits: Habits::new(zone, file.seed, file.start - history),
             storages: file.storages.iter().map(storage).collect(),
@@ -444,7 +444,7 @@ impl World {
         for host in self.hosts.values().filter(|host| host.phase.draws_power()) {
             *self.tally.awake.entry(host.name.clone()).or_default() += passed;
         }
-        for machine in self.beside.machines.values().filter(|it| it.phase.draws_power()) {
+        for machine in self.devices.machines.values().filter(|it| it.phase.draws_power()) {
             *self.tally.awake.entry(machine.name.clone()).or_default() += passed;
         }
         if self.quorum_is_missed() {

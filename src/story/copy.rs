@@ -54,12 +54,12 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
     let Original { seen, ledger, policy, .. } = *found;
     let mut hosts = Vec::new();
     for (name, look) in seen.hosts.iter().filter(|(_, look)| look.listed) {
-        let told = policy.and_then(|policy| policy.host(name));
+        let settings = policy.and_then(|policy| policy.host(name));
         let mut host = json!({
             "name": names(NameKind::Host, name.as_str()),
             "votes": found.votes.get(name).copied().unwrap_or(1),
             "state": if look.member == Some(true) { "on" } else { "off" },
-            "always_on": told.is_some_and(|told| told.tier == Tier::Low),
+            "always_on": settings.is_some_and(|settings| settings.tier == Tier::Low),
         });
         if look.node != name.as_str() {
             host["node"] = names(NameKind::Node, &look.node).into();
@@ -76,7 +76,7 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         if let Some(seconds) = slowest {
             host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
         }
-        if let Some(mac) = told.and_then(|told| told.macs.first()) {
+        if let Some(mac) = settings.and_then(|settings| settings.macs.first()) {
             host["mac"] = names(NameKind::Mac, &mac.to_string()).into();
         }
         if let Some(memory) = look.memory {
@@ -163,11 +163,11 @@ fn add_equipment(host: &mut Value, found: &Original<'_>, name: &HostName, names:
     }
 }
 
-/// Adds the machines as the journal last saw them, and a BMC or a socket for each way.
+/// Adds the machines as the journal last saw them, and a BMC or a plug for each way.
 fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &mut Names<'_>) {
     let Original { seen, ledger, .. } = *found;
     for (name, machine) in &seen.machines {
-        let mac = policy.host(name).and_then(|told| told.macs.first());
+        let mac = policy.host(name).and_then(|settings| settings.macs.first());
         let machine = json!({
             "name": names(NameKind::Host, name.as_str()),
             "kind": if machine.lists_tasks { "pbs" } else { "plain" },
@@ -179,13 +179,13 @@ fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &
             None => world["machines"] = json!([machine]),
         }
     }
-    for (host, told) in policy.hosts().iter().filter(|(host, _)| seen.knows(host)) {
+    for (host, settings) in policy.hosts().iter().filter(|(host, _)| seen.knows(host)) {
         let list = if seen.is_machine(host) { "machines" } else { "hosts" };
         let host = names(NameKind::Host, host.as_str());
-        for name in told.wake.by.iter().chain(&told.watts.from) {
+        for name in settings.wake.by.iter().chain(&settings.watts.from) {
             let (has, is) = match seen.ways.get(name).map(|way| way.kind) {
                 Some(PowerDeviceKind::Bmc | PowerDeviceKind::Button) => ("bmc", "redfish"),
-                Some(PowerDeviceKind::Socket | PowerDeviceKind::Meter) => ("plug", "plug"),
+                Some(PowerDeviceKind::Plug | PowerDeviceKind::Meter) => ("plug", "plug"),
                 None => continue,
             };
             world["ways"][names(NameKind::Way, name)] = json!({ is: host });

@@ -11,7 +11,7 @@ use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, SharedWorld, WayFile, World};
 /// Between what a simulated machine draws off and on.
 const OFF_BELOW_MILLIWATTS: u64 = 5_000;
 
-/// `site`, with the machines, BMCs and sockets of `world` beside it.
+/// `site`, with the machines, BMCs and plugs of `world` beside it.
 pub fn with_machines<S: Backend>(backend: S, world: &SharedWorld) -> WithMachines<S, MemoryLink> {
     let setup = setup(&world.lock().expect("no code panics while it holds the world"));
     WithMachines::new(backend, setup, MemoryLink(world.clone()))
@@ -44,7 +44,7 @@ fn setup(world: &World) -> MachinesConfig {
             }
             WayFile::Plug(_) => {
                 let (firmware, url) = (PlugFirmware::Tasmota, url(name, HttpAuth::None));
-                socket(SwitchControl::Plug(SmartPlug { firmware, url, outlet: None }))
+                plug(SwitchControl::Plug(SmartPlug { firmware, url, outlet: None }))
             }
             WayFile::Assistant(_) => {
                 let api = |path: &str| url(&format!("{name}/api/{path}"), HttpAuth::None);
@@ -56,7 +56,7 @@ fn setup(world: &World) -> MachinesConfig {
                 let json = Some("/state".into());
                 let meter = Some(HttpValue { url: api("states/sensor.plug_power"), json });
                 let (on, off) = (Some(turn("on")), Some(turn("off")));
-                socket(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
+                plug(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
             }
         };
         setup.ways.insert(name.clone(), way);
@@ -64,7 +64,7 @@ fn setup(world: &World) -> MachinesConfig {
     setup
 }
 
-fn socket(control: SwitchControl) -> PowerDevice {
+fn plug(control: SwitchControl) -> PowerDevice {
     let off_below_milliwatts = Some(OFF_BELOW_MILLIWATTS);
     PowerDevice::Urls(Box::new(HttpSwitch { control, off_below_milliwatts, bmc: None }))
 }

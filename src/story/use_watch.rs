@@ -8,8 +8,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Door, HostName, SignalValues, Vmid};
 use spot_planner::ledger::{Entry, LeaseOrigin, Ledger, Sending};
 use spot_policy::{GuestRule, GuestTraits, Policy, UseSettings};
@@ -183,7 +183,7 @@ fn overrides(entry: &Entry) -> bool {
 
 /// The guest that an entry asks to be shut down, hibernated or restarted.
 fn interrupts(entry: &Entry) -> Option<Vmid> {
-    let Entry::Progress { event: UndertakingEvent::Intended { request, .. }, .. } = entry else {
+    let Entry::Progress { event: OperationEvent::Intended { request, .. }, .. } = entry else {
         return None;
     };
     let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
@@ -216,7 +216,7 @@ script: [{ after: 1s, load: { guest: 100, cpu: 40% } }]
         }
         let request = Request::Hibernate { guest: Vmid(100), host: "a".into() };
         let (at, by_configured_votes) = (world.now(), false);
-        let event = UndertakingEvent::Intended { request_id: 1, request, at, by_configured_votes };
+        let event = OperationEvent::Intended { request_id: 1, request, at, by_configured_votes };
         watch.judge(&Entry::Progress { id: 1, event }, &mut world);
         world.tally().broken.contains_key(&SafetyRule::InUse)
     }

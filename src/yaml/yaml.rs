@@ -579,10 +579,10 @@ mod tests {
     use super::*;
 
     fn broken(text: &str) -> Vec<(String, String)> {
-        let told = |broken: SyntaxError| {
+        let diagnose = |broken: SyntaxError| {
             (text[broken.span].to_owned(), broken.message + "; " + &broken.help)
         };
-        tree(text).broken.into_iter().map(told).collect()
+        tree(text).broken.into_iter().map(diagnose).collect()
     }
 
     #[test]
@@ -654,7 +654,7 @@ mod tests {
             let Some(Node { value: Value::Map(sections), .. }) = root else {
                 panic!("{text:?}: {root:?}")
             };
-            let told = |section: &Entry| match &section.node.value {
+            let diagnose = |section: &Entry| match &section.node.value {
                 Value::Map(entries) => {
                     let keys: Vec<&str> = entries.iter().map(|one| one.key.as_str()).collect();
                     format!("{}: {}", section.key, keys.join(" "))
@@ -663,7 +663,7 @@ mod tests {
                 Value::Scalar { text, .. } => format!("{}: {text}", section.key),
                 Value::Refused => format!("{}: refused", section.key),
             };
-            sections.iter().map(told).collect::<Vec<_>>().join("; ")
+            sections.iter().map(diagnose).collect::<Vec<_>>().join("; ")
         };
         let text = "zone: UTC\nhosts:\n  a: { tier: low }\n  b: { tier: [ }\n";
         assert_eq!(kept(text), "zone: UTC; hosts: a");

@@ -55,10 +55,10 @@ const STORIES: [&str; 9] = [
 const TIMED_TO_THE_SECOND: [&str; 6] = [
     "a-backup-fails-while-the-host-of-its-storage-boots",
     "a-backup-skips-a-host-that-is-still-booting",
-    "machine-socket-comes-back-by-its-own-timer",
-    "machine-socket-comes-back-despite-a-freeze",
-    "machine-socket-that-comes-back-late-is-no-power-button",
-    "machine-socket-that-is-unavailable-is-named",
+    "machine-plug-comes-back-by-its-own-timer",
+    "machine-plug-comes-back-despite-a-freeze",
+    "machine-plug-that-comes-back-late-is-no-power-button",
+    "machine-plug-that-is-unavailable-is-named",
 ];
 
 fn main() {

@@ -125,7 +125,7 @@ fn addresses_are_taken_in_capitals_and_without_brackets() {
         ("http://127.0.0.1:82", "HTTP://127.0.0.1:82", "http://127.0.0.1:82"),
         ("ipmi: 127.0.0.1", "ipmi: '::1'", "ipmi: '[::1]'"),
     ] {
-        assert_eq!(read(old, new).expect(new).beside, read(old, plain).expect(plain).beside);
+        assert_eq!(read(old, new).expect(new).machines, read(old, plain).expect(plain).machines);
     }
     let why = read("tcp: \"127.0.0.1:2049\"", "ping: 127.0.0.1").expect_err("there is no ping");
     assert!(why.contains("does not ping") && why.contains("`tcp: ADDRESS:PORT`"), "{why}");

@@ -18,8 +18,8 @@ use spot_io::machines::{
     MachinesConfig, ProbeResult, RealLink, WithMachines, probe_machine, read, switch_on,
 };
 use spot_io::signals::{self, SignalProtocol};
+use spot_model::operation::OperationEvent;
 use spot_model::request::{Move, Request, RequestResult, WakeStep};
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{HostName, Moment, Observation, Question};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{CommandState, Status};
@@ -92,9 +92,9 @@ fn a_test_wake_tries_each_way() {
 }
 
 #[test]
-fn the_counted_energy_is_what_the_socket_has_delivered() {
+fn the_counted_energy_is_what_the_plug_has_delivered() {
     let later = ("{ at: \"Mon 13:00\", crash: host3 }", "{ at: \"Mon 13:00\", press: host2 }");
-    let (stage, last) = played("machine-socket-is-cycled-only-when-off", later, DAY);
+    let (stage, last) = played("machine-plug-is-cycled-only-when-off", later, DAY);
     let on = stage.world().tally().awake[&"host3".into()].as_secs_f64();
     // A simulated host draws 60 W, and 1.5 W while it is off.
     let kwh = |watts: f64, seconds: f64| watts * seconds / 3.6e6;
@@ -168,7 +168,7 @@ fn config(lines: &str) -> Result<Config, Vec<String>> {
 }
 
 fn setup(lines: &str) -> (MachinesConfig, RealLink) {
-    let setup = config(lines).expect("valid").beside;
+    let setup = config(lines).expect("valid").machines;
     let link = RealLink::new(&setup).expect("clients");
     (setup, link)
 }
@@ -355,7 +355,7 @@ impl Backend for NoCluster {
 }
 
 #[tokio::test]
-async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
+async fn a_plug_is_switched_off_only_while_its_meter_shows_the_machine_off() {
     let assistant = "on: 'URL/on', off: { url: 'URL/off', method: POST }, token: { file: password }, \
                      watts: { url: 'URL/api/states/sensor.rack', json: /state }";
     for (way, answer, off) in [
@@ -372,10 +372,10 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
         ),
         (assistant, r#"{"state":WATTS}"#, "POST /off HTTP/1.1 Authorization: Bearer open-sesame"),
     ] {
-        let socket = stand_in();
+        let plug = stand_in();
         let (setup, link) = setup(&format!(
             "ways: {{ plug: {{ {}, off_below: 4 }} }}",
-            way.replace("URL", &socket.url)
+            way.replace("URL", &plug.url)
         ));
         let backend = WithMachines::new(NoCluster, setup, link);
         for (watts, switched) in [
@@ -386,9 +386,9 @@ async fn a_socket_is_switched_off_only_while_its_meter_shows_the_machine_off() {
             ("-1", false),
             ("\"1.2\"", true),
         ] {
-            *socket.answer.lock().unwrap() = answer.replace("WATTS", watts);
+            *plug.answer.lock().unwrap() = answer.replace("WATTS", watts);
             let sent = matches!(backend.perform(&cut()).await, RequestResult::Sent { .. });
-            let heard = socket.heard.lock().unwrap().clone();
+            let heard = plug.heard.lock().unwrap().clone();
             assert_eq!(
                 (sent, heard.iter().any(|line| line == off)),
                 (switched, switched),
@@ -439,7 +439,7 @@ async fn of_a_power_strip_only_the_named_outlet_is_switched_and_none_that_draws_
 }
 
 #[tokio::test]
-async fn a_socket_is_on_only_when_its_state_says_so() {
+async fn a_plug_is_on_only_when_its_state_says_so() {
     let assistant = r#"on: { url: 'URL/api/services/switch/turn_on', body: '{"entity_id": "switch.rack"}' }, off: 'URL/off'"#;
     let other = "on: 'URL/on', off: 'URL/off', state: 'URL/state'";
     for (way, answer, why) in [
@@ -454,9 +454,9 @@ async fn a_socket_is_on_only_when_its_state_says_so() {
         ("shelly: 'URL'", r#"{"switch:0":{"output":true}}"#, ""),
         ("shelly: 'URL'", r#"{"switch:0":{"output":true,"timer_duration":15.0}}"#, "still runs"),
     ] {
-        let socket = StandIn::answering(answer);
+        let plug = StandIn::answering(answer);
         let (setup, link) =
-            setup(&format!("ways: {{ plug: {{ {} }} }}", way.replace("URL", &socket.url)));
+            setup(&format!("ways: {{ plug: {{ {} }} }}", way.replace("URL", &plug.url)));
         let said = switch_on(&link, &setup, "plug").await.err().map(|it| it.to_string());
         assert!(
             said.as_ref().map_or(why.is_empty(), |it| !why.is_empty() && it.contains(why)),
@@ -466,11 +466,11 @@ async fn a_socket_is_on_only_when_its_state_says_so() {
 }
 
 #[tokio::test]
-async fn the_bmc_of_a_socket_does_not_hide_that_the_socket_refuses() {
-    let (bmc, socket) = (StandIn::answering(SYSTEM), stand_in());
-    socket.refusals.lock().unwrap().push(("GET", "401 Unauthorized".into()));
+async fn the_bmc_of_a_plug_does_not_hide_that_the_plug_refuses() {
+    let (bmc, plug) = (StandIn::answering(SYSTEM), stand_in());
+    plug.refusals.lock().unwrap().push(("GET", "401 Unauthorized".into()));
     for (kind, why) in [("tasmota", "asks for a login"), ("shelly", "cannot log in to a Shelly")] {
-        let plug = format!("{{ {kind}: '{}', bmc: bmc }}", socket.url);
+        let plug = format!("{{ {kind}: '{}', bmc: bmc }}", plug.url);
         let (setup, link) = setup(&format!("ways: {{ bmc: {}, plug: {plug} }}", redfish(&bmc.url)));
         let said = read(&link, &setup, "plug").await.expect_err(kind);
         assert!(said.contains(why), "{said}");
@@ -682,12 +682,12 @@ async fn a_machine_that_answers_and_then_streams_slowly_is_on() {
 fn a_service_that_cannot_start_gives_mains_power_back() {
     // A folder in the place of a file stops even root.
     for obstacle in ["state/journal.db.lock", "control.sock"] {
-        let (folder, socket) =
+        let (folder, plug) =
             (TempDir::new().expect("a folder"), StandIn::answering(r#"{"POWER":"ON"}"#));
         let mut journal =
             Journal::open(&folder.path().join("state/journal.db"), "home", "test").expect("new");
         let (now, purpose) = (NoCluster.now(), Move::Wake("host3".into()));
-        let event = UndertakingEvent::Intended {
+        let event = OperationEvent::Intended {
             request_id: 1,
             request: cut(),
             at: now.civil,
@@ -700,7 +700,7 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
         fs::create_dir(folder.path().join(obstacle)).expect("the folder is ours");
 
         let silent = free_address();
-        let (pin, url) = ("00".repeat(32), &socket.url);
+        let (pin, url) = ("00".repeat(32), &plug.url);
         let config = format!(
             "hosts: {{ host1: {{ url: 'https://{silent}', pins: ['{pin}'] }} }}\n\
              token: {{ id: 'spot@pve!spot', file: token }}\nwake_only: ['{silent}']\n\
@@ -713,6 +713,6 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
             .expect("it runs");
         let said = String::from_utf8_lossy(&output.stderr);
         assert_eq!(output.status.code(), Some(2), "{obstacle}: {said}");
-        assert!(socket.has_heard("cmnd=Power1%20On"), "{obstacle}: {said}");
+        assert!(plug.has_heard("cmnd=Power1%20On"), "{obstacle}: {said}");
     }
 }

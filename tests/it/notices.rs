@@ -1,6 +1,6 @@
 //! Mail to a real server of Debian: `spot notify` with `aiosmtpd`, unencrypted and with TLS.
 //!
-//! Debian has no servers for ntfy, Gotify and webhooks, so `src/notify/tests.rs` has simple ones.
+//! Debian has no servers for ntfy, Gotify and webhooks, so `notify/tests.rs` has simple ones.
 //! Without `aiosmtpd` the test prints a message, and `tests/run` counts it as skipped.
 
 use std::fs;

@@ -11,8 +11,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::{Backend, Call, Method};
+use spot_model::operation::OperationEvent;
 use spot_model::request::{Request, RequestResult};
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Door, DoorTarget, Here, Mode, Period, SignalValues, Vmid};
 use spot_planner::ledger::Entry;
 use spot_planner::status::Status;
@@ -201,7 +201,7 @@ impl Played {
         broken
     }
 
-    /// Undertakings that are still open without a reason.
+    /// Operations that are still open without a reason.
     pub fn never_ended(&self) -> Vec<String> {
         self.status.as_ref().map(watch::never_ended).unwrap_or_default()
     }
@@ -485,7 +485,7 @@ impl Recorder {
             return;
         }
         let journal = rusqlite::Connection::open(&self.journal).expect("the journal opens");
-        // The batch is at the end: begun undertakings and intents with the same time.
+        // The batch is at the end: begun operations and intents with the same time.
         let last_other = "SELECT coalesce(max(seq), 0) FROM entries WHERE NOT (
                 kind = 'begun'
                 OR (kind = 'progress' AND json_extract(entry, '$.event.event') = 'intended'))";
@@ -524,7 +524,7 @@ impl Recorder {
             journal.history(&HistoryFilter::default()).expect("the journal can be read")
         });
         let asked = second.iter().flatten().filter_map(|kept| {
-            let Entry::Progress { event: UndertakingEvent::Intended { request, .. }, .. } =
+            let Entry::Progress { event: OperationEvent::Intended { request, .. }, .. } =
                 &kept.entry
             else {
                 return None;
@@ -657,7 +657,7 @@ impl Hooks for Recorder {
                 turns.unrest.clear();
             }
         }
-        if !report.published.status.undertakings.is_empty() {
+        if !report.published.status.operations.is_empty() {
             turns.busy = Some(now);
         }
         turns.count += 1;
@@ -677,7 +677,7 @@ impl Hooks for Recorder {
 fn changes_by(status: &Status, until: Timestamp) -> bool {
     let pauses = status.holds.iter().map(|hold| hold.until);
     let reasons = status.hosts.iter().flat_map(|host| &host.reasons).map(|reason| reason.until);
-    !status.undertakings.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
+    !status.operations.is_empty() || pauses.chain(reasons).flatten().any(|at| at <= until)
 }
 
 /// Whether a host has just come so close to the end of a reason that guests now avoid it.

@@ -263,7 +263,7 @@ fn used(seed: u64, hosts: &[HostName]) -> Vec<Row> {
     rows
 }
 
-/// A backup server with one job in the storm, and the NAS of `host`, which gets a BMC and a socket.
+/// A backup server with one job in the storm, and the NAS of `host`, which gets a BMC and a plug.
 fn add_machines(world: &mut Value, host: &str) {
     world["machines"] = json!([
         { "name": "backup", "kind": "pbs", "state": "off", "mac": "a8:a1:59:00:00:07", "bmc": true },

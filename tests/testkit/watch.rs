@@ -40,8 +40,8 @@ pub struct Watch {
 /// which guests must run again.
 #[derive(Default)]
 struct Own {
-    /// The ways whose sockets it has switched off.
-    cut_sockets: BTreeSet<String>,
+    /// The ways whose plugs it has switched off.
+    cut_plugs: BTreeSet<String>,
     /// Hosts with a valid lease or a manual start, by the last status.
     needed: BTreeSet<HostName>,
     /// Guests that ran when their host went off, that `spot` stopped, or that were requested.
@@ -147,7 +147,7 @@ impl Watch {
     pub fn leaves(&self, request: &Request) {
         // Giving mains power back needs no intent, and is owed to a frozen host too.
         if let Request::Wake { step: Some(step), .. } = request {
-            let cut = &mut self.own.borrow_mut().cut_sockets;
+            let cut = &mut self.own.borrow_mut().cut_plugs;
             if step.cut {
                 cut.insert(step.way.clone());
             } else if request.restores_power() && cut.contains(&step.way) {
@@ -251,7 +251,7 @@ impl Watch {
                 self.find("reasons", format!("{} is {} for no reason", host.name, host.state));
             }
             // Begun, or planned while the safety check still waits for evidence.
-            let under_way = status.undertakings.iter().any(|one| one.host == host.name)
+            let under_way = status.operations.iter().any(|one| one.host == host.name)
                 || plan.moves.iter().any(|one| one.host == host.name);
             if !under_way && undone(host) {
                 let (name, state) = (&host.name, &host.state);
@@ -275,7 +275,7 @@ pub fn is_idle(published: &Published) -> bool {
         let ends = host.reasons.iter().any(|reason| reason.until.is_some());
         host.lease.is_none() && !ends && !undone(host) && !host.state.is_in_transition()
     };
-    status.undertakings.is_empty()
+    status.operations.is_empty()
         && plan.moves.is_empty()
         && plan.holds.iter().all(|hold| hold.until.is_none())
         && status.hosts.iter().all(settled)
@@ -309,12 +309,12 @@ pub fn left_undone(status: &Status) -> Vec<String> {
     undone.map(|host| format!("{} is {} without a word why", host.name, host.state)).collect()
 }
 
-/// At the end: undertakings that are still open without a reason.
+/// At the end: operations that are still open without a reason.
 pub fn never_ended(status: &Status) -> Vec<String> {
     let told = |host: &HostName| {
         all_held(status)
             || status.hosts.iter().any(|shown| shown.name == *host && !shown.holds.is_empty())
     };
-    let open = status.undertakings.iter().filter(|one| !told(&one.host));
+    let open = status.operations.iter().filter(|one| !told(&one.host));
     open.map(|one| format!("`{}` has not ended since {}", one.purpose.0, one.since)).collect()
 }

@@ -50,7 +50,7 @@ const DEPENDENCIES: &[(&str, &[&str])] = &[
 const DECISIONS: &[&str] = &[
     "src/gate",
     "src/messages/problems.rs",
-    "src/model/undertaking.rs",
+    "src/model/operation.rs",
     "src/planner/detect",
     "src/planner/ledger",
     "src/planner/plan",

@@ -50,7 +50,7 @@ fn behind_a_second_switch() -> Result<(), Failed> {
     lan.device("laptop", "attic", "10.77.0.41")?;
     let card = "bc:24:11:00:00:a1";
     lan.network.ip("guest", &format!("link set eth0 address {card}"))?;
-    lan.stand_in(&format!("guest: 161, address: {ADDRESS}, mac: '{card}', ports: 8096"))?;
+    lan.arp_proxy(&format!("guest: 161, address: {ADDRESS}, mac: '{card}', ports: 8096"))?;
     let curl = lan.curl("laptop", 2 * PATIENCE);
     has(&lan.logs("sent by wake_only"), "host3")?;
     has(&lan.network.run("laptop", "ip neigh")?, &format!("{ADDRESS} dev eth0 lladdr {card}"))?;
@@ -75,7 +75,7 @@ fn behind_a_router() -> Result<(), Failed> {
     lan.network.ip("laptop", "route add default via 10.88.0.1")?;
     lan.network.ip("home", "route add default via 10.77.0.1")?;
     lan.device("host1", "switch", "10.77.0.10")?;
-    lan.stand_in(&format!("{FILMS}, ignore: [10.77.0.32/28]"))?;
+    lan.arp_proxy(&format!("{FILMS}, ignore: [10.77.0.32/28]"))?;
     let others = ["router", "host1", "home"].map(|machine| lan.curl(machine, 3));
     is_not_answered(&lan, "tv")?;
     others.into_iter().for_each(|curl| drop(curl.ends()));
@@ -93,7 +93,7 @@ fn in_a_container() -> Result<(), Failed> {
     lan.device("container", "home", "10.77.0.12")?;
     lan.device("desktop", "home", "10.77.0.41")?;
     lan.here = "container";
-    lan.stand_in(FILMS)?;
+    lan.arp_proxy(FILMS)?;
     let list = format!("smbclient -s /dev/null -N -t {PATIENCE} -p 445 -L {ADDRESS}");
     let _smbclient = lan.client("desktop", &list);
     has(&lan.logs(CALLED), "10.77.0.41 connected to port 445")?;
@@ -116,7 +116,7 @@ fn in_a_vlan() -> Result<(), Failed> {
     lan.network.ip("home", "link set vlan20 arp off")?;
     lan.network.ip("home", "addr add 10.77.0.11/24 dev vmbr0.20")?;
     lan.keep_running("home", &["tag", "vmbr0", "vlan20"])?;
-    lan.stand_in(FILMS)?;
+    lan.arp_proxy(FILMS)?;
     let tftp = lan.client("tv", &format!("curl -q -sS -m {PATIENCE} tftp://{ADDRESS}/file"));
     has(&lan.logs(CALLED), "10.77.0.40 connected to port 69/udp")?;
     lan.boot_guest()?;
@@ -126,7 +126,7 @@ fn in_a_vlan() -> Result<(), Failed> {
 /// The device comes while `spot` stands in, and says nothing by itself.
 fn another_device() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
-    lan.stand_in(FILMS)?;
+    lan.arp_proxy(FILMS)?;
     lan.device("printer", "switch", ADDRESS)?;
     lan.network.ip("printer", "link set eth0 address 02:00:00:00:00:99")?;
     lan.serve("printer")?;
@@ -145,7 +145,7 @@ fn another_device() -> Result<(), Failed> {
 /// guest says that it runs.
 fn started_by_hand() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
-    lan.stand_in(FILMS)?;
+    lan.arp_proxy(FILMS)?;
     lan.network.ip("tv", &format!("neigh replace {ADDRESS} lladdr {CARD} dev eth0"))?;
     lan.boot_guest()?;
     lan.reaches("tv", "guest")?;
@@ -214,7 +214,7 @@ fn in_a_dry_run() -> Result<(), Failed> {
 
 fn under_a_flood() -> Result<(), Failed> {
     let mut lan = Lan::new()?;
-    lan.stand_in(FILMS)?;
+    lan.arp_proxy(FILMS)?;
     for frames in [&["arp"][..], &["70"], &["69", "tagged"]] {
         lan.network.says("tv", &[&["crowd", "20000"], frames].concat())?;
     }

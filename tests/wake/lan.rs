@@ -127,7 +127,7 @@ impl Lan {
     }
 
     /// Starts the service with the door `films`, and waits until that stands in.
-    pub fn stand_in(&mut self, door: &str) -> Result<(), Failed> {
+    pub fn arp_proxy(&mut self, door: &str) -> Result<(), Failed> {
         self.configure("act", &format!("doors: {{ films: {{ {door} }} }}"))?;
         self.start(&[]);
         self.logs(STANDS_IN);

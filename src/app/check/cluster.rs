@@ -124,7 +124,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     output::remark("Asking the cluster about its hosts and guests; that takes up to 11 seconds.");
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
-    config.beside.describe(&mut seen);
+    config.machines.describe(&mut seen);
     Ok(ClusterComparison::of(policy, &seen))
 }
 

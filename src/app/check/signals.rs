@@ -16,13 +16,13 @@ pub fn warnings_of(
 ) -> Vec<Diagnostic> {
     let of_rule = |rule: &Rule| {
         let mark = marks.rules.get(&rule.name)?;
-        let warnings_of = rule.conditions().filter_map(|condition| doubt(condition, signals));
+        let warnings_of = rule.conditions().filter_map(|condition| mismatch(condition, signals));
         let warnings_of = warnings_of.chain(no_list(rule, signals));
         Some(warnings_of.map(|(why, help)| mark.warning(why, help)).collect::<Vec<_>>())
     };
     let of_guests = policy.guest_rules().iter().zip(&marks.guests).flat_map(|(rule, mark)| {
-        let doubts = rule.conditions().filter_map(|condition| doubt(condition, signals));
-        doubts.map(|(why, help)| mark.warning(why, help))
+        let mismatches = rule.conditions().filter_map(|condition| mismatch(condition, signals));
+        mismatches.map(|(why, help)| mark.warning(why, help))
     });
     policy.rules().iter().filter_map(of_rule).flatten().chain(of_guests).collect()
 }
@@ -44,7 +44,7 @@ pub fn no_list(rule: &Rule, signals: &BTreeMap<String, SignalSource>) -> Option<
     })
 }
 
-pub fn doubt(
+pub fn mismatch(
     condition: &Condition,
     signals: &BTreeMap<String, SignalSource>,
 ) -> Option<(String, String)> {

@@ -246,7 +246,7 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
         return Vec::new();
     };
     let any = policy.hosts().keys().next();
-    let doubt = |one: Blocked| {
+    let as_warning = |one: Blocked| {
         let host = one.host.as_ref().or(any)?.clone();
         Some(PolicyWarning {
             about: WarningSubject::Host(host),
@@ -257,7 +257,7 @@ fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let voters = voters_without_journal(policy, seen, None);
     plan_without_journal(policy, seen, |ctx| missed(ctx, &voters, jobs, storages))
         .into_iter()
-        .filter_map(doubt)
+        .filter_map(as_warning)
         .collect()
 }
 

@@ -18,15 +18,15 @@ pub fn differences(marks: &SourceMarks, now: Timestamp) -> Vec<Diagnostic> {
 }
 
 fn differ(marks: &SourceMarks, now: Timestamp, system: &TimeZoneDatabase) -> Vec<Diagnostic> {
-    let mut told: Vec<&str> = Vec::new();
+    let mut reported: Vec<&str> = Vec::new();
     let mut faults = Vec::new();
     let until = now + jiff::SignedDuration::from_hours(AHEAD_HOURS);
     for (zone, mark) in &marks.zones {
-        let Some(name) = zone.iana_name().filter(|name| !told.contains(name)) else { continue };
+        let Some(name) = zone.iana_name().filter(|name| !reported.contains(name)) else { continue };
         // Without such a database there is no contradiction.
         let Ok(other) = system.get(name) else { continue };
         if let Some(at) = first_difference(zone, &other, now, until) {
-            told.push(name);
+            reported.push(name);
             let shown = |zone: &jiff::tz::TimeZone| {
                 at.to_zoned(zone.clone()).strftime("%Y-%m-%d %H:%M").to_string()
             };

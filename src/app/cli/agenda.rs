@@ -181,9 +181,9 @@ fn days(
         // A window that opened before the first day is shown on the first day.
         let of_day =
             named.iter().filter(|(opens, ..)| console.local(*opens).date().max(first) == date);
-        let told: Vec<String> = of_day.map(|period| brief(console, date, period)).collect();
+        let descriptions: Vec<String> = of_day.map(|period| brief(console, date, period)).collect();
         let name = format!("  {}", date.strftime("%a %m-%d"));
-        Some(vec![name, hours(console, date, agenda, windows, planned), told.join(", ")])
+        Some(vec![name, hours(console, date, agenda, windows, planned), descriptions.join(", ")])
     };
     // One more day would be shown only in part.
     let rows: Vec<Vec<String>> = (0..count).map_while(row).collect();

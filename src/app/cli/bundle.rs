@@ -153,7 +153,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         seen = backend.observe_once(&copy::questions(&seen), ANSWERS_WITHIN).await;
     }
     connect::complete_standalone(config, &mut seen);
-    config.beside.describe(&mut seen);
+    config.machines.describe(&mut seen);
     let status: Option<Status> =
         client::query_service(config, spot_remote::control::Query::Status).await?;
     let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {

@@ -178,12 +178,12 @@ fn overview(grammar: &Command) -> String {
 
 /// The grammar as `--help` shows it.
 pub fn grammar() -> Command {
-    let told = |command: Command| {
+    let describe = |command: Command| {
         let (examples, codes) = of(command.get_name());
         let (examples, codes) = (examples.join("\n  "), codes.join("\n  "));
         command.after_help(format!("Examples:\n  {examples}\n\nExit code:\n  {codes}"))
     };
-    let grammar = told(Cli::command()).mut_subcommands(told);
+    let grammar = describe(Cli::command()).mut_subcommands(describe);
     let overview = overview(&grammar);
     grammar.help_template(overview)
 }

@@ -23,7 +23,7 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
     status.doors.retain(|one| one.host.as_ref() == Some(host));
     status.booked.retain(|one| one.host == *host);
     status.bookings.retain(|booking| booking.host == *host);
-    status.undertakings.retain(|one| one.host == *host);
+    status.operations.retain(|one| one.host == *host);
     status.commands.iter_mut().for_each(|all| all.retain(|one| one.host == *host));
     status.forecasts.retain(|one| one.host == *host);
     status.night.retain(|one| one.host == *host);

@@ -10,8 +10,8 @@ use spot_planner::reasons::{Facts, active, active_with_ends};
 use spot_planner::status::week::Week;
 use spot_planner::status::{
     BlockView, ClusterHistory, EntryKind, EntryView, GuestLeaseView, GuestNames, GuestView,
-    HereCode, History, HostView, LeaseView, ModeCode, PlanView, PolicyView, Published, Savings,
-    Status, StoppedBySpotView, UndertakingView, Usage, VotesView, WhyView, about, guest_names,
+    HereCode, History, HostView, LeaseView, ModeCode, OperationView, PlanView, PolicyView,
+    Published, Savings, Status, StoppedBySpotView, Usage, VotesView, WhyView, about, guest_names,
 };
 use spot_policy::Policy;
 use spot_remote::control::{HistoryDocument, Query};
@@ -219,7 +219,7 @@ impl OfflineState {
             hosts: self.ledger.hosts.keys().map(|name| self.host(&facts, name)).collect(),
             guests: self.put_away(&facts),
             doors: Vec::new(),
-            undertakings: self.ledger.undertakings.values().map(UndertakingView::from).collect(),
+            operations: self.ledger.operations.values().map(OperationView::from).collect(),
             commands: None,
             problems: spot_service::problems::remembered(&self.journal),
             solved: Vec::new(),

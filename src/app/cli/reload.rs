@@ -2,7 +2,7 @@
 //! it. `systemctl reload spot` runs this command, so it fails when the reload does.
 
 use spot_planner::status::ServiceTrouble;
-use spot_remote::control::{ControlError, Upkeep};
+use spot_remote::control::{Admin, ControlError};
 
 use crate::client;
 use crate::config::Config;
@@ -14,7 +14,7 @@ pub async fn reload(config: &Config) -> anyhow::Result<Exit> {
         let remedy = "systemctl start spot".to_owned();
         anyhow::bail!("{sentence}; {remedy}");
     };
-    let (exit, said) = match client.upkeep::<Vec<ServiceTrouble>>(Upkeep::Reload).await {
+    let (exit, said) = match client.admin::<Vec<ServiceTrouble>>(Admin::Reload).await {
         Ok(warnings) => {
             let reloaded =
                 ["The service has reloaded spot.yaml, and reads the policies again.".to_owned()]

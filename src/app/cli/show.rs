@@ -5,8 +5,8 @@ use spot_messages::{BlockCode, ReasonCode, Text, phrase};
 use spot_planner::ledger::{StopCause, Wants};
 use spot_planner::status::{
     BlockView, BookingView, CarrierView, CommandState, CommandView, EvidenceCode, ForecastView,
-    GuestView, HostView, ModeCode, MoveView, PeriodSavings, PlanView, Problem, Purpose, ReasonView,
-    RunCode, Savings, StateCode, Status, UndertakingView, VoterView, VotesView, WhyView,
+    GuestView, HostView, ModeCode, MoveView, OperationView, PeriodSavings, PlanView, Problem,
+    Purpose, ReasonView, RunCode, Savings, StateCode, Status, VoterView, VotesView, WhyView,
     WindowView,
 };
 
@@ -25,7 +25,7 @@ pub fn status_seen(console: &Console, status: &Status, seen: Timestamp) -> Strin
     out.push('\n');
     out += &hosts(console, status);
     out += &guests(console, status);
-    out += &under_way(console, &status.undertakings);
+    out += &under_way(console, &status.operations);
     out += &bookings(console, &status.bookings);
     out += &voters(console, &VoterView::all(&status.hosts));
     out += &commands(console, status.commands.as_deref().unwrap_or_default());
@@ -172,7 +172,7 @@ fn hosts(console: &Console, status: &Status) -> String {
             plain(host.name.as_str()),
             host.tier.map_or("-".into(), |tier| tier.to_string()),
             state(console, host) + should(host),
-            host.state_since(&status.undertakings).map_or("-".into(), |since| console.when(since)),
+            host.state_since(&status.operations).map_or("-".into(), |since| console.when(since)),
             why_briefly(console, host),
         ]);
     }
@@ -300,12 +300,12 @@ pub fn how_stopped(cause: StopCause) -> &'static str {
     }
 }
 
-pub fn under_way(console: &Console, undertakings: &[UndertakingView]) -> String {
-    if undertakings.is_empty() {
+pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
+    if operations.is_empty() {
         return String::new();
     }
     let mut rows = Vec::new();
-    for one in undertakings {
+    for one in operations {
         let requests = one.requests.iter().map(|request| console.localised(&plain(request)));
         let carried =
             one.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
@@ -541,7 +541,7 @@ fn planned(console: &Console, one: &MoveView) -> String {
     out
 }
 
-/// The purpose of an undertaking, with the guest's name.
+/// The purpose of an operation, with the guest's name.
 fn purpose(console: &Console, purpose: &Purpose) -> String {
     console.localised(&plain(&spot_messages::purpose(&purpose.0)))
 }
@@ -549,7 +549,7 @@ fn purpose(console: &Console, purpose: &Purpose) -> String {
 /// All details of one host.
 pub fn why(console: &Console, why: &WhyView) -> String {
     let host = &why.host;
-    let since = host.state_since(&why.undertakings);
+    let since = host.state_since(&why.operations);
     let since = since.map_or(String::new(), |at| format!(" since {}", console.when(at)));
     let name = console.style(Style::Bold, host.name.as_str());
     let mut out = format!("{name} is {}{since}{}.\n", state(console, host), should(host));
@@ -584,7 +584,7 @@ pub fn why(console: &Console, why: &WhyView) -> String {
         out += &format!("{}\n", console.wrapped("  ", "    ", &next_window(console, why)));
         out += &format!("{}\n", console.wrapped("  ", "    ", &proof));
     }
-    out += &under_way(console, &why.undertakings);
+    out += &under_way(console, &why.operations);
     let holds: Vec<BlockView> = host.holds.iter().chain(&why.holds).cloned().collect();
     out += &held(console, &holds);
     out += &acceptable(console, &why.problems);
@@ -711,7 +711,7 @@ mod tests {
             "holds": [], "guests": [], "frozen": false, "emptying": false, "proving": false,
             "proven": true }]))
         .unwrap();
-        all.undertakings = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
+        all.operations = serde_json::from_value(serde_json::json!([{ "id": 1, "host": "nas",
             "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
         .unwrap();
         let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);

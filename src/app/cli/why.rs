@@ -5,8 +5,8 @@ use serde::Serialize;
 use spot_messages::list;
 use spot_model::{HostName, RunState};
 use spot_planner::status::{
-    BlockView, ForecastView, GuestView, ModeCode, OtherwiseCode, Problem, RunCode, Status,
-    UndertakingView,
+    BlockView, ForecastView, GuestView, ModeCode, OperationView, OtherwiseCode, Problem, RunCode,
+    Status,
 };
 
 use super::{narrow, show};
@@ -23,7 +23,8 @@ struct GuestReport<'s> {
     mode: &'s ModeCode,
     guest: &'s GuestView,
     /// Its migration, if one is under way.
-    undertakings: Vec<UndertakingView>,
+    #[serde(rename = "undertakings")]
+    operations: Vec<OperationView>,
     holds: Vec<BlockView>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     problems: Vec<Problem>,
@@ -39,14 +40,14 @@ pub fn guest(
 ) -> anyhow::Result<Exit> {
     let guest = find(status, &status.guests, name)
         .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
-    let moves_it = |one: &&UndertakingView| one.carried.iter().any(|it| it.guest == guest.vmid);
+    let moves_it = |one: &&OperationView| one.carried.iter().any(|it| it.guest == guest.vmid);
     let report = GuestReport {
         version: status.version,
         cluster: status.cluster.as_deref(),
         at: status.at,
         mode: &status.mode,
         guest,
-        undertakings: status.undertakings.iter().filter(moves_it).cloned().collect(),
+        operations: status.operations.iter().filter(moves_it).cloned().collect(),
         holds: status.holds.iter().filter(|one| one.guest == Some(guest.vmid)).cloned().collect(),
         problems: status
             .problems
@@ -124,7 +125,7 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
     for line in causes(console, status, one).into_iter().chain(placement(console, status, one)) {
         out += &format!("{}\n", console.wrapped("  ", "    ", &line));
     }
-    out + &show::under_way(console, &report.undertakings)
+    out + &show::under_way(console, &report.operations)
         + &show::held(console, &report.holds)
         + &show::acceptable(console, &report.problems)
         + &show::ahead(console, &report.forecasts)

@@ -44,7 +44,7 @@ impl ConfigChanges {
             "doors": doors;
             "signals": signals;
             "price": price, price_signal;
-            "machines or ways": beside;
+            "machines or ways": machines;
             "checks": checks;
             "hooks": host_hooks;
             "notices": notices;

@@ -135,12 +135,12 @@ impl<'f> ConfigReader<'f> {
             return home;
         }
         let (shown, home) = (beside.display(), home.display());
-        let doubt = (
+        let warning = (
             format!("`{text}` is read as {shown}, where earlier versions put it"),
             format!("stop spot, and mv {shown} {home}"),
         );
-        if !self.warnings.contains(&doubt) {
-            self.warnings.push(doubt);
+        if !self.warnings.contains(&warning) {
+            self.warnings.push(warning);
         }
         beside
     }
@@ -167,9 +167,9 @@ impl<'f> ConfigReader<'f> {
         let token = token.and_then(|at| self.token(&at));
         let apis: Vec<_> = hosts.iter().flatten().map(|(host, api, _)| (host, api)).collect();
         let standalone = get("standalone").and_then(|at| self.standalone(at, apis.len()));
-        let beside = self.beside(&entries, &apis);
+        let machines_config = self.machines(&entries, &apis);
         let names: Vec<&HostName> =
-            apis.iter().map(|(host, _)| *host).chain(beside.machines.keys()).collect();
+            apis.iter().map(|(host, _)| *host).chain(machines_config.machines.keys()).collect();
         // `rehearse` is the former name of `dry-run`.
         let modes = [("dry-run", Mode::DryRun), ("act", Mode::Act), ("rehearse", Mode::DryRun)];
         let mode = get("mode").and_then(|at| self.read.one_of(at, &modes));
@@ -187,7 +187,7 @@ impl<'f> ConfigReader<'f> {
         let wake_only = get("wake_only").map_or(Some(Vec::new()), |at| self.wake_only(at));
         let page = get("page").and_then(|at| self.page(at));
         let listens = page.as_ref().map(|page| page.listen);
-        let machines: Vec<&HostName> = beside.machines.keys().collect();
+        let machines: Vec<&HostName> = machines_config.machines.keys().collect();
         let mut opened = get("doors").map_or_else(BTreeMap::new, |at| {
             self.doors(at, &names, &machines, get("page").is_some(), listens)
         });
@@ -219,7 +219,7 @@ impl<'f> ConfigReader<'f> {
             signals,
             price,
             price_signal: price_signal.flatten(),
-            beside,
+            machines: machines_config,
             checks,
             host_hooks,
             notices,

@@ -21,13 +21,13 @@ pub async fn listen(
 ) {
     while watched_macs.wait_for(|watched_macs| !watched_macs.is_empty()).await.is_ok() {
         let mut listener = KnockListener::open().await;
-        let mut told = Vec::new();
+        let mut reported = Vec::new();
         loop {
             let (ports, faults) = (listener.ports(), listener.faults());
-            if ports != told {
+            if ports != reported {
                 let shown: Vec<String> = ports.iter().map(u16::to_string).collect();
                 tracing::info!("listening for magic packets at UDP ports {}", shown.join(", "));
-                told = ports;
+                reported = ports;
             }
             let missing = !faults.is_empty();
             listen_error.send_replace(missing.then(|| faults.join("; ")));

@@ -33,7 +33,7 @@ struct LogQueue {
     writing: bool,
     dropped: u64,
     /// How many of those the log has reported.
-    told: u64,
+    reported: u64,
 }
 
 impl ServiceLog {
@@ -93,13 +93,13 @@ impl ServiceLog {
                 let _unread = out.write_all(&line);
                 continue;
             }
-            let dropped = queue.dropped - queue.told;
+            let dropped = queue.dropped - queue.reported;
             if dropped == 0 {
                 queue.writing = false;
                 self.0.written.notify_all();
                 return;
             }
-            queue.told = queue.dropped;
+            queue.reported = queue.dropped;
             drop(queue);
             tracing::warn!("{dropped} lines are missing here, because nobody read the log");
         }

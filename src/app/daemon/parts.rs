@@ -40,7 +40,7 @@ pub struct Links<C> {
     pub clock: C,
     pub control: ControlServer,
     pub counting: web::CountersFn,
-    pub told: NoticeCounts,
+    pub notice_counts: NoticeCounts,
     pub visits: DoorVisits,
     pub task_faults: TaskFaults,
     pub signals: Signals,
@@ -95,14 +95,15 @@ impl<C: Clock> Links<C> {
     }
 
     fn notices(&self, config: &Config, channel: &Channel) -> (Channel, Part) {
-        let (published, told) = (self.control.published.clone(), self.told.clone());
+        let (published, notice_counts) =
+            (self.control.published.clone(), self.notice_counts.clone());
         let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
         let links = notify::LinkMaker { mailbox, page_url };
         let work = notify::send_notices(
             channel.clone(),
             TimeZone::system(),
             published,
-            told,
+            notice_counts,
             links,
             &config.state,
             self.task_faults.clone(),
@@ -175,7 +176,7 @@ impl<C: Clock> Parts<C> {
 /// Learns every address now, because a host or device may first be needed when DNS is down.
 fn look_up_names(config: &Config) {
     let hosts = config.access.addresses.values().filter_map(|api| Address::of_url(&api.url));
-    let devices = config.beside.addresses().into_iter().map(|(_, address)| address);
+    let devices = config.machines.addresses().into_iter().map(|(_, address)| address);
     let names: Vec<String> = hosts.map(|address| address.host).chain(devices).collect();
     tokio::task::spawn_local(async move {
         for name in names {

@@ -36,9 +36,9 @@ pub async fn follow(mut source: PolicySource, looked: bool, feed: PolicyFeed) {
         if let Some(now) = source.reach() {
             // Only a change that is displayed is worth a turn of its own.
             reach.send_if_modified(|before| {
-                let told = before.trouble.is_some() != now.trouble.is_some();
+                let trouble_changed = before.trouble.is_some() != now.trouble.is_some();
                 *before = now.clone();
-                told
+                trouble_changed
             });
         }
     }

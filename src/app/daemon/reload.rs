@@ -16,7 +16,7 @@ use spot_model::Mode;
 use spot_planner::status::ServiceTrouble;
 use spot_pve::CallCounts;
 use spot_pve::PveBackend;
-use spot_remote::control::{Upkeep, UpkeepRequest};
+use spot_remote::control::{Admin, AdminRequest};
 use spot_service::{Reload, ReloadSender, ServiceSettings};
 use tokio::sync::{Notify, mpsc};
 
@@ -64,8 +64,7 @@ impl RunningConfig {
     /// Why the service does not run with the file as it is now, if so.
     pub fn outdated(&self) -> Option<ServiceTrouble> {
         let (place, state) = (self.place.display(), self.state());
-        let (sentence, remedy) = match (Config::read_discreetly(&self.place, false), &state.refused)
-        {
+        let (sentence, remedy) = match (Config::read_redacted(&self.place, false), &state.refused) {
             (Err(faults), _) => (
                 format!(
                     "the service still runs on the old {place}, because the new one has a fault: \
@@ -123,7 +122,7 @@ impl<C: Clock> Reloader<C> {
     /// Never ends by itself.
     pub fn follow(
         mut self,
-        mut requests: mpsc::Receiver<UpkeepRequest>,
+        mut requests: mpsc::Receiver<AdminRequest>,
     ) -> impl Future<Output = ()> {
         let hangup = Arc::new(Notify::new());
         let _rung = tokio::task::spawn_local(spot_service::hangups(hangup.clone()));
@@ -142,19 +141,19 @@ impl<C: Clock> Reloader<C> {
     }
 
     /// A client that has left gets no reply, and its request is carried out all the same.
-    async fn serve(&mut self, UpkeepRequest { what, reply_to }: UpkeepRequest) {
+    async fn serve(&mut self, AdminRequest { what, reply_to }: AdminRequest) {
         let config = self.running.state().config.clone();
         match what {
-            Upkeep::Reload => {
+            Admin::Reload => {
                 self.parts.links.policies.reload.notify_one();
                 let _left = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
             }
-            Upkeep::Check { host, check } => {
+            Admin::Check { host, check } => {
                 let _running = tokio::task::spawn_local(async move {
                     let _left = reply_to.send(trials::check(&config, &host, &check).await);
                 });
             }
-            Upkeep::FindHook { host, hook } => {
+            Admin::FindHook { host, hook } => {
                 let _left = reply_to.send(trials::find_hook(&config, &host, &hook));
             }
         }
@@ -162,7 +161,7 @@ impl<C: Clock> Reloader<C> {
 
     /// Returns the warnings and what still needs a restart, or why the file was not taken.
     async fn reload(&mut self) -> Result<Vec<ServiceTrouble>, ServiceTrouble> {
-        let is_taken = match Config::read_discreetly(&self.running.place, false) {
+        let is_taken = match Config::read_redacted(&self.running.place, false) {
             Ok(read) => {
                 let refused = self.take(&read).await.err();
                 let is_taken = refused.is_none();
@@ -210,7 +209,7 @@ impl<C: Clock> Reloader<C> {
         }
         (self.allowed)(&next)?;
         try_new_addresses(&old, &next)?;
-        let link = RealLink::new(&next.beside).map_err(anyhow::Error::msg)?;
+        let link = RealLink::new(&next.machines).map_err(anyhow::Error::msg)?;
         let (cluster, calls) = self.reconnect(&old, &next).await?.unzip();
 
         let with_value = |key: &&str| match *key {
@@ -229,12 +228,12 @@ impl<C: Clock> Reloader<C> {
             },
             doors: next.doors.iter().map(|(name, one)| (name.clone(), one.door.clone())).collect(),
             price_signal: next.price_signal.clone(),
-            new_ways: old.beside.ways != next.beside.ways,
+            new_ways: old.machines.ways != next.machines.ways,
             new_source: old.policies != next.policies,
             backend: Box::new(move |backend: &mut LiveBackend| {
                 let hooks = backend.reconfigure(config.checks.clone(), config.host_names());
                 let machines = hooks.reconfigure(config.host_hooks.clone(), config.host_names());
-                let present = machines.reconfigure(config.beside, link);
+                let present = machines.reconfigure(config.machines, link);
                 if let Some(cluster) = cluster {
                     *present = cluster;
                 }

@@ -1,8 +1,8 @@
 //! Doors at the address of their guest or machine: whether `spot` can stand in there. It sends the
 //! ordinary ARP request for each address, to see who has it.
 
-use spot_io::stand_in::network::Interface;
-use spot_io::stand_in::{is_permitted, who_answers};
+use spot_io::arp_proxy::network::Interface;
+use spot_io::arp_proxy::{is_permitted, who_answers};
 use spot_messages::BlockCode;
 use spot_model::door::Sleeper;
 use spot_model::{Door, DoorTarget, Here, Observation, Question, Vmid};

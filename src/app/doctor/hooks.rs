@@ -1,7 +1,7 @@
 //! Whether the hooks that the policies name exist. None is run, because a hook changes something.
 
 use spot_policy::Policy;
-use spot_remote::control::Upkeep;
+use spot_remote::control::Admin;
 
 use super::{DoctorContext, DoctorFindings};
 
@@ -31,7 +31,7 @@ pub(super) async fn hooks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
                 continue;
             }
             // Another check reports a service that is off, or has an older spot.yaml.
-            let asked = Upkeep::FindHook { host: host.clone(), hook: hook.clone() };
+            let asked = Admin::FindHook { host: host.clone(), hook: hook.clone() };
             match visit.ask_service::<Option<String>>(asked).await.unwrap_or_default() {
                 Some(program) => results.fault(
                     "hook",

@@ -19,7 +19,7 @@ pub(super) async fn machines(
     visit: &DoctorContext<'_>,
     checks: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let setup = &visit.config.beside;
+    let setup = &visit.config.machines;
     let link = RealLink::new(setup).map_err(anyhow::Error::msg)?;
     for (name, machine) in &setup.machines {
         self::machine(visit, &link, (name, machine), checks).await;
@@ -112,8 +112,10 @@ async fn ssh(
             (words.split(' ').map(str::to_owned).collect(), format!("runuser -u {user} -- "))
         }
         Some(_) | None => {
-            return results
-                .record(FindingState::Unknown, row!(MACHINES, "machine_login/untried", host, user));
+            return results.record(
+                FindingState::Unknown,
+                row!(MACHINES, "machine_login/untried", host, user),
+            );
         }
     };
     match machines::try_login(link, &as_user, login).await {
@@ -131,13 +133,13 @@ async fn ssh(
 async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
     let (mut results, seen) =
         (checks.start_with(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
-    if seen.kind == PowerDeviceKind::Socket && !seen.sees_off {
+    if seen.kind == PowerDeviceKind::Plug && !seen.sees_off {
         results.record(FindingState::Warning, row!(MACHINES, "way/blind", way));
     }
-    if !visit.config.beside.ways[way].is_readable() {
+    if !visit.config.machines.ways[way].is_readable() {
         return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));
     }
-    match machines::read(link, &visit.config.beside, way).await {
+    match machines::read(link, &visit.config.machines, way).await {
         Ok(reading) => {
             let state =
                 reading.off.map(|off| format!("its machine {}", if off { "off" } else { "on" }));

@@ -6,7 +6,7 @@
 use spot_io::checks::{self, BusyCheck, CheckMethod};
 use spot_io::machines::{ProbeResult, RealLink, probe_machine};
 use spot_model::HostName;
-use spot_remote::control::{ControlError, Upkeep};
+use spot_remote::control::{Admin, ControlError};
 
 use super::{DoctorContext, DoctorFindings, FindingState};
 use crate::terminal::hints;
@@ -61,7 +61,7 @@ pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFin
                      its own",
                 );
             }
-            let asked = Upkeep::Check { host: name.clone(), check: word.clone() };
+            let asked = Admin::Check { host: name.clone(), check: word.clone() };
             let result: Result<bool, String> = match visit.ask_service(asked).await {
                 Ok(result) => result,
                 Err(ControlError::NotRunning { .. }) => {
@@ -111,7 +111,7 @@ fn gains_privileges(check: &BusyCheck) -> Option<&str> {
 
 /// Whether `name` is a machine that is on.
 async fn serves(visit: &DoctorContext<'_>, name: &HostName) -> bool {
-    let setup = &visit.config.beside;
+    let setup = &visit.config.machines;
     let (Some(machine), Ok(link)) = (setup.machines.get(name), RealLink::new(setup)) else {
         return false;
     };

@@ -6,7 +6,7 @@ use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
 use super::{DoctorContext, DoctorFindings, FindingState};
-use crate::check::signals::{doubt, no_list};
+use crate::check::signals::{mismatch, no_list};
 use crate::terminal::output::Console;
 
 pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -45,7 +45,7 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
         let odd = |one: &&Condition| {
             one.signal == *name
                 && one.holds(value).is_none()
-                && doubt(one, &visit.config.signals).is_none()
+                && mismatch(one, &visit.config.signals).is_none()
         };
         match (conditions.find(odd), list) {
             (Some(condition), _) => results.fault(
@@ -62,15 +62,15 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
     for condition in all_conditions(visit.policy) {
         let mut results =
             checks.start("signal", format!("`{condition}` of the policies, and spot.yaml"));
-        if let Some(doubt) = doubt(condition, &visit.config.signals) {
-            results.add(FindingState::Fault, doubt);
+        if let Some(finding) = mismatch(condition, &visit.config.signals) {
+            results.add(FindingState::Fault, finding);
         }
     }
     for rule in visit.policy.into_iter().flat_map(Policy::rules) {
-        if let Some(doubt) = no_list(rule, &visit.config.signals) {
+        if let Some(finding) = no_list(rule, &visit.config.signals) {
             checks
                 .start("signal", "`cheapest` of the policies, and spot.yaml")
-                .add(FindingState::Fault, doubt);
+                .add(FindingState::Fault, finding);
         }
     }
 }

@@ -328,11 +328,11 @@ fn own(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
         visit.reports.get(name).and_then(|one| one.as_ref().ok()?.evidence.as_ref().ok());
     let addresses = evidence.map_or(&[][..], |one| &one.addresses);
     let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
-    let mut told: Vec<String> =
+    let mut descriptions: Vec<String> =
         behind.filter_map(|nic| Some(format!("{} ({})", nic.mac?, nic.name))).collect();
-    told.sort();
-    told.dedup();
-    if told.is_empty() { "not seen".into() } else { told.join(", ") }
+    descriptions.sort();
+    descriptions.dedup();
+    if descriptions.is_empty() { "not seen".into() } else { descriptions.join(", ") }
 }
 
 fn proof(

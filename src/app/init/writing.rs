@@ -155,31 +155,32 @@ impl InitPaths {
         secret: &Secret,
         keep_policies: bool,
     ) -> anyhow::Result<Vec<String>> {
-        let mut told = Vec::new();
+        let mut messages = Vec::new();
         for path in self.existing_files().into_iter().filter(|path| *path != self.secret) {
-            told.push(format!("kept the old {} as {}", path.display(), keep(path)?.display()));
+            messages.push(format!("kept the old {} as {}", path.display(), keep(path)?.display()));
         }
         if let Some(old) = self.write_secret(secret)? {
-            told.push(format!("kept the old {} as {}", self.secret.display(), old.display()));
+            messages.push(format!("kept the old {} as {}", self.secret.display(), old.display()));
         }
-        told.push(format!("wrote {} (the secret, readable by you alone)", self.secret.display()));
+        messages
+            .push(format!("wrote {} (the secret, readable by you alone)", self.secret.display()));
         if let Some(authority) = &draft.authority {
             let place = self.folder.join(AUTHORITY);
             if place.exists() {
                 let old = keep(&place)?;
-                told.push(format!("kept the old {} as {}", place.display(), old.display()));
+                messages.push(format!("kept the old {} as {}", place.display(), old.display()));
             }
             put(&place, authority, 0o644)?;
-            told.push(format!("wrote {} (the cluster's own CA)", place.display()));
+            messages.push(format!("wrote {} (the cluster's own CA)", place.display()));
         }
         put(&self.config, &self.spot_yaml(draft), 0o644)?;
-        told.push(format!("wrote {} (how to reach the cluster)", self.config.display()));
+        messages.push(format!("wrote {} (how to reach the cluster)", self.config.display()));
         if !keep_policies {
             folder(&self.policies, 0o755)?;
             put(&self.policy, &policy(draft), 0o644)?;
-            told.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
+            messages.push(format!("wrote {} (when its hosts are on)", self.policy.display()));
         }
-        Ok(told)
+        Ok(messages)
     }
 
     /// Returns where another secret that it replaces is kept.

@@ -142,7 +142,7 @@ fn nodes_by_host(config: &Config) -> BTreeMap<HostName, String> {
     let hosts = policy.iter().flat_map(|policy| policy.hosts());
     let mut nodes =
         BTreeMap::from_iter(hosts.map(|(name, host)| (name.clone(), host.node.clone())));
-    nodes.retain(|host, _| !config.beside.machines.contains_key(host));
+    nodes.retain(|host, _| !config.machines.machines.contains_key(host));
     for (host, node) in &config.hosts {
         let node = node.as_ref().or(nodes.get(host)).cloned();
         nodes.insert(host.clone(), node.unwrap_or_else(|| host.to_string()));

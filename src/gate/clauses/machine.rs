@@ -1,4 +1,4 @@
-//! The clauses about machines beside the cluster, and about sockets.
+//! The clauses about machines beside the cluster, and about plugs.
 //!
 //! A machine has no votes and no guests, so its check is small: nobody uses it, nothing that it
 //! serves is in use, and no task of its own runs. What cannot be read keeps it on.
@@ -14,7 +14,7 @@ use super::quorum::{EvidenceState, fresh_evidence};
 use super::{ask, ask_again, refuse_if, this_turn};
 use crate::{ClauseInput, ClauseResult, MachineUses, QnetdIn};
 
-/// The reading on which a socket is switched off is at most this old; it is read once more then.
+/// The reading on which a plug is switched off is at most this old; it is read once more then.
 const READING_AGE: Duration = Duration::from_secs(20);
 /// A check runs beside the turns, for 30 s at most.
 const CHECK_AGE: Duration = Duration::from_secs(35);
@@ -53,12 +53,12 @@ pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
         return ClauseResult::Pass;
     };
     let way = &step.way;
-    let socket = case.seen.ways.get(way).is_some_and(|it| it.kind == PowerDeviceKind::Socket);
+    let plug = case.seen.ways.get(way).is_some_and(|it| it.kind == PowerDeviceKind::Plug);
     let power = case.seen.power(way, READING_AGE);
     // The BMC that shows it off may be that of another machine.
     let off =
         power.is_some_and(|it| it.proves_off() && it.milliwatts <= Some(OFF_AT_MOST_MILLIWATTS));
-    refuse_if(!socket || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
+    refuse_if(!plug || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
 }
 
 pub(crate) fn machine_answers(case: &ClauseInput<'_>) -> ClauseResult {
@@ -155,8 +155,9 @@ fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResu
                 }
                 match case.seen.answer(&Question::Guest(*guest), CONFIGURATION_AGE) {
                     Some(Answer::Guest(facts)) if facts.storages.contains(storage) => {
-                        let told = advice!(MACHINES, "storage_unused/guest", host, storage, guest);
-                        return Err(refusal(told));
+                        let message =
+                            advice!(MACHINES, "storage_unused/guest", host, storage, guest);
+                        return Err(refusal(message));
                     }
                     Some(Answer::Guest(_)) => {}
                     Some(_) | None => unread.push(Question::Guest(*guest)),

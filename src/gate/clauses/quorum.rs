@@ -98,7 +98,7 @@ pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
         }
         EvidenceKind::Runtime => {
             let mut questions = BTreeSet::new();
-            let mut told = None;
+            let mut objection = None;
             for host in case.seen.members() {
                 match fresh_evidence(case.seen, &host) {
                     EvidenceState::Yes(_) => {}
@@ -109,14 +109,14 @@ pub(crate) fn evidence(case: &ClauseInput<'_>) -> ClauseResult {
                         return refuse!("evidence", why, remedy);
                     }
                     EvidenceState::Gap(why) => {
-                        told.get_or_insert(why);
+                        objection.get_or_insert(why);
                         questions.insert(Question::Evidence(host));
                     }
                 }
             }
             refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
                 questions,
-                sentence: told,
+                sentence: objection,
             })
         }
     }
@@ -361,7 +361,7 @@ pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
     let members = case.seen.members();
     let stops = case.stops();
     let mut questions = BTreeSet::new();
-    let mut told = None;
+    let mut objection = None;
     for host in members.iter().filter(|host| !stops.contains(*host)) {
         let question = Question::Membership(host.clone());
         let Some(stamped) = this_turn(case.seen, &question) else {
@@ -375,7 +375,7 @@ pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
                 continue;
             }
             Err(gap) => {
-                told.get_or_insert(gap.to_string());
+                objection.get_or_insert(gap.to_string());
                 questions.insert(question);
                 continue;
             }
@@ -393,7 +393,10 @@ pub(crate) fn survivors_agree(case: &ClauseInput<'_>) -> ClauseResult {
             return refuse!("view_changed", host);
         }
     }
-    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers { questions, sentence: told })
+    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
+        questions,
+        sentence: objection,
+    })
 }
 
 fn undeclared(qnetd_in: QnetdIn) -> bool {
@@ -424,7 +427,7 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
     }
     let stops = case.stops();
     let mut questions = BTreeSet::new();
-    let mut told = None;
+    let mut objection = None;
     for (host, view) in evidence.iter().filter(|(host, _)| !stops.contains(*host)) {
         let question = Question::Device(host.clone());
         match this_turn(case.seen, &question).map(|stamped| &stamped.answer) {
@@ -440,7 +443,7 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
                 return refuse_as(&stopped, stopped.to_string());
             }
             Some(Err(gap)) => {
-                told.get_or_insert(gap.to_string());
+                objection.get_or_insert(gap.to_string());
                 questions.insert(question);
             }
             Some(Ok(_)) | None => {
@@ -464,5 +467,8 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
             None => _ = questions.insert(question),
         }
     }
-    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers { questions, sentence: told })
+    refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {
+        questions,
+        sentence: objection,
+    })
 }

@@ -21,8 +21,8 @@ use spot_model::request::RequestResult;
 use super::setup::{PlugFirmware, SmartPlug};
 use super::web;
 
-/// A socket in a wireless network may need a second try.
-pub const SOCKET_LIMIT: Duration = Duration::from_secs(5);
+/// A plug in a wireless network may need a second try.
+pub const PLUG_LIMIT: Duration = Duration::from_secs(5);
 
 /// What a plug says about each of its outlets, by their numbers.
 type Outlets = BTreeMap<u8, Value>;
@@ -139,7 +139,7 @@ impl SmartPlug {
         // Tasmota takes commands only from what looks like its own page.
         let referer = (self.firmware == PlugFirmware::Tasmota)
             .then(|| format!("http://{}/", self.url.address()));
-        WebCall { referer, ..self.url.at(path).call(name, SOCKET_LIMIT) }
+        WebCall { referer, ..self.url.at(path).call(name, PLUG_LIMIT) }
     }
 
     async fn get(&self, link: &impl MachineLink, name: &str, path: &str) -> Result<Value, String> {

@@ -64,13 +64,13 @@ pub enum PowerDevice {
     Urls(Box<HttpSwitch>),
 }
 
-/// A socket, a button or a meter.
+/// A plug, a button or a meter.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct HttpSwitch {
     pub control: SwitchControl,
     /// The machine is off while the meter shows less.
     pub off_below_milliwatts: Option<u64>,
-    /// The way whose BMC is in the machine behind this socket.
+    /// The way whose BMC is in the machine behind this plug.
     pub bmc: Option<String>,
 }
 
@@ -80,7 +80,7 @@ pub enum SwitchControl {
     Urls(Box<SwitchUrls>),
 }
 
-/// A socket whose commands `spot` knows.
+/// A plug whose commands `spot` knows.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct SmartPlug {
     pub firmware: PlugFirmware,
@@ -102,7 +102,7 @@ pub struct SwitchUrls {
     pub on: Option<HttpEndpoint>,
     /// Takes the machine's power away.
     pub off: Option<HttpEndpoint>,
-    /// Tells whether the socket is on.
+    /// Tells whether the plug is on.
     pub state: Option<HttpValue>,
     pub meter: Option<HttpValue>,
 }
@@ -206,10 +206,10 @@ impl PowerDevice {
             PowerDevice::Urls(switch) => switch,
         };
         let (kind, measures) = match &switch.control {
-            SwitchControl::Plug(_) => (PowerDeviceKind::Socket, true),
+            SwitchControl::Plug(_) => (PowerDeviceKind::Plug, true),
             SwitchControl::Urls(urls) => {
                 let kind = match (&urls.on, &urls.off) {
-                    (Some(_), Some(_)) => PowerDeviceKind::Socket,
+                    (Some(_), Some(_)) => PowerDeviceKind::Plug,
                     (Some(_), None) => PowerDeviceKind::Button,
                     (None, _) => PowerDeviceKind::Meter,
                 };
@@ -234,7 +234,7 @@ impl PowerDevice {
 }
 
 impl SwitchUrls {
-    /// Where the state of a socket is read. For one behind Home Assistant it follows from `on`.
+    /// Where the state of a plug is read. For one behind Home Assistant it follows from `on`.
     pub(super) fn state(&self) -> Option<HttpValue> {
         let of_assistant = || {
             let on = self.on.as_ref().filter(|_| self.off.is_some())?;
@@ -242,7 +242,7 @@ impl SwitchUrls {
             let (root, service) = path.split_once("/api/services/")?;
             let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;
             let entity = body["entity_id"].as_str().or(body["entity_id"][0].as_str())?;
-            // A script or a scene has a state too, but not that of a socket.
+            // A script or a scene has a state too, but not that of a plug.
             let switches = service.ends_with("/turn_on") && entity.starts_with("switch.");
             let url = on.at(&format!("{root}/api/states/{entity}"));
             switches.then(|| HttpValue { url, json: Some("/state".into()) })

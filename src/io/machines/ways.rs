@@ -1,6 +1,6 @@
-//! Reads and switches the ways of `spot.yaml`: Redfish, IPMI, sockets and other URLs.
+//! Reads and switches the ways of `spot.yaml`: Redfish, IPMI, plugs and other URLs.
 //!
-//! No way ever forces a machine off: a socket is switched off only if it, or its BMC, shows the
+//! No way ever forces a machine off: a plug is switched off only if it, or its BMC, shows the
 //! machine off just then, and its meter does not contradict that.
 
 use spot_backend::link::MachineLink;
@@ -11,7 +11,7 @@ use super::ipmi::IpmiBmc;
 use super::redfish::{KnownPaths, RedfishBmc};
 use super::setup::{HttpSwitch, MachinesConfig, PowerDevice};
 
-/// One reading of a BMC, socket or meter.
+/// One reading of a BMC, plug or meter.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct PowerReading {
     /// Whether its machine is off; `None` if the way cannot tell.
@@ -71,7 +71,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         Ok(PowerReading { off: Some(off), milliwatts })
     }
 
-    /// A socket with a meter and a BMC shows its machine off only if both do.
+    /// A plug with a meter and a BMC shows its machine off only if both do.
     async fn read_switch(
         &self,
         name: &'a str,
@@ -90,7 +90,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         let off = match &switch.bmc {
             Some(bmc) if by_meter != Some(false) => match self.bmc_shows_off(bmc).await {
                 Ok(off) => Some(off),
-                // A BMC has no power while its socket is off, and its silence proves nothing.
+                // A BMC has no power while its plug is off, and its silence proves nothing.
                 Err(_) if milliwatts.is_some() => None,
                 Err(why) => return Err(why),
             },
@@ -117,7 +117,7 @@ impl<'a, L: MachineLink> Ways<'a, L> {
         }
     }
 
-    /// Switches a socket off, after one more reading that shows its machine off.
+    /// Switches a plug off, after one more reading that shows its machine off.
     pub async fn cut_power(&self, name: &'a str) -> Result<(), RequestResult> {
         let refused = |sentence| RequestResult::Refused { sentence };
         let switch = match self.device(name).map_err(refused)? {

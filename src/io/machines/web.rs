@@ -1,4 +1,4 @@
-//! What the answers of machines, BMCs and sockets to an HTTP request mean.
+//! What the answers of machines, BMCs and plugs to an HTTP request mean.
 //!
 //! No sentence quotes a URL or the body of a request: either may contain a key.
 

@@ -93,11 +93,11 @@ impl CachedPolicy {
             return Ok(());
         }
         fs::create_dir_all(state)?;
-        let beside = place.with_extension("json.new");
-        let mut file = File::create(&beside)?;
+        let temporary = place.with_extension("json.new");
+        let mut file = File::create(&temporary)?;
         file.write_all(&text)?;
         file.sync_all()?;
-        fs::rename(&beside, &place)
+        fs::rename(&temporary, &place)
     }
 }
 

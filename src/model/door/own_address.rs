@@ -119,9 +119,9 @@ pub enum Duty {
     /// It answers nothing, because the door may start nothing.
     Silent,
     /// The guest is off.
-    StandIn,
+    Proxy,
     /// The guest is off, and is being started.
-    StandInWhileStarting,
+    ProxyWhileStarting,
     /// The guest runs or may run, but its network may not be up yet. The listener goes on if it
     /// stands in already, and does not begin.
     Finish,
@@ -129,7 +129,7 @@ pub enum Duty {
 
 /// What the service tells the listener of one door after each turn.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct StandInOrder {
+pub struct ArpProxyOrder {
     pub duty: Duty,
     pub sleeper: Sleeper,
     pub ports: Vec<PortRange>,
@@ -142,10 +142,10 @@ pub struct StandInOrder {
 
 /// What the listener of one door has found.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub enum StandInReport {
+pub enum ArpProxyReport {
     #[default]
     Silent,
-    StandingIn,
+    Proxying,
     /// The guest or machine itself answers, although it counts as off.
     SleeperAnswers,
     /// Another device has the address.

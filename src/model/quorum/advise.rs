@@ -434,13 +434,13 @@ fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Opt
     }
     changed.quorum.expected_votes = None;
     let differing = differing(conf, &changed);
-    let told: Vec<String> =
+    let descriptions: Vec<String> =
         differing.iter().map(|(host, count)| format!("{} for {host}", votes(*count))).collect();
     let shape: Vec<String> = found.iter().map(ToString::to_string).collect();
     Some(Change {
         votes: differing,
         device: None,
-        sentence: format!("{} (votes {})", told.join(", "), shape.join("/")),
+        sentence: format!("{} (votes {})", descriptions.join(", "), shape.join("/")),
         cost: None,
         conf: changed,
     })

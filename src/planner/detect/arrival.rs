@@ -24,7 +24,7 @@ use crate::reasons::{
     Facts, Guest, GuestScope, ReasonSource, in_use, lease, outage, schedule, signal,
 };
 
-/// A host that boots this soon after a packet, or after its socket was restored, was woken by that.
+/// A host that boots this soon after a packet, or after its plug was restored, was woken by that.
 const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
 const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
@@ -226,8 +226,8 @@ fn was_a_short_break(off: OffRecord, booted: Timestamp) -> bool {
 }
 
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {
-    // A host that booted before its socket was restored was given its power by somebody else.
-    let restored = record.socket_restored.filter(|at| *at <= booted + BOOT_MARGIN);
+    // A host that booted before its plug was restored was given its power by somebody else.
+    let restored = record.plug_restored.filter(|at| *at <= booted + BOOT_MARGIN);
     let mut wakes = record.last_wake_packet.into_iter().chain(restored);
     wakes.any(|at| at >= off.at && booted <= at + WAKE_EXPLAINS_BOOT_FOR)
 }

@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::phrase;
+use spot_model::operation::{InFlight, OperationEvent, OutOfOrder, Outcome};
 use spot_model::request::{Migration, Move, Request, RequestResult};
-use spot_model::undertaking::{InFlight, OutOfOrder, Outcome, UndertakingEvent};
 use spot_model::{HostName, Vmid};
 
 use super::links::paces;
@@ -110,11 +110,9 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
             let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
             vec![Effect::MigrationKilledGuest(host.clone()), failed]
         }
-        Entry::Progress { id, event: UndertakingEvent::Settled { request_id, outcome } } => {
-            let asked = ledger
-                .undertakings
-                .get(id)
-                .and_then(|undertaking| undertaking.in_flight.get(request_id));
+        Entry::Progress { id, event: OperationEvent::Settled { request_id, outcome } } => {
+            let asked =
+                ledger.operations.get(id).and_then(|operation| operation.in_flight.get(request_id));
             let Some(asked) = asked else { return Vec::new() };
             let unharmed = moved_unharmed(ledger, &asked.request, outcome);
             effects_of_outcome(at, asked, outcome).into_iter().flatten().chain(unharmed).collect()
@@ -279,7 +277,7 @@ fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &Hos
     if record.runs().is_some() || matches!(record.stopped(), Some((_, StopCause::WithHost))) {
         return record.started_on_request;
     }
-    let is_spots_start = ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
+    let is_spots_start = ledger.operation(&Move::Place(guest, host.clone())).is_some();
     let mut requests = ledger.leases().map(|(_, lease)| lease).filter(|lease| {
         lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && at < end_of(lease)
     });

@@ -8,8 +8,8 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::operation::InFlight;
 use spot_model::request::{Migration, Move, Request};
-use spot_model::undertaking::InFlight;
 use spot_model::{
     Answer, CLOCK_SKEW, GuestKind, HostName, Observation, ObservedGuest, ObservedTask, Question,
     REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid, shutting_down,

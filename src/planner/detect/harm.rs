@@ -2,8 +2,8 @@
 
 use std::time::Duration;
 
+use spot_model::operation::InFlight;
 use spot_model::request::{Migration, Request};
-use spot_model::undertaking::InFlight;
 use spot_model::{HostName, RunState, Vmid};
 
 use super::ChangeDetector;

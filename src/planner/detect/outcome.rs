@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::phrase;
+use spot_model::operation::{InFlight, Outcome};
 use spot_model::request::{Migration, Request, RequestResult};
-use spot_model::undertaking::{InFlight, Outcome};
 use spot_model::{
     Answer, CLOCK_SKEW, HostName, Observation, ObservationPart, ObservedGuest, ObservedTask,
     Question, REPORTED_WITHIN, RunState, TaskKind, Vmid,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::undertaking::Undertaking;
+use spot_model::operation::Operation;
 use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
@@ -29,7 +29,7 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     let open_wake = facts.ledger.waking(host);
     let proving = open_wake.filter(|wake| is_caused_by(facts, host, wake, booted));
     let (mut entries, print) = match proving {
-        Some(wake @ Undertaking { fingerprint: Some(print), .. }) => {
+        Some(wake @ Operation { fingerprint: Some(print), .. }) => {
             (ways_tried(host, wake), Some(print.clone()))
         }
         Some(_) | None => (Vec::new(), proven_by_abandoned_wake(facts, host, booted)),
@@ -40,7 +40,7 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
 
 /// A wake has caused a boot if the host was silent before it, and booted soon after the first
 /// packet or command of its last way. After that it may have been the power button.
-fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Undertaking, booted: Timestamp) -> bool {
+fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Timestamp) -> bool {
     let was_silent =
         facts.ledger.host(host).off.is_none_or(|off| off.at + SILENT_FOR <= wake.since);
     let last_way = wake.ways.last().map_or(wake.since, |way| way.accepted_at.unwrap_or(way.since));
@@ -75,7 +75,7 @@ fn proven_by_abandoned_wake(
 }
 
 /// The last way of a wake has woken the host, and those before it have not.
-fn ways_tried(host: &HostName, wake: &Undertaking) -> Vec<Entry> {
+fn ways_tried(host: &HostName, wake: &Operation) -> Vec<Entry> {
     let tried = wake.ways.iter().zip(1..).map(|(tried, nth)| Entry::WayTried {
         host: host.clone(),
         way: tried.way.clone(),

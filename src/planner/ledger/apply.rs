@@ -5,10 +5,8 @@
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
+use spot_model::operation::{Operation, OperationEvent, OperationId, OperationStage, OutOfOrder};
 use spot_model::request::{Migration, Request, RequestResult};
-use spot_model::undertaking::{
-    OutOfOrder, Undertaking, UndertakingEvent, UndertakingId, UndertakingStage,
-};
 use spot_model::{HostName, Hours, Vmid};
 
 use super::effect::Effect;
@@ -43,7 +41,7 @@ impl Ledger {
         self.door_clients.apply(at, entry);
         self.conditions.apply(at, entry);
         self.uses.apply(at, entry);
-        self.cut_sockets.apply(entry);
+        self.cut_plugs.apply(entry);
         self.evictions.apply(at, entry);
         if let Entry::LeaseOrPause { guest: Some(guest), origin, .. } = entry
             && origin.asked()
@@ -112,9 +110,9 @@ impl Ledger {
             | Entry::HookEnded { host, .. }
             | Entry::HooksDue { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
-            Entry::SocketRestored { host, way } => {
-                self.host_mut(host).socket_restored = Some(at);
-                let attempts = self.undertakings.values_mut().filter_map(|it| it.ways.last_mut());
+            Entry::PlugRestored { host, way } => {
+                self.host_mut(host).plug_restored = Some(at);
+                let attempts = self.operations.values_mut().filter_map(|it| it.ways.last_mut());
                 for tried in attempts.filter(|tried| tried.way == *way) {
                     tried.accepted_at.get_or_insert(at);
                 }
@@ -290,8 +288,8 @@ impl Ledger {
                 self.other_instance = Some((at, what.clone()));
             }
             Entry::Begun { id, purpose, .. } => {
-                self.last_undertaking = self.last_undertaking.max(*id);
-                self.undertakings.insert(*id, Undertaking::begun(*id, purpose.clone(), at));
+                self.last_operation = self.last_operation.max(*id);
+                self.operations.insert(*id, Operation::begun(*id, purpose.clone(), at));
             }
             Entry::Progress { id, event } => self.progress(at, *id, event)?,
             Entry::Blocked { code, host, guest, sentence, .. } => {
@@ -408,32 +406,32 @@ impl Ledger {
     fn progress(
         &mut self,
         at: Timestamp,
-        id: UndertakingId,
-        event: &UndertakingEvent,
+        id: OperationId,
+        event: &OperationEvent,
     ) -> Result<(), OutOfOrder> {
-        let Some(before) = self.undertakings.remove(&id) else {
-            return Err(OutOfOrder { id, stage: UndertakingStage::Dropped, event: "progress" });
+        let Some(before) = self.operations.remove(&id) else {
+            return Err(OutOfOrder { id, stage: OperationStage::Dropped, event: "progress" });
         };
         self.tasks.follow(at, &before, event);
         match event {
-            UndertakingEvent::Intended { request_id, .. } => {
+            OperationEvent::Intended { request_id, .. } => {
                 self.last_request = self.last_request.max(*request_id);
             }
-            UndertakingEvent::Answered { request_id, answer: RequestResult::Sent { .. } } => {
+            OperationEvent::Answered { request_id, answer: RequestResult::Sent { .. } } => {
                 if let Some(Request::Wake { host, .. }) =
                     before.in_flight.get(request_id).map(|asked| &asked.request)
                 {
                     self.host_mut(host).last_wake_packet = Some(at);
                 }
             }
-            UndertakingEvent::Answered { .. }
-            | UndertakingEvent::Settled { .. }
-            | UndertakingEvent::Ended { .. } => {}
+            OperationEvent::Answered { .. }
+            | OperationEvent::Settled { .. }
+            | OperationEvent::Ended { .. } => {}
         }
         let after = before.after(event)?;
-        // An undertaking is kept while it is open or has requests in flight.
+        // An operation is kept while it is open or has requests in flight.
         if after.open() || !after.in_flight.is_empty() {
-            self.undertakings.insert(id, after);
+            self.operations.insert(id, after);
         }
         Ok(())
     }

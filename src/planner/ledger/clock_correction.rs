@@ -45,7 +45,7 @@ impl super::Ledger {
                 correction.shift(off.gone.iter_mut().chain([&mut off.at]));
             }
             correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
-            correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.socket_restored));
+            correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.plug_restored));
             correction.shift(host.mark.iter_mut().map(|mark| &mut mark.since));
             correction.shift(host.failures.values_mut().map(|failure| &mut failure.at));
         }
@@ -55,11 +55,10 @@ impl super::Ledger {
             correction.shift(guest.brought_up.iter_mut().map(|start| &mut start.at));
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
-        for undertaking in self.undertakings.values_mut() {
-            correction
-                .shift(undertaking.last_wake_round.iter_mut().chain([&mut undertaking.since]));
-            correction.shift(undertaking.in_flight.values_mut().map(|sent| &mut sent.requested_at));
-            for way in &mut undertaking.ways {
+        for operation in self.operations.values_mut() {
+            correction.shift(operation.last_wake_round.iter_mut().chain([&mut operation.since]));
+            correction.shift(operation.in_flight.values_mut().map(|sent| &mut sent.requested_at));
+            for way in &mut operation.ways {
                 correction.shift(way.accepted_at.iter_mut().chain(&mut way.cut));
                 correction.shift([&mut way.since]);
             }

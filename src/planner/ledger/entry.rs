@@ -10,8 +10,8 @@ use jiff::Timestamp;
 use serde::{Deserialize, Deserializer, Serialize};
 use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::door::Caller;
+use spot_model::operation::{OperationEvent, OperationId};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{UndertakingEvent, UndertakingId};
 use spot_model::{
     BackupJob, CpuModel, Equipment, GuestKind, HookPoint, HostName, Hours, Mac, Vmid,
 };
@@ -345,8 +345,9 @@ pub enum Entry {
         #[serde(default)]
         same_boot: bool,
     },
-    /// A socket that was switched off for a wake has been seen on again.
-    SocketRestored {
+    /// A plug that was switched off for a wake has been seen on again.
+    #[serde(rename = "socket_restored")]
+    PlugRestored {
         host: HostName,
         way: String,
     },
@@ -775,15 +776,15 @@ pub enum Entry {
         given_up: bool,
     },
 
-    // Undertakings.
+    // Operations.
     Begun {
-        id: UndertakingId,
+        id: OperationId,
         purpose: Move,
         because: String,
     },
     Progress {
-        id: UndertakingId,
-        event: UndertakingEvent,
+        id: OperationId,
+        event: OperationEvent,
     },
 
     // Blocks and refusals; reported once, when they change.

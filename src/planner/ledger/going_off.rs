@@ -39,7 +39,7 @@ impl PowerOffProgress {
 
 impl Ledger {
     pub fn power_off_progress(&self, host: &HostName) -> PowerOffProgress {
-        let is_open = self.undertaking(&Move::PowerOff(host.clone())).is_some();
+        let is_open = self.operation(&Move::PowerOff(host.clone())).is_some();
         if self.stopping().contains(host) {
             PowerOffProgress::Requested
         } else if is_open || self.draining(host) || self.host(host).prepares_sleep() {

@@ -235,9 +235,10 @@ pub struct HostRecord {
     /// When the last wake-up packet was sent.
     #[serde(rename = "called")]
     pub last_wake_packet: Option<Timestamp>,
-    /// When `spot` last switched on a socket of it that it still owed, which may start it.
+    /// When `spot` last switched on a plug of it that it still owed, which may start it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub socket_restored: Option<Timestamp>,
+    #[serde(rename = "socket_restored")]
+    pub plug_restored: Option<Timestamp>,
     /// The fingerprint of the wake settings with which it was seen to wake.
     pub proof: Option<String>,
     pub proven_at: Option<Timestamp>,

@@ -10,8 +10,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::operation::{Operation, OperationEvent};
 use spot_model::request::RequestResult;
-use spot_model::undertaking::{Undertaking, UndertakingEvent};
 use spot_model::{CLOCK_SKEW, ObservedTask, TaskKind, TaskStarter};
 
 /// Older tasks are ignored: a journal may have been lost since.
@@ -35,16 +35,16 @@ impl KnownTasks {
         self.by_upid.retain(|_, since| *since + KEPT_FOR >= at);
     }
 
-    /// Learns from an event of an undertaking which tasks are ours.
-    pub(super) fn follow(&mut self, at: Timestamp, before: &Undertaking, event: &UndertakingEvent) {
+    /// Learns from an event of an operation which tasks are ours.
+    pub(super) fn follow(&mut self, at: Timestamp, before: &Operation, event: &OperationEvent) {
         match event {
-            UndertakingEvent::Intended { request, .. } => {
+            OperationEvent::Intended { request, .. } => {
                 if let Some(guest) = request.guest() {
                     self.unclear.insert(guest.to_string(), at);
                 }
                 self.unclear.retain(|_, since| *since + KEPT_FOR >= at);
             }
-            UndertakingEvent::Answered { request_id, answer } => {
+            OperationEvent::Answered { request_id, answer } => {
                 let asked = before.in_flight.get(request_id);
                 let guest = asked.and_then(|asked| asked.request.guest());
                 match answer {
@@ -58,7 +58,7 @@ impl KnownTasks {
                     self.unclear.remove(&guest.to_string());
                 }
             }
-            UndertakingEvent::Settled { request_id, .. } => {
+            OperationEvent::Settled { request_id, .. } => {
                 let Some(asked) = before.in_flight.get(request_id) else { return };
                 let known = asked.upid().is_some() || asked.was_refused();
                 if let Some(guest) = asked.request.guest().filter(|_| !known) {
@@ -67,7 +67,7 @@ impl KnownTasks {
                 }
                 self.settled.retain(|_, (_, until)| *until + KEPT_FOR >= at);
             }
-            UndertakingEvent::Ended { .. } => {}
+            OperationEvent::Ended { .. } => {}
         }
     }
 
@@ -136,10 +136,10 @@ mod tests {
 
     fn answered(answer: RequestResult) -> KnownTasks {
         let mut tasks = KnownTasks::default();
-        let before = Undertaking::begun(1, Move::PowerOff("host2".into()), at(0));
+        let before = Operation::begun(1, Move::PowerOff("host2".into()), at(0));
         let guest = Vmid(100);
         let request = Request::StartGuest { guest, kind: GuestKind::Vm, host: "host2".into() };
-        let intended = UndertakingEvent::Intended {
+        let intended = OperationEvent::Intended {
             request_id: 1,
             request,
             at: at(0),
@@ -147,7 +147,7 @@ mod tests {
         };
         tasks.follow(at(0), &before, &intended);
         let before = before.after(&intended).unwrap();
-        tasks.follow(at(1), &before, &UndertakingEvent::Answered { request_id: 1, answer });
+        tasks.follow(at(1), &before, &OperationEvent::Answered { request_id: 1, answer });
         tasks
     }
 
@@ -169,20 +169,20 @@ mod tests {
         assert!(strange(&lost, task("UPID:c", "101", 2)));
         // Its answer never came and it is settled; the next request for that guest was answered.
         let mut settled = KnownTasks::default();
-        let before = Undertaking::begun(1, Move::PowerOff("host2".into()), at(0));
+        let before = Operation::begun(1, Move::PowerOff("host2".into()), at(0));
         let guest = Vmid(100);
         let request = Request::StartGuest { guest, kind: GuestKind::Vm, host: "host2".into() };
         let intended = |request_id| {
             let (request, at) = (request.clone(), at(0));
-            UndertakingEvent::Intended { request_id, request, at, by_configured_votes: false }
+            OperationEvent::Intended { request_id, request, at, by_configured_votes: false }
         };
-        let outcome = spot_model::undertaking::Outcome::Effective;
+        let outcome = spot_model::operation::Outcome::Effective;
         let task_known = RequestResult::Accepted { task: Some("UPID:next".into()) };
         let events = [
             (0, intended(1)),
-            (20, UndertakingEvent::Settled { request_id: 1, outcome }),
+            (20, OperationEvent::Settled { request_id: 1, outcome }),
             (21, intended(2)),
-            (22, UndertakingEvent::Answered { request_id: 2, answer: task_known }),
+            (22, OperationEvent::Answered { request_id: 2, answer: task_known }),
         ];
         events.into_iter().fold(before, |before, (second, event)| {
             settled.follow(at(second), &before, &event);

@@ -6,8 +6,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{ModeCode, about, list, phrase, purpose, takes};
 use spot_model::WolState;
+use spot_model::operation::OperationEvent;
 use spot_model::request::Request;
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{BackupJob, Hours};
 
 use super::upkeep::{Chore, HostHealth};
@@ -25,7 +25,7 @@ impl Entry {
     pub fn who(&self) -> String {
         match self {
             Entry::Refused { request, .. }
-            | Entry::Progress { event: UndertakingEvent::Intended { request, .. }, .. } => {
+            | Entry::Progress { event: OperationEvent::Intended { request, .. }, .. } => {
                 match request.guest() {
                     Some(guest) => format!("guest {guest}"),
                     None => request.hosts()[0].to_string(),
@@ -363,7 +363,7 @@ impl fmt::Display for Entry {
             }
             Entry::PoolSpares { host, .. } => format!("{host} is no longer needed for guests"),
             Entry::HostWanted { host, because, .. } => format!("{host} is in use ({because})"),
-            Entry::SocketRestored { host, way } => {
+            Entry::PlugRestored { host, way } => {
                 format!("smart plug {way} of {host} is switched on again")
             }
             Entry::WayTried { host, way, woke: true } => phrase!(MACHINES, "way/woke", host, way),

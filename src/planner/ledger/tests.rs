@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::operation::{OperationEvent, Outcome};
 use spot_model::request::{Migration, RequestResult};
-use spot_model::undertaking::{Outcome, UndertakingEvent};
 use spot_model::{
     Answer, ClockState, ConfiguredVotes, GuestKind, LiveGuest, Moment, Observation, ObservedGuest,
     ObservedHost, ObservedTask, Question, Readiness, ReportedStatus, RunState, StampedAnswer,
@@ -287,13 +287,8 @@ fn leavings(entries: &[Entry]) -> Vec<LeaveCause> {
 fn asked_to_stop(answer: RequestResult) -> Ledger {
     let request = Request::PowerOff { host: host3() };
     let events = [
-        UndertakingEvent::Intended {
-            request_id: 1,
-            request,
-            at: at(10),
-            by_configured_votes: false,
-        },
-        UndertakingEvent::Answered { request_id: 1, answer },
+        OperationEvent::Intended { request_id: 1, request, at: at(10), by_configured_votes: false },
+        OperationEvent::Answered { request_id: 1, answer },
     ];
     let purpose = Move::PowerOff(host3());
     let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None))];
@@ -312,10 +307,10 @@ fn only_packets_and_unsent_requests_are_settled_while_the_cluster_cannot_be_seen
     // The answer was never stored, because the service stopped or its disk was full.
     let request = Request::Wake { host: host3(), targets: Vec::new(), step: None };
     let (request_id, by_configured_votes) = (1, false);
-    let event = UndertakingEvent::Intended { request_id, request, at: at(10), by_configured_votes };
+    let event = OperationEvent::Intended { request_id, request, at: at(10), by_configured_votes };
     let begun = Entry::Begun { id: 1, purpose: Move::Wake(host3()), because: String::new() };
     let waking = after(&[(10, begun), (10, Entry::Progress { id: 1, event })]);
-    let event = UndertakingEvent::Settled { request_id, outcome: Outcome::NeverBegan };
+    let event = OperationEvent::Settled { request_id, outcome: Outcome::NeverBegan };
     let settled = [Entry::Progress { id: 1, event }];
     assert_eq!(notice(&waking, &blind).0, settled);
 
@@ -451,13 +446,13 @@ fn a_guest_that_is_started_again_right_after_its_shutdown_was_started_manually()
     let ours = task(TaskStarter::Us, TaskKind::Stop, Some(GUEST), 500, Some(515));
     let answer = RequestResult::Accepted { task: Some(ours.upid.clone()) };
     let events = [
-        UndertakingEvent::Intended {
+        OperationEvent::Intended {
             request_id: 1,
             request,
             at: at(500),
             by_configured_votes: false,
         },
-        UndertakingEvent::Answered { request_id: 1, answer },
+        OperationEvent::Answered { request_id: 1, answer },
     ];
     let mut entries = at_work();
     let because = String::new();
@@ -486,15 +481,15 @@ fn a_request_without_an_answer_claims_no_later_task_of_its_guest() {
     let events = [
         (
             20,
-            UndertakingEvent::Intended {
+            OperationEvent::Intended {
                 request_id: 1,
                 request,
                 at: at(20),
                 by_configured_votes: false,
             },
         ),
-        (30, UndertakingEvent::Answered { request_id: 1, answer }),
-        (40, UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
+        (30, OperationEvent::Answered { request_id: 1, answer }),
+        (40, OperationEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
     ];
     let purpose = Move::Place(GUEST, host3());
     let mut entries = vec![(20, Entry::Begun { id: 1, purpose, because: String::new() })];
@@ -540,13 +535,13 @@ fn failed_migration(
     (migration.host, migration.exit_status) = ("host1".into(), Some("migration aborted".into()));
     let answer = RequestResult::Accepted { task: Some(migration.upid.clone()) };
     let events = [
-        UndertakingEvent::Intended {
+        OperationEvent::Intended {
             request_id: 1,
             request,
             at: at(100),
             by_configured_votes: false,
         },
-        UndertakingEvent::Answered { request_id: 1, answer },
+        OperationEvent::Answered { request_id: 1, answer },
     ];
     let purpose = Move::Place(GUEST, host3());
     let mut entries = vec![(0, came()), (1, up(BootCause::Woken, None)), (10, runs)];

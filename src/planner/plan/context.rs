@@ -9,8 +9,8 @@ use std::ops::Deref;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use spot_model::operation::{OperationEvent, OperationId, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{UndertakingEvent, UndertakingId, UndertakingStage};
 use spot_model::{HostName, Question, Vmid};
 
 use super::state::{HostState, Transitions, is_outside};
@@ -67,10 +67,9 @@ impl StageOutput {
         }
     }
 
-    /// Ends an undertaking that has not reached its purpose.
-    pub fn ending(id: UndertakingId, stage: UndertakingStage, because: String) -> StageOutput {
-        let entries =
-            vec![Entry::Progress { id, event: UndertakingEvent::Ended { stage, because } }];
+    /// Ends an operation that has not reached its purpose.
+    pub fn ending(id: OperationId, stage: OperationStage, because: String) -> StageOutput {
+        let entries = vec![Entry::Progress { id, event: OperationEvent::Ended { stage, because } }];
         StageOutput { entries, ..StageOutput::default() }
     }
 

@@ -197,8 +197,8 @@ pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
 
 #[cfg(test)]
 mod tests {
+    use spot_model::operation::{OperationEvent, Outcome};
     use spot_model::request::Move;
-    use spot_model::undertaking::{Outcome, UndertakingEvent};
     use spot_model::{Moment, ObservedHost, Vmid};
 
     use super::*;
@@ -220,16 +220,11 @@ mod tests {
         let request = Request::Hibernate { guest: Vmid(202), host: host.clone() };
         for (event, stage) in [
             (
-                UndertakingEvent::Intended {
-                    request_id: 1,
-                    request,
-                    at,
-                    by_configured_votes: false,
-                },
+                OperationEvent::Intended { request_id: 1, request, at, by_configured_votes: false },
                 PowerOffStage::Draining,
             ),
             (
-                UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective },
+                OperationEvent::Settled { request_id: 1, outcome: Outcome::Effective },
                 PowerOffStage::Confirming,
             ),
         ] {

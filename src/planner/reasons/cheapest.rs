@@ -20,9 +20,9 @@ use crate::ledger::Entry;
 /// Hours count as begun this early, because their host is being woken.
 const WAKES_WITHIN: Duration = Duration::from_mins(10);
 /// Missing prices are reported this long before the hours begin.
-const TOLD_BEFORE: Duration = Duration::from_hours(2);
+const REPORTED_BEFORE: Duration = Duration::from_hours(2);
 /// Hours that passed while no service ran are reported for this long after its start.
-const TOLD_FOR: Duration = Duration::from_hours(1);
+const REPORTED_FOR: Duration = Duration::from_hours(1);
 /// Means that differ by less are equal but for rounding.
 const EQUAL: f64 = 1e-9;
 
@@ -40,7 +40,7 @@ pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         let signal = rule.cheapest.as_ref().filter(|_| rule.hosts.contains(host))?;
         let mut chosen = windows(facts, rule).filter_map(|window| rule.chosen(window));
         let near =
-            |hours: &&Hours| hours.from <= facts.now + TOLD_BEFORE && facts.now < hours.until;
+            |hours: &&Hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until;
         let hours = chosen.find(near).filter(|hours| hours.price.is_none())?;
         if begins_quietly(facts, rule, hours.from) {
             return None;
@@ -82,7 +82,7 @@ fn passed_unwatched(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
     let (Some(stopped), Some(started)) = (facts.ledger.noted_before, facts.ledger.started) else {
         return false;
     };
-    facts.now < started + TOLD_FOR
+    facts.now < started + REPORTED_FOR
         && facts.ledger.host(host).since <= Some(stopped)
         && facts.ledger.policy_in_force_since() <= Some(stopped)
         && rule.open_at(stopped).1.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
@@ -130,7 +130,7 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
     let Some((from, price)) = cheapest(&signal.list, earliest, closes, needs, &quiet) else {
         // A list of prices may still arrive, so hours without prices are chosen only shortly before
         // the window opens.
-        let matters = stands.is_none() && window.opens <= facts.now + TOLD_BEFORE;
+        let matters = stands.is_none() && window.opens <= facts.now + REPORTED_BEFORE;
         let starts = quiet.iter().filter_map(|one| one.closes).chain([window.opens]);
         let first = starts.filter(|from| *from + needs <= closes && !is_quiet(&quiet, *from)).min();
         return matters.then(|| hours(first.unwrap_or(window.opens), None));

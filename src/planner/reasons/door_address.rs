@@ -207,12 +207,12 @@ pub fn woken_in_vain(
         let is_recent = now < wakes.last + IN_VAIN_SHOWN_FOR;
         wakes.count >= WAKES_IN_VAIN && is_recent && !door.ignored.has_client(wakes.client)
     };
-    let told = |wakes: &WakesInVain| {
+    let as_block = |wakes: &WakesInVain| {
         blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
     };
     let watched = clients.in_vain.iter().filter(is_told).filter(|_| {
         let facts = Facts::new(policy, seen, ledger, now);
         facts.guest(number).is_none_or(|guest| use_matters(&facts, guest))
     });
-    watched.map(told).collect()
+    watched.map(as_block).collect()
 }

@@ -328,8 +328,7 @@ impl<'a> Facts<'a> {
         if !self.policy.guest_rules().iter().any(|rule| rule.preemptible) {
             return (0, 0);
         }
-        let starts =
-            |vmid: Vmid| self.ledger.undertaking(&Move::Place(vmid, host.clone())).is_some();
+        let starts = |vmid: Vmid| self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
         let batch = self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest));
         let batch = batch.filter(|guest| guest.status.may_run() || starts(guest.vmid));
         batch.fold((0, 0), |(bytes, cores), guest| {

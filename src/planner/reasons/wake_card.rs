@@ -21,7 +21,7 @@ pub fn is_expected_to_wake(facts: &Facts<'_>, host: &HostName) -> bool {
 }
 
 /// The block of a host that is not expected to wake.
-pub fn doubt(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
+pub fn obstacle(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     if facts.proven(host) {
         return setback(facts, host);
     }
@@ -50,17 +50,17 @@ pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
 }
 
 /// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
-pub fn doubts_about_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
+pub fn obstacles_of_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
     let hosts = facts.policy.hosts().keys().filter(|host| {
         let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).mark.is_none();
         is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
     });
-    let doubts = hosts.filter_map(|host| match facts.proven(host) {
+    let obstacles = hosts.filter_map(|host| match facts.proven(host) {
         true => worsened_card(facts, host),
         false if facts.ledger.test_wakes.contains_key(host) => None,
         false => lost_proof(facts, host),
     });
-    doubts.collect()
+    obstacles.collect()
 }
 
 fn lost_proof(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {

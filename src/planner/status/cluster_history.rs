@@ -8,8 +8,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::StateCode;
+use spot_model::operation::{OperationEvent, OperationId, OperationStage};
 use spot_model::request::Move;
-use spot_model::undertaking::{UndertakingEvent, UndertakingId, UndertakingStage};
 use spot_model::{HostName, Vmid};
 
 use super::week::OnTimes;
@@ -109,7 +109,7 @@ impl ClusterHistory {
         entries: impl IntoIterator<Item = (Timestamp, &'a Entry)>,
     ) -> ClusterHistory {
         let mut past = ClusterHistory { from, ..ClusterHistory::default() };
-        let mut open: BTreeMap<UndertakingId, Move> = BTreeMap::new();
+        let mut open: BTreeMap<OperationId, Move> = BTreeMap::new();
         for (at, entry) in entries {
             past.take(at, entry, &mut open);
             past.on_times.take(at, entry);
@@ -132,7 +132,7 @@ impl ClusterHistory {
         self.departures.push(GuestDeparture { guest, host: host.clone(), at, pace });
     }
 
-    fn take(&mut self, at: Timestamp, entry: &Entry, open: &mut BTreeMap<UndertakingId, Move>) {
+    fn take(&mut self, at: Timestamp, entry: &Entry, open: &mut BTreeMap<OperationId, Move>) {
         use StateCode::{Lost, Off, On, ShuttingDown, Starting};
         match entry {
             Entry::BackupBegan { upid, started, .. } => {
@@ -193,18 +193,15 @@ impl ClusterHistory {
                 }
                 open.insert(*id, purpose.clone());
             }
-            Entry::Progress { id, event: UndertakingEvent::Ended { stage, .. } } => {
+            Entry::Progress { id, event: OperationEvent::Ended { stage, .. } } => {
                 let purpose = open.remove(id);
                 match (purpose, stage) {
-                    (
-                        Some(Move::Wake(host)),
-                        UndertakingStage::Failed | UndertakingStage::Dropped,
-                    ) => {
+                    (Some(Move::Wake(host)), OperationStage::Failed | OperationStage::Dropped) => {
                         self.track(&host).unless_awake(at);
                     }
                     (
                         Some(Move::PowerOff(host)),
-                        UndertakingStage::Failed | UndertakingStage::Dropped,
+                        OperationStage::Failed | OperationStage::Dropped,
                     ) => {
                         let track = self.track(&host);
                         if track.state() == Some(ShuttingDown) {
@@ -350,8 +347,8 @@ mod tests {
         }
     }
 
-    fn ended(id: u64, stage: UndertakingStage) -> Entry {
-        Entry::Progress { id, event: UndertakingEvent::Ended { stage, because: "so".into() } }
+    fn ended(id: u64, stage: OperationStage) -> Entry {
+        Entry::Progress { id, event: OperationEvent::Ended { stage, because: "so".into() } }
     }
 
     const CAME: fn() -> Entry =
@@ -374,15 +371,15 @@ mod tests {
     }
 
     #[test]
-    fn a_failed_undertaking_is_shown_as_failed() {
+    fn a_failed_operation_is_shown_as_failed() {
         let failed = [
             (10, begun(1, Move::Wake(host()))),
             (400, Entry::WakeFailed { host: host(), attempts: 1 }),
-            (400, ended(1, UndertakingStage::Failed)),
+            (400, ended(1, OperationStage::Failed)),
         ];
         assert_eq!(describe(&failed), "resting …-10 waking 10-400 resting 400-… failed@400");
         let dropped =
-            [(10, begun(1, Move::PowerOff(host()))), (20, ended(1, UndertakingStage::Dropped))];
+            [(10, begun(1, Move::PowerOff(host()))), (20, ended(1, OperationStage::Dropped))];
         assert_eq!(describe(&dropped), "awake …-10 leaving 10-20 awake 20-…");
         let vanished = [(10, left(LeaveCause::Vanished))];
         assert_eq!(describe(&vanished), "awake …-10 missing 10-… failed@10");

@@ -167,18 +167,19 @@ impl CommandPreview {
             };
             alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
         }
-        let told = |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
-            let (guests, to) = (list(guests), to.map(HostName::as_str).unwrap_or_default());
-            match outcome {
-                OutcomeCode::Moves => format!("moves {guests} to {to}"),
-                OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
-                OutcomeCode::Hibernates => format!("hibernates {guests}"),
-                OutcomeCode::ShutsDown => format!("shuts down {guests}"),
-                OutcomeCode::Stays => format!("leaves {guests} in place"),
-                _ => format!("still has to check {guests}"),
-            }
-        };
-        let what: Vec<String> = alike.iter().map(told).collect();
+        let describe =
+            |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
+                let (guests, to) = (list(guests), to.map(HostName::as_str).unwrap_or_default());
+                match outcome {
+                    OutcomeCode::Moves => format!("moves {guests} to {to}"),
+                    OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
+                    OutcomeCode::Hibernates => format!("hibernates {guests}"),
+                    OutcomeCode::ShutsDown => format!("shuts down {guests}"),
+                    OutcomeCode::Stays => format!("leaves {guests} in place"),
+                    _ => format!("still has to check {guests}"),
+                }
+            };
+        let what: Vec<String> = alike.iter().map(describe).collect();
         let notes =
             self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss()));
         let what = Vec::from_iter([what.join(", ")].into_iter().chain(notes)).join("; ");

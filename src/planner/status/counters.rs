@@ -8,8 +8,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_model::HostName;
+use spot_model::operation::{OperationEvent, Outcome, RequestId};
 use spot_model::request::{Move, Request, RequestResult};
-use spot_model::undertaking::{Outcome, RequestId, UndertakingEvent};
 
 use crate::ledger::{Entry, LeaveCause, StopCause};
 
@@ -173,9 +173,9 @@ impl Counters {
         }
     }
 
-    fn progress(&mut self, event: &UndertakingEvent) {
+    fn progress(&mut self, event: &OperationEvent) {
         match event {
-            UndertakingEvent::Intended { request_id, request, .. } => {
+            OperationEvent::Intended { request_id, request, .. } => {
                 let word = request_word(request);
                 *self.requests.entry(word).or_default() += 1;
                 self.in_flight.insert(*request_id, word);
@@ -183,11 +183,11 @@ impl Counters {
                     self.in_flight.pop_first();
                 }
             }
-            UndertakingEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
+            OperationEvent::Answered { answer: RequestResult::Sent { packets, .. }, .. } => {
                 self.packets += u64::from(*packets);
             }
-            UndertakingEvent::Answered { .. } | UndertakingEvent::Ended { .. } => {}
-            UndertakingEvent::Settled { request_id, outcome } => {
+            OperationEvent::Answered { .. } | OperationEvent::Ended { .. } => {}
+            OperationEvent::Settled { request_id, outcome } => {
                 // The request was usually sent before the service started.
                 let request = self.in_flight.remove(request_id).unwrap_or("earlier");
                 *self.outcomes.entry((request, outcome_word(outcome))).or_default() += 1;
@@ -269,9 +269,9 @@ mod tests {
         let at = jiff::Timestamp::UNIX_EPOCH;
         let request = Request::PowerOff { host: "host3".into() };
         let intended =
-            UndertakingEvent::Intended { request_id: 7, request, at, by_configured_votes: false };
+            OperationEvent::Intended { request_id: 7, request, at, by_configured_votes: false };
         let settled =
-            |request_id| UndertakingEvent::Settled { request_id, outcome: Outcome::Overdue };
+            |request_id| OperationEvent::Settled { request_id, outcome: Outcome::Overdue };
         for event in [intended, settled(7), settled(6)] {
             tally.record(&Entry::Progress { id: 1, event });
         }

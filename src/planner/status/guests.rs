@@ -318,8 +318,8 @@ impl GuestView {
 mod tests {
     use std::time::Duration;
 
+    use spot_model::operation::OperationEvent;
     use spot_model::request::{Move, RequestResult};
-    use spot_model::undertaking::UndertakingEvent;
     use spot_model::{Answer, Moment, ObservedHost, Question, StampedAnswer};
 
     use super::*;
@@ -365,14 +365,14 @@ mod tests {
             timeout_seconds: None,
         };
         let intended =
-            UndertakingEvent::Intended { request_id, request, at, by_configured_votes: false };
+            OperationEvent::Intended { request_id, request, at, by_configured_votes: false };
         let answer = RequestResult::Accepted { task: Some(upid.clone()) };
         let host = Some("host2".into());
         for entry in [
             Entry::GuestRunning { guest: GUEST, why: String::new(), by_others: false, host },
             Entry::Begun { id, purpose: Move::Drain("host2".into()), because: String::new() },
             Entry::Progress { id, event: intended },
-            Entry::Progress { id, event: UndertakingEvent::Answered { request_id, answer } },
+            Entry::Progress { id, event: OperationEvent::Answered { request_id, answer } },
         ] {
             ledger.write(at, &entry, &[]).unwrap();
         }

@@ -9,7 +9,7 @@ use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, 
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
-use super::{BlockView, Price, ReasonView, Savings, UndertakingView, Usage, drawing};
+use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, drawing};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{MainReason, Plan};
 use crate::reasons::{Blocked, watts};
@@ -121,16 +121,16 @@ impl HostView {
 
     /// Since when it has been in its state. The field `since` is when it last joined or left the
     /// cluster, which for a starting host is when it went off.
-    pub fn state_since(&self, undertakings: &[UndertakingView]) -> Option<Timestamp> {
+    pub fn state_since(&self, operations: &[OperationView]) -> Option<Timestamp> {
         let purpose = match self.state {
             StateCode::Starting => PurposeCode::Wake,
             StateCode::ShuttingDown => PurposeCode::Rest,
             _ => return self.since,
         };
-        let its = |one: &&UndertakingView| one.host == self.name && one.purpose.code() == purpose;
+        let its = |one: &&OperationView| one.host == self.name && one.purpose.code() == purpose;
         // A host that spot did not wake is first seen when it joins.
         let joined = self.since.filter(|_| self.stage == StageCode::Booting);
-        undertakings.iter().find(its).map(|one| one.since).or(joined)
+        operations.iter().find(its).map(|one| one.since).or(joined)
     }
 
     /// When the last of its reasons to be on ends; `None` if one has no end.
@@ -310,13 +310,13 @@ impl StatusInputs<'_> {
 
     fn wake(&self, name: &HostName, boot_within: Option<Duration>) -> Option<WakeView> {
         let purpose = spot_model::request::Move::Wake(name.clone());
-        let undertaking = self.ledger.undertaking(&purpose)?;
+        let operation = self.ledger.operation(&purpose)?;
         Some(WakeView {
-            since: undertaking.since,
-            wake_rounds: undertaking.wake_rounds,
-            last_wake_round: undertaking.last_wake_round,
+            since: operation.since,
+            wake_rounds: operation.wake_rounds,
+            last_wake_round: operation.last_wake_round,
             until: boot_within.map(|limit| {
-                undertaking.ways.last().map_or(undertaking.since, |tried| tried.since) + limit
+                operation.ways.last().map_or(operation.since, |tried| tried.since) + limit
             }),
             usual_seconds: self.ledger.host(name).boot_seconds(),
         })

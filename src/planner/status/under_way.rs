@@ -3,8 +3,8 @@
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::Purpose;
+use spot_model::operation::{InFlight, Operation, OperationId};
 use spot_model::request::RequestResult;
-use spot_model::undertaking::{InFlight, Undertaking, UndertakingId};
 use spot_model::{Answer, HostName, MigrationProgress, Observation, Question, Vmid};
 
 use crate::ledger::Ledger;
@@ -13,8 +13,8 @@ const MB: u64 = 1_000_000;
 const GB: u64 = 1_000_000_000;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct UndertakingView {
-    pub id: UndertakingId,
+pub struct OperationView {
+    pub id: OperationId,
     pub purpose: Purpose,
     pub host: HostName,
     /// The requests in progress, one sentence each.
@@ -47,9 +47,9 @@ impl MigrationProgressView {
     }
 }
 
-impl From<&Undertaking> for UndertakingView {
-    fn from(one: &Undertaking) -> UndertakingView {
-        UndertakingView {
+impl From<&Operation> for OperationView {
+    fn from(one: &Operation) -> OperationView {
+        OperationView {
             id: one.id,
             purpose: Purpose(one.purpose.to_string()),
             host: one.purpose.host().clone(),
@@ -60,12 +60,12 @@ impl From<&Undertaking> for UndertakingView {
     }
 }
 
-pub(super) fn undertakings(ledger: &Ledger, seen: &Observation) -> Vec<UndertakingView> {
-    let show = |one: &Undertaking| UndertakingView {
+pub(super) fn operations(ledger: &Ledger, seen: &Observation) -> Vec<OperationView> {
+    let show = |one: &Operation| OperationView {
         carried: one.in_flight.values().filter_map(|asked| carried(asked, seen)).collect(),
         ..one.into()
     };
-    ledger.undertakings.values().map(show).collect()
+    ledger.operations.values().map(show).collect()
 }
 
 fn carried(asked: &InFlight, seen: &Observation) -> Option<MigrationProgressView> {

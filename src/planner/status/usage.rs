@@ -18,7 +18,7 @@ pub struct Usage {
     pub memory_used_bytes: Option<u64>,
     pub memory_total_bytes: Option<u64>,
     pub watts: Option<u64>,
-    /// Whether a socket or BMC has measured them; otherwise they are estimated.
+    /// Whether a plug or BMC has measured them; otherwise they are estimated.
     #[serde(default)]
     pub measured: bool,
 }

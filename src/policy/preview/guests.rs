@@ -5,7 +5,7 @@ use std::fmt::Write;
 use spot_messages::list;
 use spot_model::GuestKind;
 
-use super::told;
+use super::described;
 use crate::describe::Describe;
 use crate::keys::Section;
 use crate::{GuestRule, Match};
@@ -58,7 +58,7 @@ pub fn guests_matching(matches: &Match) -> String {
 
 /// The settings of a rule that have changed.
 fn treatment(before: &GuestRule, after: &GuestRule) -> String {
-    told("guest", "", before.changes(after)).collect::<Vec<_>>().join(", ")
+    described("guest", "", before.changes(after)).collect::<Vec<_>>().join(", ")
 }
 
 fn describe(rule: &GuestRule) -> String {

@@ -363,11 +363,11 @@ fn hostile_files_are_parsed_within_time_limits() {
         let files = [file("a.yaml", &text)];
         let reading = read(&files);
         assert!(reading.refused());
-        assert!(reading.faults.len() <= MOST_TOLD, "{}", reading.faults.len());
+        assert!(reading.faults.len() <= MOST_REPORTED, "{}", reading.faults.len());
         assert!(render(&reading.faults, &files).len() < 1 << 20);
     }
 }
-const MOST_TOLD: usize = 402;
+const MOST_REPORTED: usize = 402;
 
 proptest::proptest! {
     #![proptest_config(proptest::prelude::ProptestConfig::with_cases(200))]

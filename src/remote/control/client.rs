@@ -11,8 +11,8 @@ use tokio::net::UnixStream;
 
 use super::remote::{RemoteAnswer, RemoteService};
 use super::{
-    ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope, ServerMessage,
-    Upkeep, VERSION,
+    Admin, ClientEnvelope, ClientMessage, ControlError, FeedEvent, Query, ServerEnvelope,
+    ServerMessage, VERSION,
 };
 
 /// A turn takes up to 15 s (5 s to observe, 10 s for requests), and a request waits for the next
@@ -68,8 +68,8 @@ impl ControlClient {
     }
 
     /// Has the service's own process do something.
-    pub async fn upkeep<T: DeserializeOwned>(&mut self, what: Upkeep) -> Result<T, ControlError> {
-        match self.exchange(ClientMessage::Upkeep(what), false).await? {
+    pub async fn admin<T: DeserializeOwned>(&mut self, what: Admin) -> Result<T, ControlError> {
+        match self.exchange(ClientMessage::Admin(what), false).await? {
             ServerMessage::QueryResult(document) => serde_json::from_value(document)
                 .map_err(|fault| ControlError::Unexpected(fault.to_string())),
             other => Err(unexpected(&other)),

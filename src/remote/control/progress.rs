@@ -31,13 +31,13 @@ impl CommandTracker {
     pub fn update(&mut self, status: &Status) -> Vec<String> {
         let mut lines = Vec::new();
         // A service that has just started does not know yet how far they are.
-        let Some(told) = &status.commands else { return lines };
+        let Some(reported) = &status.commands else { return lines };
         for id in std::mem::take(&mut self.follow) {
             let before = self.known.get(&id);
-            let told = told.iter().find(|one| one.id == id).cloned();
+            let reported = reported.iter().find(|one| one.id == id).cloned();
             // A command that the service no longer lists has ended. If it was never listed, it
             // ended at once and there is nothing to print.
-            let one = told.or_else(|| before.cloned().map(|one| over(one, status.at)));
+            let one = reported.or_else(|| before.cloned().map(|one| over(one, status.at)));
             let Some(one) = one else { continue };
             let news = before.is_none_or(|before| before.sentence != one.sentence)
                 && self.last_entry.as_ref() != Some(&one.sentence);
@@ -58,8 +58,8 @@ impl CommandTracker {
             let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
             guest && named(&one.host)
         };
-        let told = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
-        told.then(|| self.last_entry.insert(entry.describe()).clone())
+        let reported = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
+        reported.then(|| self.last_entry.insert(entry.describe()).clone())
     }
 
     /// One short line with the present step, which a terminal overwrites.
@@ -169,7 +169,7 @@ mod tests {
         let desktop = CommandView { guest, ..command(CommandState::UnderWay, "waking host3") };
         progress.update(&status(Some(vec![desktop])));
         let moved = |from: &str, to: &str| Some([from.into(), to.into()]);
-        for (kind, host, guest, moved, told) in [
+        for (kind, host, guest, moved, reported) in [
             ("host_ready", Some("host3"), None, None, true),
             ("host_ready", Some("host2"), None, None, false),
             ("guest_moved", None, Some(Vmid(201)), moved("host1", "host3"), true),
@@ -186,11 +186,11 @@ mod tests {
                 host: host.map(HostName::from),
                 guest,
                 moved,
-                undertaking: None,
+                operation: None,
                 begins: None,
                 packets: false,
             };
-            assert_eq!(progress.entry(&entry).is_some(), told, "{entry:?}");
+            assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");
         }
     }
 }

@@ -20,8 +20,8 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::{Semaphore, broadcast, mpsc, oneshot, watch};
 
 use super::{
-    ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope, ServerMessage, Upkeep,
-    UpkeepRequest, VERSION,
+    Admin, AdminRequest, ClientEnvelope, ClientMessage, LINE_BYTES, PEERS, Query, ServerEnvelope,
+    ServerMessage, VERSION,
 };
 
 /// A peer that sends nothing for this long is disconnected.
@@ -62,7 +62,7 @@ pub struct ControlServer {
     pub read_past: PastReader,
     pub backup_took: BackupDurationReader,
     pub outdated: RestartCheck,
-    pub upkeep: mpsc::Sender<UpkeepRequest>,
+    pub admin: mpsc::Sender<AdminRequest>,
 }
 
 /// Opens the socket with mode 0660. Replaces a stale socket of a crashed service, but never an
@@ -277,14 +277,14 @@ impl ControlServer {
             )),
             ClientMessage::Command(ask) => self.submit(ask, by, confirmed).await,
             ClientMessage::Query(look) => self.query(look),
-            ClientMessage::Upkeep(what) => self.pass_on(what).await,
+            ClientMessage::Admin(what) => self.pass_on(what).await,
         }
     }
 
-    async fn pass_on(&self, what: Upkeep) -> ServerMessage {
+    async fn pass_on(&self, what: Admin) -> ServerMessage {
         let (reply_to, reply) = oneshot::channel();
         let answered = async {
-            self.upkeep.send(UpkeepRequest { what, reply_to }).await.ok()?;
+            self.admin.send(AdminRequest { what, reply_to }).await.ok()?;
             reply.await.ok()
         };
         match tokio::time::timeout(TURN_WITHIN, answered).await {

@@ -35,7 +35,7 @@ fn entry(seq: u64) -> EntryView {
         host: Some("host3".into()),
         guest: None,
         moved: None,
-        undertaking: None,
+        operation: None,
         begins: None,
         packets: false,
     }
@@ -61,7 +61,7 @@ fn fixture() -> Fixture {
         read_past: Arc::new(|_| Ok(spot_planner::status::ClusterHistory::default())),
         backup_took: Arc::new(|_| None),
         outdated: Arc::new(|| None),
-        upkeep: mpsc::channel(1).0,
+        admin: mpsc::channel(1).0,
     };
     tokio::spawn(control.serve(bind(&path).unwrap()));
     Fixture { _folder: folder, path, asks, publications, entries }

@@ -23,7 +23,7 @@ pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> M
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {
         Some(down) => ("turning off".to_owned(), Some(down.since)),
-        None => (host.state.word().to_owned(), host.state_since(&status.undertakings)),
+        None => (host.state.word().to_owned(), host.state_since(&status.operations)),
     };
     html! {
         article.host data-state=(host.state) data-going[down.is_some()]

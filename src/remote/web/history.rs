@@ -1,4 +1,4 @@
-//! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
+//! `GET /history` with search and pages, and `GET /operation/N`: what happened, when, and why.
 
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
@@ -16,7 +16,7 @@ use super::{Web, login, under_way};
 const A_PAGE: usize = 100;
 /// The most search words; further ones are ignored.
 const WORDS: usize = 8;
-/// The most entries of one undertaking; a failed wake has about a hundred.
+/// The most entries of one operation; a failed wake has about a hundred.
 const OF_ONE: usize = 500;
 
 #[derive(Debug, Default, Deserialize)]
@@ -39,10 +39,10 @@ pub(super) async fn page(
     }
     let ctx = PageContext::new(&web, &headers);
     let before: Option<u64> = wanted.before.parse().ok();
-    let words = wanted.words.split_whitespace().filter(|word| undertaking_of(word).is_none());
+    let words = wanted.words.split_whitespace().filter(|word| operation_of(word).is_none());
     let search = HistorySearch {
         host: (!wanted.host.is_empty()).then(|| HostName::new(wanted.host.as_str())),
-        undertaking: wanted.words.split_whitespace().find_map(undertaking_of),
+        operation: wanted.words.split_whitespace().find_map(operation_of),
         words: words.take(WORDS).map(str::to_owned).collect(),
         before,
         limit: A_PAGE,
@@ -83,8 +83,8 @@ pub(super) async fn page(
     ctx.draw("History", "/history", &body)
 }
 
-/// `#128`, the notation of an undertaking in the list.
-fn undertaking_of(word: &str) -> Option<u64> {
+/// `#128`, the notation of an operation in the list.
+fn operation_of(word: &str) -> Option<u64> {
     word.strip_prefix('#')?.parse().ok()
 }
 
@@ -105,8 +105,8 @@ pub(super) struct PagingQuery {
     before: String,
 }
 
-/// `GET /undertaking/N`
-pub(super) async fn undertaking(
+/// `GET /operation/N`
+pub(super) async fn operation(
     State(web): State<Web>,
     headers: HeaderMap,
     Path(id): Path<u64>,
@@ -119,14 +119,14 @@ pub(super) async fn undertaking(
     let past = web.past(ctx.status().at).await.unwrap_or_default();
     let before: Option<u64> = back.before.parse().ok();
     let search =
-        HistorySearch { undertaking: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
+        HistorySearch { operation: Some(id), before, limit: OF_ONE, ..HistorySearch::default() };
     let mut found = web.search(search).await;
     let older = found.as_ref().ok().and_then(|found| found.before);
     if let Ok(found) = &mut found {
-        // The entries of an undertaking are shown oldest first.
+        // The entries of an operation are shown oldest first.
         found.entries.reverse();
     }
-    let open = ctx.status().undertakings.iter().find(|one| one.id == id);
+    let open = ctx.status().operations.iter().find(|one| one.id == id);
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / action #" (id) }
         h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
@@ -168,7 +168,7 @@ pub(super) fn list(
         }
     };
     let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
-    let rows = told_once(&found.entries);
+    let rows = without_repeats(&found.entries);
     let step = |one: &EntryView| folded && EntryKind::STEPS.contains(&one.kind);
     html! {
         @if found.entries.is_empty() { p.empty { "No entries found." } }
@@ -208,7 +208,7 @@ fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
             span.what {
                 (ctx.words(&one.sentence))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
-                @if let Some(id) = one.undertaking {
+                @if let Some(id) = one.operation {
                     " " a.number href={ "/undertaking/" (id) }
                         aria-label={ "action " (id) } { "#" (id) }
                 }
@@ -217,18 +217,18 @@ fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
     }
 }
 
-/// Merges repeated entries of an undertaking: a wake repeats the same packets and answer many
+/// Merges repeated entries of an operation: a wake repeats the same packets and answer many
 /// times. Entries repeated with at most one other in between share a row, with the time of the
 /// first one shown.
-fn told_once(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
+fn without_repeats(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
     /// A request and its answer alternate.
     const TURNS: usize = 2;
     let mut rows: Vec<(&EntryView, usize)> = Vec::new();
     for one in entries {
         let same = |(other, _): &&mut (&EntryView, usize)| {
-            one.undertaking.is_some()
-                && (one.undertaking, &one.kind, &one.sentence)
-                    == (other.undertaking, &other.kind, &other.sentence)
+            one.operation.is_some()
+                && (one.operation, &one.kind, &one.sentence)
+                    == (other.operation, &other.kind, &other.sentence)
         };
         match rows.iter_mut().rev().take(TURNS).find(same) {
             Some((_, times)) => *times += 1,
@@ -252,7 +252,7 @@ mod tests {
         };
         let story = ["done", "sent", "asks", "sent", "asks", "sent", "asks", "began", "asks"];
         let entries: Vec<EntryView> = story.into_iter().map(entry).collect();
-        let told: Vec<String> = told_once(&entries)
+        let told: Vec<String> = without_repeats(&entries)
             .into_iter()
             .map(|(one, times)| format!("{} {times}", one.sentence))
             .collect();

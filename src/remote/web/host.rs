@@ -17,7 +17,7 @@ use super::{Web, actions, another_hour, history, login, overview, problems, time
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
-/// How many undertakings it shows.
+/// How many operations it shows.
 const OPEN: usize = 12;
 
 pub(super) async fn page(
@@ -95,7 +95,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked(hold)) } } }
         }
     };
-    let open = ctx.status().undertakings.iter().filter(|one| one.host == host.name);
+    let open = ctx.status().operations.iter().filter(|one| one.host == host.name);
     let open: Vec<_> = open.take(OPEN).collect();
     // A remedy that is only the main button again is left out. For a frozen host no other has an
     // effect.

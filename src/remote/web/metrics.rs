@@ -177,7 +177,7 @@ fn service(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     Ok(())
 }
 
-/// Votes, undertakings, and what is blocked.
+/// Votes, operations, and what is blocked.
 fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     if let Some(quorate) = status.quorate {
         writer.gauge("quorate", "Whether the cluster is quorate", u64::from(quorate))?;
@@ -200,7 +200,7 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         )?;
     }
     let purposes = PURPOSES.into_iter().map(|code| {
-        let count = status.undertakings.iter().filter(|one| one.purpose.code() == code).count();
+        let count = status.operations.iter().filter(|one| one.purpose.code() == code).count();
         ([("purpose", code.to_string())], count)
     });
     writer.gauges("undertakings", "Moves under way, by purpose", purposes)?;

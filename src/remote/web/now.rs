@@ -6,14 +6,14 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
-use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, UndertakingView, plain};
+use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, OperationView, plain};
 
 use super::page::{CARDS, PageContext};
 use super::under_way;
 
 /// How many items of a kind are visible before the group is opened.
 const OF_A_KIND: usize = 1;
-/// How many undertakings and moves are shown.
+/// How many operations and moves are shown.
 const SHOWN: usize = 12;
 
 pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
@@ -24,9 +24,9 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
             && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
     };
     let holds: Vec<&BlockView> = status.current_blocks().filter(|hold| !told(hold)).collect();
-    let open: Vec<&UndertakingView> = status.undertakings.iter().collect();
+    let open: Vec<&OperationView> = status.operations.iter().collect();
     let begun =
-        |planned: &&MoveView| status.undertakings.iter().any(|one| one.purpose == planned.purpose);
+        |planned: &&MoveView| status.operations.iter().any(|one| one.purpose == planned.purpose);
     let planned: Vec<&MoveView> =
         ctx.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
     html! {

@@ -91,7 +91,7 @@ impl<'a> PageContext<'a> {
         plain(&self.local.with_names(&sentence.into(), &self.names))
     }
 
-    /// The description of an undertaking.
+    /// The description of an operation.
     pub(super) fn purpose(&self, purpose: &Purpose) -> String {
         self.localise(&spot_messages::purpose(&purpose.0))
     }

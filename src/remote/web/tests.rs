@@ -66,7 +66,7 @@ fn published(name: &str) -> Arc<Published> {
         "host": name, "status": name, "put_away": null,
         "rule": { "prefer": [name], "otherwise": "migrate", "pinned": false } }]))
     .unwrap();
-    status.undertakings =
+    status.operations =
         serde_json::from_value(json!([{ "id": 7, "purpose": format!("empty {name}"),
         "host": name, "requests": [name], "since": "2026-11-23T10:59:00Z" }]))
         .unwrap();
@@ -588,11 +588,11 @@ fn events_of_a_private_page_end_with_the_session() {
 
 /// One search covers the newest entries and tells where the next one starts.
 #[test]
-fn an_old_undertaking_is_found_by_an_extended_search() {
+fn an_old_operation_is_found_by_an_extended_search() {
     inside(async {
         let looked_to = "2026-11-20T08:00:00Z".parse().ok();
         let search = move |wanted: &HistorySearch| {
-            assert_eq!(wanted.undertaking, Some(7));
+            assert_eq!(wanted.operation, Some(7));
             Ok(match wanted.before {
                 None => SearchResults { before: Some(4321), looked_to, ..SearchResults::default() },
                 Some(4321) => SearchResults {

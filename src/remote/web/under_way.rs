@@ -6,13 +6,13 @@ use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_planner::status::cluster_history::GuestDeparture;
 use spot_planner::status::{
-    ClusterHistory, HostView, MigrationProgressView, PurposeCode, UndertakingView, WakeView, about,
+    ClusterHistory, HostView, MigrationProgressView, OperationView, PurposeCode, WakeView, about,
     plain,
 };
 
 use super::page::{PageContext, counted};
 
-pub(super) fn row(ctx: &PageContext<'_>, one: &UndertakingView, past: &ClusterHistory) -> Markup {
+pub(super) fn row(ctx: &PageContext<'_>, one: &OperationView, past: &ClusterHistory) -> Markup {
     let host = ctx.status().hosts.iter().find(|host| host.name == one.host);
     html! {
         li.move {
@@ -66,7 +66,7 @@ fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
 }
 
 /// How many guests have left since the drain began, out of those and the remaining ones.
-fn draining(one: &UndertakingView, host: &HostView, past: &ClusterHistory) -> Markup {
+fn draining(one: &OperationView, host: &HostView, past: &ClusterHistory) -> Markup {
     let since = |left: &&GuestDeparture| left.host == one.host && left.at >= one.since;
     let gone: Vec<_> = past.departures.iter().filter(since).collect();
     let all = gone.len() + host.guests.len();

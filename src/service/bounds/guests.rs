@@ -119,13 +119,13 @@ fn ruled<'a>(
 ) -> Vec<(Vmid, &'a GuestRule)> {
     let by_name = policy.guest_rules().iter().any(|rule| rule.matches.name.is_some());
     let by_pool = policy.guest_rules().iter().any(|rule| rule.matches.pool.is_some());
-    let pools_told = !by_pool || shows_pools(seen);
+    let pools_known = !by_pool || shows_pools(seen);
     let matcher = policy.matcher();
     let ruled = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         let known = || ledger.guest(*vmid).name.as_deref();
         let traits = GuestTraits::of(*vmid, guest, known);
         // A guest whose name or pool is unknown might match another rule, so none applies.
-        if traits.name.is_none() && by_name || guest.pool.is_none() && !pools_told {
+        if traits.name.is_none() && by_name || guest.pool.is_none() && !pools_known {
             return None;
         }
         Some((*vmid, matcher.rule(&traits)?))

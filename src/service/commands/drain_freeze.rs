@@ -29,10 +29,10 @@ impl CommandContext<'_> {
         }
         // Guests that were started manually are not named: their user is probably the one who
         // drains.
-        let (others, told) = self.others(name, asker.by, false);
-        let told = text!(REPLIES, "others/drain", leases = told);
+        let (others, described) = self.others(name, asker.by, false);
+        let described = text!(REPLIES, "others/drain", leases = described);
         if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(CommandReply::Confirm { sentence: told.into() });
+            return Err(CommandReply::Confirm { sentence: described.into() });
         }
         let leaves = self.ledger.power_off_progress(name).is_requested();
         let off = leaves || record.presence() != Presence::On;
@@ -44,7 +44,7 @@ impl CommandContext<'_> {
         let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned() };
         let mut granted = Accepted::one(asked, said);
         if !others.is_empty() {
-            granted.names(told);
+            granted.names(described);
         }
         granted.sentences.extend(self.needed_by_quorum(name));
         if let Here::Guest(own) = self.here

@@ -15,8 +15,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
+use spot_model::operation::InFlight;
 use spot_model::request::Move;
-use spot_model::undertaking::InFlight;
 use spot_model::{HostName, Observation, Question, RunState, Vmid};
 use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
@@ -292,7 +292,7 @@ impl TurnSnapshot<'_> {
         for (guest, record) in &self.ledger.guests {
             if let (Some(stop), Some(last)) = (&record.stop_request, &record.last)
                 && (self.now < stop.since + SHOWN_FOR
-                    || self.ledger.undertaking(&Move::Stop(*guest, last.host.clone())).is_some())
+                    || self.ledger.operation(&Move::Stop(*guest, last.host.clone())).is_some())
             {
                 let (id, want) = (stop_id(*guest), CommandWant::StopGuest);
                 all.push(command(id, want, Some(&stop.by), &last.host, Some(*guest), stop.since));
@@ -302,7 +302,7 @@ impl TurnSnapshot<'_> {
     }
 
     fn busy(&self) -> BTreeSet<HostName> {
-        let all = self.ledger.undertakings.values();
+        let all = self.ledger.operations.values();
         all.filter(|one| !self.is_stalled(one)).map(|one| one.purpose.host().clone()).collect()
     }
 
@@ -333,7 +333,7 @@ impl TurnSnapshot<'_> {
         let (sentence, at_once) = match (one.want, one.guest) {
             (CommandWant::Up, Some(guest)) => {
                 // The guest runs a moment before its start is complete.
-                let placing = self.ledger.undertaking(&Move::Place(guest, host.clone())).is_some();
+                let placing = self.ledger.operation(&Move::Place(guest, host.clone())).is_some();
                 let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
                 let runs = there.status == RunState::Running && self.seen.is_member(host);
                 // It also seems to run during its backup, and while its start fails.
@@ -469,7 +469,7 @@ impl TurnSnapshot<'_> {
         }
         // No host is woken for its votes before it is known whether a QDevice votes.
         let votes_may_come = blocked.code == BlockCode::VotesShort && self.ledger.device.is_none();
-        if blocked.code.is_lasting() && self.ledger.undertakings.is_empty() && !votes_may_come {
+        if blocked.code.is_lasting() && self.ledger.operations.is_empty() && !votes_may_come {
             // The user may just have removed what kept the guest there, so the verdict waits until
             // the guest's configuration has been read again.
             let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));

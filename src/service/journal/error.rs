@@ -56,9 +56,9 @@ impl fmt::Display for JournalError {
 
 /// Whether the disk has no room for another file beside `place`.
 fn no_room(place: &str) -> bool {
-    let beside = format!("{place}.room");
-    let tried = std::fs::write(&beside, [0; 65_536]);
-    let _gone = std::fs::remove_file(&beside);
+    let temporary = format!("{place}.room");
+    let tried = std::fs::write(&temporary, [0; 65_536]);
+    let _gone = std::fs::remove_file(&temporary);
     tried.is_err_and(|why| why.kind() == std::io::ErrorKind::StorageFull)
 }
 

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use rusqlite::params;
-use spot_model::undertaking::UndertakingId;
+use spot_model::operation::OperationId;
 use spot_model::{HostName, Vmid};
 
 use super::{Journal, JournalError, StoredEntry, instant, nanoseconds};
@@ -21,8 +21,8 @@ pub struct HistoryFilter {
     pub before: Option<u64>,
     /// Only entries of these kinds; all if empty.
     pub kinds: &'static [spot_messages::EntryKind],
-    /// Only entries about this undertaking.
-    pub undertaking: Option<UndertakingId>,
+    /// Only entries about this operation.
+    pub operation: Option<OperationId>,
     /// The maximum number, counted from the newest.
     pub limit: Option<u32>,
 }
@@ -35,14 +35,14 @@ impl Journal {
         let since = filter.since.map_or(i64::MIN, nanoseconds);
         let before = filter.before.and_then(|seq| i64::try_from(seq).ok()).unwrap_or(i64::MAX);
         let kinds: String = filter.kinds.iter().map(|kind| format!(" {kind} ")).collect();
-        let undertaking = filter.undertaking.and_then(|id| i64::try_from(id).ok());
+        let operation = filter.operation.and_then(|id| i64::try_from(id).ok());
         let rows: Vec<EntryRow> = self.rows(
             "SELECT seq, at, monotonic, cluster, term, kind, host, guest, entry FROM entries
              WHERE (?1 IS NULL OR host = ?1) AND at >= ?2 AND seq < ?4
              AND (?5 = '' OR instr(?5, ' ' || kind || ' '))
              AND (?6 IS NULL OR kind IN ('begun', 'progress') AND entry ->> '$.id' = ?6)
              ORDER BY seq DESC LIMIT ?3",
-            params![host, since, limit, before, kinds, undertaking],
+            params![host, since, limit, before, kinds, operation],
             EntryRow::read,
         )?;
         rows.into_iter().rev().map(|row| row.into_stored(self)).collect()

@@ -2,8 +2,8 @@
 
 use std::fs;
 
+use spot_model::operation::OperationStage;
 use spot_model::request::{Move, Request, RequestResult};
-use spot_model::undertaking::UndertakingStage;
 use spot_planner::ledger::Lease;
 
 use super::*;
@@ -31,23 +31,20 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
         ],
         vec![
             Entry::Begun { id, purpose: Move::Wake(host.clone()), because: "anna".into() },
-            progress(UndertakingEvent::Intended {
+            progress(OperationEvent::Intended {
                 request_id: id,
                 request,
                 at: now(1).civil,
                 by_configured_votes: false,
             }),
         ],
-        vec![progress(UndertakingEvent::Answered {
+        vec![progress(OperationEvent::Answered {
             request_id: id,
             answer: RequestResult::Sent { packets: 2, via: vec!["vmbr0".into()], failures: vec![] },
         })],
         vec![
             Entry::HostJoined { host: host.clone(), first_look: false, same_boot: false },
-            progress(UndertakingEvent::Ended {
-                stage: UndertakingStage::Done,
-                because: "seen".into(),
-            }),
+            progress(OperationEvent::Ended { stage: OperationStage::Done, because: "seen".into() }),
             Entry::LeaseEnded {
                 host,
                 why: "its time is over".into(),
@@ -193,7 +190,7 @@ fn a_folder_without_write_access_is_reported() {
 #[test]
 fn an_entry_out_of_order_is_never_written() {
     let mut store = Journal::in_memory("home", "host1").unwrap();
-    let ended = UndertakingEvent::Ended { stage: UndertakingStage::Done, because: "seen".into() };
+    let ended = OperationEvent::Ended { stage: OperationStage::Done, because: "seen".into() };
     let orphan = Entry::Progress { id: 9, event: ended };
     assert!(matches!(store.record(now(0), &[orphan]), Err(JournalError::Damaged { .. })));
     assert!(entries(&store.journal).is_empty());
@@ -315,7 +312,7 @@ fn the_history_names_the_subject_of_an_answer() {
         Entry::Begun { id, .. } => Some(id),
         _ => None,
     });
-    let its = HistoryFilter { undertaking: begun, ..HistoryFilter::default() };
+    let its = HistoryFilter { operation: begun, ..HistoryFilter::default() };
     let its = store.journal.history(&its).unwrap();
     assert_eq!(
         its.iter().map(|kept| &*kept.kind).collect::<Vec<_>>(),

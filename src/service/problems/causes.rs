@@ -30,7 +30,7 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
     let same_host = cause.host.is_some() && cause.host == symptom.host;
     let host_is_down = same_host && matches!(proof, Proof::HostBack | Proof::HostReady);
     match &symptom.code {
-        HostNotReady => stops_everything || host_is_down || (same_host && cause.code == SocketOff),
+        HostNotReady => stops_everything || host_is_down || (same_host && cause.code == PlugOff),
         GuestWaits => {
             let is_same_stop =
                 *proof == Proof::GuestRuns || matches!(cause.code, NeedsCircle | NeedsUnknown);

@@ -14,14 +14,14 @@ const CAUSES_AT_MOST: usize = 4;
 
 /// The causes of one problem that the owner was told, each known by its remedy.
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
-pub(super) struct ToldCauses {
+pub(super) struct ReportedCauses {
     remedies: Vec<String>,
     /// The remedy of the last turn, and since when it has been none of those.
     #[serde(skip)]
     untold: Option<(String, Timestamp)>,
 }
 
-impl ToldCauses {
+impl ReportedCauses {
     /// Follows a problem that is found in this turn, and returns whether to raise it again.
     pub(super) fn has_new_cause(&mut self, problem: &Problem, now: Timestamp) -> bool {
         if !matches!(problem.code, BlockCode::StaysOn | BlockCode::StaysOnDaily) {

@@ -14,11 +14,11 @@ async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
     let mut door = Door::new(DoorTarget::Guest(Vmid(200)), Door::USUAL_IDLE);
     door.own_address = Some(OwnAddress { address, mac, ..OwnAddress::default() });
     home.service.set_doors(&[("films".to_owned(), door)].into());
-    let orders = home.service.stand_in_orders();
+    let orders = home.service.arp_proxy_orders();
     home.turn().await;
     // The wake of this host cannot be journaled, after the doors have been decided.
     home.happened(&[lease(&"host2".into(), "anna")]);
-    for (is_writable, duty) in [(false, None), (true, Some(Duty::StandIn))] {
+    for (is_writable, duty) in [(false, None), (true, Some(Duty::Proxy))] {
         home.service.store.journal().writable(is_writable);
         home.turn().await;
         assert_eq!(orders.borrow().get("films").map(|order| order.duty), duty);

@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_backend::{Backend, Clock, WorkGuard};
+use spot_model::operation::OperationEvent;
 use spot_model::request::{Request, RequestResult};
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{ClockState, Here, HostName, Mode, Moment, Observation, Question};
 use spot_planner::ledger::{Entry, Ledger};
 use spot_policy::Policy;
@@ -269,8 +269,7 @@ impl Life {
         let meant = |request: &Request| {
             report.entries.iter().any(|kept| match &kept.entry {
                 Entry::Progress {
-                    event: UndertakingEvent::Intended { request: meant, .. },
-                    ..
+                    event: OperationEvent::Intended { request: meant, .. }, ..
                 } => meant == request,
                 _ => false,
             })

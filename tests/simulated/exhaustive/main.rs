@@ -236,8 +236,8 @@ fn follow(
 fn print(state: &State, struck: bool, asked: bool) -> (u64, u64) {
     let mut ledger = state.ledger.clone();
     // Leaves out pure counters and the savings.
-    if ledger.undertakings.is_empty() {
-        (ledger.last_undertaking, ledger.last_request) = (0, 0);
+    if ledger.operations.is_empty() {
+        (ledger.last_operation, ledger.last_request) = (0, 0);
     }
     ledger
         .hosts

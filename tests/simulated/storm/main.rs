@@ -88,7 +88,7 @@ enum Failing {
     Unrest,
     /// Something is wanted but not done, without a reason.
     Undone,
-    /// An undertaking has not ended although nothing blocks it.
+    /// An operation has not ended although nothing blocks it.
     Unended,
     /// The program panicked.
     Panic,

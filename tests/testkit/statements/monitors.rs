@@ -156,14 +156,14 @@ impl HostHistory {
 
 /// How `/ok/HOST` is wrong, if it is.
 fn of_host(host: &HostView, health: Health, status: &Status) -> Option<String> {
-    use BlockCode::{ConfigRose, GuestLeftPaused, HookFailed, NotReady, RightMissing, SocketOff};
+    use BlockCode::{ConfigRose, GuestLeftPaused, HookFailed, NotReady, PlugOff, RightMissing};
     let name = &host.name;
     // The host's power and its API do not show these faults.
     let has_other_fault = status.problems.iter().any(|problem| {
         problem.host.as_ref() == Some(name)
             && matches!(
                 problem.code,
-                ConfigRose | GuestLeftPaused | HookFailed | NotReady | RightMissing | SocketOff
+                ConfigRose | GuestLeftPaused | HookFailed | NotReady | RightMissing | PlugOff
             )
     });
     match (health, host_fault(host, status)) {

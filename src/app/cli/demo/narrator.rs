@@ -56,7 +56,7 @@ pub struct Narrator {
     lines: EventPrinter,
     world: SharedWorld,
     /// The number of cluster events already printed.
-    told: usize,
+    narrated: usize,
     refusals: u32,
     /// Notified when standard output is closed.
     broken: Arc<Notify>,
@@ -74,7 +74,7 @@ pub struct EventPrinter {
 
 impl Narrator {
     pub fn new(lines: EventPrinter, world: SharedWorld, broken: Arc<Notify>) -> Narrator {
-        Narrator { lines, world, told: 0, refusals: 0, broken }
+        Narrator { lines, world, narrated: 0, refusals: 0, broken }
     }
 
     pub fn begin(&self, days: u16, policy: &Policy, bundle: Option<&Bundle>) -> anyhow::Result<()> {
@@ -109,11 +109,11 @@ impl Narrator {
         mut self,
         mut entries: broadcast::Receiver<EntryView>,
     ) -> anyhow::Result<u32> {
-        let told = self.listen(&mut entries).await;
-        if told.is_err() {
+        let narrated = self.listen(&mut entries).await;
+        if narrated.is_err() {
             self.broken.notify_one();
         }
-        told?;
+        narrated?;
         Ok(self.refusals)
     }
 
@@ -161,7 +161,7 @@ impl Narrator {
             let world = self.world.lock().expect("no code panics while it holds the world");
             // At the same time, a command comes before its effects.
             let before = |one: &&LoggedEvent| until.is_none_or(|until| one.at < until);
-            world.story()[self.told..].iter().take_while(before).cloned().collect()
+            world.story()[self.narrated..].iter().take_while(before).cloned().collect()
         };
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.
@@ -169,7 +169,7 @@ impl Narrator {
             self.name_guests();
         }
         for LoggedEvent { at, who, what } in &news {
-            self.told += 1;
+            self.narrated += 1;
             self.lines.line(*at, who, what, None)?;
         }
         Ok(())
@@ -188,7 +188,7 @@ impl EventPrinter {
     }
 
     fn matters(&self, who: &str, entry: Option<&EntryView>) -> bool {
-        // The start of a wake or a drain is printed, because it says why. Of other undertakings
+        // The start of a wake or a drain is printed, because it says why. Of other operations
         // only the outcome is printed.
         let matters = |entry: &EntryView| {
             matches!(entry.begins, Some(Move::Wake(_) | Move::Drain(_)))

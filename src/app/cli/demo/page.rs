@@ -147,7 +147,7 @@ fn api<S: Backend>(folder: &JournalFolder, service: &Service<S>, feed: &ServiceF
         backup_took: Arc::new(|_| None),
         // A demo has no spot.yaml that could change or be reloaded.
         outdated: Arc::new(|| None),
-        upkeep: mpsc::channel(1).0,
+        admin: mpsc::channel(1).0,
     };
     let token = web::ApiToken { secret: Secret::new(PASSWORD), read_only: false };
     let tokens = web::ApiTokens::default();

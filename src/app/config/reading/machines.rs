@@ -27,7 +27,7 @@ const IPMI_PORT: u16 = 623;
 
 impl ConfigReader<'_> {
     /// `hosts` are those of the cluster.
-    pub(super) fn beside(
+    pub(super) fn machines(
         &mut self,
         root: &MappingEntries<'_>,
         hosts: &[(&HostName, &ApiAddress)],

@@ -92,10 +92,10 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// Migrations that keep failing without harm and are being tried again. Their blocks stand
 /// meanwhile, so that the owner gets no all-clear and no new warning for every try.
 fn failing_migrations(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let failing = ctx.ledger.in_flight().filter_map(|(undertaking, _, asked)| {
+    let failing = ctx.ledger.in_flight().filter_map(|(operation, _, asked)| {
         let Request::Migrate { guest, from, to, .. } = &asked.request else { return None };
         let failure = ctx.ledger.guest(*guest).failures.get(&AttemptKind::Guest)?;
-        let host = if matches!(undertaking.purpose, Move::Drain(_)) { from } else { to };
+        let host = if matches!(operation.purpose, Move::Drain(_)) { from } else { to };
         let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
         let why = format!(
             "its move failed {times} times in a row{because}; spot is trying again",

@@ -199,9 +199,9 @@ fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> May {
     ctx.guests_on(host).try_for_each(|guest| {
         let Some(lock) = guest.busy_lock() else { return Ok(()) };
         // A running backup has its own sentence.
-        let told = guest.locked_by_backup() && no_backup(ctx, host).is_err();
+        let already_reported = guest.locked_by_backup() && no_backup(ctx, host).is_err();
         let ours = ctx.ledger.has_request_for(guest.vmid) || follows(ctx, guest);
-        if told || ours { Ok(()) } else { locked(guest, lock).lasting() }
+        if already_reported || ours { Ok(()) } else { locked(guest, lock).lasting() }
     })
 }
 

@@ -44,7 +44,7 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
         return vec![blocked!("right_missing/read_only", hosts = home(ctx).sleepers.join(" "))];
     }
     let token = permissions.map(|permissions| permissions.token.as_str()).unwrap_or_default();
-    let told = missing.into_iter().flatten().map(|lacking| {
+    let blocks = missing.into_iter().flatten().map(|lacking| {
         let grant = lacking.grant(token);
         blocked!(
             "right_missing",
@@ -54,7 +54,7 @@ pub fn missing(ctx: &PlanContext<'_>, is_kept_on: impl Fn(&HostName) -> bool) ->
             grant
         )
     });
-    told.collect()
+    blocks.collect()
 }
 
 /// A pool named by a rule whose members PVE does not show to the API token: its guests would match

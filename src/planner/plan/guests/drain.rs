@@ -37,7 +37,7 @@ pub struct DrainStep {
 }
 
 impl DrainStep {
-    /// Turns this step into the planned move of one drain undertaking.
+    /// Turns this step into the planned move of one drain operation.
     pub fn planned(self, host: &HostName, because: &str) -> StageOutput {
         let moving = |requests| StageOutput::moving(Move::Drain(host.clone()), because, requests);
         StageOutput { not_moved: self.not_moved, ..StageOutput::objections(&self.objections) }

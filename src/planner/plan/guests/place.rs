@@ -25,8 +25,8 @@ use crate::plan::constraints::restart::use_allows_move;
 use crate::plan::constraints::rules::{asked_since, backoff, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{
-    Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, place_all,
-    room_in_doubt,
+    Candidate, Placement, Reservations, first_cause, fit, has_room, is_reported, is_room_uncertain,
+    place_all,
 };
 use crate::plan::placement::relief;
 use crate::reasons::{Blocked, Blocker, Guest, May, ReasonSource, blocked};
@@ -304,8 +304,9 @@ fn report_unplaced(
     let unknown = match migratable(ctx, preference.guest) {
         Err(Blocker::AwaitingData) => true,
         Ok(_) => {
-            let told = is_reported(ctx, vmid, &BlockCode::GuestWaits);
-            ctx.unmeasured(&target) || (!told && room_in_doubt(ctx, preference.guest, &target))
+            let already_reported = is_reported(ctx, vmid, &BlockCode::GuestWaits);
+            ctx.unmeasured(&target)
+                || (!already_reported && is_room_uncertain(ctx, preference.guest, &target))
         }
         Err(_) => false,
     };

@@ -7,7 +7,7 @@
 //! Once guests have left a host, it keeps its stage while it only waits: for answers, for the HA
 //! manager's watchdog, for another host's power-off. What was stopped for it stays stopped. Its way
 //! off ends if a guest refuses to leave, if the gate refuses the power-off, or after 20 minutes of
-//! waiting (`service/sleeps.rs`); then its guests are started again.
+//! waiting (`service/power_off_watch.rs`); then its guests are started again.
 //!
 //! **Does not know:** runtime evidence; it plans with the votes in corosync.conf.
 
@@ -387,8 +387,8 @@ fn may_go_off(
     if !commanded {
         backups_known(ctx, host)?;
     }
-    if let Some(doubt) = wake_card::doubt(ctx, host).filter(|_| !commanded) {
-        return doubt.lasting();
+    if let Some(obstacle) = wake_card::obstacle(ctx, host).filter(|_| !commanded) {
+        return obstacle.lasting();
     }
     let at_once = desired.commanded_off(record) || outage::affecting(ctx, host, None).is_some();
     if let Some(since) = record.booted.max(record.came_up).filter(|_| !at_once) {

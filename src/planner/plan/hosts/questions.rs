@@ -46,14 +46,14 @@ const NEW_JOB_WITHIN: Duration = Duration::from_secs(120);
 /// The reports that a drain begins with are asked for this long before it: they take up to 11 s.
 const REPORTS_AHEAD: Duration = Duration::from_secs(20);
 /// How often the report of a host is read while its network card keeps it on.
-const DOUBTFUL_CARD_AGAIN: Duration = Duration::from_secs(540);
+const UNRELIABLE_CARD_AGAIN: Duration = Duration::from_secs(540);
 
 pub fn ask(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     votes(ctx);
     readiness(ctx);
     outside(ctx);
     before_a_drain(ctx);
-    doubtful_cards(ctx);
+    unreliable_cards(ctx);
     crate::plan::constraints::machines::ask(ctx);
     knock::unread(ctx).into_iter().for_each(|guest| ctx.ask_facts(guest));
     ctx.with_freshness(Freshness::Cached, || {
@@ -87,8 +87,8 @@ fn votes(ctx: &PlanContext<'_>) {
     let link = Question::Device(host.clone());
     if let Some((_, 1.., cast)) = ctx.ledger.device {
         // Without quorum the HA watchdog may reset the host within a minute.
-        let is_in_doubt = !cast || ctx.seen.quorate == Some(false);
-        let again = if is_in_doubt { DEVICE_AWAITED } else { DEVICE_AFTER };
+        let is_uncertain = !cast || ctx.seen.quorate == Some(false);
+        let again = if is_uncertain { DEVICE_AWAITED } else { DEVICE_AFTER };
         ctx.ask_every(link.clone(), again);
     }
     let report = Question::Evidence(host.clone());
@@ -125,10 +125,10 @@ fn before_a_drain(ctx: &PlanContext<'_>) {
 }
 
 /// Only its report shows that a card can wake its host again.
-fn doubtful_cards(ctx: &PlanContext<'_>) {
+fn unreliable_cards(ctx: &PlanContext<'_>) {
     for host in ctx.policy.hosts().keys().filter(|host| ctx.seen.is_member(host)) {
         if !ctx.is_always_on(host) && wake_card::setback(ctx, host).is_some() {
-            ctx.ask_every(ctx.seen.report_question(host), DOUBTFUL_CARD_AGAIN);
+            ctx.ask_every(ctx.seen.report_question(host), UNRELIABLE_CARD_AGAIN);
         }
     }
 }
@@ -225,10 +225,10 @@ fn backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
     }
     // A cluster that does not answer at all has a block of its own.
     let gap = ctx.seen.gap(&Question::BackupJobs).filter(|_| ctx.seen.quorate.is_some());
-    let told = gap.into_iter().flat_map(|gap| {
+    let blocks = gap.into_iter().flat_map(|gap| {
         ctx.policy.hosts().keys().filter_map(move |host| backups_unseen(ctx, host, &gap.why))
     });
-    let mut told: Vec<Blocked> = told.collect();
+    let mut blocks: Vec<Blocked> = blocks.collect();
     // The jobs of a standalone host that is off are remembered, but not which storage is disabled.
     let unknown = ctx.seen.standalone_is_off().then(|| Answer::Storages(BTreeMap::new()));
     let storages = ctx.seen.last_answer(&Question::Storages).or(unknown.as_ref());
@@ -239,13 +239,13 @@ fn backups(ctx: &PlanContext<'_>, voters: &VoteOutlook) -> StageOutput {
         // The usual voters are on at that time too, unless another host has the vote.
         let quorum = &ctx.quorum_hosts;
         let kept_on = |host: &HostName| quorum.keeps_on(host) && quorum.is_usual(host);
-        told.extend(
+        blocks.extend(
             missed
                 .into_iter()
                 .filter(|block| block.guest.is_some() || !block.host.as_ref().is_some_and(kept_on)),
         );
     }
-    StageOutput { blocked: told, ..StageOutput::default() }
+    StageOutput { blocked: blocks, ..StageOutput::default() }
 }
 
 /// The block of a host that a policy keeps on for backups whose schedule is unknown.

@@ -5,8 +5,8 @@
 
 use jiff::Timestamp;
 use spot_messages::{about, list, phrase};
+use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
-use spot_model::undertaking::{Undertaking, UndertakingStage};
 use spot_model::{Answer, HostName, PACKET, Question};
 use spot_policy::Host;
 
@@ -84,9 +84,9 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
 
 /// Whether this is a wake whose host has no reason to be on and has had its time to boot. It ends
 /// even during a gap in the data, or the next reason would find a wake that has run out.
-pub fn is_abandoned(ctx: &PlanContext<'_>, undertaking: &Undertaking) -> bool {
-    let Move::Wake(host) = &undertaking.purpose else { return false };
-    let late = |settings: &Host| ctx.now >= undertaking.since + settings.boot_within;
+pub fn is_abandoned(ctx: &PlanContext<'_>, operation: &Operation) -> bool {
+    let Move::Wake(host) = &operation.purpose else { return false };
+    let late = |settings: &Host| ctx.now >= operation.since + settings.boot_within;
     !ctx.wanted(host) && ctx.policy.host(host).is_none_or(late)
 }
 
@@ -122,7 +122,7 @@ fn last_seen_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     begun || (record.since.is_some() && !record.member)
 }
 
-/// The host is up: no more packets, but the undertaking stays open until it is ready.
+/// The host is up: no more packets, but the operation stays open until it is ready.
 fn await_ready(
     ctx: &PlanContext<'_>,
     host: &HostName,
@@ -156,7 +156,7 @@ fn await_ready(
     let ending = open.map(|it| {
         StageOutput::ending(
             it.id,
-            UndertakingStage::Dropped,
+            OperationStage::Dropped,
             format!("{host} is on but not ready; spot keeps checking"),
         )
     });
@@ -167,7 +167,7 @@ fn because(desired: &DesiredState) -> String {
     desired.reasons.first().map(|reason| reason.sentence.clone()).unwrap_or_default()
 }
 
-/// The host is on but outside the cluster, so packets do not help. Its undertaking ends without a
+/// The host is on but outside the cluster, so packets do not help. Its operation ends without a
 /// failure, because the host did wake.
 fn up_already(
     ctx: &PlanContext<'_>,
@@ -176,13 +176,13 @@ fn up_already(
     desired: &DesiredState,
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
-    let Some(open) = ctx.ledger.undertaking(&purpose) else { return StageOutput::default() };
+    let Some(open) = ctx.ledger.operation(&purpose) else { return StageOutput::default() };
     if ctx.waits_until(open.since + settings.boot_within) {
         return StageOutput::moving(purpose, because(desired), vec![]);
     }
     StageOutput::ending(
         open.id,
-        UndertakingStage::Dropped,
+        OperationStage::Dropped,
         format!("{host} is on but outside the cluster"),
     )
 }
@@ -201,7 +201,7 @@ fn plan_packets(
         return StageOutput::objections([&blocker]);
     }
     let purpose = Move::Wake(host.clone());
-    let open = ctx.ledger.undertaking(&purpose);
+    let open = ctx.ledger.operation(&purpose);
     let next = match settings.wake.by.is_empty() {
         true => packets(ctx, host, settings),
         false => ways::next(ctx, host, settings),
@@ -230,7 +230,7 @@ fn plan_packets(
                 entries,
                 ..StageOutput::objections(&backoff(ctx, host, &failed).err())
             };
-            return StageOutput::ending(open.id, UndertakingStage::Failed, because).and(follows);
+            return StageOutput::ending(open.id, OperationStage::Failed, because).and(follows);
         }
     };
     let unsent = open.and_then(|open| {

@@ -278,7 +278,7 @@ fn short_stays(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 }
 
 fn votes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
-    let told = ctx.quorum_hosts.reported_only.iter().map(|host| blocked!("rescue_told", host));
+    let rescues = ctx.quorum_hosts.reported_only.iter().map(|host| blocked!("rescue_told", host));
     let in_vain = ctx.quorum_hosts.in_vain.then(|| {
         let votes = ctx.ledger.votes.as_ref().map(|(_, votes)| votes);
         let mut hosts = votes.into_iter().flatten().filter(|(_, votes)| **votes > 0);
@@ -294,5 +294,5 @@ fn votes(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let first_witness = reported.and_then(|key| key.host.as_ref());
     let silent = first_witness.or(ctx.seen.seen_from.as_ref()).filter(|_| silent);
     let silent = silent.map(|host| blocked!("device_silent", host));
-    told.chain(in_vain).chain(silent).collect()
+    rescues.chain(in_vain).chain(silent).collect()
 }

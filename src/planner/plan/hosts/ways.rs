@@ -1,7 +1,7 @@
-//! Wakes by the ways that a policy names: packets, BMCs, sockets and URLs, one after the other.
+//! Wakes by the ways that a policy names: packets, BMCs, plugs and URLs, one after the other.
 //!
 //! Each way has the host's `boot_within`. The next one gets its turn sooner if this one cannot be
-//! reached, or if a BMC or meter still shows the host off after a minute. A socket that is on
+//! reached, or if a BMC or meter still shows the host off after a minute. A plug that is on
 //! already starts nothing: once the host is proven off, it is switched off. Switching it on again
 //! is not planned: the service owes it, whatever becomes of the wake.
 
@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::machine::OFF_PROVEN_AFTER;
+use spot_model::operation::WakeAttempt;
 use spot_model::request::{Request, WakeStep};
-use spot_model::undertaking::WakeAttempt;
 use spot_model::{HostName, Observation, PACKET, PowerDeviceKind, Question};
 use spot_policy::{Host, Policy};
 
@@ -26,7 +26,7 @@ pub const FIRST_PACKETS: [Duration; 5] = [
     Duration::from_secs(15),
     Duration::from_secs(30),
 ];
-/// The interval of all later packets, and of the requests to a BMC or socket.
+/// The interval of all later packets, and of the requests to a BMC or plug.
 pub const EVERY: Duration = Duration::from_secs(30);
 /// How often BMCs and meters are read during a wake …
 const READ_EVERY: Duration = Duration::from_secs(10);
@@ -73,7 +73,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     let kind = ctx.seen.ways.get(&now.way).map(|seen| seen.kind);
     let minute_after = |at: Timestamp| !ctx.waits_until(at + OFF_PROVEN_AFTER);
     let in_vain = now.accepted_at.is_some_and(minute_after);
-    if kind == Some(PowerDeviceKind::Socket)
+    if kind == Some(PowerDeviceKind::Plug)
         && in_vain
         && now.cut.is_none()
         && off.contains(&&&now.way)
@@ -81,15 +81,14 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
         return send(&now.way, true);
     }
     let unreached = now.rounds == now.undelivered && minute_after(now.since);
-    // Another way may see the host off a moment before this socket does.
-    let may_cut =
-        now.cut.is_none() && kind == Some(PowerDeviceKind::Socket) && sees_off(&&&now.way);
+    // Another way may see the host off a moment before this plug does.
+    let may_cut = now.cut.is_none() && kind == Some(PowerDeviceKind::Plug) && sees_off(&&&now.way);
     let failed = unreached || (in_vain && !off.is_empty() && !may_cut);
     let over = !ctx.waits_until(now.cut.unwrap_or(now.since) + settings.boot_within);
     if over || (failed && following.is_some()) {
         return pass_on();
     }
-    if ctx.ledger.cut_sockets.contains(&now.way) {
+    if ctx.ledger.cut_plugs.contains(&now.way) {
         return NextWakeAction::Wait;
     }
     let last = open.and_then(|open| open.last_wake_round).unwrap_or(now.since);
@@ -105,7 +104,7 @@ fn pause(tried: &WakeAttempt, kind: Option<PowerDeviceKind>, still_off: bool) ->
     match kind {
         None => Some(pause_after(tried.rounds)),
         Some(PowerDeviceKind::Bmc) => (tried.accepted_at.is_none() || still_off).then_some(EVERY),
-        Some(PowerDeviceKind::Socket) => tried.accepted_at.is_none().then_some(EVERY),
+        Some(PowerDeviceKind::Plug) => tried.accepted_at.is_none().then_some(EVERY),
         Some(PowerDeviceKind::Button | PowerDeviceKind::Meter) => {
             (tried.rounds == tried.undelivered).then_some(EVERY)
         }

@@ -116,7 +116,7 @@ pub fn arriving(ctx: &PlanContext<'_>) -> bool {
 
 /// Whether `host` may have room for `guest` although its figures show none, because they may count
 /// a guest that is arriving there in addition to what was promised to it.
-pub fn room_in_doubt(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
+pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
     let unpromised = room(ctx, &Reservations::default(), host, (true, !guest.preemptible()));
     let fits = |room: HostCapacity| ctx.memory(guest).is_some_and(|needs| needs <= room.free_bytes);
     let mut coming = ctx.ledger.requested().filter_map(Request::guest_and_destination);

@@ -29,8 +29,8 @@ use spot_model::{GuestKind, HostName, Question, RunState, Vmid};
 use spot_policy::Otherwise;
 
 use super::capacity::{
-    Candidate, Placement, Reservations, arriving, first_cause, fit, is_reported, place_all,
-    room_in_doubt,
+    Candidate, Placement, Reservations, arriving, first_cause, fit, is_reported, is_room_uncertain,
+    place_all,
 };
 use crate::ledger::{AttemptKind, Failure, NotMoved, StopCause};
 use crate::plan::constraints::affinity::{beside, follows, kept_together};
@@ -426,7 +426,7 @@ fn apply_place(
             false
         }
     };
-    if needs_certain_figures && hosts.iter().any(|(host, _)| room_in_doubt(ctx, guest, host)) {
+    if needs_certain_figures && hosts.iter().any(|(host, _)| is_room_uncertain(ctx, guest, host)) {
         return Ok(Departure::Unassigned { how, local_disks, hosts, if_unplaced });
     }
     match place {

@@ -11,7 +11,7 @@ use crate::reasons::{Blocked, active, blocked};
 
 /// The blocks to report during an outage. `known` has the blocks of the other stages.
 pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
-    let mut told = Vec::new();
+    let mut findings = Vec::new();
     for host in ctx.policy.hosts().keys().filter(|host| !ctx.left_alone(host)) {
         let suspended = |lease: &Lease| {
             let outage = outage::suspension(ctx, host, lease)?;
@@ -19,7 +19,7 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
         };
         let holders: BTreeMap<String, _> = active(ctx, host).filter_map(suspended).collect();
         if let Some(condition) = holders.values().next() {
-            told.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
+            findings.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
         }
         let Some(Outage { condition, .. }) = outage::affecting(ctx, host, None) else { continue };
         let holds = |one: &&Blocked| {
@@ -27,8 +27,8 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
         };
         if let Some(held) = known.iter().find(holds).filter(|_| !ctx.wanted(host)) {
             let blocked = blocked!("outage_held", host, condition, why = held.sentence);
-            told.push(blocked.remedy(held.remedy.clone()));
+            findings.push(blocked.remedy(held.remedy.clone()));
         }
     }
-    told
+    findings
 }

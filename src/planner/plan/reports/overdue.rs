@@ -22,8 +22,8 @@ pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
     let blocked = known.blocked.iter().filter_map(|block| block.guest);
     let planned = known.moves.iter().filter_map(|planned| planned.purpose.guest());
     // It may have been started a moment ago, and PVE does not show it running yet.
-    let open = ctx.ledger.undertakings.values().filter(|undertaking| undertaking.open());
-    let begun = open.filter_map(|undertaking| undertaking.purpose.guest());
+    let open = ctx.ledger.operations.values().filter(|operation| operation.open());
+    let begun = open.filter_map(|operation| operation.purpose.guest());
     let explained: BTreeSet<Vmid> =
         blocked.chain(planned).chain(begun).chain(ctx.in_flight_guests()).collect();
     ctx.guests()

@@ -24,7 +24,7 @@ pub fn first_missing(
 ) -> Option<String> {
     ctx.guests().filter(|guest| !is_batch_work(ctx, *guest)).find_map(|guest| {
         let place = Move::Place(guest.vmid, host.clone());
-        let is_placed = moves.contains(&&place) || ctx.ledger.undertaking(&place).is_some();
+        let is_placed = moves.contains(&&place) || ctx.ledger.operation(&place).is_some();
         let migrates_live = guest.kind == GuestKind::Vm && guest.record.runs().is_some();
         if is_placed && !migrates_live {
             return Some(not_started(guest, host));

@@ -40,7 +40,7 @@ fn others_could_vote(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// the guests, as it does for any other host.
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<Blocked> {
     match lasting_obstacle(ctx, host)? {
-        LastingObstacle::DoubtfulWake => wake_card::doubt(ctx, host),
+        LastingObstacle::UnreliableWake => wake_card::obstacle(ctx, host),
         LastingObstacle::StuckGuest(guest) => Some(why_it_stays(ctx, guest)),
         LastingObstacle::StayTag | LastingObstacle::NeededGuest => None,
     }

@@ -151,7 +151,7 @@ impl ApiCaller {
                 };
                 control.answer(ClientMessage::Command(command), &self.name, confirmed).await
             }
-            ClientMessage::Upkeep(_) => {
+            ClientMessage::Admin(_) => {
                 return Err(ApiError::new(
                     StatusCode::FORBIDDEN,
                     (

@@ -136,7 +136,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
         hold("never_together", None, "host2 and host3 can never rest together"),
     ]))
     .unwrap();
-    status.undertakings = serde_json::from_value(json!([
+    status.operations = serde_json::from_value(json!([
         { "id": 1, "purpose": "wake host2", "host": "host2", "requests": [],
             "since": "2026-11-23T09:59:00Z" },
         { "id": 2, "purpose": "empty host3", "host": "host3", "since": "2026-11-23T09:50:00Z",

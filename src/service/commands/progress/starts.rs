@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use spot_messages::{BlockCode, phrase};
+use spot_model::operation::Operation;
 use spot_model::request::Move;
-use spot_model::undertaking::Undertaking;
 use spot_model::{HostName, RunState, TaskKind, Vmid};
 use spot_planner::ledger::AttemptKind;
 use spot_planner::plan::{HostState, WakeStage};
@@ -79,12 +79,12 @@ impl TurnSnapshot<'_> {
 
     /// Whether this is the start of a guest that has failed or is overdue, and for which nothing is
     /// being done. It stays open for a while, because PVE may yet report that the guest runs.
-    pub(super) fn is_stalled(&self, undertaking: &Undertaking) -> bool {
-        let Move::Place(guest, _) = &undertaking.purpose else { return false };
+    pub(super) fn is_stalled(&self, operation: &Operation) -> bool {
+        let Move::Place(guest, _) = &operation.purpose else { return false };
         let has_failed = self.ledger.guest(*guest).failures.contains_key(&AttemptKind::Guest);
-        undertaking.in_flight.is_empty()
-            && self.plan.moves.iter().all(|planned| planned.purpose != undertaking.purpose)
-            && (has_failed || undertaking.since + STARTS_WITHIN <= self.now)
+        operation.in_flight.is_empty()
+            && self.plan.moves.iter().all(|planned| planned.purpose != operation.purpose)
+            && (has_failed || operation.since + STARTS_WITHIN <= self.now)
     }
 
     fn not_running(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
@@ -109,7 +109,7 @@ impl TurnSnapshot<'_> {
 
     fn is_planned(&self, guest: Vmid, host: &HostName) -> bool {
         let place = Move::Place(guest, host.clone());
-        self.ledger.undertaking(&place).is_some()
+        self.ledger.operation(&place).is_some()
             || self.plan.moves.iter().any(|planned| planned.purpose == place)
     }
 

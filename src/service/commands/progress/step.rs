@@ -5,8 +5,8 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{about, phrase};
 use spot_model::HostName;
+use spot_model::operation::InFlight;
 use spot_model::request::Request;
-use spot_model::undertaking::InFlight;
 use spot_planner::plan::{HostState, PowerOffStage, WakeStage};
 use spot_planner::status::{CommandView, CommandWant};
 

@@ -1,7 +1,7 @@
 //! The progress of each kind of command, on a ledger and a plan that are made by hand.
 
+use spot_model::operation::OperationEvent;
 use spot_model::request::{Migration, Request};
-use spot_model::undertaking::UndertakingEvent;
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
 use spot_planner::ledger::{Failure, Lease, LeaveCause};
 use spot_planner::plan::{PowerOffStage, WakeStage};
@@ -141,7 +141,7 @@ fn up_is_done_a_moment_after_nothing_is_in_progress_any_more() {
     assert_eq!((waking.state, waking.by.as_deref()), (CommandState::UnderWay, Some("anna")));
     home.happened(80, &[Entry::HostReady { host: host3(), boot_seconds: None }]);
     assert_eq!(home.one(80, HostState::On).state, CommandState::UnderWay);
-    home.ledger.undertakings = Default::default();
+    home.ledger.operations = Default::default();
     assert_eq!(home.one(81, HostState::On).state, CommandState::UnderWay);
     assert_eq!(home.progress.next(), Some(at(81) + LOOKS_AGAIN));
     let done = home.one(82, HostState::On);
@@ -326,7 +326,7 @@ fn each_step_of_a_down_names_its_end_and_keeps_to_it() {
     said(&mut home, 4, PowerOffStage::Checking, 0);
     let intended = |request_id, request, seconds| Entry::Progress {
         id: 1,
-        event: UndertakingEvent::Intended {
+        event: OperationEvent::Intended {
             request_id,
             request,
             at: at(seconds),

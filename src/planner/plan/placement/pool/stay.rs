@@ -168,7 +168,7 @@ pub fn may_end_early(code: &ReasonCode) -> bool {
 /// Why a host could not go off even without any reason to be on.
 pub enum LastingObstacle<'a> {
     /// It might not wake again.
-    DoubtfulWake,
+    UnreliableWake,
     StayTag,
     /// This guest can neither move nor be stopped.
     StuckGuest(Guest<'a>),
@@ -179,7 +179,7 @@ pub enum LastingObstacle<'a> {
 pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<LastingObstacle<'a>> {
     let settings = ctx.policy.host(host)?;
     if !is_expected_to_wake(ctx, host) {
-        return Some(LastingObstacle::DoubtfulWake);
+        return Some(LastingObstacle::UnreliableWake);
     } else if is_kept_by_tag(ctx, host, settings) {
         return Some(LastingObstacle::StayTag);
     }

@@ -124,9 +124,10 @@ mod tests {
 
     #[test]
     fn a_frozen_voter_keeps_the_vote_and_one_that_was_sent_off_may_lose_it() {
-        let told = |instruction| ReadyHost { instruction: Some(instruction), ..voter(NoReason) };
-        assert_eq!(vote_cost(&told(Instruction::LeaveAlone), NO_TURNS), Free);
-        assert_eq!(vote_cost(&told(Instruction::GoOff), TURNS), KeepsItOn);
+        let instructed =
+            |instruction| ReadyHost { instruction: Some(instruction), ..voter(NoReason) };
+        assert_eq!(vote_cost(&instructed(Instruction::LeaveAlone), NO_TURNS), Free);
+        assert_eq!(vote_cost(&instructed(Instruction::GoOff), TURNS), KeepsItOn);
     }
 
     #[test]

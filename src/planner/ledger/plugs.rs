@@ -1,4 +1,4 @@
-//! The sockets that `spot` has switched off, and owes to switch on again.
+//! The plugs that `spot` has switched off, and owes to switch on again.
 //!
 //! The debt begins with the intent, before the request is sent. It outlasts the wake, the policy
 //! and the process that began it.
@@ -7,17 +7,17 @@ use std::collections::BTreeMap;
 
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
+use spot_model::operation::{OperationEvent, RequestId};
 use spot_model::request::{Request, RequestResult};
-use spot_model::undertaking::{RequestId, UndertakingEvent};
 
 use super::entry::Entry;
 
 /// By the name of the way.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CutSockets(BTreeMap<String, CutSocket>);
+pub struct CutPlugs(BTreeMap<String, CutPlug>);
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CutSocket {
+pub struct CutPlug {
     pub host: HostName,
     /// The request that switched it off.
     pub cut_by: RequestId,
@@ -25,7 +25,7 @@ pub struct CutSocket {
     on_by: Option<RequestId>,
 }
 
-impl CutSockets {
+impl CutPlugs {
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
@@ -34,42 +34,42 @@ impl CutSockets {
         self.0.contains_key(way)
     }
 
-    pub fn iter(&self) -> impl Iterator<Item = (&String, &CutSocket)> {
+    pub fn iter(&self) -> impl Iterator<Item = (&String, &CutPlug)> {
         self.0.iter()
     }
 
     pub(super) fn apply(&mut self, entry: &Entry) {
         if let Entry::Progress { event, .. } = entry {
             self.follow(event);
-        } else if let Entry::SocketRestored { way, .. } = entry {
+        } else if let Entry::PlugRestored { way, .. } = entry {
             self.0.remove(way);
         } else if let Entry::HostJoined { host, .. } | Entry::HostUp { host, .. } = entry {
-            // Whoever switched it on, the host has power. A socket that was not tried yet still is.
-            self.0.retain(|_, socket| socket.host != *host);
+            // Whoever switched it on, the host has power. A plug that was not tried yet still is.
+            self.0.retain(|_, plug| plug.host != *host);
         }
     }
 
-    fn follow(&mut self, event: &UndertakingEvent) {
+    fn follow(&mut self, event: &OperationEvent) {
         match event {
-            UndertakingEvent::Intended { request_id, request, .. } => {
+            OperationEvent::Intended { request_id, request, .. } => {
                 let Request::Wake { host, step: Some(step), .. } = request else { return };
                 if step.cut {
-                    let socket = CutSocket { host: host.clone(), cut_by: *request_id, on_by: None };
-                    self.0.insert(step.way.clone(), socket);
-                } else if let Some(socket) = self.0.get_mut(&step.way) {
-                    socket.on_by = Some(*request_id);
+                    let plug = CutPlug { host: host.clone(), cut_by: *request_id, on_by: None };
+                    self.0.insert(step.way.clone(), plug);
+                } else if let Some(plug) = self.0.get_mut(&step.way) {
+                    plug.on_by = Some(*request_id);
                 }
             }
-            UndertakingEvent::Answered { request_id, answer } => match answer {
+            OperationEvent::Answered { request_id, answer } => match answer {
                 RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
-                    self.0.retain(|_, socket| socket.on_by != Some(*request_id));
+                    self.0.retain(|_, plug| plug.on_by != Some(*request_id));
                 }
                 RequestResult::Refused { .. } | RequestResult::Undelivered { .. } => {
-                    self.0.retain(|_, socket| socket.cut_by != *request_id);
+                    self.0.retain(|_, plug| plug.cut_by != *request_id);
                 }
                 RequestResult::Ambiguous { .. } => {}
             },
-            UndertakingEvent::Settled { .. } | UndertakingEvent::Ended { .. } => {}
+            OperationEvent::Settled { .. } | OperationEvent::Ended { .. } => {}
         }
     }
 }

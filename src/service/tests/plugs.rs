@@ -1,11 +1,11 @@
-//! A socket that was switched off is switched on again, whatever happens meanwhile.
+//! A plug that was switched off is switched on again, whatever happens meanwhile.
 
 use spot_messages::BlockCode;
 use spot_model::request::WakeStep;
 
 use super::*;
 
-/// A wake has just asked the socket of host3 to switch off; `answer` is what it said.
+/// A wake has just asked the plug of host3 to switch off; `answer` is what it said.
 async fn cut(answer: Option<RequestResult>) -> Try {
     slow_cut(answer, 0).await
 }
@@ -16,19 +16,19 @@ async fn slow_cut(answer: Option<RequestResult>, seconds: u64) -> Try {
     let (host, now) = (HostName::from("host3"), home.service.backend.now());
     let by = Some(WakeStep { way: "plug3".into(), cut: true, fingerprint: String::new() });
     let request = Request::Wake { host: host.clone(), targets: Vec::new(), step: by };
-    let intended = UndertakingEvent::Intended {
+    let intended = OperationEvent::Intended {
         request_id: 1,
         request,
         at: now.civil,
         by_configured_votes: false,
     };
-    let answered = answer.map(|answer| UndertakingEvent::Answered { request_id: 1, answer });
+    let answered = answer.map(|answer| OperationEvent::Answered { request_id: 1, answer });
     home.happened(&[Entry::Begun { id: 1, purpose: Move::Wake(host), because: String::new() }]);
     for event in [intended].into_iter().chain(answered) {
         home.happened(&[Entry::Progress { id: 1, event }]);
     }
     home.service.backend.pass(seconds);
-    home.service.await_sockets(&Observation::blank(now), &mut turn::TurnResult::default());
+    home.service.await_plugs(&Observation::blank(now), &mut turn::TurnResult::default());
     home
 }
 
@@ -60,7 +60,7 @@ async fn power_returns_after_15_seconds_whatever_falls_into_them() {
         home.service.store.journal().writable(true);
         home.service.backend.ahead.set(0);
         home.later(30).await;
-        assert!(home.ledger().cut_sockets.is_empty(), "{mishap}: the journal learns of it");
+        assert!(home.ledger().cut_plugs.is_empty(), "{mishap}: the journal learns of it");
     }
 }
 
@@ -71,7 +71,7 @@ async fn power_returns_before_an_orderly_stop_ends() {
     let (backend, store) =
         home.service.run(InboxReceivers::new(asks.1, policies.1), async {}).await;
     assert_eq!(switched_on(&backend), 1);
-    assert!(store.ledger().cut_sockets.is_empty());
+    assert!(store.ledger().cut_plugs.is_empty());
 }
 
 #[tokio::test]
@@ -83,7 +83,7 @@ async fn power_returns_in_the_first_turn_after_a_crash_even_in_a_dry_run() {
 }
 
 #[tokio::test]
-async fn a_socket_that_stays_off_is_named_until_it_is_on() {
+async fn a_plug_that_stays_off_is_named_until_it_is_on() {
     let mut home = cut(None).await;
     for (seconds, deaf, named) in
         [(15, true, false), (3, true, true), (3_600, true, true), (15, false, false)]
@@ -92,7 +92,7 @@ async fn a_socket_that_stays_off_is_named_until_it_is_on() {
         home.service.backend.pass(seconds);
         let report = home.service.turn(Inbox::default()).await;
         let why = report.status().why(&"host3".into()).unwrap();
-        let hold = why.host.holds.iter().find(|hold| hold.code == BlockCode::SocketOff);
+        let hold = why.host.holds.iter().find(|hold| hold.code == BlockCode::PlugOff);
         assert_eq!(hold.is_some(), named, "after {seconds} s more");
         assert!(hold.is_none_or(|hold| hold.sentence.contains("smart plug plug3")));
     }
@@ -106,7 +106,7 @@ async fn nothing_is_owed_for_a_cut_that_was_refused() {
 }
 
 #[tokio::test]
-async fn the_15_seconds_count_from_the_answer_of_the_socket() {
+async fn the_15_seconds_count_from_the_answer_of_the_plug() {
     let mut home = slow_cut(None, 10).await;
     home.later(14).await;
     assert_eq!(switched_on(&home.service.backend), 0);

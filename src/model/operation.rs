@@ -1,7 +1,7 @@
-//! An [`Undertaking`]: a move that has begun, with its purpose and its requests in flight. It never
+//! An [`Operation`]: a move that has begun, with its purpose and its requests in flight. It never
 //! contains future steps; those are planned anew each turn.
 //!
-//! A single total function, [`Undertaking::after`], is used both live and in replay: folding the
+//! A single total function, [`Operation::after`], is used both live and in replay: folding the
 //! journal's events restores exactly what was in progress when the power failed. An event that
 //! cannot follow is an [`OutOfOrder`] error, never ignored.
 
@@ -14,15 +14,15 @@ use serde::{Deserialize, Serialize};
 use crate::WolTarget;
 use crate::request::{Move, Request, RequestResult, WakeStep};
 
-/// The number of an undertaking, unique in one journal and never reused.
-pub type UndertakingId = u64;
+/// The number of an operation, unique in one journal and never reused.
+pub type OperationId = u64;
 /// The number of a request, unique in one journal and never reused.
 pub type RequestId = u64;
 
-/// The stage of an undertaking.
+/// The stage of an operation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
-pub enum UndertakingStage {
+pub enum OperationStage {
     /// In progress.
     Open,
     /// Its purpose was seen to be reached.
@@ -76,10 +76,10 @@ impl InFlight {
     }
 }
 
-/// An event of an undertaking.
+/// An event of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "event", rename_all = "snake_case")]
-pub enum UndertakingEvent {
+pub enum OperationEvent {
     /// Written before the request is sent.
     Intended {
         request_id: RequestId,
@@ -95,15 +95,15 @@ pub enum UndertakingEvent {
     /// Written when the outcome was observed.
     Settled { request_id: RequestId, outcome: Outcome },
     /// The purpose was reached, given up, or is no longer wanted.
-    Ended { stage: UndertakingStage, because: String },
+    Ended { stage: OperationStage, because: String },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Undertaking {
-    pub id: UndertakingId,
+pub struct Operation {
+    pub id: OperationId,
     pub purpose: Move,
     pub since: Timestamp,
-    pub stage: UndertakingStage,
+    pub stage: OperationStage,
     pub in_flight: BTreeMap<RequestId, InFlight>,
     /// How often wake-up packets were sent, and when last.
     #[serde(rename = "volleys")]
@@ -141,10 +141,10 @@ pub struct WakeAttempt {
     pub rounds: u32,
     /// The rounds that are known to have had no effect.
     pub undelivered: u32,
-    /// When the device first accepted a request to switch on. Reset when its socket is cut.
+    /// When the device first accepted a request to switch on. Reset when its plug is cut.
     #[serde(rename = "taken")]
     pub accepted_at: Option<Timestamp>,
-    /// When its socket was to be switched off.
+    /// When its plug was to be switched off.
     pub cut: Option<Timestamp>,
 }
 
@@ -178,20 +178,20 @@ impl WakeAttempt {
 
 /// An event that cannot follow: the journal is damaged, or `spot` has a bug.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("undertaking {id} ({stage:?}) cannot take the event {event}")]
+#[error("operation {id} ({stage:?}) cannot take the event {event}")]
 pub struct OutOfOrder {
-    pub id: UndertakingId,
-    pub stage: UndertakingStage,
+    pub id: OperationId,
+    pub stage: OperationStage,
     pub event: &'static str,
 }
 
-impl Undertaking {
-    pub fn begun(id: UndertakingId, purpose: Move, since: Timestamp) -> Undertaking {
-        Undertaking {
+impl Operation {
+    pub fn begun(id: OperationId, purpose: Move, since: Timestamp) -> Operation {
+        Operation {
             id,
             purpose,
             since,
-            stage: UndertakingStage::Open,
+            stage: OperationStage::Open,
             in_flight: BTreeMap::new(),
             wake_rounds: 0,
             last_wake_round: None,
@@ -204,18 +204,18 @@ impl Undertaking {
     }
 
     pub fn open(&self) -> bool {
-        self.stage == UndertakingStage::Open
+        self.stage == OperationStage::Open
     }
 
-    /// The undertaking after `event`.
+    /// The operation after `event`.
     ///
-    /// An ended undertaking still accepts answers and outcomes of its requests in flight, because
+    /// An ended operation still accepts answers and outcomes of its requests in flight, because
     /// PVE finishes what it has accepted. It accepts no new intent and no second end.
-    pub fn after(mut self, event: &UndertakingEvent) -> Result<Undertaking, OutOfOrder> {
+    pub fn after(mut self, event: &OperationEvent) -> Result<Operation, OutOfOrder> {
         let out_of_order = |name| Err(OutOfOrder { id: self.id, stage: self.stage, event: name });
         match event {
-            UndertakingEvent::Intended { request_id, request, at, by_configured_votes: _ } => {
-                if self.stage != UndertakingStage::Open || self.in_flight.contains_key(request_id) {
+            OperationEvent::Intended { request_id, request, at, by_configured_votes: _ } => {
+                if self.stage != OperationStage::Open || self.in_flight.contains_key(request_id) {
                     return out_of_order("intended");
                 }
                 // Packets have no outcome of their own: the host is seen, or it is not.
@@ -229,7 +229,7 @@ impl Undertaking {
                 let asked = InFlight { request: request.clone(), requested_at: *at, result: None };
                 self.in_flight.insert(*request_id, asked);
             }
-            UndertakingEvent::Answered { request_id, answer } => {
+            OperationEvent::Answered { request_id, answer } => {
                 match self.in_flight.get_mut(request_id) {
                     // Packets are done once they are sent.
                     Some(InFlight {
@@ -269,21 +269,18 @@ impl Undertaking {
                     Some(_) | None => return out_of_order("answered"),
                 }
             }
-            UndertakingEvent::Settled { request_id, .. } => {
+            OperationEvent::Settled { request_id, .. } => {
                 if self.in_flight.remove(request_id).is_none() {
                     return out_of_order("settled");
                 }
             }
-            UndertakingEvent::Ended { stage, .. } => match (self.stage, stage) {
+            OperationEvent::Ended { stage, .. } => match (self.stage, stage) {
                 (
-                    UndertakingStage::Open,
-                    UndertakingStage::Done | UndertakingStage::Failed | UndertakingStage::Dropped,
+                    OperationStage::Open,
+                    OperationStage::Done | OperationStage::Failed | OperationStage::Dropped,
                 ) => self.stage = *stage,
-                (UndertakingStage::Open, UndertakingStage::Open)
-                | (
-                    UndertakingStage::Done | UndertakingStage::Failed | UndertakingStage::Dropped,
-                    _,
-                ) => {
+                (OperationStage::Open, OperationStage::Open)
+                | (OperationStage::Done | OperationStage::Failed | OperationStage::Dropped, _) => {
                     return out_of_order("ended");
                 }
             },
@@ -292,17 +289,17 @@ impl Undertaking {
     }
 }
 
-impl fmt::Display for UndertakingEvent {
+impl fmt::Display for OperationEvent {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
-            UndertakingEvent::Intended { request, by_configured_votes: false, .. } => {
+            OperationEvent::Intended { request, by_configured_votes: false, .. } => {
                 request.to_string()
             }
-            UndertakingEvent::Intended { request, by_configured_votes: true, .. } => {
+            OperationEvent::Intended { request, by_configured_votes: true, .. } => {
                 format!("{request} (quorum judged by configured votes only)")
             }
-            UndertakingEvent::Answered { answer, .. } => answer.to_string(),
-            UndertakingEvent::Settled { outcome, .. } => match outcome {
+            OperationEvent::Answered { answer, .. } => answer.to_string(),
+            OperationEvent::Settled { outcome, .. } => match outcome {
                 Outcome::Effective => "done".to_owned(),
                 Outcome::Failed { sentence } | Outcome::HostLeft { sentence } => {
                     format!("failed: {sentence}")
@@ -310,10 +307,10 @@ impl fmt::Display for UndertakingEvent {
                 Outcome::NeverBegan => "the requested action never started".to_owned(),
                 Outcome::Overdue => "no result in time".to_owned(),
             },
-            UndertakingEvent::Ended { stage, because } => match stage {
-                UndertakingStage::Done | UndertakingStage::Open => format!("done: {because}"),
-                UndertakingStage::Failed => format!("failed: {because}"),
-                UndertakingStage::Dropped => format!("cancelled: {because}"),
+            OperationEvent::Ended { stage, because } => match stage {
+                OperationStage::Done | OperationStage::Open => format!("done: {because}"),
+                OperationStage::Failed => format!("failed: {because}"),
+                OperationStage::Dropped => format!("cancelled: {because}"),
             },
         })
     }
@@ -332,11 +329,11 @@ mod tests {
         Request::PowerOff { host: HostName::from("host3") }
     }
 
-    fn events() -> [(&'static str, UndertakingEvent); 4] {
+    fn events() -> [(&'static str, OperationEvent); 4] {
         [
             (
                 "intended",
-                UndertakingEvent::Intended {
+                OperationEvent::Intended {
                     request_id: 1,
                     request: power_off(),
                     at: at(),
@@ -345,15 +342,15 @@ mod tests {
             ),
             (
                 "answered",
-                UndertakingEvent::Answered {
+                OperationEvent::Answered {
                     request_id: 1,
                     answer: RequestResult::Accepted { task: None },
                 },
             ),
-            ("settled", UndertakingEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
+            ("settled", OperationEvent::Settled { request_id: 1, outcome: Outcome::Effective }),
             (
                 "ended",
-                UndertakingEvent::Ended { stage: UndertakingStage::Done, because: "seen".into() },
+                OperationEvent::Ended { stage: OperationStage::Done, because: "seen".into() },
             ),
         ]
     }
@@ -364,15 +361,15 @@ mod tests {
     fn every_pair_of_stage_and_event_is_defined() {
         let mut table = String::new();
         for stage in [
-            UndertakingStage::Open,
-            UndertakingStage::Done,
-            UndertakingStage::Failed,
-            UndertakingStage::Dropped,
+            OperationStage::Open,
+            OperationStage::Done,
+            OperationStage::Failed,
+            OperationStage::Dropped,
         ] {
             for (state, asked) in
                 [("nothing", None), ("asked", Some(false)), ("answered", Some(true))]
             {
-                let mut before = Undertaking::begun(7, Move::PowerOff("host3".into()), at());
+                let mut before = Operation::begun(7, Move::PowerOff("host3".into()), at());
                 before.stage = stage;
                 if let Some(answered) = asked {
                     let answered = answered.then_some(RequestResult::Accepted { task: None });
@@ -402,8 +399,8 @@ mod tests {
     #[test]
     fn rounds_of_packets_are_counted() {
         let wake = Request::Wake { host: "host3".into(), targets: vec![], step: None };
-        let one = Undertaking::begun(1, Move::Wake("host3".into()), at())
-            .after(&UndertakingEvent::Intended {
+        let one = Operation::begun(1, Move::Wake("host3".into()), at())
+            .after(&OperationEvent::Intended {
                 request_id: 1,
                 request: wake,
                 at: at(),
@@ -415,7 +412,7 @@ mod tests {
 
     #[test]
     fn packets_with_other_wake_settings_prove_none() {
-        let send = |wake: Undertaking, request_id, mac: &str| {
+        let send = |wake: Operation, request_id, mac: &str| {
             let (mac, relay) = (mac.parse().unwrap(), None);
             let way = WolTarget {
                 mac,
@@ -427,11 +424,11 @@ mod tests {
             let request = Request::Wake { host: "host3".into(), targets: vec![way], step: None };
             let (at, by_configured_votes) = (at(), false);
             let answer = RequestResult::Sent { packets: 1, via: vec![], failures: vec![] };
-            let asked = UndertakingEvent::Intended { request_id, request, at, by_configured_votes };
-            let sent = UndertakingEvent::Answered { request_id, answer };
+            let asked = OperationEvent::Intended { request_id, request, at, by_configured_votes };
+            let sent = OperationEvent::Answered { request_id, answer };
             wake.after(&asked).unwrap().after(&sent).unwrap()
         };
-        let wake = Undertaking::begun(1, Move::Wake("host3".into()), at());
+        let wake = Operation::begun(1, Move::Wake("host3".into()), at());
         let wake = send(send(wake, 1, "a8:a1:59:00:00:03"), 2, "a8:a1:59:00:00:03");
         assert!(!wake.settings_changed);
         assert!(send(wake, 3, "a8:a1:59:00:00:30").settings_changed);

@@ -1,4 +1,4 @@
-//! Switches on again every socket that a wake has switched off.
+//! Switches on again every plug that a wake has switched off.
 //!
 //! This needs no wake, no policy, no journal that can be written and no sound wall clock, and the
 //! safety check is not asked: giving power back harms nothing.
@@ -8,7 +8,7 @@ use std::time::Duration;
 
 use spot_backend::Backend;
 use spot_model::machine::CUT_FOR;
-use spot_model::undertaking::RequestId;
+use spot_model::operation::RequestId;
 use spot_model::{HostName, Observation};
 use spot_planner::ledger::Entry;
 use spot_planner::reasons::{Blocked, blocked};
@@ -24,15 +24,15 @@ const AGAIN_AFTER: Duration = Duration::from_secs(15);
 
 /// By the request that switched each off.
 #[derive(Default)]
-pub(super) struct OwedSockets(BTreeMap<RequestId, OwedSocket>);
+pub(super) struct OwedPlugs(BTreeMap<RequestId, OwedPlug>);
 
-struct OwedSocket {
+struct OwedPlug {
     host: HostName,
     way: String,
     /// The monotonic time of the next attempt.
     due: Duration,
     stage: Restoring,
-    /// Its host came up before the socket was tried, so the host has another supply.
+    /// Its host came up before the plug was tried, so the host has another supply.
     fed_otherwise: bool,
 }
 
@@ -45,36 +45,35 @@ enum Restoring {
     Done,
 }
 
-impl OwedSockets {
+impl OwedPlugs {
     /// The entries for those that are on again.
     pub fn restored(&self) -> Vec<Entry> {
         let done = self.0.values().filter(|owed| owed.stage == Restoring::Done);
-        done.map(|it| Entry::SocketRestored { host: it.host.clone(), way: it.way.clone() })
-            .collect()
+        done.map(|it| Entry::PlugRestored { host: it.host.clone(), way: it.way.clone() }).collect()
     }
 }
 
 impl<S: Backend> Service<S> {
-    /// Begins a turn. A socket that an earlier service has left off is due at once.
-    pub(super) async fn restore_due_sockets(&mut self) {
-        self.note_cut_sockets(Duration::ZERO);
-        self.restore_sockets(self.backend.now().monotonic).await;
+    /// Begins a turn. A plug that an earlier service has left off is due at once.
+    pub(super) async fn restore_due_plugs(&mut self) {
+        self.note_cut_plugs(Duration::ZERO);
+        self.restore_plugs(self.backend.now().monotonic).await;
     }
 
-    /// Before an orderly stop ends, no socket waits for its time.
-    pub(super) async fn restore_all_sockets(&mut self) {
-        self.note_cut_sockets(Duration::ZERO);
+    /// Before an orderly stop ends, no plug waits for its time.
+    pub(super) async fn restore_all_plugs(&mut self) {
+        self.note_cut_plugs(Duration::ZERO);
         for _attempt in 0..2 {
-            self.restore_sockets(Duration::MAX).await;
+            self.restore_plugs(Duration::MAX).await;
         }
     }
 
-    /// Ends a turn: the time without power counts from the socket's answer, which has come by now.
-    /// Every socket that should be on and is not is named first in the status.
-    pub(super) fn await_sockets(&mut self, seen: &Observation, turn: &mut TurnResult) {
-        self.note_cut_sockets(CUT_FOR);
+    /// Ends a turn: the time without power counts from the plug's answer, which has come by now.
+    /// Every plug that should be on and is not is named first in the status.
+    pub(super) fn await_plugs(&mut self, seen: &Observation, turn: &mut TurnResult) {
+        self.note_cut_plugs(CUT_FOR);
         let now = self.backend.now().monotonic;
-        for owed in self.sockets.0.values().filter(|owed| owed.stage != Restoring::Done) {
+        for owed in self.plugs.0.values().filter(|owed| owed.stage != Restoring::Done) {
             turn.pace = turn.pace.min(owed.due.saturating_sub(now));
             if let Restoring::Failing(why) = &owed.stage {
                 let blocked = blocked!("socket_off", host = owed.host, way = owed.way, why);
@@ -85,18 +84,18 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// Follows the ledger; a socket that is new in it is due `after` this time.
-    fn note_cut_sockets(&mut self, after: Duration) {
-        let (cut, owed) = (&self.store.ledger().cut_sockets, &mut self.sockets.0);
+    /// Follows the ledger; a plug that is new in it is due `after` this time.
+    fn note_cut_plugs(&mut self, after: Duration) {
+        let (cut, owed) = (&self.store.ledger().cut_plugs, &mut self.plugs.0);
         owed.retain(|request, owed| {
-            let listed = cut.iter().any(|(_, socket)| socket.cut_by == *request);
+            let listed = cut.iter().any(|(_, plug)| plug.cut_by == *request);
             let untried = matches!(owed.stage, Restoring::Untried | Restoring::FailedOnce);
             owed.fed_otherwise |= !listed && untried && self.store.ledger().host(&owed.host).member;
             listed || owed.fed_otherwise && owed.stage != Restoring::Done
         });
-        for (way, socket) in cut.iter() {
-            owed.entry(socket.cut_by).or_insert_with(|| OwedSocket {
-                host: socket.host.clone(),
+        for (way, plug) in cut.iter() {
+            owed.entry(plug.cut_by).or_insert_with(|| OwedPlug {
+                host: plug.host.clone(),
                 way: way.clone(),
                 due: self.backend.now().monotonic + after,
                 stage: Restoring::Untried,
@@ -105,8 +104,8 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    async fn restore_sockets(&mut self, due_by: Duration) {
-        let waiting = self.sockets.0.values_mut().filter(|owed| owed.stage != Restoring::Done);
+    async fn restore_plugs(&mut self, due_by: Duration) {
+        let waiting = self.plugs.0.values_mut().filter(|owed| owed.stage != Restoring::Done);
         for owed in waiting.filter(|owed| owed.due <= due_by) {
             let restored = execute::restore_power(&owed.host, &owed.way, &self.backend).await;
             let (stage, pause) = match restored {

@@ -16,15 +16,15 @@ const COMMON_WORDS: &str = "spot pve http https org com net credentials";
 /// A longer word may be the beginning of a value that a sentence has shortened.
 const LONGEST_CHANCE_MATCH: usize = 7;
 
-pub(super) struct Discretion<'a> {
+pub(super) struct Redactor<'a> {
     /// The file without its comments.
     settings: String,
     /// The words that may be shown although the file has them.
     harmless: BTreeSet<&'a str>,
 }
 
-impl<'a> Discretion<'a> {
-    pub(super) fn of(path: &'a Path, text: &str) -> Discretion<'a> {
+impl<'a> Redactor<'a> {
+    pub(super) fn of(path: &'a Path, text: &str) -> Redactor<'a> {
         let keys = FILE.all().into_iter().flat_map(|section| section.keys);
         let known = keys.flat_map(|key| {
             let values: &[&str] = match key.form {
@@ -35,7 +35,7 @@ impl<'a> Discretion<'a> {
         });
         let harmless = known.chain([COMMON_WORDS]).chain(path.to_str()).flat_map(words).collect();
         let settings = text.lines().map(without_comment).collect::<Vec<_>>().join("\n");
-        Discretion { settings, harmless }
+        Redactor { settings, harmless }
     }
 
     pub(super) fn fault(&self, fault: Diagnostic) -> Diagnostic {
@@ -140,7 +140,7 @@ page:
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("spot.yaml");
         std::fs::write(&path, text).unwrap();
-        let faults = Config::read_discreetly(&path, false).err().unwrap_or_default();
+        let faults = Config::read_redacted(&path, false).err().unwrap_or_default();
         faults.join("\n").replace(&format!("{}/", folder.path().display()), "")
     }
 
@@ -164,9 +164,9 @@ page:
     #[test]
     fn a_limit_is_shown_although_the_file_has_the_same_number() {
         let path = std::path::Path::new("spot.yaml");
-        let discretion = super::Discretion::of(path, "a: 10.0.1.16\nb: 4711");
+        let redactor = super::Redactor::of(path, "a: 10.0.1.16\nb: 4711");
         assert_eq!(
-            discretion.sentence("between 1 and 16 entries, not `16` or 4711"),
+            redactor.sentence("between 1 and 16 entries, not `16` or 4711"),
             "between 1 and 16 entries, not `…` or …"
         );
     }

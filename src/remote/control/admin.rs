@@ -8,7 +8,7 @@ use tokio::sync::oneshot;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(tag = "do", rename_all = "snake_case")]
-pub enum Upkeep {
+pub enum Admin {
     /// Reads spot.yaml and the policies again. The answer is a list of warnings.
     Reload,
     /// Runs a check of spot.yaml. The answer is `{"Ok": in use}` or `{"Err": why}`.
@@ -18,7 +18,7 @@ pub enum Upkeep {
 }
 
 #[derive(Debug)]
-pub struct UpkeepRequest {
-    pub what: Upkeep,
+pub struct AdminRequest {
+    pub what: Admin,
     pub reply_to: oneshot::Sender<Result<serde_json::Value, ServiceTrouble>>,
 }

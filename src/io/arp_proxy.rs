@@ -15,11 +15,11 @@ use std::time::Duration;
 
 use frames::Frame;
 use network::Interface;
-use protocol::{Action, StandIn};
+use protocol::{Action, ArpProxy};
 pub use socket::is_permitted;
 use socket::{FilteredSocket, Hearing};
 use spot_model::Mac;
-use spot_model::door::{Caller, Duty, Sleeper, StandInOrder, StandInReport};
+use spot_model::door::{ArpProxyOrder, ArpProxyReport, Caller, Duty, Sleeper};
 use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
@@ -37,13 +37,13 @@ pub trait Doorbell {
     /// Notes a request, and returns whether its sender is new since the last turn.
     fn call(&self, caller: Caller) -> bool;
     /// Notes what the listener has found, and returns whether that is new.
-    fn report(&self, report: StandInReport) -> bool;
+    fn report(&self, report: ArpProxyReport) -> bool;
     /// Begins the next turn at once.
     fn ring(&self);
 }
 
 /// Follows the orders for one door until their sender is dropped.
-pub async fn listen(mut orders: watch::Receiver<StandInOrder>, bell: impl Doorbell) {
+pub async fn listen(mut orders: watch::Receiver<ArpProxyOrder>, bell: impl Doorbell) {
     let mut listener = Listener { bell, session: None, began: now(), rung: None, ring_due: None };
     loop {
         let order = orders.borrow_and_update().clone();
@@ -85,12 +85,12 @@ struct Listener<B> {
 
 struct Session {
     socket: FilteredSocket,
-    protocol: StandIn,
+    protocol: ArpProxy,
 }
 
 impl<B: Doorbell> Listener<B> {
     /// Begins, continues or ends the session, as `order` and the network of this machine demand.
-    fn take_up(&mut self, order: &StandInOrder) {
+    fn take_up(&mut self, order: &ArpProxyOrder) {
         let former = self.session.take();
         match self.session_for(order, former) {
             Ok(session) => self.session = session,
@@ -101,26 +101,26 @@ impl<B: Doorbell> Listener<B> {
 
     fn session_for(
         &self,
-        order: &StandInOrder,
+        order: &ArpProxyOrder,
         former: Option<Session>,
-    ) -> Result<Option<Session>, StandInReport> {
+    ) -> Result<Option<Session>, ArpProxyReport> {
         let interface = Interface::in_subnet_of(order.sleeper.address).map_err(failure)?;
-        let interface = interface.ok_or(StandInReport::NoInterface)?;
+        let interface = interface.ok_or(ArpProxyReport::NoInterface)?;
         if let Some(mut session) = former.filter(|it| it.protocol.is_for(&interface, order)) {
             session.protocol.follow(interface, order.clone());
             return Ok(Some(session));
         }
-        if !matches!(order.duty, Duty::StandIn | Duty::StandInWhileStarting) {
+        if !matches!(order.duty, Duty::Proxy | Duty::ProxyWhileStarting) {
             // The owner is told before the door is needed.
-            return if is_permitted() { Ok(None) } else { Err(StandInReport::NotPermitted) };
+            return if is_permitted() { Ok(None) } else { Err(ArpProxyReport::NotPermitted) };
         }
         let socket = FilteredSocket::open(&interface, order.sleeper.address).map_err(failure)?;
-        let protocol = StandIn::new(interface, order.clone(), now() - self.began);
+        let protocol = ArpProxy::new(interface, order.clone(), now() - self.began);
         Ok(Some(Session { socket, protocol }))
     }
 
     /// Handles frames and timers for some time.
-    async fn work(&mut self, order: &StandInOrder, until: Instant) {
+    async fn work(&mut self, order: &ArpProxyOrder, until: Instant) {
         let (mut frames, mut counted_since) = (0, now());
         while now() < until {
             if now() >= counted_since + FRAMES_EVERY {
@@ -147,7 +147,7 @@ impl<B: Doorbell> Listener<B> {
         }
     }
 
-    fn step(&mut self, frame: Option<Frame>, order: &StandInOrder) {
+    fn step(&mut self, frame: Option<Frame>, order: &ArpProxyOrder) {
         let Some(Session { protocol, .. }) = &mut self.session else { return };
         let time = now() - self.began;
         let mut actions = frame.map(|frame| protocol.hear(&frame, time)).unwrap_or_default();
@@ -155,12 +155,12 @@ impl<B: Doorbell> Listener<B> {
         self.act(actions, order);
     }
 
-    fn act(&mut self, actions: Vec<Action>, order: &StandInOrder) {
+    fn act(&mut self, actions: Vec<Action>, order: &ArpProxyOrder) {
         self.session.take_if(|session| session.protocol.is_over());
-        let Some(session) = &mut self.session else { return self.report(StandInReport::Silent) };
+        let Some(session) = &mut self.session else { return self.report(ArpProxyReport::Silent) };
         let report = session.protocol.report();
         let hearing = match report {
-            StandInReport::StandingIn => Hearing::Requests(&order.ports),
+            ArpProxyReport::Proxying => Hearing::Requests(&order.ports),
             _ => Hearing::ArpOnly,
         };
         let mut outcome = session.socket.hear(hearing);
@@ -170,7 +170,7 @@ impl<B: Doorbell> Listener<B> {
                 Action::Send(frame) => outcome = outcome.and_then(|()| session.socket.send(&frame)),
                 Action::Call(caller) => {
                     let wakes =
-                        order.duty == Duty::StandIn && !order.reconnecting.contains(&caller.client);
+                        order.duty == Duty::Proxy && !order.reconnecting.contains(&caller.client);
                     needs_turn |= self.bell.call(caller) && wakes;
                 }
             }
@@ -189,7 +189,7 @@ impl<B: Doorbell> Listener<B> {
         self.report(failure(why));
     }
 
-    fn report(&mut self, report: StandInReport) {
+    fn report(&mut self, report: ArpProxyReport) {
         if self.bell.report(report) {
             self.ring_soon();
         }
@@ -200,10 +200,10 @@ impl<B: Doorbell> Listener<B> {
     }
 }
 
-fn failure(why: io::Error) -> StandInReport {
+fn failure(why: io::Error) -> ArpProxyReport {
     match socket::is_refusal(&why) {
-        true => StandInReport::NotPermitted,
-        false => StandInReport::Failed(why.to_string()),
+        true => ArpProxyReport::NotPermitted,
+        false => ArpProxyReport::Failed(why.to_string()),
     }
 }
 

@@ -8,7 +8,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use spot_model::Mac;
-use spot_model::door::{Caller, Duty, Gateway, StandInOrder, StandInReport};
+use spot_model::door::{ArpProxyOrder, ArpProxyReport, Caller, Duty, Gateway};
 
 use super::frames::{self, Arp, Frame, Request};
 use super::network::Interface;
@@ -39,16 +39,16 @@ pub enum Action {
 enum Stage {
     /// It is not known yet whether the address is free.
     Asking,
-    StandingIn,
+    Proxying,
     /// The guest itself has answered, this many times.
     SleeperAnswers(u32),
     /// Another device has the address.
     Taken(Mac),
 }
 
-pub struct StandIn {
+pub struct ArpProxy {
     interface: Interface,
-    order: StandInOrder,
+    order: ArpProxyOrder,
     stage: Stage,
     /// The time of the last question, or of the beginning.
     asked: Duration,
@@ -61,9 +61,9 @@ pub struct StandIn {
     last_off: Duration,
 }
 
-impl StandIn {
-    pub fn new(interface: Interface, order: StandInOrder, now: Duration) -> StandIn {
-        StandIn {
+impl ArpProxy {
+    pub fn new(interface: Interface, order: ArpProxyOrder, now: Duration) -> ArpProxy {
+        ArpProxy {
             interface,
             order,
             stage: Stage::Asking,
@@ -76,7 +76,7 @@ impl StandIn {
     }
 
     /// Whether it can go on with this order; if not, it must begin anew.
-    pub fn is_for(&self, interface: &Interface, order: &StandInOrder) -> bool {
+    pub fn is_for(&self, interface: &Interface, order: &ArpProxyOrder) -> bool {
         let (old, new) = (&self.order.sleeper, &order.sleeper);
         let is_same_card = (old.address, old.mac) == (new.address, new.mac);
         let is_same_link =
@@ -84,7 +84,7 @@ impl StandIn {
         is_same_card && is_same_link && order.ports == self.order.ports
     }
 
-    pub fn follow(&mut self, interface: Interface, order: StandInOrder) {
+    pub fn follow(&mut self, interface: Interface, order: ArpProxyOrder) {
         (self.interface, self.order) = (interface, order);
         self.next_question = self.next_question.min(self.asked + self.interval());
     }
@@ -93,23 +93,23 @@ impl StandIn {
     pub fn is_over(&self) -> bool {
         match self.order.duty {
             Duty::Silent => true,
-            Duty::StandIn | Duty::StandInWhileStarting => false,
+            Duty::Proxy | Duty::ProxyWhileStarting => false,
             Duty::Finish => {
-                self.stage != Stage::StandingIn || self.asked > self.last_off + COMES_UP_WITHIN
+                self.stage != Stage::Proxying || self.asked > self.last_off + COMES_UP_WITHIN
             }
         }
     }
 
-    pub fn report(&self) -> StandInReport {
+    pub fn report(&self) -> ArpProxyReport {
         match self.stage {
-            Stage::Asking => StandInReport::Silent,
-            Stage::StandingIn => StandInReport::StandingIn,
-            Stage::SleeperAnswers(_) => StandInReport::SleeperAnswers,
-            Stage::Taken(mac) => StandInReport::Taken(mac),
+            Stage::Asking => ArpProxyReport::Silent,
+            Stage::Proxying => ArpProxyReport::Proxying,
+            Stage::SleeperAnswers(_) => ArpProxyReport::SleeperAnswers,
+            Stage::Taken(mac) => ArpProxyReport::Taken(mac),
         }
     }
 
-    /// When [`StandIn::tick`] has something to do.
+    /// When [`ArpProxy::tick`] has something to do.
     pub fn next_due(&self) -> Duration {
         if self.waiting.is_empty() {
             return self.next_question;
@@ -126,8 +126,8 @@ impl StandIn {
             return actions;
         }
         if now >= self.next_question {
-            if self.stage != Stage::StandingIn && self.unanswered >= ASKED_TIMES {
-                self.stage = Stage::StandingIn;
+            if self.stage != Stage::Proxying && self.unanswered >= ASKED_TIMES {
+                self.stage = Stage::Proxying;
                 actions.push(Action::Send(frames::rarp(self.order.sleeper.mac)));
             }
             // If the guest came up just before the RARP frame, its answer corrects the switches.
@@ -152,7 +152,7 @@ impl StandIn {
                 self.fall_silent(arp.sender_mac);
                 return Vec::new();
             }
-            _ if self.stage != Stage::StandingIn => return Vec::new(),
+            _ if self.stage != Stage::Proxying => return Vec::new(),
             Frame::Arp(arp) if self.gets_answer(arp) => {
                 if self.waiting.len() < WAITING_AT_MOST {
                     self.waiting.insert(arp.sender, arp.sender_mac);
@@ -178,8 +178,8 @@ impl StandIn {
 
     fn interval(&self) -> Duration {
         match self.stage {
-            Stage::StandingIn if self.order.duty == Duty::StandIn => ASKS_EVERY,
-            Stage::StandingIn => ASKS_IN_TRANSITION,
+            Stage::Proxying if self.order.duty == Duty::Proxy => ASKS_EVERY,
+            Stage::Proxying => ASKS_IN_TRANSITION,
             Stage::Asking => ANSWERS_WITHIN,
             Stage::SleeperAnswers(_) | Stage::Taken(_) if self.unanswered > 0 => ANSWERS_WITHIN,
             Stage::SleeperAnswers(times) if times < ANSWERS_WHILE_STOPPING => ASKS_IN_TRANSITION,
@@ -193,7 +193,7 @@ impl StandIn {
             Stage::Taken(first) => Stage::Taken(first),
             _ if !self.order.sleeper.cards.contains(&holder) => Stage::Taken(holder),
             Stage::SleeperAnswers(times) => Stage::SleeperAnswers(times.saturating_add(1)),
-            Stage::Asking | Stage::StandingIn => Stage::SleeperAnswers(1),
+            Stage::Asking | Stage::Proxying => Stage::SleeperAnswers(1),
         };
         self.waiting.clear();
         self.unanswered = 0;
@@ -210,7 +210,7 @@ impl StandIn {
     }
 
     fn is_call(&self, request: &Request) -> bool {
-        let StandInOrder { sleeper, ports, gateway, .. } = &self.order;
+        let ArpProxyOrder { sleeper, ports, gateway, .. } = &self.order;
         let is_for_sleeper = (request.to, request.to_mac) == (sleeper.address, sleeper.mac);
         let is_its_port = ports.iter().any(|range| range.contains(request.port));
         let is_ignored_gateway = self.is_gateway(request.from) && *gateway != Gateway::Wakes;

@@ -1,13 +1,13 @@
-//! Reads and switches a socket, a button or a meter.
+//! Reads and switches a plug, a button or a meter.
 //!
 //! An accepted request proves nothing: Home Assistant answers 200 for a switch that is unavailable.
-//! So a socket counts as switched on only when its state says so, wherever that can be read.
+//! So a plug counts as switched on only when its state says so, wherever that can be read.
 
 use serde_json::Value;
 use spot_backend::link::MachineLink;
 use spot_model::request::RequestResult;
 
-use super::plug::{SOCKET_LIMIT, is_on};
+use super::plug::{PLUG_LIMIT, is_on};
 use super::setup::{HttpValue, SwitchControl};
 use super::web;
 
@@ -84,13 +84,13 @@ impl SwitchControl {
             let sentence = format!("spot.yaml names no `{key}` for {name}");
             return Err(RequestResult::Undelivered { sentence });
         };
-        web::request(link, url.call(name, SOCKET_LIMIT)).await
+        web::request(link, url.call(name, PLUG_LIMIT)).await
     }
 }
 
 /// An answer that is no JSON is a value too, if all of it is wanted: `on`.
 async fn value(link: &impl MachineLink, name: &str, source: &HttpValue) -> Result<Value, String> {
-    let call = source.url.call(name, SOCKET_LIMIT);
+    let call = source.url.call(name, PLUG_LIMIT);
     let reply = link.fetch(call.clone()).await.map_err(|fault| fault.to_string())?;
     match (web::document(&call, &reply), &source.json) {
         (Ok(answer), Some(pointer)) => Ok(answer.pointer(pointer).cloned().unwrap_or_default()),

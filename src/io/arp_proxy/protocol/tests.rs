@@ -31,7 +31,7 @@ fn request(from: u8, port: &str) -> Frame {
 }
 
 struct Network {
-    door: StandIn,
+    door: ArpProxy,
     now: Duration,
     /// The card that answers for the address.
     holder: Option<Mac>,
@@ -49,15 +49,15 @@ impl Network {
             gateways: [ip(ROUTER)].into(),
         };
         let clients = vec![AddressRange::parse("192.0.2.4/30").unwrap()];
-        let order = StandInOrder {
-            duty: Duty::StandIn,
+        let order = ArpProxyOrder {
+            duty: Duty::Proxy,
             sleeper: Sleeper { address: ip(ADDRESS), mac: GUEST, cards: [GUEST, card(61)].into() },
             ports: ["8096", "27015/udp"].map(|it| PortRange::parse(it).unwrap()).into(),
             gateway: Gateway::Ignored,
             ignored: Ignored { clients, ..Ignored::default() },
             reconnecting: Default::default(),
         };
-        let door = StandIn::new(interface, order, Duration::ZERO);
+        let door = ArpProxy::new(interface, order, Duration::ZERO);
         Network { door, now: Duration::ZERO, holder: None, log: Vec::new() }
     }
 
@@ -68,7 +68,7 @@ impl Network {
         network
     }
 
-    fn order(&mut self, change: impl Fn(&mut StandInOrder)) {
+    fn order(&mut self, change: impl Fn(&mut ArpProxyOrder)) {
         let mut order = self.door.order.clone();
         change(&mut order);
         self.door.follow(self.door.interface.clone(), order);
@@ -160,7 +160,7 @@ fn probes_and_ignored_clients_get_nothing_and_the_router_only_an_answer() {
 #[test]
 fn it_answers_until_the_guest_does_and_not_only_until_it_runs() {
     let mut network = Network::standing_in();
-    network.order(|order| order.duty = Duty::StandInWhileStarting);
+    network.order(|order| order.duty = Duty::ProxyWhileStarting);
     assert_eq!(network.until(13), "10 asks, 12 asks");
     network.order(|order| order.duty = Duty::Finish);
     network.hear(question(card(TV), TV));
@@ -200,7 +200,7 @@ fn a_device_that_has_come_silently_loses_no_client_and_is_reported_until_it_leav
     network.hear(request(TV, "8096"));
     network.hear(question(card(98), ADDRESS));
     assert_eq!(network.until(45), "10 asks, 40 asks");
-    assert_eq!(network.door.report(), StandInReport::Taken(card(99)));
+    assert_eq!(network.door.report(), ArpProxyReport::Taken(card(99)));
     network.holder = None;
     assert_eq!(network.until(75), "70 asks, 71 asks, 72 asks, 73 rarp, 73 asks");
 }
@@ -210,7 +210,7 @@ fn it_waits_until_a_machine_that_shuts_down_no_longer_answers() {
     let mut network = Network::new();
     network.holder = Some(GUEST);
     assert_eq!(network.until(5), "0 asks, 2 asks, 4 asks");
-    assert_eq!(network.door.report(), StandInReport::SleeperAnswers);
+    assert_eq!(network.door.report(), ArpProxyReport::SleeperAnswers);
     network.holder = None;
     assert_eq!(network.until(10), "6 asks, 7 asks, 8 asks, 9 rarp, 9 asks");
 }
