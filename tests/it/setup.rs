@@ -44,6 +44,11 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     reply(&["When is host2 off?"], "at night");
     reply(&["names no hours", "When is host2 off?"], "");
     reply(&["How many watts"], "");
+    reply(&["WHAT WILL HAPPEN", "Enter saves this as"], "4");
+    reply(&["games (301) on host3", "arrow keys"], "junk");
+    reply(&["Answer with a number from 1 to 2"], "keep");
+    reply(&["kept on by games", "Enter saves this as"], "4");
+    reply(&["games (301) on host3", "arrow keys"], "shutdown");
     reply(&["WHAT WILL HAPPEN", "host3 at 00:14", "Enter saves this as"], "");
     reply(&["pveum acl modify /nodes/host3 --roles SpotNode", "Run these commands? [y/n]"], "y");
     reply(&["is disabled on card eno1 of host3", "check again"], "");

@@ -158,27 +158,20 @@ impl Prompter {
             return Ok(proposal);
         }
         let items: Vec<String> = items.iter().map(|item| plain(item)).collect();
+        let read = |answer: &str| chosen_item(&items, answer);
+        let rows = items.iter().zip(1..).map(|(item, number)| format!("{number}. {item}"));
         if terminal::can_redraw() {
             discard_early_keys();
             prompt(&format!("{text}\n"))?;
-            // The menu puts two characters before each item, and would break lines within words.
-            let rows =
-                items.iter().map(|item| wrapped(&format!("    {item}")).trim_start().to_owned());
-            let picked = terminal::menu(&Vec::from_iter(rows), proposal)?;
+            let rows = rows.map(|row| wrapped(&format!("     {row}")).trim_start().to_owned());
+            let picked = terminal::menu(&Vec::from_iter(rows), proposal, read)?;
             prompt(&format!("> {}\n", items[picked]))?;
             return Ok(picked);
         }
-        for (item, number) in items.iter().zip(1..) {
-            prompt(&format!("  {number}. {item}\n"))?;
+        for row in rows {
+            prompt(&format!("  {row}\n"))?;
         }
-        let read = |answer: &str| {
-            let number = answer.parse::<usize>().ok().filter(|it| (1..=items.len()).contains(it));
-            number.ok_or_else(|| {
-                format!("Answer with a number from 1 to {last}.", last = items.len())
-            })
-        };
-        let number = self.optional(&format!("{text} [{}]", proposal + 1), read)?;
-        Ok(number.map_or(proposal, |number| number - 1))
+        Ok(self.optional(&format!("{text} [{}]", proposal + 1), read)?.unwrap_or(proposal))
     }
 
     /// Yes or no, only by a person at a terminal. Enter alone is no answer, because a no ends the
@@ -228,6 +221,21 @@ impl Prompter {
                 return Ok(Some(Secret::new(typed)));
             }
         }
+    }
+}
+
+/// The index of the one item that has this number, or begins with these whole words.
+fn chosen_item(items: &[String], answer: &str) -> Result<usize, String> {
+    let answer = answer.to_lowercase();
+    let mut named = items.iter().enumerate().filter(|(index, item)| {
+        let item = item.to_lowercase();
+        let rest = item.strip_prefix(&answer);
+        answer.parse() == Ok(index + 1)
+            || rest.is_some_and(|rest| !rest.starts_with(|c: char| c.is_alphanumeric() || c == '-'))
+    });
+    match (named.next(), named.next()) {
+        (Some((index, _)), None) => Ok(index),
+        _ => Err(format!("Answer with a number from 1 to {last}.", last = items.len())),
     }
 }
 
@@ -329,6 +337,18 @@ mod tests {
         assert_eq!(typed(b"wrong\x15right\r").unwrap(), "right");
         assert!(typed(b"sec\x03").unwrap_err().to_string().contains("cancelled"));
         assert!(typed(b"sec").is_err());
+    }
+
+    #[test]
+    fn a_menu_takes_a_number_or_the_words_that_begin_exactly_one_item() {
+        let items = ["move it", "move-once", "Keep it on", "Web UI", "Web login"].map(String::from);
+        for (answer, index) in [("move", 0), ("move-once", 1), ("keep", 2), ("web ui", 3), ("5", 4)]
+        {
+            assert_eq!(chosen_item(&items, answer), Ok(index), "{answer}");
+        }
+        for unclear in ["k", "web", "0", "6", "it"] {
+            assert!(chosen_item(&items, unclear).is_err(), "{unclear}");
+        }
     }
 
     #[test]

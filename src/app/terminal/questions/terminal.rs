@@ -1,12 +1,11 @@
-//! Line editing and menus, by `dialoguer`, on a terminal that can redraw its lines.
+//! Line editing and menus on a terminal that can redraw its lines.
 
 use std::fmt;
 use std::io::{ErrorKind, IsTerminal};
 
-use dialoguer::console::Term;
+use dialoguer::Input;
+use dialoguer::console::{Key, Term};
 use dialoguer::theme::Theme;
-use dialoguer::{Input, Select};
-use nix::sys::signal::{SigSet, Signal};
 use spot_messages::phrase;
 
 /// Prints a question as it is worded, without punctuation of its own.
@@ -44,23 +43,51 @@ pub fn line(question: &str) -> anyhow::Result<String> {
     let (before, last) = question.split_at(question.rfind('\n').map_or(0, |at| at + 1));
     terminal.write_str(before)?;
     let input = Input::<String>::with_theme(&Verbatim).with_prompt(last).allow_empty(true);
-    input.interact_text_on(&terminal).map_err(describe)
+    input.interact_text_on(&terminal).map_err(|error| describe(error.into()))
 }
 
-/// A menu hides the cursor, so Ctrl-C takes effect only after the cursor is shown again.
-pub fn menu(items: &[String], proposal: usize) -> anyhow::Result<usize> {
+/// Lets the user pick a row with the arrow keys, or type an answer that `read` turns into a row.
+///
+/// The menu of `dialoguer` takes `j`, `k` and the space bar as commands, so typing `keep` there
+/// would pick the row above the marked one.
+pub fn menu(
+    rows: &[String],
+    mut marked: usize,
+    read: impl Fn(&str) -> Result<usize, String>,
+) -> anyhow::Result<usize> {
     let terminal = Term::stderr();
-    let interrupt = SigSet::from(Signal::SIGINT);
-    interrupt.thread_block()?;
-    let picked = Select::new().items(items).default(proposal).interact_on(&terminal);
-    let shown = terminal.show_cursor();
-    interrupt.thread_unblock()?;
-    shown?;
-    picked.map_err(describe)
+    let mut typed = String::new();
+    let mut hint = "Use the arrow keys or type a number, then Enter:".to_owned();
+    loop {
+        let mut text = String::new();
+        for (index, row) in rows.iter().enumerate() {
+            text += &format!("{} {row}\n", if index == marked { '>' } else { ' ' });
+        }
+        text += &super::wrapped(&format!("{hint} {typed}"));
+        terminal.write_str(&text)?;
+        let key = terminal.read_key().map_err(describe)?;
+        terminal.clear_line()?;
+        terminal.clear_last_lines(text.matches('\n').count())?;
+        match key {
+            Key::ArrowDown | Key::Tab => {
+                (marked, typed) = ((marked + 1) % rows.len(), String::new())
+            }
+            Key::ArrowUp | Key::BackTab => {
+                (marked, typed) = ((marked + rows.len() - 1) % rows.len(), String::new());
+            }
+            Key::Char(character) if !character.is_control() => typed.push(character),
+            Key::Backspace => drop(typed.pop()),
+            Key::Enter if typed.trim().is_empty() => return Ok(marked),
+            Key::Enter => match read(typed.trim()) {
+                Ok(picked) => return Ok(picked),
+                Err(why) => (hint, typed) = (why, String::new()),
+            },
+            _ => {}
+        }
+    }
 }
 
-fn describe(error: dialoguer::Error) -> anyhow::Error {
-    let error = std::io::Error::from(error);
+fn describe(error: std::io::Error) -> anyhow::Error {
     match error.kind() {
         ErrorKind::Interrupted => super::Interrupted.into(),
         ErrorKind::UnexpectedEof => anyhow::anyhow!(phrase!(INIT, "ended")),
