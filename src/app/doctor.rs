@@ -215,6 +215,8 @@ pub struct SetupFindings {
     /// The network cards, and every fault.
     pub text: String,
     pub has_faults: bool,
+    /// The warnings that `spot` itself may not come back after a power cut.
+    pub power_cut_warnings: String,
     /// The hosts whose card is not set to wake them, and that have no other way.
     pub disarmed: Vec<HostName>,
 }
@@ -224,10 +226,34 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
     let has_faults = checks.any(FindingState::Fault);
     let is_shown =
         |one: &DoctorFinding| one.state == FindingState::Fault || one.code == WAKE_CARD_CHECK;
-    let shown = checks.0.into_iter().filter(is_shown);
-    let shown = Vec::from_iter(shown.map(|one| DoctorFinding { how: String::new(), ..one }));
-    let text = draw_findings(&Console::stdout(crate::now()), &shown, true);
-    Ok(SetupFindings { text, has_faults, disarmed })
+    let of_power_cuts = [
+        (
+            "wait_for_all",
+            "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So \
+             spot cannot wake them after a power cut"
+                .to_owned(),
+            "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns \
+             it on)"
+                .to_owned(),
+        )
+            .0,
+        (
+            "here_without_quorum",
+            "spot runs in a guest, which starts after a power cut only when enough other hosts \
+             are on"
+                .to_owned(),
+            "run spot on a host or outside the cluster, or let every host start when power returns"
+                .to_owned(),
+        )
+            .0,
+    ];
+    let drawn = |is_wanted: &dyn Fn(&DoctorFinding) -> bool| {
+        let wanted = checks.0.iter().filter(|one| is_wanted(one)).cloned();
+        let wanted = Vec::from_iter(wanted.map(|one| DoctorFinding { how: String::new(), ..one }));
+        draw_findings(&Console::stdout(crate::now()), &wanted, true)
+    };
+    let power_cut_warnings = drawn(&|one| of_power_cuts.contains(&one.code));
+    Ok(SetupFindings { text: drawn(&is_shown), has_faults, power_cut_warnings, disarmed })
 }
 
 /// The results of all checks, and the hosts whose card is not set to wake them.

@@ -123,6 +123,8 @@ struct Setup<'a, S> {
     without_mac: Vec<HostName>,
     /// The hosts that are no longer in the cluster.
     retired: Vec<HostName>,
+    /// What `doctor` has found about power cuts, which the owner must read before arming.
+    power_cut_warnings: String,
     /// The password of the web UI, if this run has generated it.
     password: Option<Secret>,
     /// The advice that this run has saved.
@@ -159,6 +161,7 @@ pub async fn run(
         kept_on: Vec::new(),
         without_mac: Vec::new(),
         retired: Vec::new(),
+        power_cut_warnings: String::new(),
         password: None,
         advice: None,
     };

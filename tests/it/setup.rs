@@ -425,6 +425,19 @@ fn on_another_machine_the_commands_are_only_printed() {
     assert!(host.text("etc/spot.yaml").contains("\nhere: outside\n"));
 }
 
+#[test]
+fn in_a_guest_the_risk_of_a_power_cut_is_shown_before_the_question_about_arming() {
+    let guest = "guests:\n  - { vmid: 100, kind: ct, name: spot, host: host1 }";
+    let host =
+        Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
+    fs::remove_dir_all(host.path("pve")).expect("removed");
+    let access = [&host.fingerprint, "--token-file=secret", "--here=100", "--connect=yes"];
+    let (code, said, _) = host.setup(&[&access[..], &["--accept=yes", "--test-wake=no"]].concat());
+    assert!(code == 2 && said.contains("--arm yes"), "{code}: {said}");
+    let arming = said.split_once("Step 5").expect("the last step").1;
+    assert!(arming.contains("spot runs in a guest, which starts after a power cut"), "{said}");
+}
+
 const POLICY_FILE: &str = "etc/policies/home.yaml";
 const UNTESTED: [&str; 2] = ["--yes", "--test-wake=no"];
 

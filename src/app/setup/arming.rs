@@ -14,6 +14,7 @@ use super::interrupt::whole_change;
 use super::service::ServiceAction;
 use super::{LocalSystem, Setup, heading, say, show};
 use crate::config::{Config, edit};
+use crate::terminal::output;
 use crate::{files, notify};
 
 pub const PASSWORD_CREDENTIAL: &str = "page-password";
@@ -167,6 +168,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 hosts = list(untested)
             ))?;
         }
+        output::raw(self.power_cut_warnings.as_bytes())?;
         self.show_change(&change)?;
         if self.consent("--arm", args.arm, "Arm spot, so that it switches hosts by itself?")? {
             self.apply(&change).await?;

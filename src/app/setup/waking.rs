@@ -75,6 +75,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             let config = Config { mode: Mode::Act, ..self.config()? };
             let found = doctor::before_first_sleep(&config).await?;
             output::raw(found.text.as_bytes())?;
+            self.power_cut_warnings = found.power_cut_warnings;
             let are_armed = self.sleepers.iter().all(|(host, _)| !found.disarmed.contains(host));
             if (are_armed && !found.has_faults) || !self.ask.is_interactive() {
                 return Ok(found.disarmed);
