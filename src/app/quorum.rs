@@ -73,6 +73,9 @@ struct QuorumReport {
     needed: Option<u32>,
     spare: Option<i64>,
     reserve: u32,
+    /// Whether `needed` and `lost_with` rest on `two_node`, unlike the sets of hosts.
+    #[serde(skip)]
+    has_two_node: bool,
     device: Option<String>,
     hosts: Vec<HostVotes>,
     without: Vec<PowerOffOutcome>,
@@ -292,6 +295,7 @@ impl<'a> QuorumContext<'a> {
             needed,
             spare,
             reserve: self.policy.quorum().spare,
+            has_two_node: counted.is_some_and(|one| two_node_remark(one).is_some()),
             device: counted.and_then(|one| device(one)),
             hosts: self.seen.hosts.iter().map(host).collect(),
             without: self
@@ -319,7 +323,9 @@ impl<'a> QuorumContext<'a> {
             sentence: one.to_string(),
             remedy: one.remedy(),
         };
-        recognise(&views, &node).iter().map(shown).collect()
+        let remark = self.evidence.values().find_map(|one| two_node_remark(one));
+        let remark = remark.map(|(code, sentence, remedy)| DisorderView { code, sentence, remedy });
+        recognise(&views, &node).iter().map(shown).chain(remark).collect()
     }
 
     /// Each host that is on and may be powered off by itself, then all of them together.
@@ -382,6 +388,16 @@ impl<'a> QuorumContext<'a> {
         let counted = spot_gate::outlook(stops, &under_way, self.seen, &weaker)?;
         Some(QuorumOutlook { tally: counted.tally, ..outlook })
     }
+}
+
+/// If `two_node` is in force, the code, sentence and remedy that say why `spot` ignores it.
+pub fn two_node_remark(evidence: &Evidence) -> Option<(&'static str, String, String)> {
+    let sentence = "spot does not rely on two_node, and keeps a majority of the votes on. With \
+        two_node, both hosts carry on alone after a network failure (split brain), and by default \
+        a host that boots while the other is off gets no quorum";
+    let remedy =
+        "to let a host sleep, replace two_node with a QDevice; `spot quorum --advise` shows how";
+    evidence.flags.contains("2Node").then(|| ("two_node", sentence.into(), remedy.into()))
 }
 
 /// The journal's data about absent hosts; without a journal nothing is known about them.

@@ -54,6 +54,8 @@ pub struct WorldFile {
     pub unseen_nodes: Vec<String>,
     #[serde(default)]
     pub wait_for_all: bool,
+    #[serde(default)]
+    pub two_node: bool,
     #[serde(default = "default_config_version")]
     pub config_version: u64,
     #[serde(default)]

@@ -9,6 +9,7 @@
 //! The count, per host and partition: V = votes of the members, plus the device's if it votes for
 //! this host; E = the highest expected votes of any member, which only ever rises; Q = E/2 + 1;
 //! quorate when V ≥ Q. With wait_for_all a host is not quorate until it has seen all hosts once.
+//! With two_node, Q = 1.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
@@ -136,6 +137,7 @@ pub struct ComputedQuorum {
     hosts: BTreeMap<HostName, Node>,
     device: Option<QDeviceConfig>,
     wait_for_all: bool,
+    two_node: bool,
     /// Version of the newest file; a host that was off during the change has an older one.
     file_version: u64,
     sequence: u32,
@@ -200,7 +202,12 @@ impl ComputedQuorum {
             (name.clone(), Node::new(*number, *votes, config_version))
         });
         let (hosts, file_version) = (hosts.collect(), config_version);
-        ComputedQuorum { hosts, device, wait_for_all, file_version, sequence: 4 }
+        ComputedQuorum { hosts, device, wait_for_all, two_node: false, file_version, sequence: 4 }
+    }
+
+    /// Sets `two_node`, which also turns `wait_for_all` on.
+    pub fn with_two_node(self, two_node: bool) -> ComputedQuorum {
+        ComputedQuorum { two_node, wait_for_all: self.wait_for_all || two_node, ..self }
     }
 
     fn node(&mut self, host: &HostName) -> &mut Node {
@@ -337,7 +344,11 @@ impl ComputedQuorum {
     }
 
     fn quorum(&self, host: &HostName) -> u32 {
-        self.hosts[host].expected / 2 + 1
+        if self.two_node && self.hosts[host].members.len() <= 2 {
+            1
+        } else {
+            self.hosts[host].expected / 2 + 1
+        }
     }
 
     /// A host that started with a config older than the other members' is removed after a while;
@@ -436,7 +447,7 @@ impl Hardware for ComputedQuorum {
             })
             .collect();
         members.sort_by_key(|member| member.number);
-        let mut flags = Vec::new();
+        let mut flags = Vec::from_iter(self.two_node.then_some("2Node"));
         if node.quorate {
             flags.push("Quorate");
         }

@@ -57,6 +57,7 @@ pub struct World {
     pub(crate) tokens: BTreeMap<String, Token>,
     pub(crate) device: Option<DeviceFile>,
     pub(crate) wait_for_all: bool,
+    pub(crate) two_node: bool,
     pub(crate) standalone: bool,
     /// The other nodes in the corosync.conf of a host that only looks standalone.
     pub(crate) unseen_nodes: Vec<String>,
@@ -192,7 +193,8 @@ impl World {
             votes: device.votes,
             server_alive: true,
         });
-        let hardware = ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version);
+        let hardware = ComputedQuorum::new(&votes, device, file.wait_for_all, file.config_version)
+            .with_two_node(file.two_node);
         let storage =
             |file: &StorageFile| (file.name.clone(), Storage { file: file.clone(), active: true });
         let history = Duration::from_hours(24 * u64::from(file.history_days));
@@ -212,6 +214,7 @@ impl World {
             tokens: Token::all(&file.tokens),
             device: file.qdevice,
             wait_for_all: file.wait_for_all,
+            two_node: file.two_node,
             standalone: file.standalone,
             unseen_nodes: file.unseen_nodes,
             backups: Vec::new(),

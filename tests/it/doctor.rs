@@ -419,3 +419,23 @@ backups:",
         assert!(out.contains(expected), "{expected}\n{out}");
     }
 }
+
+#[test]
+fn doctor_and_quorum_say_that_two_node_lets_no_host_sleep() {
+    let home = Home::of(&format!("two_node: true{WORLD}"));
+    let mut quorum = spot();
+    quorum.current_dir(home.folder.path()).args(["--config", "spot.yaml", "quorum"]);
+    let quorum = quorum.env("SPOT_TOKEN", crate::init::SECRET).output().expect("it runs");
+    let quorum = String::from_utf8_lossy(&quorum.stdout).into_owned();
+    assert!(
+        quorum.contains("2 needed by spot") && !quorum.contains("any single failure"),
+        "{quorum}"
+    );
+    for said in [quorum, home.doctor(&["-v"]).1] {
+        assert!(
+            said.contains("does not rely on two_node") && said.contains("split brain"),
+            "{said}"
+        );
+        assert!(!said.contains("1 needed"), "{said}");
+    }
+}

@@ -10,6 +10,7 @@ use spot_model::{Answer, Evidence, Here, HostName, Question};
 use spot_policy::votes::{Votes, never_off};
 
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
+use crate::quorum::two_node_remark;
 
 pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     if let Some(only) = &visit.seen.standalone {
@@ -137,7 +138,9 @@ fn members(
             "run spot on a host or outside the cluster, or let every host start when power returns",
         );
     }
-    if found.is_empty() {
+    if let Some(remark) = two_node_remark(shown) {
+        results.record(FindingState::Warning, remark);
+    } else if found.is_empty() {
         let needed = &shown.quorum;
         results.good(
             "quorum",

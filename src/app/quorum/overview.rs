@@ -11,11 +11,14 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only, which is less reliable",
     };
+    let needed = match document.expected.filter(|_| document.has_two_node) {
+        Some(expected) => format!("{} needed by spot (1 by two_node)", expected / 2 + 1),
+        None => format!("{} needed", number(document.needed)),
+    };
     let mut out = format!(
-        "{} of {} votes present, {} needed, policy keeps {} to spare ({source})\n",
+        "{} of {} votes present, {needed}, policy keeps {} to spare ({source})\n",
         number(document.present),
         number(document.expected),
-        number(document.needed),
         document.reserve
     );
     if let Some(device) = &document.device {
@@ -77,11 +80,9 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
     let mut out = String::new();
     if let Some(lost) = document.lost_with.as_deref() {
         let text = match lost {
+            [] if document.has_two_node => "Now, only two_node keeps the quorum if a host fails. The table does not count on it.".into(),
             [] => "Now, the cluster keeps its quorum through any single failure.".to_owned(),
-            lost => format!(
-                "Now, the cluster loses its quorum if it loses {any}.",
-                any = lost.join(" or ")
-            ),
+            lost => format!("Now, the cluster loses its quorum if it loses {any}.", any = lost.join(" or ")),
         };
         out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
     }

@@ -338,6 +338,9 @@ fn corosync_conf(world: &World, at: &HostName) -> String {
         out += "  }\n";
     }
     out += "  provider: corosync_votequorum\n";
+    if world.two_node {
+        out += "  two_node: 1\n";
+    }
     if world.wait_for_all {
         out += "  wait_for_all: 1\n";
     }
