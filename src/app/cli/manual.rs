@@ -105,7 +105,7 @@ const MANUAL: &[(&str, &[&str], &str)] = &[
         "advise",
         &[
             "spot advise",
-            "spot advise --choose dns=move-once --choose stop --write",
+            "spot advise --choose dns=move-once --choose shutdown --write",
             "spot advise --policy policies",
         ],
         ANSWERED,

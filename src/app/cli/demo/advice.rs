@@ -15,7 +15,7 @@ use crate::terminal::{Exit, OutputArgs, output};
 /// A home as the installer of PVE leaves it, with a month of use.
 const WORLD: &str = include_str!("habits.yaml");
 /// What its owner changes in the proposal.
-const CHOICES: [&str; 2] = ["dns=move-once", "stop"];
+const CHOICES: [&str; 2] = ["dns=move-once", "shutdown"];
 
 pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
     let text = args.world.as_deref().map_or(Ok(WORLD.to_owned()), simulate::text)?;
