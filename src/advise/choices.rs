@@ -9,7 +9,6 @@ use spot_policy::{GuestRule, LocalDisks, Otherwise};
 use super::answers::{ChoiceKind, Mover};
 use super::home::{Home, set_facts};
 use super::roles::EssentialRole;
-use super::usage::RunPattern;
 
 pub(super) const GIB: u64 = 1 << 30;
 
@@ -29,6 +28,7 @@ impl Care {
         let role = EssentialRole::of(&home.findings.seen.guests[&vmid]);
         match role.or(servers.contains(&vmid).then_some(EssentialRole::Nas)) {
             Some(role) => Some(Care::Essential(role)),
+            None if home.is_usually_stopped(vmid) => None,
             None if !home.has_history(vmid) => Some(Care::TooLittleHistory),
             None if usage.is_always_busy() => Some(Care::AlwaysBusy),
             None => (!usage.is_used_at_times()).then_some(Care::Quiet),
@@ -43,7 +43,7 @@ impl Care {
     }
 }
 
-/// A guest that usually runs on a host that may sleep.
+/// A guest of a host that may sleep.
 #[derive(Clone, Debug)]
 pub struct StuckGuest {
     pub vmid: Vmid,
@@ -57,8 +57,8 @@ pub struct StuckGuest {
     /// Whether that is nobody's decision, so that the proposal may change it.
     pub is_open: bool,
     pub chosen: ChoiceKind,
-    /// The owner keeps it although something else is proposed, which its rule must record.
-    pub declines_proposal: bool,
+    /// The owner agrees that it keeps its host on. Its rule must say so, or the service would warn.
+    pub is_kept_on_purpose: bool,
     /// It is left as it is only because its host stays on anyway.
     pub is_left_alone: bool,
     /// It needs a guest on the same host for which `stop` is chosen. If it moved away, it would
@@ -82,9 +82,9 @@ impl StuckGuest {
 /// The guests of `hosts`, each with what the present policy does as its choice. `servers` are those
 /// that others need.
 pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -> Vec<StuckGuest> {
-    let running = home.uses.iter().filter(|(_, usage)| usage.runs == RunPattern::WithItsHost);
-    let guests = running.filter(|(vmid, _)| hosts.contains(&home.findings.seen.guests[vmid].host));
-    guests.map(|(vmid, _)| as_it_is(home, *vmid, Care::of(home, *vmid, servers))).collect()
+    let guests =
+        home.uses.keys().filter(|vmid| hosts.contains(&home.findings.seen.guests[vmid].host));
+    guests.map(|vmid| as_it_is(home, *vmid, Care::of(home, *vmid, servers))).collect()
 }
 
 fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
@@ -97,6 +97,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
     let is_open = match present {
         _ if home.leaves_alone(&home.findings.seen.guests[&vmid].host) => false,
         ChoiceKind::Keep => !rule.is_some_and(holds_in_place),
+        ChoiceKind::Stop if home.is_usually_stopped(vmid) => false,
         // Before the first advice, a rule for all guests is the guess of `spot init`.
         ChoiceKind::Stop => {
             care.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
@@ -114,7 +115,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
         present,
         is_open,
         chosen: present,
-        declines_proposal: false,
+        is_kept_on_purpose: false,
         is_left_alone: false,
         needs_guest_that_stops: false,
     }
@@ -140,14 +141,14 @@ pub(super) fn is_delicate(
     home: &Home,
     guest: &StuckGuest,
     kind: ChoiceKind,
-    has_hours: bool,
+    runs_again: bool,
 ) -> bool {
     let rule = home.rule(guest.vmid);
     match kind {
         ChoiceKind::Keep => false,
         _ if rule.is_some_and(|rule| rule.otherwise == Otherwise::KeepAwake) => true,
         ChoiceKind::Stop => {
-            !has_hours || matches!(guest.care, Some(Care::Essential(_) | Care::AlwaysBusy))
+            !runs_again || matches!(guest.care, Some(Care::Essential(_) | Care::AlwaysBusy))
         }
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
             rule.is_some_and(holds_in_place)
@@ -172,12 +173,13 @@ pub(super) fn applies(home: &Home, one: &StuckGuest) -> bool {
     let has_memory =
         memory.is_some_and(|it| it.used_bytes + home.memory_of(one.vmid) <= it.total_bytes);
     match one.chosen {
+        ChoiceKind::Keep => true,
+        ChoiceKind::Stop => home.setting.here != Here::Guest(one.vmid),
+        _ if home.is_usually_stopped(one.vmid) => false,
         ChoiceKind::Move => look.kind == GuestKind::Vm && has_space,
         ChoiceKind::Restart => look.kind == GuestKind::Ct && has_space,
         ChoiceKind::Replicate => !volumes.is_empty() && volumes.keys().all(is_zfs) && has_space,
-        ChoiceKind::Stop => home.setting.here != Here::Guest(one.vmid),
         ChoiceKind::MoveOnce => has_space && has_memory,
-        ChoiceKind::Keep => true,
     }
 }
 

@@ -2,7 +2,7 @@
 //!
 //! The planner is asked about every choice, with the rule that it would write. So a choice is
 //! offered only if the service would carry it out. The proposal saves what it can, but stops only
-//! guests whose hours of use are known.
+//! guests whose hours of use are known, and those that are usually stopped anyway.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -61,22 +61,33 @@ pub(super) struct Deciding<'a> {
 }
 
 impl Deciding<'_> {
-    /// Sets the choice of every guest.
-    pub fn decide(&self, all: &mut [StuckGuest]) -> Result<(), String> {
-        let answered = self.apply_answers(all)?;
-        self.dependencies.mark_users_of_stopped_guests(all);
+    /// Sets the choice of the guests that usually run, and of those that are usually `stopped`.
+    pub fn decide(
+        &self,
+        running: &mut [StuckGuest],
+        stopped: &mut [StuckGuest],
+    ) -> Result<(), String> {
+        let answered = self.apply_answers(running.iter_mut().chain(&mut *stopped).collect())?;
+        self.dependencies.mark_users_of_stopped_guests(running);
         if !self.answers.takes_proposal {
             return Ok(());
         }
+        for guest in stopped.iter_mut().filter(|it| it.is_open && !answered.contains(&it.vmid)) {
+            if guest.care.is_none() && guest.possible.contains(&ChoiceKind::Stop) {
+                guest.chosen = ChoiceKind::Stop;
+            } else {
+                guest.is_kept_on_purpose = true;
+            }
+        }
         let mut room = RoomOnTarget::of(self.home);
-        choices::moved(all).into_iter().for_each(|vmid| _ = room.take(self.home, vmid));
+        choices::moved(running).into_iter().for_each(|vmid| _ = room.take(self.home, vmid));
         // A host that is on for its vote comes last, because it sleeps only in place of another.
         let voters = votes::usual_voters(self.home);
         let mut hosts = Vec::from_iter(&self.votes.may_sleep);
         hosts.sort_by_key(|host| voters.contains(host));
         let mut freed = 0;
         for host in hosts {
-            let mut guests = Vec::from_iter(all.iter_mut().filter(|it| it.host == *host));
+            let mut guests = Vec::from_iter(running.iter_mut().filter(|it| it.host == *host));
             let may_move_for_good = freed < self.votes.off_together;
             freed +=
                 usize::from(self.free_host(&mut guests, &answered, &mut room, may_move_for_good));
@@ -85,7 +96,7 @@ impl Deciding<'_> {
     }
 
     /// Returns the guests that have an answer.
-    fn apply_answers(&self, all: &mut [StuckGuest]) -> Result<BTreeSet<Vmid>, String> {
+    fn apply_answers(&self, all: Vec<&mut StuckGuest>) -> Result<BTreeSet<Vmid>, String> {
         let mut answered = BTreeSet::new();
         for (vmid, choice) in &self.answers.choices {
             let guest = self.home.label(*vmid);
@@ -106,18 +117,18 @@ impl Deciding<'_> {
             let Some(choice) = named.or_else(|| self.choice_for_all(guest)) else { continue };
             answered.insert(guest.vmid);
             guest.chosen = choice;
-            guest.declines_proposal = choice == ChoiceKind::Keep
-                && guest.is_open
-                && self.proposed(guest, true) != ChoiceKind::Keep;
+            guest.is_kept_on_purpose = choice == ChoiceKind::Keep && guest.is_open;
         }
         Ok(answered)
     }
 
     fn choice_for_all(&self, guest: &StuckGuest) -> Option<ChoiceKind> {
         let has_hours = self.needs_of(&guest.host).is_some_and(HostNeeds::has_hours);
+        // A guest that its owner starts needs no window to run in.
+        let runs_again = has_hours || self.home.is_usually_stopped(guest.vmid);
         let mut harmless = self.answers.choices_for_all.iter().copied().filter(|kind| {
             guest.possible.contains(kind)
-                && !choices::is_delicate(self.home, guest, *kind, has_hours)
+                && !choices::is_delicate(self.home, guest, *kind, runs_again)
         });
         harmless.next().filter(|_| guest.present == ChoiceKind::Keep || guest.is_open)
     }
@@ -149,6 +160,7 @@ impl Deciding<'_> {
         }
         for guest in guests.iter_mut().filter(|it| open.contains(&it.vmid)) {
             guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
+            guest.is_kept_on_purpose = !guest.is_left_alone;
             guest.chosen = ChoiceKind::Keep;
         }
         false

@@ -49,7 +49,7 @@ pub struct Home {
     pub(super) setting: Setting,
     pub(super) draft: Draft,
     pub(super) uses: BTreeMap<Vmid, GuestUse>,
-    /// The guests that usually run and cannot migrate under that policy.
+    /// The guests that cannot migrate under that policy while they run.
     pub(super) immobile: BTreeMap<Vmid, Forecast>,
     /// Those that could not migrate without a rule.
     pub(super) obstacles: BTreeMap<Vmid, Forecast>,
@@ -287,6 +287,11 @@ impl Home {
         first.is_some_and(|host| self.always_on().contains(&host))
     }
 
+    /// Whether a guest runs only when somebody starts it.
+    pub(super) fn is_usually_stopped(&self, vmid: Vmid) -> bool {
+        self.uses[&vmid].runs != RunPattern::WithItsHost
+    }
+
     pub(super) fn has_history(&self, vmid: Vmid) -> bool {
         self.uses[&vmid].known_for() >= ENOUGH_HISTORY
     }
@@ -391,9 +396,13 @@ fn has_rule_for_tag(policy: &Policy, tag: &str) -> bool {
     policy.guests.iter().any(|rule| rule.matches.tag.as_deref() == Some(tag))
 }
 
-/// The running guests that cannot migrate.
+/// The guests that cannot migrate. Those that are stopped are judged as if they ran.
 pub(super) fn forecasts(policy: &Policy, seen: &Observation) -> BTreeMap<Vmid, Forecast> {
-    plan_without_journal(policy, seen, |ctx| {
+    let mut seen = seen.clone();
+    for guest in seen.guests.values_mut().filter(|guest| !guest.template) {
+        guest.status = RunState::Running;
+    }
+    plan_without_journal(policy, &seen, |ctx| {
         let running = ctx.guests().filter(|guest| guest.status.may_run());
         running.filter_map(|guest| Some((guest.vmid, for_guest(ctx, guest)?))).collect()
     })

@@ -189,7 +189,8 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     // The owner's rules stop these guests with the host, and their use does not show in windows.
     let stops = |it: &&Forecast| it.stops && it.host == *host && !moved.contains(&it.guest);
     let suffers = |it: &Forecast| windows.is_empty() || home.uses[&it.guest].is_always_busy();
-    let exposed = home.immobile.values().filter(stops).filter(|it| suffers(it));
+    let running = home.immobile.values().filter(|it| !home.is_usually_stopped(it.guest));
+    let exposed = running.filter(stops).filter(|it| suffers(it));
     let exposed = Vec::from_iter(exposed.map(|it| home.label(it.guest)));
     let follows_history = enough_history && hours == HostHours::History;
     let gains_windows = !windows.is_empty() && present_windows(home, host).is_empty();

@@ -133,14 +133,15 @@ fn comment(home: &Home, guests: &[Vmid], choice: Option<ChoiceKind>) -> String {
             phrase!(ADVISE, "rule/move", names, host = "its host")
         }
         Some(ChoiceKind::MoveOnce) => phrase!(ADVISE, "rule/move_once", names),
-        Some(ChoiceKind::Keep) | None => phrase!(ADVISE, "rule/for", names),
+        Some(ChoiceKind::Keep) => format!("The host stays on while this runs: {names}."),
+        None => phrase!(ADVISE, "rule/for", names),
     }
 }
 
 /// The keys of a guest's present rule, changed for its choice and for its use.
 fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let mut keys = home.rule_keys(guest.vmid);
-    if guest.chosen != guest.present || guest.declines_proposal {
+    if guest.chosen != guest.present || guest.is_kept_on_purpose {
         apply_choice(home, guest, mover, &mut keys);
     }
     let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
@@ -153,7 +154,8 @@ fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
     // A plain `wait` was written before the history of the guest was known.
     let lacks_limits = keys.get("in_use").is_none_or(|value| value == "wait");
-    let is_settled = home.settled_hosts.contains(&guest.host) && guest.chosen == guest.present;
+    let is_settled = guest.chosen == guest.present
+        && (home.settled_hosts.contains(&guest.host) || home.is_usually_stopped(guest.vmid));
     if is_interrupted && !is_batch_work && lacks_limits && !is_settled {
         keys.extend(in_use(home, guest.vmid).map(|value| ("in_use".into(), value)));
     }
@@ -205,7 +207,7 @@ fn remove(keys: &mut Mapping, names: &[&str]) {
 fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
     let usage = &home.uses[&vmid];
     let OwnLimits { percent, kilobytes_per_second } = usage.limits;
-    if !home.has_history(vmid) {
+    if !home.has_history(vmid) || home.is_usually_stopped(vmid) {
         Some("wait".into())
     } else if usage.is_always_busy() {
         Some("ignore".into())

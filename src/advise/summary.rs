@@ -90,13 +90,15 @@ impl AdviceSummary {
             needs: advice.needs_of_guests(home),
             hours: hours_of_sleepers(home, advice, &[]),
         };
-        let running = home.uses.iter().filter(|(_, usage)| usage.runs != RunPattern::Never);
+        let listed = home.uses.iter().filter(|(vmid, usage)| {
+            usage.runs != RunPattern::Never || advice.guest(**vmid).is_some()
+        });
         // A host that a guest keeps on takes the vote, which changes the hours of the others.
-        let fates = Vec::from_iter(running.clone().map(|(vmid, _)| telling.guest(*vmid)));
+        let fates = Vec::from_iter(listed.clone().map(|(vmid, _)| telling.guest(*vmid)));
         let holders = fates.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
         telling.hours =
             hours_of_sleepers(home, advice, &Vec::from_iter(holders.map(|guest| &guest.host)));
-        let mut guests = Vec::from_iter(running.map(|(vmid, _)| telling.guest(*vmid)));
+        let mut guests = Vec::from_iter(listed.map(|(vmid, _)| telling.guest(*vmid)));
         guests.sort_by(|one, other| one.host.cmp(&other.host));
         let hosts = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
         let storages = dependencies::storages(home).into_iter().map(|storage| StorageSummary {
@@ -165,10 +167,6 @@ impl Telling<'_> {
         HostSummary { name: host.clone(), can_sleep, hours }
     }
 
-    fn stuck(&self, vmid: Vmid) -> Option<&StuckGuest> {
-        self.advice.guests.iter().find(|guest| guest.vmid == vmid)
-    }
-
     fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
         let traits = GuestTraits::of(vmid, &self.home.findings.seen.guests[&vmid], || None);
         self.advice.policy.guest_rule(&traits)
@@ -176,12 +174,11 @@ impl Telling<'_> {
 
     fn guest(&self, vmid: Vmid) -> GuestSummary {
         let host = &self.home.findings.seen.guests[&vmid].host;
-        let (fate, sentence) = match self.stuck(vmid) {
+        let (fate, sentence) = match self.advice.guest(vmid) {
+            _ if self.home.is_usually_stopped(vmid) => {
+                (GuestFate::OnDemand, self.once_started(vmid, host))
+            }
             Some(guest) => self.fate(guest),
-            None if self.hours.contains_key(host) => (
-                GuestFate::OnDemand,
-                format!("It runs when you start it, and {host} stays on while you use it."),
-            ),
             None => (GuestFate::RunsOn, format!("It keeps running on {host}.")),
         };
         let mut sentences = vec![sentence];
@@ -199,6 +196,19 @@ impl Telling<'_> {
         );
         let (label, sentence) = (self.home.label(vmid), sentences.join(" "));
         GuestSummary { vmid, label, host: host.clone(), fate, sentence }
+    }
+
+    /// The line of a guest that is usually stopped.
+    fn once_started(&self, vmid: Vmid, host: &HostName) -> String {
+        let then = match self.forecasts.get(&vmid) {
+            _ if self.advice.guest(vmid).is_none() => return "It runs when you start it.".into(),
+            Some(forecast) if forecast.stops => format!("it is shut down when {host} sleeps"),
+            Some(_) => format!("it keeps {host} on"),
+            None => format!("it moves to another host when {host} sleeps"),
+        };
+        format!(
+            "It runs when you start it, and {host} stays on while you use it. If you leave it running, {then}."
+        )
     }
 
     fn fate(&self, guest: &StuckGuest) -> (GuestFate, String) {
@@ -277,7 +287,7 @@ impl Telling<'_> {
         for host in &self.advice.votes.may_sleep {
             let holders =
                 guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
-            let holders = Vec::from_iter(holders.filter_map(|it| self.stuck(it.vmid)));
+            let holders = Vec::from_iter(holders.filter_map(|it| self.advice.guest(it.vmid)));
             found.extend((!holders.is_empty()).then(|| self.held_by(host, &holders)));
         }
         for server in guests.iter().filter(|it| it.fate == GuestFate::Off) {

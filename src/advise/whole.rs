@@ -1,6 +1,6 @@
 //! The whole advice for a home and the owner's answers, step by step.
 
-use spot_model::HostName;
+use spot_model::{HostName, Vmid};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_planner::reasons::pve_settings::{restrict_storage, startup_changes};
 use spot_policy::Policy;
@@ -19,7 +19,10 @@ pub struct WholeAdvice {
     pub votes: VoteAdvice,
     /// Without the guests that are moved away for good.
     pub needs: Vec<HostNeeds>,
+    /// The guests that usually run on the hosts that may sleep.
     pub guests: Vec<StuckGuest>,
+    /// The other guests of those hosts, which run only when somebody starts them.
+    pub stopped_guests: Vec<StuckGuest>,
     pub dependencies: DeclaredNeeds,
     pub doors: Vec<ProposedDoor>,
     /// `None` if a policy is only judged.
@@ -33,8 +36,7 @@ impl WholeAdvice {
     pub fn judging(home: &Home) -> WholeAdvice {
         let (answers, votes) = (Answers::default(), votes::of(home));
         let dependencies = DeclaredNeeds::of(home, &answers);
-        let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
-        deciding::find_possible(home, &mut guests);
+        let (mut guests, stopped_guests) = running_and_stopped(home, &votes, &dependencies);
         dependencies.mark_users_of_stopped_guests(&mut guests);
         let needs = needs::of(home, &answers, &choices::moved(&guests));
         let policy = home.policy.clone();
@@ -42,6 +44,7 @@ impl WholeAdvice {
             votes,
             needs,
             guests,
+            stopped_guests,
             dependencies,
             doors: Vec::new(),
             proposal: None,
@@ -52,22 +55,36 @@ impl WholeAdvice {
     /// An error names an answer that cannot be carried out.
     pub fn proposing(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
         let (votes, mut dependencies) = (votes::of(home), DeclaredNeeds::of(home, answers));
-        let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
-        deciding::find_possible(home, &mut guests);
+        let (mut guests, mut stopped_guests) = running_and_stopped(home, &votes, &dependencies);
         let needs = needs::of(home, answers, &Default::default());
         Deciding { home, answers, needs: &needs, dependencies: &dependencies, votes: &votes }
-            .decide(&mut guests)?;
+            .decide(&mut guests, &mut stopped_guests)?;
         dependencies.add_likely_users(home, answers, &guests);
         let needs = needs::of(home, answers, &choices::moved(&guests));
         let doors = doors::proposed(home, answers, &needs, &guests)?;
-        let proposal = proposal::of(home, answers, &needs, &guests, &dependencies)?;
+        let all = [guests.as_slice(), &stopped_guests].concat();
+        let proposal = proposal::of(home, answers, &needs, &all, &dependencies)?;
         let (policy, proposal) = (proposal.draft.policy()?, Some(proposal));
-        Ok(WholeAdvice { votes, needs, guests, dependencies, doors, proposal, policy })
+        Ok(WholeAdvice {
+            votes,
+            needs,
+            guests,
+            stopped_guests,
+            dependencies,
+            doors,
+            proposal,
+            policy,
+        })
+    }
+
+    /// A guest for which the owner can make a choice.
+    pub fn guest(&self, vmid: Vmid) -> Option<&StuckGuest> {
+        self.guests.iter().chain(&self.stopped_guests).find(|guest| guest.vmid == vmid)
     }
 
     /// Whether a guest keeps its host on although nobody has decided that.
     pub fn has_open_guests(&self) -> bool {
-        self.guests.iter().any(|it| it.is_open && it.chosen == it.present && !it.declines_proposal)
+        self.guests.iter().any(|it| it.is_open && it.chosen == it.present && !it.is_kept_on_purpose)
     }
 
     /// Which guest needs which under the advised policy, as the service judges it.
@@ -94,4 +111,15 @@ impl WholeAdvice {
         });
         commands.collect()
     }
+}
+
+/// The guests of the hosts that may sleep, each with its possible choices.
+fn running_and_stopped(
+    home: &Home,
+    votes: &VoteAdvice,
+    dependencies: &DeclaredNeeds,
+) -> (Vec<StuckGuest>, Vec<StuckGuest>) {
+    let mut guests = choices::stuck(home, &votes.may_sleep, &dependencies.needed());
+    deciding::find_possible(home, &mut guests);
+    guests.into_iter().partition(|guest| !home.is_usually_stopped(guest.vmid))
 }

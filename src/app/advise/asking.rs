@@ -145,7 +145,7 @@ impl Interview<'_> {
     }
 
     fn change_guest(&mut self, vmid: Vmid, review: &Review) -> anyhow::Result<()> {
-        let Some(guest) = review.advice.guests.iter().find(|it| it.vmid == vmid) else {
+        let Some(guest) = review.advice.guest(vmid) else {
             return Ok(());
         };
         let group = prices::groups(

@@ -53,11 +53,7 @@ impl AdviceScreen {
                 sentence,
             ));
             for guest in summary.guests.iter().filter(|guest| guest.host == host.name) {
-                let line = advice
-                    .guests
-                    .iter()
-                    .find(|it| it.vmid == guest.vmid)
-                    .map(|it| ScreenLine::Guest(it.vmid));
+                let line = advice.guest(guest.vmid).map(|it| ScreenLine::Guest(it.vmid));
                 rows.push((line, format!("  {}", guest.label), guest.sentence.clone()));
             }
         }
@@ -76,6 +72,12 @@ impl AdviceScreen {
                 storage.name.clone(),
                 sentence,
             ));
+        }
+        let sleepers = summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name);
+        let woken = list(sleepers.clone().filter(|it| advice.policy.backups(it).next().is_some()));
+        if !woken.is_empty() {
+            let sentence = format!("spot also wakes {woken} for the backup jobs of PVE.");
+            rows.push((None, "backups".into(), sentence));
         }
         let price = match tariff.price {
             Some(_) => format!("A kWh costs {price}.", price = tariff.price_text()),
@@ -96,7 +98,6 @@ impl AdviceScreen {
             rows.push((Some(ScreenLine::Upkeep), "upkeep".to_owned(), sentence));
         }
         rows.push((None, "time zone".into(), describe_zone(home)));
-        let sleepers = summary.hosts.iter().filter(|host| host.can_sleep).map(|host| &host.name);
         let without_mac =
             list(sleepers.filter(|host| {
                 advice.policy.host(host).is_some_and(|settings| !settings.can_wake())
