@@ -42,7 +42,7 @@ pub fn described(
     let spans = hours.spans();
     // In the first week it still matters which host has the vote today.
     let settled = now + WEEK;
-    if hours.periods.iter().any(|period| period.kind == OnKind::Vote && settled < period.until) {
+    if is_on_for_vote(policy, voters, host, now) {
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
         return format!(
             "{hours}, because the quorum needs its vote",
@@ -64,6 +64,17 @@ pub fn described(
         many if many.len() > LISTED_AT_MOST => "off outside its many windows".to_owned(),
         some => format!("off except {windows}", windows = list(some.iter().map(window_text))),
     }
+}
+
+/// Whether its vote regularly keeps `host` on outside its windows.
+pub(super) fn is_on_for_vote(
+    policy: &Policy,
+    voters: &VoteOutlook,
+    host: &HostName,
+    now: Timestamp,
+) -> bool {
+    let hours = Outlook::new(policy, &[], voters, now, DAYS_AHEAD).by_policy(host);
+    hours.periods.iter().any(|period| period.kind == OnKind::Vote && now + WEEK < period.until)
 }
 
 /// The times in which a voter is off.

@@ -36,3 +36,6 @@ mod whole;
 pub use home::{Home, MOVE_TAG, STOP_TAG, Setting};
 pub use hours::described as hours_in_words;
 pub use whole::WholeAdvice;
+
+#[cfg(test)]
+mod tests;

@@ -11,7 +11,7 @@ use spot_planner::plan::{VoteOutlook, voters_of_proposal};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{GuestRule, GuestTraits, InUse, Policy};
 
-use super::answers::{ChoiceKind, Mover};
+use super::answers::{ChoiceKind, HostHours, Mover};
 use super::choices::{self, Care, StuckGuest};
 use super::doors::{self, ProposedDoor};
 use super::home::{Home, forecasts};
@@ -26,7 +26,7 @@ pub struct AdviceSummary {
     pub guests: Vec<GuestSummary>,
     pub storages: Vec<StorageSummary>,
     pub doors: Vec<ProposedDoor>,
-    /// What keeps a host on all the time, each with the change that would help.
+    /// What keeps a host on when it should be off, each with the change that would help.
     pub obstacles: Vec<String>,
 }
 
@@ -69,6 +69,11 @@ pub struct StorageSummary {
     pub guest: Option<Vmid>,
 }
 
+struct SleeperHours {
+    text: String,
+    is_on_for_vote: bool,
+}
+
 /// What the lines are made from.
 struct Telling<'a> {
     home: &'a Home,
@@ -76,7 +81,7 @@ struct Telling<'a> {
     mover: Mover,
     forecasts: BTreeMap<Vmid, Forecast>,
     needs: Dependencies,
-    hours: BTreeMap<&'a HostName, String>,
+    hours: BTreeMap<&'a HostName, SleeperHours>,
 }
 
 impl AdviceSummary {
@@ -121,7 +126,7 @@ fn hours_of_sleepers<'a>(
     home: &Home,
     advice: &'a WholeAdvice,
     kept_on: &[&HostName],
-) -> BTreeMap<&'a HostName, String> {
+) -> BTreeMap<&'a HostName, SleeperHours> {
     let (policy, no_voters) = (without_holidays(home, advice), VoteOutlook::default());
     let voters = home.findings.evidence().map(|evidence| {
         voters_of_proposal(&policy, &home.findings.seen, votes::counted(home).hosts, evidence)
@@ -130,7 +135,9 @@ fn hours_of_sleepers<'a>(
     let mut all = BTreeMap::new();
     for host in &advice.votes.may_sleep {
         let voters = voters.as_ref().filter(|_| !kept_on.contains(&host)).unwrap_or(&no_voters);
-        all.insert(host, hours::described(&policy, voters, host, home.now(), &home.zone));
+        let text = hours::described(&policy, voters, host, home.now(), &home.zone);
+        let is_on_for_vote = hours::is_on_for_vote(&policy, voters, host, home.now());
+        all.insert(host, SleeperHours { text, is_on_for_vote });
     }
     all
 }
@@ -149,7 +156,7 @@ impl Telling<'_> {
         let kept_on = Vec::from_iter(holders.clone().map(|it| &it.host));
         let holders = list(holders.filter(|it| it.host == *host).map(|it| &it.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
-        let hours = match self.hours.get(host) {
+        let hours = match self.hours.get(host).map(|hours| &hours.text) {
             None if self.home.sleepers().contains(&host) => {
                 "always on, because the quorum needs its vote".to_owned()
             }
@@ -231,7 +238,7 @@ impl Telling<'_> {
             }
             Some(forecast) if forecast.stops => (
                 GuestFate::Off,
-                format!("It is shut down with {host}: {hours}.", hours = self.hours[host]),
+                format!("It is shut down with {host}: {hours}.", hours = self.hours[host].text),
             ),
             Some(_) => (GuestFate::KeepsHostOn, format!("It keeps running, and keeps {host} on.")),
             None if is_container => {
@@ -283,7 +290,7 @@ impl Telling<'_> {
     }
 
     fn obstacles(&self, guests: &[GuestSummary]) -> Vec<String> {
-        let mut found = Vec::new();
+        let mut found = Vec::from_iter(self.overruled_hours());
         for host in &self.advice.votes.may_sleep {
             let holders =
                 guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
@@ -312,6 +319,33 @@ impl Telling<'_> {
             )
         }));
         found
+    }
+
+    /// The fixed hours that the votes do not allow, and what would allow them.
+    fn overruled_hours(&self) -> Option<String> {
+        let votes = &self.advice.votes;
+        let overruled = self.advice.needs.iter().filter(|host| {
+            matches!(host.hours, HostHours::Off { .. })
+                && self.hours.get(&host.name).is_none_or(|hours| hours.is_on_for_vote)
+        });
+        let overruled = list(overruled.map(|it| format!("{} on during {}", it.name, it.hours)));
+        // If no host may sleep at all, the screen has the whole advice on the votes.
+        if overruled.is_empty() || votes.may_sleep.is_empty() {
+            return None;
+        }
+        let mut sentences = vec![format!("The quorum keeps {overruled}.")];
+        if votes.off_together < votes.may_sleep.len() {
+            sentences.push(format!(
+                "Only {} of {} may be off at a time. Without HA they can take turns, if you let them be off at different times.",
+                votes.off_together,
+                list(&votes.may_sleep)
+            ));
+        }
+        sentences
+            .extend(votes.change.iter().map(|it| format!("These hours would work with {it}.")));
+        sentences
+            .push("`spot quorum --advise` shows how to change the votes, and the risks.".into());
+        Some(sentences.join(" "))
     }
 
     /// What would let a host sleep that these guests keep on.

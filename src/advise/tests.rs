@@ -1,0 +1,213 @@
+//! Accepts the proposal on each built-in home, and plays three days. The hosts must be off in the
+//! hours that the screen gives in words, and the service must not warn of anything.
+
+use std::collections::BTreeMap;
+
+use serde_json::{Value, json};
+use spot_model::{Here, HostName, Vmid};
+use spot_policy::text::PolicyFile;
+use spot_sim::World;
+use spot_story::{BundledHome, Story, block_on_local, judge, record, unexpected_warnings};
+
+use crate::answers::{Answers, ChoiceKind, HostHours, Mover};
+use crate::summary::AdviceSummary;
+use crate::{Home, Setting, WholeAdvice, reading};
+
+const STOCK: &str = include_str!("../story/shapes/stock.yaml");
+const REFERENCE: &str = include_str!("../story/shapes/reference.yaml");
+const HOMES: [&str; 8] = [
+    STOCK,
+    REFERENCE,
+    include_str!("../story/shapes/equals.yaml"),
+    include_str!("../story/shapes/pair.yaml"),
+    include_str!("../story/shapes/single.yaml"),
+    include_str!("../app/cli/demo/stock.yaml"),
+    include_str!("../app/cli/demo/habits.yaml"),
+    include_str!("../app/cli/demo/world.yaml"),
+];
+const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+/// Times are minutes since Monday 00:00.
+const DAY: usize = 24 * 60;
+const WEEK: usize = 7 * DAY;
+/// The three days are from Wednesday noon on, so that they have working days and a Friday night.
+const BEGINS: usize = 2 * DAY + 12 * 60;
+const ENDS: usize = BEGINS + 3 * DAY;
+/// After its first start the service leaves all hosts on for four hours, and guests move then.
+const SETTLED: usize = BEGINS + 5 * 60;
+const TOLERANCE: usize = 15;
+
+/// A home whose owner has accepted the screen, and whose hosts have passed their test wakes.
+struct AcceptedHome {
+    world: Value,
+    here: Here,
+    screen: AdviceSummary,
+    policy: Value,
+}
+
+impl AcceptedHome {
+    fn of(world: &str, answer: impl Fn(&Home, &mut Answers)) -> AcceptedHome {
+        let mut world: Value = serde_yaml::from_str(world).unwrap();
+        world["start"] = json!("2026-01-14T20:00:00Z");
+        world["timezone"] = json!("America/Los_Angeles");
+        world.as_object_mut().unwrap().remove("tokens");
+        world["hosts"].as_array_mut().unwrap().iter_mut().for_each(|it| it["state"] = json!("on"));
+        let here =
+            if world["standalone"] == true { Here::Outside } else { Here::Host("host1".into()) };
+        let cluster = World::read(&world.to_string()).unwrap();
+        let findings = block_on_local(reading::read_simulated(cluster, None, &|_| ())).unwrap();
+        let (zone, ledger) = (findings.zone.clone().unwrap(), Default::default());
+        let setting = Setting { here: here.clone(), doors: BTreeMap::new(), ledger, zone };
+        let home = Home::new(findings, &[], setting).and_then(Home::with_rules_for_tags).unwrap();
+        let mut answers =
+            Answers { takes_proposal: true, mover: Mover::Spot, ..Answers::default() };
+        answer(&home, &mut answers);
+        let advice = WholeAdvice::proposing(&home, &answers).unwrap();
+        let screen = AdviceSummary::of(&home, &advice, answers.mover);
+        let mut policy: Value = serde_yaml::from_str(&advice.proposal.unwrap().text).unwrap();
+        for host in screen.hosts.iter().filter(|host| host.can_sleep) {
+            policy["hosts"][host.name.as_str()]["wake"] = json!({ "proven": true });
+        }
+        // Use prolongs the hours, as the screen says, so nobody uses a guest in the three days.
+        world["guests"].as_array_mut().unwrap().iter_mut().for_each(|it| it["habits"] = json!([]));
+        AcceptedHome { world, here, screen, policy }
+    }
+
+    /// What contradicts the screen from the minute `since` on, and all warnings.
+    fn surprises(&self, events: Value, since: usize) -> Vec<String> {
+        let hosts = self.screen.hosts.iter();
+        let expect = Vec::from_iter(hosts.flat_map(|it| expectations(&it.name, &it.hours, since)));
+        let story = json!({
+            "home": "accepted", "policy": self.policy, "begins": moment(BEGINS),
+            "events": events, "ends": moment(ENDS), "expect": expect,
+        });
+        let home = |_: &str| {
+            Ok(BundledHome {
+                world: self.world.clone(),
+                policy: Default::default(),
+                here: self.here.clone(),
+                at: self.world["start"].as_str().unwrap().parse().unwrap(),
+                initial_entries: Box::new(|_, _| Vec::new()),
+            })
+        };
+        let read =
+            Story::read(&PolicyFile { name: "a.yaml".into(), text: story.to_string() }, &home);
+        let story = read.story.unwrap_or_else(|| panic!("{:?}", read.faults));
+        let record = block_on_local(record(&story));
+        let mut found = unexpected_warnings(&story, &record);
+        found.extend(judge(&story, &record).into_iter().flat_map(|verdict| verdict.but));
+        if !found.is_empty() {
+            found.push(format!("with {:?} and {}", self.screen.hosts, self.policy));
+        }
+        found
+    }
+
+    fn line(&self, vmid: u32) -> &str {
+        &self.screen.guests.iter().find(|guest| guest.vmid == Vmid(vmid)).expect("a line").sentence
+    }
+}
+
+fn moment(minute: usize) -> String {
+    format!("{} {:02}:{:02}", DAYS[minute / DAY], minute % DAY / 60, minute % 60)
+}
+
+fn expectations(host: &HostName, hours: &str, since: usize) -> Vec<Value> {
+    let (off, minutes) = (minutes_off(hours), Vec::from_iter(since..ENDS));
+    let periods = minutes.chunk_by(|one, next| off[*one] == off[*next]);
+    let expectation = |period: &[usize]| {
+        let (from, until) = (period[0] + TOLERANCE, period[0] + period.len() - TOLERANCE);
+        let state = if off[from] { "off" } else { "on" };
+        json!({ "from": moment(from), "until": moment(until), state: [host] })
+    };
+    periods.filter(|period| period.len() > 2 * TOLERANCE).map(expectation).collect()
+}
+
+/// Reads the words of the screen: whether the host is off in each minute of the week.
+fn minutes_off(hours: &str) -> Vec<bool> {
+    let hours = hours.split(", because").next().unwrap();
+    let (periods, are_off) = match Vec::from_iter(hours.splitn(3, ' '))[..] {
+        ["always" | "kept", "on", ..] | ["never", "off"] => return vec![false; WEEK],
+        ["off", "unless", _] => return vec![true; WEEK],
+        ["off", "from" | "only", periods] => (periods, true),
+        ["off", "except", periods] => (periods, false),
+        _ => panic!("these hours are not understood: {hours}"),
+    };
+    let day = |name: &str| DAYS.iter().position(|day| *day == name).expect(hours);
+    let time = |text: &str| {
+        let (hour, minute) = text.split_once(':').expect(hours);
+        hour.parse::<usize>().unwrap() * 60 + minute.parse::<usize>().unwrap()
+    };
+    let mut off = vec![!are_off; WEEK];
+    for period in periods.replace(" and ", ", ").split(", ") {
+        let (begins, ends) = period.split_once(" to ").expect(hours);
+        let (days, begins) = begins.split_once(' ').unwrap_or(("Mon-Sun", begins));
+        let ranges = days.split(',').map(|range| range.split_once('-').unwrap_or((range, range)));
+        for first_day in ranges.flat_map(|(first, last)| day(first)..=day(last)) {
+            let from = first_day * DAY + time(begins);
+            let length = match ends.split_once(' ') {
+                Some((last_day, ends)) => (WEEK + day(last_day) * DAY + time(ends) - from) % WEEK,
+                None => (WEEK + time(ends) - from) % DAY,
+            };
+            (from..from + length).for_each(|minute| off[minute % WEEK] = are_off);
+        }
+    }
+    off
+}
+
+fn off_at_night(home: &Home, answers: &mut Answers) {
+    answers.choices_for_all.push(ChoiceKind::Stop);
+    answers.hours.extend(home.sleepers().into_iter().map(|it| (it.clone(), HostHours::AT_NIGHT)));
+}
+
+fn assert_none(surprises: impl IntoIterator<Item = String>) {
+    let surprises = Vec::from_iter(surprises);
+    assert!(surprises.is_empty(), "{}", surprises.join("\n"));
+}
+
+#[test]
+fn each_built_in_home_does_what_the_proposal_says() {
+    let homes = HOMES.iter().map(|world| AcceptedHome::of(world, |_, _| ()));
+    assert_none(homes.flat_map(|home| home.surprises(json!([]), SETTLED)));
+}
+
+#[test]
+fn each_built_in_home_does_what_the_screen_says_of_typed_hours() {
+    let homes = HOMES.iter().map(|world| AcceptedHome::of(world, off_at_night));
+    assert_none(homes.flat_map(|home| home.surprises(json!([]), SETTLED)));
+}
+
+#[test]
+fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_good() {
+    let games = "  - { vmid: 300, kind: vm, name: games, host: host3, state: stopped, hostpci: ['0000:01:00.0'] }";
+    let home = AcceptedHome::of(&format!("{REFERENCE}{games}"), |_, _| ());
+    assert!(home.line(300).contains("it is shut down when host3 sleeps"), "{}", home.line(300));
+    let start = json!([{ "at": "Wed 19:00", "up": 300, "for": "2h" }]);
+    let mut surprises = home.surprises(start, BEGINS + 10 * 60);
+    // The end of a request is announced.
+    surprises.retain(|it| !it.contains("warned: [goes_off]") && !it.starts_with("with "));
+    assert_none(surprises);
+}
+
+#[test]
+fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
+    let guests =
+        "  - { vmid: 200, kind: vm, name: truenas, host: host2, hostpci: ['0000:01:00.0'] }
+  - { vmid: 201, kind: ct, name: wiki, host: host2, disks: [{ storage: nas }] }";
+    let home = AcceptedHome::of(&format!("{REFERENCE}{guests}"), |_, _| ());
+    assert!(home.line(200).contains("keeps host2 on"), "{}", home.line(200));
+    assert_none(home.surprises(json!([]), SETTLED));
+}
+
+#[test]
+fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
+    let said = AcceptedHome::of(STOCK, off_at_night).screen.obstacles.concat();
+    for part in ["keeps host2 on during 01:00-07:00", "at different times", "quorum --advise"] {
+        assert!(said.contains(part), "{part}: {said}");
+    }
+    let in_turns = AcceptedHome::of(STOCK, |home, answers| {
+        off_at_night(home, answers);
+        answers.hours.insert("host3".into(), "09:00-17:00".parse().unwrap());
+    });
+    assert_eq!(in_turns.screen.obstacles, [""; 0]);
+    assert_eq!(in_turns.screen.hosts[1].hours, "off from 01:00 to 07:00");
+    assert_none(in_turns.surprises(json!([]), SETTLED));
+}
