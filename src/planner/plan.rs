@@ -33,6 +33,7 @@ pub use main_reason::MainReason;
 use placement::capacity::Reservations;
 pub use placement::evacuation::may_be_moved;
 use placement::pool;
+pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use recent_objections::RecentObjections;
 pub use reports::forecast::Forecast;
@@ -356,6 +357,7 @@ pub fn voters_without_journal(
         return VoteOutlook::default();
     };
     VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+        .without_obstacles()
 }
 
 /// The turns with the vote under a proposed policy, whichever hosts happen to be on now.
@@ -368,6 +370,7 @@ pub fn voters_of_proposal(
     let all = votes.keys().cloned().collect();
     let ledger = crate::detect::ledger_with_votes((0, votes), evidence, all);
     VoteOutlook::new(&build_context(policy, seen, &ledger, seen.at.civil, &PreviousTurn::default()))
+        .without_obstacles()
 }
 
 /// The input of all stages.

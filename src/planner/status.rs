@@ -559,6 +559,7 @@ impl Published {
             .filter(|window| window.host == *host && window.opens > self.status.at);
         let next =
             next.into_iter().chain(booked).chain(upkeep.cloned()).min_by_key(|one| one.opens);
+        let next = next.map(|next| WindowView { paused: week::is_paused(&next, self), ..next });
         Some(WhyView { next_window: next, ..self.status.why(host)? })
     }
 }

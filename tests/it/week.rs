@@ -6,8 +6,8 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_planner::ledger::OnKind;
-use spot_planner::status::Published;
 use spot_planner::status::week::{HostWeek, OnTimes, Week, WeekPeriod};
+use spot_planner::status::{Agenda, Published};
 use spot_policy::text::{PolicyFile, render};
 use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
 use spot_story::{STRIDE, Story, block_on_local, no_bundles};
@@ -34,12 +34,17 @@ impl Hooks for Reader {
 
 /// The week at the end of a story.
 fn week_after(story: &str) -> Week {
+    let (published, times) = play(story);
+    Week::of(&published, &times, None)
+}
+
+fn play(story: &str) -> (Published, OnTimes) {
     let file = PolicyFile { name: "week.yaml".into(), text: story.into() };
     let reading = Story::read(&file, &no_bundles);
     let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
     let reader = Rc::new(Reader::default());
     drop(block_on_local(play::play(story.home(), &reader)));
-    Week::of(&reader.last.take().expect("a turn"), &reader.times.take(), None)
+    (reader.last.take().expect("a turn"), reader.times.take())
 }
 
 fn host<'w>(week: &'w Week, name: &str) -> &'w HostWeek {
@@ -124,4 +129,90 @@ expect:
     let change = week.saves_most.as_ref().expect("a change");
     assert!(change.sentence.starts_with("host2 was on for 3."), "{}", change.sentence);
     assert!(change.sentence.contains("103") && !change.remedy.is_empty(), "{change:?}");
+}
+
+/// When a host is planned to be on until Wednesday. Open periods are in brackets.
+fn planned(week: &Week, name: &str) -> Vec<String> {
+    let end: Timestamp = "2026-01-07T00:00:00Z".parse().expect("an instant");
+    let periods = &host(week, name).planned;
+    let unbroken = periods.chunk_by(|one, next| (one.until, one.open) == (next.from, next.open));
+    let describe = |periods: &[WeekPeriod]| {
+        let [from, until] = [periods[0].from, periods[periods.len() - 1].until.min(end)]
+            .map(|at| at.strftime("%a %H:%M").to_string());
+        if periods[0].open { format!("({from} to {until})") } else { format!("{from} to {until}") }
+    };
+    unbroken.filter(|periods| periods[0].from < end).map(describe).collect()
+}
+
+#[test]
+fn a_voter_with_a_guest_that_cannot_leave_is_planned_to_stay_on_and_the_other_host_to_sleep() {
+    let week = week_after(
+        r#"
+home: stock
+guests:
+  - { vmid: 103, state: stopped }
+  - { vmid: 130, kind: vm, name: lab, host: host2, disks: [{ storage: local-lvm }] }
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, watts: 40 }
+    host3: { tier: medium, mac: "a8:a1:59:00:00:03", wake: { proven: true }, watts: 40 }
+  policies:
+    - { name: evening, hosts: [host3], run: [{ from: "17:00", to: "23:30" }] }
+begins: Mon 08:00
+ends: Mon 08:05
+expect: []
+"#,
+    );
+    assert_eq!(planned(&week, "host2"), ["Mon 08:05 to Wed 00:00"]);
+    assert_eq!(planned(&week, "host3"), ["Mon 17:00 to Mon 23:30", "Tue 17:00 to Tue 23:30"]);
+}
+
+const MORNINGS: &str = r#"
+home: reference
+settings: { signals: { sun: 0 } }
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: low }
+    host3:
+      tier: high
+      mac: "a8:a1:59:00:00:03"
+      wake: { proven: true }
+      quiet: [{ from: "Mon 22:00", for: 12h }]
+  policies:
+    - { name: morning, hosts: [host3], run: [{ from: "09:00", to: "12:00" }] }
+    - { name: noon, hosts: [host3], run: [{ from: "12:20", to: "13:00" }] }
+    - { name: solar, hosts: [host3], when: "sun > 0", run: [{ from: "Tue 15:00", for: 2h }] }
+begins: Mon 08:00
+events: []
+ends: Mon 08:05
+expect: []
+"#;
+
+#[test]
+fn the_plan_has_the_shortest_sleep_and_the_quiet_hours_and_leaves_a_signal_open() {
+    assert_eq!(
+        planned(&week_after(MORNINGS), "host3"),
+        ["Mon 09:00 to Mon 13:00", "Tue 10:00 to Tue 13:00", "(Tue 15:00 to Tue 17:00)"]
+    );
+}
+
+#[test]
+fn no_window_and_no_wake_is_announced_for_a_host_that_is_kept_off() {
+    for (command, paused) in
+        [("down: host3, for: 12h", 2), ("drain: host3", 4), ("freeze: host3", 4)]
+    {
+        let events = format!("events: [{{ at: Mon 08:02, {command}, yes: true }}]");
+        let (published, _) = play(&MORNINGS.replace("events: []", &events));
+        let policy = published.policy.as_deref().expect("a policy");
+        let agenda = Agenda::of(policy, &[], None, published.status.at, 2).with_hours(&published);
+        let marks = Vec::from_iter(agenda.windows.iter().map(|window| window.paused));
+        assert_eq!(marks, [0, 1, 2, 3].map(|nth| nth < paused), "{command}");
+        let last_paused = agenda.windows[paused - 1].opens;
+        assert!(agenda.hours[0].periods.iter().all(|it| last_paused < it.from), "{command}");
+        assert!(published.status.hosts.iter().all(|host| host.ahead.is_none()), "{command}");
+    }
 }

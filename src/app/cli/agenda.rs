@@ -32,6 +32,10 @@ const UNFOLDED_DAYS: u32 = 14;
 const EMPTY: char = '·';
 /// An hour in which a host is on outside its windows.
 const OTHER_REASON: char = '▒';
+/// An hour in which it may be on.
+const OPEN: char = '░';
+pub(super) const OPEN_MEANS: &str =
+    "may be on, depending on how long a backup, the use of a guest, a signal or a fault lasts";
 const HOURS: usize = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {
@@ -149,6 +153,9 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
              vote\n"
         );
     }
+    if out.contains(OPEN) {
+        out += &format!("\n{}\n", console.wrapped("", "  ", &format!("{OPEN} {OPEN_MEANS}")));
+    }
     if let Some(at) = agenda.cut_at {
         out += &format!(
             "\nThe list ends at {}, because there are too many windows. Ask for fewer days.\n",
@@ -172,7 +179,10 @@ fn days(
     planned: Option<&[WeekPeriod]>,
 ) -> Vec<Vec<String>> {
     let mut named = periods_outside_windows(windows, planned.unwrap_or_default(), agenda.end());
-    named.extend(windows.iter().map(|window| (window.opens, window.closes, window.named())));
+    named.extend(windows.iter().map(|window| {
+        let delay = planned.and_then(|planned| delay(console, window, planned, agenda.at));
+        (window.opens, window.closes, window.named() + &delay.unwrap_or_default())
+    }));
     named.sort_by_key(|(opens, ..)| *opens);
     let first = console.local(agenda.at).date();
     let count = i64::from(agenda.days);
@@ -193,22 +203,44 @@ fn days(
 /// A beginning, an end if it is known, and what keeps the host on in between.
 type NamedPeriod = (Timestamp, Option<Timestamp>, String);
 
-/// The periods that no window explains. Those that last until the `end` have no known end.
+/// A remark if quiet hours or a pause keep the host off when a window opens.
+fn delay(
+    console: &Console,
+    window: &WindowView,
+    planned: &[WeekPeriod],
+    now: Timestamp,
+) -> Option<String> {
+    let (opens, closes) = (window.opens.max(now), window.drawn_until(None, now));
+    let on_from = planned.iter().find(|period| opens < period.until).map_or(closes, |it| it.from);
+    if window.paused || on_from <= opens || closes <= opens {
+        None
+    } else if on_from < closes {
+        Some(format!(" (off until {})", console.local(on_from).strftime("%a %H:%M")))
+    } else {
+        Some(" (stays off)".into())
+    }
+}
+
+/// The periods that no window explains. Those that are open, or last until the `end`, have no known
+/// end.
 fn periods_outside_windows(
     windows: &[&WindowView],
     planned: &[WeekPeriod],
     end: Timestamp,
 ) -> Vec<NamedPeriod> {
-    let others = planned.iter().filter(|period| {
-        let is_booked = period.kind == OnKind::Person
-            && windows.iter().any(|window| window.opens == period.from);
-        !matches!(period.kind, OnKind::Schedule | OnKind::Switching) && !is_booked
-    });
-    others
-        .map(|period| {
-            (period.from, Some(period.until).filter(|until| *until < end), kind_name(period.kind))
-        })
-        .collect()
+    let mut named = Vec::new();
+    for same in
+        planned.chunk_by(|one, next| (one.until, &one.sentence) == (next.from, &next.sentence))
+    {
+        let (first, last) = (&same[0], &same[same.len() - 1]);
+        let is_booked =
+            first.kind == OnKind::Person && windows.iter().any(|window| window.opens == first.from);
+        if !matches!(first.kind, OnKind::Schedule | OnKind::Switching) && !is_booked {
+            let until = Some(last.until).filter(|until| *until < end && !last.open);
+            named.push((first.from, until, kind_name(first.kind)));
+        }
+    }
+    named
 }
 
 /// One row for days in a row that have no window, so that the weeks of a month stand out.
@@ -236,11 +268,9 @@ fn hours(
     let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
     let backup = agenda.backup_seconds.map(Duration::from_secs);
     let until = |one: &WindowView| one.drawn_until(backup, agenda.at);
-    let open = |from: Timestamp, to: Timestamp| {
-        // Only the agenda knows how long the backups took for which a window without an end opens.
-        let is_unplanned = planned.is_none() || to <= agenda.at;
-        let mut drawn = windows.iter().filter(|window| is_unplanned || window.closes.is_none());
-        drawn.any(|window| window.opens < to && until(window) > from)
+    let is_on_in = |window: &WindowView| {
+        let mut periods = planned.into_iter().flatten();
+        periods.any(|period| period.from < until(window) && window.opens < period.until)
     };
     let cell = |at: usize| {
         let from = i8::try_from(at).ok().and_then(hour)?;
@@ -248,9 +278,16 @@ fn hours(
         let (from, to) = (from.timestamp(), to.timestamp());
         let periods =
             planned.into_iter().flatten().filter(|period| period.from < to && from < period.until);
-        Some(match periods.map(|period| period.kind).min() {
-            kind if kind == Some(OnKind::Schedule) || open(from, to) => '█',
-            Some(_) => OTHER_REASON,
+        let mut drawn = windows.iter().filter(|it| !it.paused && it.opens < to && until(it) > from);
+        if planned.is_none() || to <= agenda.at {
+            return Some(if drawn.next().is_some() { '█' } else { EMPTY });
+        }
+        Some(match periods.map(|period| (period.open, period.kind)).min() {
+            Some((false, OnKind::Schedule)) => '█',
+            Some((false, _)) => OTHER_REASON,
+            Some((true, _)) => OPEN,
+            // Only the agenda knows how long the last backups took.
+            None if drawn.any(|window| window.closes.is_none() && is_on_in(window)) => OPEN,
             None => EMPTY,
         })
     };
@@ -360,7 +397,14 @@ policies:
         let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
         let (host, policy_name) = ("host2".into(), "nightly".to_owned());
         let opens = "2026-11-23T20:00:00Z".parse().unwrap();
-        let window = WindowView { host, policy: policy_name, opens, closes: None, cheapest: None };
+        let window = WindowView {
+            host,
+            policy: policy_name,
+            opens,
+            closes: None,
+            cheapest: None,
+            paused: false,
+        };
         let mut agenda = Agenda { windows: vec![window], ..Agenda::of(&policy, &[], None, at, 3) };
         let console = Console::stdout(at).in_zone(TimeZone::UTC);
         for (took, hours) in [(None, 1), (Some(3 * 3600), 3)] {

@@ -602,11 +602,11 @@ pub fn why(console: &Console, why: &WhyView) -> String {
 
 /// The next window of a host, whether or not it is on now.
 fn next_window(console: &Console, why: &WhyView) -> String {
-    let Some(WindowView { policy, opens, closes, .. }) = &why.next_window else {
+    let Some(window @ WindowView { opens, closes, .. }) = &why.next_window else {
         return "next window: none".into();
     };
     let until = closes.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-    format!("next window: {}, {}{until}", plain(policy), console.when(*opens))
+    format!("next window: {}, {}{until}", plain(&window.named()), console.when(*opens))
 }
 
 #[cfg(test)]

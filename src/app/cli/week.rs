@@ -33,6 +33,9 @@ pub fn show(console: &Console, week: &Week) -> String {
     if !legend.is_empty() {
         paragraph(&format!("{legend}. Small letters are planned. A dot is off, or not observed."));
     }
+    if week.hosts.iter().flat_map(|host| &host.planned).any(|period| period.open) {
+        paragraph(&format!("? {}.", super::agenda::OPEN_MEANS));
+    }
     match &week.saves_most {
         Some(change) => {
             let (title, sentence) = (phrase!(WEEK, "saves_most/title"), plain(&change.sentence));
@@ -65,6 +68,7 @@ fn cell_at(week: &Week, host: &HostWeek, at: Timestamp) -> char {
     let periods = if at < week.at { &host.past } else { &host.planned };
     match periods.iter().find(|period| (period.from..period.until).contains(&at)) {
         Some(period) if at < week.at => letter(period.kind),
+        Some(period) if period.open => '?',
         Some(period) => letter(period.kind).to_ascii_lowercase(),
         None if (week.from..week.until).contains(&at) => '.',
         None => ' ',

@@ -293,6 +293,11 @@ pub struct HostRecord {
 }
 
 impl HostRecord {
+    /// Whether `spot down` came after its drain, which alone would leave it on.
+    pub fn is_sent_off_after_drain(&self) -> bool {
+        self.down_since() > self.drained().map(|mark| mark.since)
+    }
+
     pub fn presence(&self) -> Presence {
         match (self.since, self.member, self.off) {
             (None, _, _) => Presence::Unseen,

@@ -126,13 +126,12 @@ impl DesiredState {
     /// Whether it should be on or off; `None` if it stays as it is. A drained host goes off only if
     /// a person asks for that after the drain.
     pub fn wants(&self, record: &HostRecord) -> Option<Wants> {
-        let sent_off_after_drain = record.down_since() > record.drained().map(|mark| mark.since);
         if self.left_alone.is_some() {
             None
         } else if self.wanted() {
             Some(Wants::On)
         } else {
-            (self.drained.is_none() || sent_off_after_drain).then_some(Wants::Off)
+            (self.drained.is_none() || record.is_sent_off_after_drain()).then_some(Wants::Off)
         }
     }
 

@@ -13,7 +13,7 @@ use super::facts::Facts;
 use super::order::Wish;
 use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use crate::ledger::SHORTEST_SLEEP;
+use crate::ledger::{HostRecord, SHORTEST_SLEEP};
 
 /// The assumed duration of a shutdown and of a boot until they have been measured.
 const STOP_TAKES: u64 = 120;
@@ -100,11 +100,21 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     if !record.member {
         return facts.lead(host);
     }
+    let begun = facts.ledger.stopped_for_power_off(host).is_some();
+    let sleep = if begun { off_and_on(record, settings) } else { shortest_sleep(record, settings) };
+    sleep.max(facts.lead(host))
+}
+
+/// A host does not begin to go off for less than this time.
+pub(crate) fn shortest_sleep(record: &HostRecord, settings: &Host) -> Duration {
+    off_and_on(record, settings).max(SHORTEST_SLEEP)
+}
+
+/// The time that a shutdown, `min_off` and a boot take.
+fn off_and_on(record: &HostRecord, settings: &Host) -> Duration {
     let stop = record.shutdowns.iter().max().copied().unwrap_or(STOP_TAKES);
     let boot = record.boot_seconds().unwrap_or(BOOT_TAKES);
-    let rest = Duration::from_secs(stop + boot) + settings.min_off;
-    let begun = facts.ledger.stopped_for_power_off(host).is_some();
-    if begun { rest } else { rest.max(SHORTEST_SLEEP) }.max(facts.lead(host))
+    Duration::from_secs(stop + boot) + settings.min_off
 }
 
 /// Whether a person or a signal keeps `host` off against routine, such as making room for guests.

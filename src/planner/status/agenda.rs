@@ -12,10 +12,10 @@ use spot_messages::{about, list, phrase};
 use spot_model::{BackupRun, HostName, Hours, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
-use spot_policy::{ForBackups, GuestRule, Host, Policy, Rule, stretches};
+use spot_policy::{GuestRule, Host, Policy, Rule, stretches};
 
-use super::backup_runs::later_runs;
-use super::week::{HostHours, Outlook};
+use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
+use super::week::{HostHours, Outlook, is_paused};
 use super::{BookingView, CarrierView, DoorView, Published, VERSION, VoterView};
 use crate::ledger::Lease;
 use crate::reasons::upkeep::UpkeepWindow;
@@ -145,10 +145,11 @@ pub struct WindowView {
     /// For a policy with `cheapest:`: the mean price of these hours, or that they may still move.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub cheapest: Option<String>,
+    /// It will not switch its host on, because `spot down`, a drain or the like keeps that off.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub paused: bool,
 }
 
-/// How long a backup is assumed to take until one has been observed.
-const ASSUMED_BACKUP: Duration = Duration::from_secs(3600);
 /// No backup is expected to take longer.
 const LONGEST_BACKUP: Duration = Duration::from_hours(24);
 const A_DAY: Duration = Duration::from_secs(24 * 3600);
@@ -157,13 +158,20 @@ impl WindowView {
     /// What opens it, with the price of its hours.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
-        format!("{}{price}", self.policy)
+        format!("{}{price}{}", self.policy, if self.paused { " (paused)" } else { "" })
     }
 
     /// A lease that begins later.
     pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowView {
         let (host, policy) = (host.clone(), phrase!(REASONS, "booked", by = lease.by));
-        WindowView { host, policy, opens: lease.since, closes: lease.until, cheapest: None }
+        WindowView {
+            host,
+            policy,
+            opens: lease.since,
+            closes: lease.until,
+            cheapest: None,
+            paused: false,
+        }
     }
 
     /// Where its drawing ends. A window that ends with its backups has no known end: it is drawn as
@@ -191,6 +199,7 @@ impl WindowView {
             opens,
             closes,
             cheapest: None,
+            paused: false,
         })
     }
 }
@@ -204,6 +213,7 @@ impl From<&UpkeepWindow> for WindowView {
             opens: window.opens,
             closes: Some(window.closes),
             cheapest: None,
+            paused: false,
         }
     }
 }
@@ -233,8 +243,11 @@ impl QuietView {
 }
 
 impl Agenda {
-    /// Adds the hours in which each host will be on.
+    /// Adds the hours in which each host will be on, and marks the windows that are paused.
     pub fn with_hours(mut self, published: &Published) -> Agenda {
+        for window in &mut self.windows {
+            window.paused = is_paused(window, published);
+        }
         let (status, end) = (&published.status, self.end());
         let bookings = status.bookings.iter().filter(|it| it.from < end && self.at < it.until);
         self.bookings = bookings.cloned().collect();
@@ -242,9 +255,9 @@ impl Agenda {
         let Some(days) = days.filter(|_| status.at <= self.at && self.cut_at.is_none()) else {
             return self;
         };
-        let outlook = Outlook::of(published, days);
+        let Some(outlook) = Outlook::of(published, days) else { return self };
         for host in status.hosts.iter().filter(|host| host.may_sleep()) {
-            let mut hours = outlook.hours(status, host);
+            let mut hours = outlook.hours(host);
             hours.periods.retain(|period| self.at < period.until && period.from < end);
             self.hours.push(hours);
         }
@@ -285,8 +298,7 @@ impl Agenda {
         let end = from
             .checked_add(Duration::from_secs(u64::from(days) * 24 * 3600))
             .unwrap_or(Timestamp::MAX);
-        let later = backups.iter().flat_map(|next| later_runs(next, policy.zone(), from, end));
-        let backups: Vec<BackupRun> = backups.iter().cloned().chain(later).collect();
+        let backups = with_later_runs(policy, backups, from, end);
         let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
             let jobs =
@@ -348,23 +360,14 @@ fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
         Some(_) | None => "no prices yet".to_owned(),
     });
     let Opening { opens, closes } = rule.within(window);
-    WindowView { host: host.clone(), policy: rule.name.clone(), opens, closes, cheapest }
-}
-
-/// The windows of `for_backups`, the one open at `from` first.
-fn for_backups(
-    jobs: &ForBackups,
-    backups: &[BackupRun],
-    from: Timestamp,
-    end: Timestamp,
-) -> Vec<Opening> {
-    let mut found: Vec<Opening> = jobs.open_at(backups, from).into_iter().collect();
-    let mut after = from;
-    while let Some(next) = jobs.next_after(backups, after).filter(|next| next.opens < end) {
-        found.push(next);
-        after = next.opens;
+    WindowView {
+        host: host.clone(),
+        policy: rule.name.clone(),
+        opens,
+        closes,
+        cheapest,
+        paused: false,
     }
-    found
 }
 
 /// Merges the windows and backup runs of one policy that overlap or touch. A run with an unknown
@@ -474,6 +477,7 @@ policies:
                 opens,
                 closes: None,
                 cheapest: None,
+                paused: false,
             }
         };
         let end = window("z", 60).opens;

@@ -3,10 +3,17 @@
 //! PVE reports only the next run. Later ones are calculated from the job's schedule, and only if
 //! that calculation also yields the run that PVE reported.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{BackupRun, BackupStage};
+use spot_policy::calendar::Opening;
+use spot_policy::{ForBackups, Policy};
+
+/// How long a backup is assumed to take until one has been observed.
+pub(super) const ASSUMED_BACKUP: Duration = Duration::from_hours(1);
 
 /// Enough for a nightly job in the longest agenda.
 const RUNS_AT_MOST: usize = 400;
@@ -32,6 +39,33 @@ pub(super) fn later_runs(
         schedule: None,
     };
     runs.take_while(|at| *at < end).take(RUNS_AT_MOST).map(due).collect()
+}
+
+/// The known `runs`, and those that follow them until `end`.
+pub(super) fn with_later_runs(
+    policy: &Policy,
+    runs: &[BackupRun],
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<BackupRun> {
+    let later = runs.iter().flat_map(|next| later_runs(next, policy.zone(), from, end));
+    runs.iter().cloned().chain(later).collect()
+}
+
+/// The windows of `for_backups`, the one open at `from` first.
+pub(super) fn for_backups(
+    jobs: &ForBackups,
+    backups: &[BackupRun],
+    from: Timestamp,
+    end: Timestamp,
+) -> Vec<Opening> {
+    let mut found: Vec<Opening> = jobs.open_at(backups, from).into_iter().collect();
+    let mut after = from;
+    while let Some(next) = jobs.next_after(backups, after).filter(|next| next.opens < end) {
+        found.push(next);
+        after = next.opens;
+    }
+    found
 }
 
 #[cfg(test)]

@@ -10,7 +10,7 @@ use spot_policy::Serves;
 use super::Agenda;
 use super::backup_runs::later_runs;
 use crate::ledger::OffBooking;
-use crate::plan::Plan;
+use crate::plan::{Ending, Plan};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
 /// One sentence for each effect. `facts` and `plan` must already include the booking.
@@ -43,7 +43,9 @@ struct Preview<'a> {
 impl Preview<'_> {
     fn vote(&self) -> Vec<String> {
         let Preview { facts, plan, host, from, until } = *self;
-        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until);
+        let mut outlook = plan.vote_outlook.clone();
+        outlook.hosts.entry(host.clone()).or_default().pauses.push(from..until);
+        let periods = outlook.periods(facts.policy, facts.now, until, Ending::Early);
         let first = periods.iter().find(|(voter, _, end)| voter == host && *end > from);
         Vec::from_iter(first.map(|(_, begins, ends)| {
             format!(

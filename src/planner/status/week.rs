@@ -2,6 +2,7 @@
 //! next seven, and which one change would save most.
 
 mod cause;
+mod claims;
 mod past;
 mod planned;
 
@@ -11,6 +12,7 @@ pub use cause::on_cause;
 use jiff::{SignedDuration, Timestamp};
 use past::OnTime;
 pub use past::OnTimes;
+pub(super) use planned::is_paused;
 pub use planned::{HostHours, Outlook};
 use serde::{Deserialize, Serialize};
 use spot_messages::Text;
@@ -57,6 +59,10 @@ pub struct WeekPeriod {
     pub until: Timestamp,
     pub kind: OnKind,
     pub sentence: String,
+    /// The host may be on, but that depends on something whose end nobody knows, such as a guest in
+    /// use, a backup or a signal. `until` then only says how far the period is drawn.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub open: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -95,7 +101,7 @@ impl Week {
             .map(|host| {
                 let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
                 let (past, causes) = past_of(times, from, status.at);
-                let planned = outlook.hours(status, host).periods;
+                let planned = outlook.as_ref().map(|it| it.hours(host).periods).unwrap_or_default();
                 HostWeek { host: host.name.clone(), past, planned, causes }
             })
             .collect();
@@ -126,7 +132,7 @@ fn past_of(
             continue;
         }
         let (kind, sentence) = (cause.kind, cause.sentence.clone());
-        WeekPeriod { from, until, kind, sentence }.append_to(&mut periods);
+        WeekPeriod { from, until, kind, sentence, open: false }.append_to(&mut periods);
         let energy = watts.map(|watts| u64::from(watts) * seconds);
         match sums.iter_mut().find(|(known, ..)| known.is_same_as(cause)) {
             Some(sum) => {
@@ -167,7 +173,10 @@ impl WeekPeriod {
     /// Adds it to a list, as part of the last period if it continues that one.
     fn append_to(self, periods: &mut Vec<WeekPeriod>) {
         match periods.last_mut() {
-            Some(last) if (last.until, &last.sentence) == (self.from, &self.sentence) => {
+            Some(last)
+                if (last.until, &last.sentence, last.open)
+                    == (self.from, &self.sentence, self.open) =>
+            {
                 last.until = self.until;
             }
             Some(_) | None => periods.push(self),

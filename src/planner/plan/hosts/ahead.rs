@@ -151,6 +151,10 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
     {
         return None;
     }
+    // No window wakes a host that is drained or frozen.
+    if record.drained().is_some() || ctx.left_alone(host) {
+        return None;
+    }
     let boot = boots_in(record, settings);
     // No wake is announced for a window that opens during a pause.
     let paused = ctx.desired_state(host).and_then(|desired| desired.paused());

@@ -10,6 +10,7 @@ mod choice;
 mod fetch;
 mod hysteresis;
 mod night;
+pub(crate) mod outlook;
 mod overflow;
 mod stay;
 mod voters;

@@ -33,6 +33,15 @@ pub fn stuck(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     stuck.map(|guest| guest.vmid)
 }
 
+/// A guest that went down with `host`, is started again with it, and will then keep it on.
+pub fn stuck_after_its_start<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<Guest<'a>> {
+    let mut returning = ctx.guests_on(host).filter(|guest| guest.record.should_run());
+    returning.find(|guest| {
+        let runs_on = !guest.may_sleep_with_host() && !guest.has_schedule() && !guest.preemptible();
+        runs_on && cannot_migrate(ctx, *guest)
+    })
+}
+
 /// Whether a running guest needs room on some host for good.
 pub fn must_run(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     guest.needs_room() && (!may_stop(ctx, guest) || lasting_need(ctx, guest, &|_| false).is_some())

@@ -109,7 +109,12 @@ pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
         let first = guest.rule.and_then(|rule| rule.prefer.first());
         let near = matters
             && (near.contains(&guest.host) || first.is_some_and(|first| near.contains(first)));
-        if near {
+        // The agenda must know from the start whether such a guest will keep its host on.
+        let may_keep_on =
+            matters && sleeps(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
+        if may_keep_on && !ctx.seen.answers.contains_key(&Question::Guest(guest.vmid)) {
+            ctx.ask_facts(guest.vmid);
+        } else if near {
             let answered =
                 |one: &&StampedAnswer| young(one) && (known.is_some() || one.answer.is_err());
             let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));

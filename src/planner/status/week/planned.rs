@@ -1,18 +1,29 @@
 //! The periods in which hosts will be on, as far as that is known beforehand. The week, the agenda
 //! and the setup all show these.
 
+use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
-use spot_messages::{ReasonCode, phrase};
-use spot_model::{BackupRun, HostName};
-use spot_policy::Policy;
+use spot_messages::phrase;
+use spot_model::{BackupRun, HostName, Tier};
+use spot_policy::calendar::Opening;
+use spot_policy::{Policy, Rule, stretches};
 
+use super::claims::{self, Claim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
-use crate::plan::VoteOutlook;
-use crate::status::{Agenda, HostView, Published, Status, WindowView};
+use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
+use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
+use crate::status::{Agenda, HostView, Published, WindowView};
+
+/// The time by which a host is woken ahead of a window is shown only if it is longer than this.
+const SHOWN_LEAD: Duration = Duration::from_mins(10);
+const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
+/// No more backups, or windows that depend on a signal, are shown of one rule.
+const STAYS_AT_MOST: usize = 1_000;
 
 /// When one host will be on.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,148 +48,245 @@ impl HostHours {
     }
 }
 
-/// What the policy and the votes plan between two times.
-#[derive(Default)]
-pub struct Outlook {
+/// What the policy, the votes and the present state of the hosts result in between two times.
+pub struct Outlook<'p> {
+    policy: &'p Policy,
+    times: Range<Timestamp>,
     windows: Vec<WindowView>,
-    upkeep: Vec<WindowView>,
-    voters: Vec<(HostName, Timestamp, Timestamp)>,
-    from: Timestamp,
-    end: Timestamp,
+    hosts: BTreeMap<HostName, HostOutlook>,
+    /// When hosts are on for their votes, for each way in which things may end.
+    voters: Vec<(Ending, HostName, Range<Timestamp>)>,
 }
 
-impl Outlook {
+impl<'p> Outlook<'p> {
     pub fn new(
-        policy: &Policy,
+        policy: &'p Policy,
         backups: &[BackupRun],
         voters: &VoteOutlook,
         from: Timestamp,
         days: u32,
-    ) -> Outlook {
-        let end = from.checked_add(Duration::from_hours(24) * days).unwrap_or(Timestamp::MAX);
-        let windows = Agenda::of(policy, backups, None, from, days).windows;
+    ) -> Outlook<'p> {
+        let agenda = Agenda::of(policy, &[], None, from, days);
+        let (times, mut known) = (from..agenda.end(), voters.clone());
+        for rule in policy.rules() {
+            let stays = uncertain_windows(policy, rule, backups, &times);
+            for host in &rule.hosts {
+                let by_policy =
+                    || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
+                known
+                    .hosts
+                    .entry(host.clone())
+                    .or_insert_with(by_policy)
+                    .stays
+                    .extend(stays.clone());
+            }
+        }
+        let voters = [Ending::Early, Ending::Late].into_iter().flat_map(|ending| {
+            let periods = known.periods(policy, from, times.end, ending).into_iter();
+            periods.map(move |(host, from, until)| (ending, host, from..until))
+        });
         Outlook {
-            windows,
-            upkeep: Vec::new(),
-            voters: voters.periods(policy, from, end),
-            from,
-            end,
+            policy,
+            voters: voters.collect(),
+            times,
+            windows: agenda.windows,
+            hosts: known.hosts,
         }
     }
 
-    /// The outlook of the running service.
-    pub fn of(published: &Published, days: u32) -> Outlook {
-        let Published { policy: Some(policy), backups, vote_outlook, status, .. } = published
-        else {
-            return Outlook::default();
-        };
-        let upkeep = published.upkeep.clone();
-        Outlook { upkeep, ..Outlook::new(policy, backups, vote_outlook, status.at, days) }
+    /// The outlook of the running service; `None` while it has no policy.
+    pub fn of(published: &'p Published, days: u32) -> Option<Outlook<'p>> {
+        let Published { policy, backups, status, upkeep, .. } = published;
+        let mut known = published.vote_outlook.clone();
+        for carrier in &status.night {
+            known.keep_on(&carrier.host, carrier.sentence.clone());
+        }
+        for host in &status.hosts {
+            let outlook = known.hosts.entry(host.name.clone()).or_default();
+            let upkeep = upkeep.iter().filter(|window| window.host == host.name);
+            outlook.stays.extend(upkeep.map(|window| {
+                ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
+            }));
+            outlook.stays.extend(blocked_sleep(host, status.at));
+        }
+        Some(Outlook::new(policy.as_deref()?, backups, &known, status.at, days))
     }
 
     /// The hours of a host by its windows and its vote alone.
     pub fn by_policy(&self, host: &HostName) -> HostHours {
-        HostHours { host: host.clone(), periods: without_overlaps(self.claims(host, self.from)) }
+        let outlook = self.policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
+        let mut claims = self.window_claims(host, &outlook, Ending::Late);
+        claims.extend(self.vote_claims(host, &outlook, Ending::Early));
+        HostHours { host: host.clone(), periods: self.periods(host, &outlook, claims) }
     }
 
-    /// The hours of a host with its present pause, leases and guests.
-    pub fn hours(&self, status: &Status, host: &HostView) -> HostHours {
-        // `spot down` and a manual shutdown skip the windows until they end.
-        let pauses = host.reasons.iter().filter(|reason| reason.keeps_off());
-        let resumes = pauses.filter_map(|reason| reason.until).max().unwrap_or(self.from);
-        let mut claims = self.claims(&host.name, resumes);
-        if host.always_on() {
-            claims.push(self.claim(
-                OnKind::AlwaysOn,
-                self.from,
-                None,
-                phrase!(REASONS, "always_on"),
-            ));
-        }
-        for window in self.upkeep.iter().filter(|window| window.host == host.name) {
-            let sentence = window.policy.clone();
-            claims.push(self.claim(OnKind::Schedule, window.opens, window.closes, sentence));
-        }
-        for lease in status.booked.iter().filter(|lease| lease.host == host.name) {
-            claims.push(self.claim(
-                OnKind::Person,
-                lease.opens,
-                lease.closes,
-                lease.policy.clone(),
-            ));
-        }
-        for reason in &host.reasons {
-            if let Some(kind) = kind_with_known_end(&reason.code) {
-                claims.push(self.claim(kind, self.from, reason.until, reason.sentence.clone()));
-            }
-        }
-        for carrier in status.night.iter().filter(|carrier| carrier.host == host.name) {
-            claims.push(self.claim(OnKind::Guests, self.from, None, carrier.sentence.clone()));
-        }
-        HostHours { host: host.name.clone(), periods: without_overlaps(claims) }
+    /// The hours of a host with its present pauses, leases and guests.
+    pub fn hours(&self, host: &HostView) -> HostHours {
+        let [early, late] = [Ending::Early, Ending::Late].map(|ending| {
+            let Some(outlook) = self.hosts.get(&host.name) else { return Vec::new() };
+            let mut claims = self.own_claims(&host.name, outlook, ending);
+            claims.extend(self.claims_of_users(outlook, ending));
+            // A host that is in no policy stays as it is.
+            claims.extend(host.main_reason.iter().filter(|_| host.tier.is_none()).map(|reason| {
+                Claim::new(self.times.clone(), OnKind::LeftAlone, &reason.sentence, Wakes::Always)
+            }));
+            self.periods(&host.name, outlook, claims)
+        });
+        HostHours { host: host.name.clone(), periods: claims::merged(&early, &late) }
     }
 
-    /// The windows of a host from the time at which its schedule `resumes`, and its times as a
-    /// voter.
-    fn claims(&self, host: &HostName, resumes: Timestamp) -> Vec<WeekPeriod> {
+    fn periods(&self, host: &HostName, outlook: &HostOutlook, all: Vec<Claim>) -> Vec<WeekPeriod> {
+        let quiet_until = |at| outlook.quiet_until(self.policy, host, at);
+        let mut periods = claims::periods(all, &self.times, outlook.is_on, quiet_until);
+        let min_on = self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default();
+        claims::prolong(&mut periods, &self.times, min_on);
+        periods
+    }
+
+    fn own_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+        let for_good = |kind, why: &str, wakes| Claim::new(self.times.clone(), kind, why, wakes);
+        if self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low) {
+            return vec![for_good(OnKind::AlwaysOn, &phrase!(REASONS, "always_on"), Wakes::Always)];
+        } else if let Some(why) = &outlook.set_aside {
+            return vec![for_good(OnKind::LeftAlone, why, Wakes::Always)];
+        }
+        let mut claims = self.window_claims(host, outlook, ending);
+        claims.extend(self.vote_claims(host, outlook, ending));
+        for stay in &outlook.stays {
+            let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
+            let claim = Claim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
+            claims.extend(as_carried_out(&claim, outlook, ending));
+        }
+        claims
+            .extend(outlook.obstacle.iter().map(|(kind, why)| for_good(*kind, why, Wakes::Never)));
+        claims
+    }
+
+    fn window_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+        // With `idle:`, a window ends early if nobody uses the host.
+        let idle =
+            self.policy.host(host).and_then(|it| it.idle).filter(|_| ending == Ending::Early);
         let mut claims = Vec::new();
         for window in self.windows.iter().filter(|window| window.host == *host) {
-            let until = Some(window.drawn_until(None, self.from));
+            let ends = window.closes.into_iter().chain(idle.map(|idle| window.opens + idle.lasts));
+            let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
-            claims.push(self.claim(OnKind::Schedule, window.opens.max(resumes), until, sentence));
-        }
-        for (_, from, until) in self.voters.iter().filter(|(voter, ..)| voter == host) {
-            claims.push(self.claim(OnKind::Vote, *from, Some(*until), cause::vote().sentence));
-            let goes_off = until.checked_add(NOTICE_BEFORE_SLEEP).ok();
-            claims.push(self.claim(
-                OnKind::Switching,
-                *until,
-                goes_off,
-                phrase!(REASONS, "vote_passed"),
-            ));
+            let claim = Claim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
+            claims.extend(as_carried_out(&claim, outlook, ending));
         }
         claims
     }
 
-    fn claim(
-        &self,
-        kind: OnKind,
-        from: Timestamp,
-        until: Option<Timestamp>,
-        sentence: String,
-    ) -> WeekPeriod {
-        let (from, until) = (from.max(self.from), until.unwrap_or(self.end).min(self.end));
-        WeekPeriod { from, until, kind, sentence }
+    fn vote_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+        let mut claims = Vec::new();
+        for (.., times) in self.voters.iter().filter(|it| (it.0, &it.1) == (ending, host)) {
+            let (vote, passed) = (cause::vote().sentence, phrase!(REASONS, "vote_passed"));
+            claims.push(Claim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
+            // A host that was told to go off does so without further notice.
+            if !outlook.is_paused_at(times.end, ending) {
+                let notice = times.end..times.end + NOTICE_BEFORE_SLEEP;
+                claims.push(Claim::new(notice, OnKind::Switching, &passed, Wakes::Never));
+            }
+        }
+        claims
+    }
+
+    /// A host is on whenever another one is that needs its storage or one of its guests.
+    fn claims_of_users(&self, server: &HostOutlook, ending: Ending) -> Vec<Claim> {
+        let mut claims = Vec::new();
+        for (user, outlook) in self.hosts.iter().filter(|(host, _)| server.users.contains(host)) {
+            let sentence = format!("{user} needs its storage or one of its guests");
+            for period in self.periods(user, outlook, self.own_claims(user, outlook, ending)) {
+                let is_kept_off = server.is_paused_at(period.from, ending);
+                let wakes = if is_kept_off { Wakes::Never } else { Wakes::Always };
+                claims.push(Claim::new(
+                    period.from..period.until,
+                    OnKind::Guests,
+                    &sentence,
+                    wakes,
+                ));
+            }
+        }
+        claims
     }
 }
 
-/// The kind of a present reason that is not in the policy, and whose end can be foreseen.
-fn kind_with_known_end(code: &ReasonCode) -> Option<OnKind> {
-    if *code == ReasonCode::Knock {
-        Some(OnKind::InUse)
-    } else if matches!(code, ReasonCode::Notice | ReasonCode::VotePassed) {
-        Some(OnKind::Switching)
-    } else {
-        code.by_person().then_some(OnKind::Person)
+/// Whether the host of a window is kept off for all that is left of it.
+pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -> bool {
+    let Published { status, vote_outlook, upkeep, .. } = published;
+    let Some(outlook) = vote_outlook.hosts.get(&window.host) else { return false };
+    if status.booked.contains(window) {
+        return outlook.stays.iter().all(|stay| stay.from != window.opens);
     }
+    let left = window.opens.max(status.at)..window.drawn_until(None, status.at);
+    let can_pause = !left.is_empty() && outlook.set_aside.is_none() && !upkeep.contains(window);
+    can_pause && claims::without(left, outlook.pauses_if(Ending::Early)).is_empty()
 }
 
-/// Where periods overlap, the one whose kind comes first counts.
-fn without_overlaps(mut claims: Vec<WeekPeriod>) -> Vec<WeekPeriod> {
-    claims.retain(|claim| claim.from < claim.until);
-    claims.sort_by_key(|claim| claim.from);
-    let mut edges: Vec<Timestamp> = claims.iter().flat_map(|it| [it.from, it.until]).collect();
-    edges.sort_unstable();
-    edges.dedup();
-    let (mut coming, mut open) = (claims.iter().peekable(), Vec::new());
-    let mut periods: Vec<WeekPeriod> = Vec::new();
-    for pair in edges.windows(2) {
-        let (from, until) = (pair[0], pair[1]);
-        open.extend(std::iter::from_fn(|| coming.next_if(|claim| claim.from <= from)));
-        open.retain(|claim| claim.until > from);
-        if let Some(first) = open.iter().min_by_key(|claim| claim.kind) {
-            WeekPeriod { from, until, ..WeekPeriod::clone(first) }.append_to(&mut periods);
+/// What the pauses leave of a claim, and the time before it in which the host is on already.
+fn as_carried_out(claim: &Claim, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+    let Claim { times, kind, sentence, wakes } = claim;
+    if times.is_empty() {
+        return Vec::new();
+    }
+    let pauses = || outlook.pauses_if(ending);
+    let lead = Some(outlook.lead).filter(|lead| *lead > SHOWN_LEAD).unwrap_or_default();
+    let left = claims::without(times.clone(), pauses().filter(|_| *wakes != Wakes::Always));
+    let mut all =
+        Vec::from_iter(left.into_iter().map(|it| Claim::new(it, *kind, sentence, *wakes)));
+    if all.first().is_some_and(|first| first.times.start == times.start) {
+        for (before, wakes) in [(lead, *wakes), (outlook.shortest_sleep, Wakes::Never)] {
+            let parts = claims::without(times.start - before..times.start, pauses());
+            let claim = |part| Claim::new(part, OnKind::Switching, "it is needed soon", wakes);
+            all.extend(parts.into_iter().map(claim));
         }
     }
-    periods
+    all
+}
+
+/// The windows of a rule that depend on a signal, or end with a backup.
+fn uncertain_windows(
+    policy: &Policy,
+    rule: &Rule,
+    backups: &[BackupRun],
+    times: &Range<Timestamp>,
+) -> Vec<ForeseenStay> {
+    let open = |opens| ForeseenStay {
+        is_routine: true,
+        ..ForeseenStay::open(
+            opens,
+            OnKind::Schedule,
+            phrase!(REASONS, "window", policy = rule.name),
+        )
+    };
+    if rule.when.is_some() {
+        let windows = stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST);
+        let stay = |Opening { opens, closes }| ForeseenStay {
+            latest_end: closes.unwrap_or(Timestamp::MAX),
+            trust: Trust::From(opens + TURN_LASTS),
+            ..open(opens)
+        };
+        return windows.map(stay).collect();
+    }
+    let Some(jobs) = &rule.for_backups else { return Vec::new() };
+    let stay = |Opening { opens, closes }| ForeseenStay {
+        earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
+        latest_end: closes.unwrap_or(times.start.max(opens + jobs.before) + ASSUMED_BACKUP),
+        trust: Trust::KeepsVote,
+        ..open(opens)
+    };
+    let runs = with_later_runs(policy, backups, times.start, times.end);
+    for_backups(jobs, &runs, times.start, times.end)
+        .into_iter()
+        .take(STAYS_AT_MOST)
+        .map(stay)
+        .collect()
+}
+
+/// A host that should be off stays on for as long as something blocks its sleep.
+fn blocked_sleep(host: &HostView, now: Timestamp) -> Option<ForeseenStay> {
+    let reason = host.kept_on_by()?;
+    let block = host.holds.iter().find(|block| block.code.as_str() == reason.code.as_str())?;
+    let stay = ForeseenStay::open(now, OnKind::Blocked, reason.sentence.clone());
+    Some(ForeseenStay { latest_end: block.until.unwrap_or(stay.latest_end), ..stay })
 }

@@ -412,6 +412,7 @@ fn the_next_change_leaves_out_what_is_paused() {
         opens: time(opens),
         closes: Some(time(closes)),
         cheapest: None,
+        paused: false,
     };
     let booked = window("24T20", "24T22");
     let windows = [window("23T08", "23T17"), window("24T08", "24T17"), window("25T08", "25T17")];

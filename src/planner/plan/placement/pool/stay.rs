@@ -133,7 +133,7 @@ fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
-fn is_own(reason: &Reason) -> bool {
+pub(super) fn is_own(reason: &Reason) -> bool {
     !matches!(
         reason.source,
         ReasonSource::Votes
@@ -144,7 +144,7 @@ fn is_own(reason: &Reason) -> bool {
     )
 }
 
-fn is_manual(reason: &Reason) -> bool {
+pub(super) fn is_manual(reason: &Reason) -> bool {
     matches!(reason.code, ReasonCode::ByHand | ReasonCode::FoundOn | ReasonCode::CameBack)
 }
 

@@ -4,6 +4,7 @@
 //! comes. Each plan keeps the few facts that this needs, so that others can look ahead when they
 //! want to.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -13,11 +14,10 @@ use spot_policy::Policy;
 use super::candidates::turns_are_safe;
 use super::cost::{Instruction, ReadyHost, Role, VoteCost, vote_cost};
 use super::search::Precedence;
+use crate::ledger::OnKind;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::pool::stay::{
-    ExpectedStay, TURN_LASTS, stays_indefinitely, was_rebooted_in,
-};
-use crate::reasons::ReasonSource;
+use crate::plan::placement::pool::outlook::{Ending, HostOutlook, Trust};
+use crate::plan::placement::pool::stay::{ExpectedStay, TURN_LASTS, stays_indefinitely};
 use crate::reasons::cost::{costs, saves_enough, weighted};
 use crate::reasons::paused;
 use crate::reasons::votes::votes_of;
@@ -27,7 +27,9 @@ const EDGES_AT_MOST: usize = 2_000;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct VoteOutlook {
-    /// The hosts that `quorum.voters` names.
+    /// Every host that may sleep.
+    pub(crate) hosts: BTreeMap<HostName, HostOutlook>,
+    /// The voters that no other host can replace, such as those that `quorum.voters` names.
     named: Vec<HostName>,
     /// When it was made.
     now: Timestamp,
@@ -44,18 +46,19 @@ struct FutureVoter {
     votes: u32,
     cost: u64,
     is_voter_now: bool,
-    is_usual: bool,
-    /// It can never go off.
-    stays_on: bool,
-    paused_until: Option<Timestamp>,
-    /// The beginnings and ends of its leases, also of later ones.
-    leases: Vec<(Timestamp, Option<Timestamp>)>,
+    /// It has the vote in place of a cheaper host only because it cannot go off.
+    is_stuck: bool,
+    /// A host that was shut down manually is no candidate before this time.
+    away_until: Option<Timestamp>,
 }
 
 /// The time between two edges of windows, leases or pauses, in which the voters stay the same.
+#[derive(Default)]
 struct Stage<'a> {
     from: Timestamp,
     until: Option<Timestamp>,
+    /// The candidates that are on, for whatever reason.
+    on: Vec<&'a HostName>,
     /// The candidates that have the vote, also those that are on anyway.
     voters: Vec<&'a HostName>,
     /// The hosts that are on without a window or a lease.
@@ -75,7 +78,7 @@ enum Rank {
 impl VoteOutlook {
     /// The hosts that have the vote in place of a cheaper one only because they cannot go off.
     pub fn stuck_voters(&self) -> impl Iterator<Item = &HostName> {
-        self.candidates.iter().filter(|voter| voter.stays_on).map(|voter| &voter.host)
+        self.candidates.iter().filter(|voter| voter.is_stuck).map(|voter| &voter.host)
     }
 
     /// The usual voters that have the vote, although it is the turn of another host that is on.
@@ -83,24 +86,33 @@ impl VoteOutlook {
         if !self.turns_allowed {
             return Vec::new();
         }
+        let unhindered = self.clone().without_obstacles();
         // The last hours of a turn would be too short to begin one.
-        let stages = self.stages(ctx.policy, self.now - TURN_LASTS);
+        let stages = unhindered.stages(ctx.policy, self.now - TURN_LASTS, Ending::Early);
         let present = stages.take_while(|stage| stage.from <= self.now).last();
         let due = present.map(|stage| stage.voters).unwrap_or_default();
         if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
             return Vec::new();
         }
-        let usual = self.candidates.iter().filter(|voter| voter.is_usual && voter.is_voter_now);
-        usual.map(|voter| &voter.host).filter(|host| !due.contains(host)).collect()
+        let voters = self.candidates.iter().filter(|it| it.is_voter_now).map(|it| &it.host);
+        voters.filter(|host| ctx.quorum_hosts.is_usual(host) && !due.contains(host)).collect()
     }
 
     pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
         let quorum = &ctx.quorum_hosts;
-        let named = ctx.policy.quorum().voters.iter().filter(|host| quorum.keeps_on(host));
-        let by_cost: Vec<&HostName> = quorum.candidates.iter().collect();
+        let sleepers = ctx.policy.hosts().iter().filter(|(host, _)| !ctx.is_always_on(host));
+        let (mut by_cost, mut named): (Vec<&HostName>, Vec<&HostName>) = sleepers
+            .clone()
+            .map(|(host, _)| host)
+            .partition(|host| quorum.candidates.contains(host) || away_until(ctx, host).is_some());
+        named.retain(|host| quorum.keeps_on(host));
         let costs = costs(ctx, &by_cost);
+        by_cost.sort_by_key(|host| (costs[*host], ctx.tier(host)));
         ctx.with_freshness(Freshness::CachedOnly, || VoteOutlook {
-            named: named.filter(|host| !ctx.is_always_on(host)).cloned().collect(),
+            hosts: sleepers
+                .map(|(host, settings)| (host.clone(), HostOutlook::new(ctx, host, settings)))
+                .collect(),
+            named: named.into_iter().cloned().collect(),
             now: ctx.now,
             candidates: by_cost
                 .iter()
@@ -111,12 +123,27 @@ impl VoteOutlook {
         })
     }
 
-    /// The outlook if these hosts never go off.
-    pub fn with_hosts_kept_on(mut self, hosts: &[&HostName]) -> VoteOutlook {
-        for candidate in &mut self.candidates {
-            candidate.stays_on |= hosts.contains(&&candidate.host);
+    /// The outlook if every host could go off, except those that have the vote because they cannot.
+    pub(in crate::plan) fn without_obstacles(mut self) -> VoteOutlook {
+        for candidate in self.candidates.iter().filter(|candidate| !candidate.is_stuck) {
+            self.hosts.entry(candidate.host.clone()).or_default().obstacle = None;
         }
         self
+    }
+
+    /// The outlook if these hosts never go off.
+    pub fn with_hosts_kept_on(mut self, hosts: &[&HostName]) -> VoteOutlook {
+        for host in hosts {
+            self.keep_on(host, String::new());
+        }
+        self
+    }
+
+    /// Notes that guests keep `host` on for good, as the `sentence` says.
+    pub(crate) fn keep_on(&mut self, host: &HostName, sentence: String) {
+        let outlook = self.hosts.entry(host.clone()).or_default();
+        outlook.is_on |= !outlook.is_paused_at(self.now, Ending::Early);
+        outlook.obstacle = Some((OnKind::Guests, sentence));
     }
 
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
@@ -129,19 +156,20 @@ impl VoteOutlook {
             (true, false) => self.now.min(at).max(at - 2 * TURN_LASTS),
             (false, _) => at,
         };
-        let so_far = self.stages(policy, from).take_while(|stage| stage.from <= at);
+        let so_far = self.stages(policy, from, Ending::Early).take_while(|stage| stage.from <= at);
         so_far.last().map(|stage| stage.on_for_vote).unwrap_or_default()
     }
 
     /// The periods between `from` and `until` in which a host is expected to be on for its vote.
-    pub fn periods(
+    pub(crate) fn periods(
         &self,
         policy: &Policy,
         from: Timestamp,
         until: Timestamp,
+        ending: Ending,
     ) -> Vec<(HostName, Timestamp, Timestamp)> {
         let mut periods: Vec<(HostName, Timestamp, Timestamp)> = Vec::new();
-        for stage in self.stages(policy, from).take_while(|stage| stage.from < until) {
+        for stage in self.stages(policy, from, ending).take_while(|stage| stage.from < until) {
             let ends = stage.until.map_or(until, |ends| ends.min(until));
             for voter in stage.on_for_vote {
                 match periods.iter_mut().rfind(|(host, _, end)| host == voter && *end == stage.from)
@@ -155,130 +183,198 @@ impl VoteOutlook {
     }
 
     /// The stages from that time on, beginning with the present voters.
-    fn stages<'a>(&'a self, policy: &Policy, from: Timestamp) -> impl Iterator<Item = Stage<'a>> {
+    fn stages<'a>(
+        &'a self,
+        policy: &Policy,
+        from: Timestamp,
+        ending: Ending,
+    ) -> impl Iterator<Item = Stage<'a>> {
         let voters = self.candidates.iter().filter(|it| it.is_voter_now).map(|it| &it.host);
-        let first = self.stage(policy, from, &Vec::from_iter(voters));
-        std::iter::successors(Some(first), |last| {
-            Some(self.stage(policy, last.until?, &last.voters))
+        let on = self.hosts.iter().filter(|(_, outlook)| outlook.is_on).map(|(host, _)| host);
+        let present = Stage { voters: voters.collect(), on: on.collect(), ..Stage::default() };
+        let first = self.stage(policy, from, ending, &present);
+        std::iter::successors(Some(first), move |last| {
+            Some(self.stage(policy, last.until?, ending, last))
         })
         .take(EDGES_AT_MOST)
     }
 
-    /// The facts by which [`vote_cost`] will decide about a host `at` that time.
-    fn describe(
+    /// The stage that begins `at` that time, and follows the one `before`.
+    fn stage(
+        &self,
         policy: &Policy,
         at: Timestamp,
-        candidate: &FutureVoter,
-        is_voter: bool,
-    ) -> ReadyHost {
-        let stay = match candidate.on_until(policy, at) {
-            _ if candidate.stays_on => ExpectedStay::Indefinitely,
-            Some(end) if at + TURN_LASTS <= end => ExpectedStay::TwoHoursOrMore,
-            Some(_) => ExpectedStay::BeyondHandover,
-            None => ExpectedStay::NoReason,
-        };
-        let is_paused = candidate.is_paused_at(at);
-        let window = policy.next_opening(&candidate.host, at, &[]).map(|(_, window)| window.opens);
-        let mut openings = candidate.leases.iter().map(|(from, _)| *from).chain(window);
-        ReadyHost {
-            role: if is_voter { Role::Voter } else { Role::Bystander },
-            is_usual_voter: candidate.is_usual,
-            stay,
-            instruction: (is_paused && !stay.has_own_reason()).then_some(Instruction::GoOff),
-            window_opens_soon: !is_paused
-                && openings.any(|opens| at < opens && opens < at + TURN_LASTS),
-        }
-    }
-
-    /// The stage that begins `at` that time, if these hosts have had the vote `before`.
-    fn stage(&self, policy: &Policy, at: Timestamp, before: &[&HostName]) -> Stage<'_> {
-        let mut ranked = Vec::new();
-        for candidate in &self.candidates {
-            let is_voter = before.contains(&&candidate.host);
-            let host = Self::describe(policy, at, candidate, is_voter);
-            let is_on = is_voter || host.stay.has_own_reason();
-            let rank = match vote_cost(&host, self.turns_allowed) {
-                VoteCost::Free => {
-                    Rank::Free(Precedence::of(is_voter, candidate.is_usual, host.stay.is_long()))
-                }
-                _ if host.instruction.is_some() && is_on => Rank::SentOff,
-                _ if !is_on && !candidate.may_be_woken_at(policy, at) => continue,
-                VoteCost::KeepsItOn => Rank::Costs(weighted(candidate.cost, is_voter)),
-                VoteCost::Unsuitable => Rank::Unsuitable,
-            };
-            ranked.push((rank, candidate, host.stay));
+        ending: Ending,
+        before: &Stage<'_>,
+    ) -> Stage<'_> {
+        let on_for_vote = Vec::from_iter(&self.named);
+        let mut stage = Stage { from: at, on_for_vote, ..Stage::default() };
+        let (mut ranked, mut edges, mut cheaper_votes) = (Vec::new(), Vec::new(), 0);
+        for candidate in self.candidates.iter().filter(|_| self.open_votes > 0) {
+            let (host, outlook) = (&candidate.host, &self.hosts[&candidate.host]);
+            let (was_on, was_voter) = (before.on.contains(&host), before.voters.contains(&host));
+            let then = HostThen { policy, host, outlook, at, ending, was_on, was_voter };
+            edges.extend(then.edges());
+            if Some(at) < candidate.away_until {
+                continue;
+            }
+            let ready = then.describe(cheaper_votes < self.open_votes);
+            cheaper_votes += candidate.votes;
+            stage.on.extend(ready.stay.has_own_reason().then_some(host));
+            let rank = then.rank(&ready, candidate.cost, self.turns_allowed);
+            ranked.extend(rank.map(|rank| (rank, candidate, ready.stay)));
         }
         ranked.sort_by(|left, right| left.0.cmp(&right.0));
-        let (mut votes, mut voters, mut on_for_vote) = (0, Vec::new(), Vec::from_iter(&self.named));
+        let mut votes = 0;
         for (rank, candidate, stay) in ranked {
             if votes < self.open_votes {
                 votes += candidate.votes;
-                voters.push(&candidate.host);
-                let has_turn = matches!(rank, Rank::Free(_)) && stay.has_own_reason();
-                on_for_vote.extend((!has_turn).then_some(&candidate.host));
+                stage.voters.push(&candidate.host);
+                stage.on.push(&candidate.host);
+                let has_end = stay.has_own_reason() && stay != ExpectedStay::Indefinitely;
+                let has_turn = matches!(rank, Rank::Free(_)) && has_end;
+                stage.on_for_vote.extend((!has_turn).then_some(&candidate.host));
             }
-            on_for_vote.extend(candidate.stays_on.then_some(&candidate.host));
         }
-        on_for_vote.dedup();
-        let edges = self.candidates.iter().flat_map(|candidate| candidate.edges(policy, at));
-        Stage { from: at, until: edges.filter(|edge| *edge > at).min(), voters, on_for_vote }
+        Stage { until: edges.into_iter().filter(|edge| *edge > at).min(), ..stage }
     }
 }
 
 impl FutureVoter {
     fn new(ctx: &PlanContext<'_>, host: &HostName, cost: u64) -> FutureVoter {
         let is_voter_now = ctx.quorum_hosts.keeps_on(host);
-        let booked = ctx.ledger.host(host).bookings.iter().map(|lease| (lease.since, lease.until));
-        let reasons = ctx.reasons(host).iter().filter(|reason| !was_rebooted_in(ctx, host, reason));
-        let leases = reasons.filter(|reason| matches!(reason.source, ReasonSource::Lease { .. }));
         let replaces_another = is_voter_now && !ctx.quorum_hosts.is_usual(host);
         FutureVoter {
             host: host.clone(),
             votes: votes_of(ctx, host),
             cost,
             is_voter_now,
-            is_usual: ctx.quorum_hosts.is_usual(host),
-            stays_on: replaces_another && stays_indefinitely(ctx, host),
-            paused_until: paused(ctx, host).map(|pause| pause.until.unwrap_or(Timestamp::MAX)),
-            leases: booked.chain(leases.map(|lease| (lease.since, lease.until))).collect(),
+            is_stuck: replaces_another && stays_indefinitely(ctx, host),
+            away_until: away_until(ctx, host),
+        }
+    }
+}
+
+/// When a host that was shut down manually can be a voter again.
+fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
+    let returns = votes_of(ctx, host) > 0 && ctx.ledger.host(host).mark.is_none();
+    ctx.shut_down_manually(host).filter(|_| returns)?;
+    paused(ctx, host)?.until
+}
+
+/// A candidate at the beginning of a stage.
+struct HostThen<'a> {
+    policy: &'a Policy,
+    host: &'a HostName,
+    outlook: &'a HostOutlook,
+    at: Timestamp,
+    ending: Ending,
+    was_on: bool,
+    was_voter: bool,
+}
+
+impl HostThen<'_> {
+    fn is_paused(&self) -> bool {
+        self.outlook.is_paused_at(self.at, self.ending)
+    }
+
+    fn quiet_until(&self) -> Option<Timestamp> {
+        self.outlook.quiet_until(self.policy, self.host, self.at)
+    }
+
+    /// The end of each of its own reasons, and how that reason counts.
+    fn reasons(&self) -> Vec<(Timestamp, Trust)> {
+        let &HostThen { policy, host, outlook, at, ending, .. } = self;
+        let follows_routine = !self.is_paused() && (self.was_on || self.quiet_until().is_none());
+        let window = policy.opening(host, at, &[]).filter(|_| follows_routine);
+        let window = window.map(|(_, window)| {
+            let pauses = outlook.pauses.iter().map(|pause| pause.start).filter(|from| at < *from);
+            (pauses.chain(window.closes).min().unwrap_or(Timestamp::MAX), Trust::From(at))
+        });
+        let stays = outlook.stays.iter().filter(|stay| {
+            (stay.from..stay.end(ending)).contains(&at) && (follows_routine || !stay.is_routine)
+        });
+        stays.map(|stay| (stay.end(ending), stay.trust)).chain(window).collect()
+    }
+
+    /// The facts by which [`vote_cost`] will decide.
+    fn describe(&self, is_usual_voter: bool) -> ReadyHost {
+        let (&HostThen { policy, host, outlook, at, .. }, reasons) = (self, self.reasons());
+        let stays = reasons.iter().map(|(end, trust)| match *trust {
+            Trust::From(from) if from <= at && at + TURN_LASTS <= *end => {
+                ExpectedStay::TwoHoursOrMore
+            }
+            Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
+            Trust::PowerButton => ExpectedStay::PowerButton,
+            Trust::Ignored => ExpectedStay::NoReason,
+        });
+        let stay = stays.max().unwrap_or_default();
+        let is_distrusted = reasons.iter().any(|(_, trust)| {
+            *trust == Trust::PowerButton || matches!(*trust, Trust::From(from) if at < from)
+        });
+        let is_stuck = outlook.obstacle.is_some() && (self.was_on || !reasons.is_empty());
+        let window = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
+        let own = outlook.stays.iter().filter(|stay| stay.trust != Trust::Ignored);
+        let mut openings = own.map(|stay| stay.from).chain(window);
+        let instruction = if outlook.set_aside.is_some() {
+            Some(Instruction::LeaveAlone)
+        } else {
+            (self.is_paused() && !stay.has_own_reason()).then_some(Instruction::GoOff)
+        };
+        ReadyHost {
+            role: if self.was_voter { Role::Voter } else { Role::Bystander },
+            is_usual_voter,
+            stay: if is_stuck && !is_distrusted { ExpectedStay::Indefinitely } else { stay },
+            instruction,
+            window_opens_soon: !self.is_paused()
+                && openings.any(|opens| {
+                    at < opens
+                        && opens < at + TURN_LASTS
+                        && !outlook.is_paused_at(opens, self.ending)
+                }),
         }
     }
 
-    /// The end of the windows and leases that keep it on `at` that time.
-    fn on_until(&self, policy: &Policy, at: Timestamp) -> Option<Timestamp> {
-        let window = policy.opening(&self.host, at, &[]).filter(|_| !self.is_paused_at(at));
-        let window = window.map(|(_, window)| (window.opens, window.closes));
-        let begun = self.leases.iter().copied().chain(window).filter(|(from, _)| *from <= at);
-        begun.map(|(_, until)| until.unwrap_or(Timestamp::MAX)).max().filter(|end| at < *end)
+    /// `None` if it is off, and is not woken for its vote.
+    fn rank(&self, host: &ReadyHost, cost: u64, turns_allowed: bool) -> Option<Rank> {
+        let is_on = self.was_voter || host.stay.has_own_reason();
+        let is_quiet = || !self.was_on && self.quiet_until().is_some();
+        Some(match vote_cost(host, turns_allowed) {
+            _ if is_on && host.instruction == Some(Instruction::GoOff) => Rank::SentOff,
+            VoteCost::Free => {
+                Rank::Free(Precedence::of(self.was_voter, host.is_usual_voter, host.stay.is_long()))
+            }
+            _ if host.instruction == Some(Instruction::LeaveAlone) => Rank::Unsuitable,
+            _ if !is_on && (self.is_paused() || is_quiet()) => return None,
+            VoteCost::KeepsItOn => Rank::Costs(weighted(cost, self.was_voter)),
+            VoteCost::Unsuitable => Rank::Unsuitable,
+        })
     }
 
-    fn may_be_woken_at(&self, policy: &Policy, at: Timestamp) -> bool {
-        policy.quiet_now(&self.host, at).is_none() && !self.is_paused_at(at)
-    }
-
-    fn is_paused_at(&self, at: Timestamp) -> bool {
-        self.paused_until.is_some_and(|until| at < until)
-    }
-
-    /// The times at which its part may change next after `at`, among others.
-    fn edges(&self, policy: &Policy, at: Timestamp) -> Vec<Timestamp> {
-        let host = &self.host;
-        let closes = policy.opening(host, at, &[]).and_then(|(_, window)| window.closes);
-        let opens = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
-        let quiet_ends = policy.quiet_now(host, at).and_then(|quiet| quiet.closes);
-        let leases = self.leases.iter().flat_map(|(from, until)| [Some(*from), *until]);
-        let end = self.on_until(policy, at).filter(|end| *end < Timestamp::MAX);
-        let too_short_for_a_turn = end.map(|end| end - TURN_LASTS + Duration::from_secs(1));
-        leases
-            .chain([closes, too_short_for_a_turn, opens, quiet_ends, self.paused_until])
-            .flatten()
-            .collect()
+    /// The times at which its part may change next, among others.
+    fn edges(&self) -> Vec<Timestamp> {
+        let &HostThen { policy, host, outlook, at, ending, .. } = self;
+        let mut edges = Vec::from_iter(outlook.stays.iter().map(|stay| stay.from));
+        edges.extend(policy.next_opening(host, at, &[]).map(|(_, window)| window.opens));
+        edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
+        edges.extend(self.quiet_until());
+        for (end, trust) in self.reasons() {
+            let too_short_for_a_turn = end - TURN_LASTS + Duration::from_secs(1);
+            edges.extend([end, too_short_for_a_turn]);
+            if let Trust::From(trusted) = trust {
+                edges.push(trusted);
+            }
+        }
+        // Nothing follows on what lasts for ever.
+        edges.retain(|edge| *edge < Timestamp::MAX - TURN_LASTS);
+        edges
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::plan::placement::pool::outlook::ForeseenStay;
 
     const POLICY: &str = "
 timezone: UTC
@@ -297,25 +393,39 @@ policies:
 
     /// host2 costs 40, and is paused until this hour.
     fn outlook(turns_allowed: bool, paused_until: Option<u64>, cost_of_host3: u64) -> VoteOutlook {
-        let candidate = |host: &str, cost, paused_until: Option<u64>| FutureVoter {
+        let candidate = |host: &str, cost| FutureVoter {
             host: host.into(),
             votes: 1,
             cost,
             is_voter_now: false,
-            is_usual: host == "host2",
-            stays_on: false,
-            paused_until: paused_until.map(at),
-            leases: Vec::new(),
+            is_stuck: false,
+            away_until: None,
         };
-        let candidates =
-            vec![candidate("host2", 40, paused_until), candidate("host3", cost_of_host3, None)];
-        VoteOutlook { named: Vec::new(), now: at(0), candidates, open_votes: 1, turns_allowed }
+        let candidates = vec![candidate("host2", 40), candidate("host3", cost_of_host3)];
+        let pauses = Vec::from_iter(paused_until.map(|until| at(0)..at(until)));
+        let host2 = HostOutlook { pauses, ..HostOutlook::default() };
+        let hosts = [("host2".into(), host2), ("host3".into(), HostOutlook::default())].into();
+        VoteOutlook {
+            hosts,
+            named: Vec::new(),
+            now: at(0),
+            candidates,
+            open_votes: 1,
+            turns_allowed,
+        }
+    }
+
+    fn lease_host2(outlook: &mut VoteOutlook, from: u64, until: u64) {
+        let open = ForeseenStay::open(at(from), OnKind::Person, String::new());
+        let lease = ForeseenStay { earliest_end: at(until), trust: Trust::From(at(from)), ..open };
+        outlook.hosts.entry("host2".into()).or_default().stays.push(lease);
     }
 
     /// The periods of the first 30 hours.
     fn periods(outlook: &VoteOutlook) -> Vec<(String, i64, i64)> {
         let hour = |time: Timestamp| time.duration_since(at(0)).as_hours();
-        let periods = outlook.periods(&spot_policy::text::must_read(POLICY), at(0), at(30));
+        let periods =
+            outlook.periods(&spot_policy::text::must_read(POLICY), at(0), at(30), Ending::Early);
         periods.iter().map(|(host, from, to)| (host.to_string(), hour(*from), hour(*to))).collect()
     }
 
@@ -339,7 +449,7 @@ policies:
     #[test]
     fn a_voter_stays_on_if_its_own_window_opens_within_two_hours() {
         let mut outlook = outlook(true, None, 90);
-        outlook.candidates[0].leases.push((at(13), Some(at(14))));
+        lease_host2(&mut outlook, 13, 14);
         let expected = [("host2".into(), 0, 13), ("host2".into(), 22, 30)];
         assert_eq!(periods(&outlook), expected);
     }
@@ -347,7 +457,7 @@ policies:
     #[test]
     fn the_last_hour_of_a_long_window_is_too_short_for_a_turn() {
         let mut outlook = outlook(true, None, 90);
-        outlook.candidates[0].leases.push((at(10), Some(at(21))));
+        lease_host2(&mut outlook, 10, 21);
         let expected = [("host2".into(), 0, 10), ("host2".into(), 21, 30)];
         assert_eq!(periods(&outlook), expected);
     }

@@ -1,0 +1,247 @@
+//! What each plan notes about a host, so that others can work out its later hours when they want
+//! to: the reasons that it has beside its windows and its vote, and what keeps it on or off.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::{ReasonCode, phrase};
+use spot_model::HostName;
+use spot_policy::{Host, Policy, WakeAhead};
+
+use super::stay::{
+    LastingObstacle, TURN_LASTS, is_manual, is_own, lasting_obstacle, may_end_early,
+    was_rebooted_in,
+};
+use crate::ledger::{AttemptKind, Lease, OnKind, Postponement, SHORTEST_SLEEP};
+use crate::plan::context::PlanContext;
+use crate::plan::placement::staying::{kept_for_others, stuck_after_its_start};
+use crate::plan::state::HostState;
+use crate::reasons::activity::use_state;
+use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
+use crate::reasons::load::UseState;
+use crate::reasons::schedule::shortest_sleep;
+use crate::reasons::storage::keeps_server_on;
+use crate::reasons::{Reason, ReasonSource, paused, wake_card};
+
+/// What has no known end is assumed to last for this long at most.
+pub const OPEN_FOR: Duration = USUAL_WAIT_AT_MOST;
+
+/// What is assumed of everything whose end nobody knows, such as a film, a backup or a defect.
+/// Where the hours of a host differ between the two, they are shown as open.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Ending {
+    Early,
+    Late,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HostOutlook {
+    /// It is on or starting, and not on its way off.
+    pub is_on: bool,
+    /// Why it stays on until a person says otherwise: it is frozen or drained.
+    pub set_aside: Option<String>,
+    /// Why it cannot go off once it is on.
+    pub obstacle: Option<(OnKind, String)>,
+    /// Its present reasons and its bookings.
+    pub stays: Vec<ForeseenStay>,
+    /// The times in which its windows do not count.
+    pub pauses: Vec<Range<Timestamp>>,
+    /// Until when a signal or a defect may keep it off.
+    pub may_be_off_until: Option<Timestamp>,
+    /// The hosts that need it for as long as they are on.
+    pub users: Vec<HostName>,
+    /// It does not go off if a window opens within this time.
+    pub shortest_sleep: Duration,
+    /// How long before a window it is woken.
+    pub lead: Duration,
+}
+
+/// A time in which a host has a reason to be on.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ForeseenStay {
+    pub from: Timestamp,
+    pub earliest_end: Timestamp,
+    pub latest_end: Timestamp,
+    pub kind: OnKind,
+    pub sentence: String,
+    /// Quiet hours and pauses apply to it, as to a window.
+    pub is_routine: bool,
+    pub trust: Trust,
+}
+
+/// How a stay counts when the voters are chosen.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Trust {
+    /// From this time on it may earn its host a turn with the vote.
+    From(Timestamp),
+    /// It earns no turn, but its host keeps a vote that it has.
+    KeepsVote,
+    PowerButton,
+    Ignored,
+}
+
+impl HostOutlook {
+    /// A host of which only the policy is known.
+    pub fn by_policy(settings: &Host) -> HostOutlook {
+        let lead = match settings.ahead {
+            WakeAhead::By(lead) => lead,
+            WakeAhead::Auto => Duration::from_mins(1),
+        };
+        let shortest_sleep = settings.min_off.max(SHORTEST_SLEEP);
+        HostOutlook { shortest_sleep, lead, ..HostOutlook::default() }
+    }
+
+    pub(super) fn new(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> HostOutlook {
+        let (record, state) = (ctx.ledger.host(host), ctx.state(host));
+        let is_on = state.serves() || matches!(state, HostState::Waking(_));
+        let mut outlook = HostOutlook { is_on, ..HostOutlook::by_policy(settings) };
+        let Some(desired) = ctx.desired_state(host) else { return outlook };
+        if let Some(cause) = desired.left_alone.as_ref().or(desired.drained.as_ref()) {
+            let is_sent_off = desired.left_alone.is_none() && record.is_sent_off_after_drain();
+            outlook.set_aside = (is_on && !is_sent_off).then(|| cause.sentence.clone());
+            outlook.pauses.push(ctx.now..Timestamp::MAX);
+            if !is_on {
+                return outlook;
+            }
+        }
+        let present = ctx.reasons(host).iter().filter_map(|it| ForeseenStay::of(ctx, host, it));
+        let booked = record.bookings.iter().map(ForeseenStay::booked);
+        let pause = paused(ctx, host).map(|it| ctx.now..it.end());
+        outlook.pauses.extend(pause);
+        outlook.pauses.extend(record.off_bookings.iter().map(|off| off.from..off.until));
+        let may_be_broken = state == HostState::Lost
+            || (!record.member && record.failure(AttemptKind::Wake).is_some());
+        let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + OPEN_FOR);
+        HostOutlook {
+            obstacle: obstacle(ctx, host),
+            stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
+            may_be_off_until: may_be_broken.then_some(Timestamp::MAX).or(signal_ends),
+            users: users(ctx, host),
+            shortest_sleep: shortest_sleep(record, settings),
+            lead: ctx.lead(host),
+            ..outlook
+        }
+    }
+
+    /// The times in which its windows do not count, if things end in this way.
+    pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
+        let possible = self.may_be_off_until.filter(|_| ending == Ending::Late);
+        self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
+    }
+
+    pub fn is_paused_at(&self, at: Timestamp, ending: Ending) -> bool {
+        self.pauses_if(ending).any(|pause| pause.contains(&at))
+    }
+
+    /// The end of the quiet hours that keep it from being woken in time for `at`, if any do.
+    pub fn quiet_until(
+        &self,
+        policy: &Policy,
+        host: &HostName,
+        at: Timestamp,
+    ) -> Option<Timestamp> {
+        let quiet = policy.quiet_now(host, at).filter(|quiet| quiet.opens + self.lead <= at)?;
+        Some(quiet.closes.unwrap_or(Timestamp::MAX))
+    }
+}
+
+impl ForeseenStay {
+    /// A stay that may end at once, and has no bearing on the votes.
+    pub fn open(from: Timestamp, kind: OnKind, sentence: String) -> ForeseenStay {
+        let (earliest_end, latest_end, trust) = (from, from + OPEN_FOR, Trust::Ignored);
+        ForeseenStay { from, earliest_end, latest_end, kind, sentence, is_routine: false, trust }
+    }
+
+    pub fn end(&self, ending: Ending) -> Timestamp {
+        match ending {
+            Ending::Early => self.earliest_end,
+            Ending::Late => self.latest_end,
+        }
+    }
+
+    fn ending_at(self, until: Option<Timestamp>) -> ForeseenStay {
+        let until = until.unwrap_or(Timestamp::MAX);
+        ForeseenStay { earliest_end: until, latest_end: until, ..self }
+    }
+
+    /// `None` for the reasons that follow from the policy, the votes and the bookings.
+    fn of(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<ForeseenStay> {
+        let is_foreseen = matches!(reason.code, ReasonCode::Window | ReasonCode::Ahead)
+            || reason.source == ReasonSource::Upkeep
+            || reason.kind() == OnKind::Vote;
+        if is_foreseen {
+            return None;
+        }
+        let trust = if !is_own(reason) || reason.kind() == OnKind::Guests {
+            Trust::Ignored
+        } else if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
+            Trust::PowerButton
+        } else if reason.source == ReasonSource::Postponed {
+            Trust::KeepsVote
+        } else if reason.until.is_none() || may_end_early(&reason.code) {
+            Trust::From(reason.since + TURN_LASTS)
+        } else {
+            Trust::From(reason.since)
+        };
+        let open = ForeseenStay::open(ctx.now, reason.kind(), reason.sentence.clone());
+        let is_routine = reason.kind() == OnKind::Schedule;
+        let stay = ForeseenStay { from: reason.since.min(ctx.now), trust, is_routine, ..open };
+        Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
+            stay.ending_at(reason.until)
+        } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
+            ForeseenStay { latest_end: reason.until.unwrap_or(stay.latest_end), ..stay }
+        } else {
+            stay
+        })
+    }
+
+    fn booked(lease: &Lease) -> ForeseenStay {
+        let stay = ForeseenStay::open(
+            lease.since,
+            OnKind::Person,
+            phrase!(REASONS, "booked", by = lease.by),
+        );
+        ForeseenStay { trust: Trust::From(lease.since), ..stay.ending_at(lease.until) }
+    }
+
+    /// A guest is in use now, for which the next sleep of `host` would wait.
+    fn for_use(ctx: &PlanContext<'_>, host: &HostName) -> Option<ForeseenStay> {
+        let sleep = Postponement { due: ctx.now, is_saving: ctx.quorum_hosts.keeps_on(host) };
+        let guest = ctx.running_on(host).find(|guest| {
+            in_use::may_be_interrupted(*guest)
+                && use_state(ctx, *guest) != UseState::Unused
+                && in_use::limit(ctx, *guest, sleep).is_some()
+        })?;
+        let sentence = phrase!(REASONS, "at_work/guest", guest = guest.vmid);
+        let stay = ForeseenStay::open(ctx.now, OnKind::InUse, sentence);
+        Some(ForeseenStay { trust: Trust::KeepsVote, ..stay })
+    }
+}
+
+fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> {
+    let later = || stuck_after_its_start(ctx, host).map(LastingObstacle::StuckGuest);
+    Some(match lasting_obstacle(ctx, host).or_else(later)? {
+        LastingObstacle::UnreliableWake => {
+            (OnKind::Blocked, wake_card::obstacle(ctx, host)?.sentence)
+        }
+        LastingObstacle::StayTag => (OnKind::Guests, "the tag of a guest keeps it on".into()),
+        LastingObstacle::StuckGuest(guest) => {
+            (OnKind::Guests, format!("guest {} can be neither migrated nor stopped", guest.vmid))
+        }
+        LastingObstacle::NeededGuest => {
+            (OnKind::Guests, "one of its guests is needed on another host".into())
+        }
+    })
+}
+
+/// The hosts that need a storage or a guest of `server`.
+fn users(ctx: &PlanContext<'_>, server: &HostName) -> Vec<HostName> {
+    let has_needed_guest = kept_for_others(ctx, server, &|_| true).is_some()
+        && kept_for_others(ctx, server, &|_| false).is_none();
+    let users = ctx.policy.hosts().keys().filter(|user| {
+        keeps_server_on(ctx, user, server)
+            || (has_needed_guest && kept_for_others(ctx, server, &|on| on == *user).is_some())
+    });
+    users.cloned().collect()
+}

@@ -1,0 +1,113 @@
+//! Turns all that may keep one host on into the periods in which it is on.
+
+use std::ops::Range;
+use std::time::Duration;
+
+use jiff::Timestamp;
+
+use super::WeekPeriod;
+use crate::ledger::OnKind;
+
+/// A time in which something keeps a host on.
+pub(super) struct Claim {
+    pub times: Range<Timestamp>,
+    pub kind: OnKind,
+    pub sentence: String,
+    pub wakes: Wakes,
+}
+
+/// Whether a claim also wakes a host that is off.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Wakes {
+    Never,
+    OutsideQuietHours,
+    Always,
+}
+
+impl Claim {
+    pub fn new(times: Range<Timestamp>, kind: OnKind, sentence: &str, wakes: Wakes) -> Claim {
+        Claim { times, kind, sentence: sentence.to_owned(), wakes }
+    }
+}
+
+/// The periods `within` these times of a host that `is_on` at their beginning, or is not. Where
+/// claims overlap, the one whose kind comes first counts.
+pub(super) fn periods(
+    mut claims: Vec<Claim>,
+    within: &Range<Timestamp>,
+    mut is_on: bool,
+    quiet_until: impl Fn(Timestamp) -> Option<Timestamp>,
+) -> Vec<WeekPeriod> {
+    claims.sort_by_key(|claim| claim.times.start);
+    let edges = claims.iter().flat_map(|claim| [claim.times.start, claim.times.end]);
+    let edges = edges.map(|edge| edge.clamp(within.start, within.end)).chain([within.start]);
+    let (mut coming, mut present) = (claims.iter().peekable(), Vec::new());
+    let mut periods = Vec::new();
+    for Range { start, end: until } in between(edges) {
+        present.extend(std::iter::from_fn(|| coming.next_if(|claim| claim.times.start <= start)));
+        present.retain(|claim| claim.times.end > start);
+        let from = match present.iter().map(|claim| claim.wakes).max() {
+            Some(_) if is_on => start,
+            Some(Wakes::Always) => start,
+            Some(Wakes::OutsideQuietHours) => quiet_until(start).unwrap_or(start),
+            Some(Wakes::Never) | None => until,
+        };
+        is_on = from < until;
+        if let Some(first) = present.iter().min_by_key(|claim| claim.kind).filter(|_| is_on) {
+            let (kind, sentence) = (first.kind, first.sentence.clone());
+            WeekPeriod { from, until, kind, sentence, open: false }.append_to(&mut periods);
+        }
+    }
+    periods
+}
+
+/// A host that is woken `within` these times stays on for its `min_on`.
+pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min_on: Duration) {
+    let mut next_wake = within.end;
+    for unbroken in periods.chunk_by_mut(|period, next| period.until == next.from).rev() {
+        let woken = unbroken[0].from;
+        if let Some(last) = unbroken.last_mut().filter(|_| within.start < woken) {
+            last.until = last.until.max(next_wake.min(woken + min_on));
+        }
+        next_wake = woken;
+    }
+}
+
+/// The periods of two possible courses in one list. A time that only one of them has is open.
+pub(super) fn merged(one: &[WeekPeriod], other: &[WeekPeriod]) -> Vec<WeekPeriod> {
+    let mut periods = Vec::new();
+    let edges = one.iter().chain(other).flat_map(|period| [period.from, period.until]);
+    for Range { start: from, end: until } in between(edges) {
+        let [in_one, in_other] = [one, other].map(|course| {
+            let next = course.get(course.partition_point(|period| period.until <= from));
+            next.filter(|period| period.from <= from)
+        });
+        if let Some(period) = in_one.or(in_other) {
+            let open = in_one.is_none() || in_other.is_none();
+            WeekPeriod { from, until, open, ..period.clone() }.append_to(&mut periods);
+        }
+    }
+    periods
+}
+
+/// The parts of `times` that lie in none of the `holes`.
+pub(super) fn without(
+    times: Range<Timestamp>,
+    holes: impl Iterator<Item = Range<Timestamp>>,
+) -> Vec<Range<Timestamp>> {
+    let mut left = Vec::from([times]);
+    for hole in holes {
+        let around = |Range { start, end }| [start..hole.start.min(end), hole.end.max(start)..end];
+        left = left.into_iter().flat_map(around).collect();
+        left.retain(|part| !part.is_empty());
+    }
+    left
+}
+
+/// The times from each edge to the next.
+fn between(edges: impl Iterator<Item = Timestamp>) -> Vec<Range<Timestamp>> {
+    let mut edges = Vec::from_iter(edges);
+    edges.sort_unstable();
+    edges.dedup();
+    edges.windows(2).map(|pair| pair[0]..pair[1]).collect()
+}
