@@ -225,6 +225,20 @@ pub async fn test_wake(house: &House, random: &mut Rng) -> Option<()> {
     Some(())
 }
 
+/// The owner runs `spot down` and goes to bed. With equal votes the other host must be on for that.
+pub async fn early_night(house: &House, random: &mut Rng) -> Option<()> {
+    let host = pick(random, &house.home.sleepers);
+    let is_in_order =
+        |host: Host| house.is_up(host) && !house.is_taken(host) && !house.is_paused(host);
+    let can_be_spared = house.home.shape != Shape::Stock || host == "host3" && is_in_order("host2");
+    let is_possible = is_in_order(host) && can_be_spared && !house.is_taken("runner");
+    let _asleep = house.take(OWNER).filter(|_| is_possible)?;
+    house.tell_spot(json!({ "down": host, "yes": true }));
+    owner::out_of_service(house, host, house.home.boot[host]);
+    house.wait(house.skip_window(host).max(minutes(15))).await;
+    Some(())
+}
+
 /// The household is away, and keeps off the hosts that the quorum can do without.
 pub async fn holiday(house: &House, random: &mut Rng) -> Option<()> {
     let hosts = &house.home.sleepers[usize::from(house.home.shape == Shape::Stock)..];

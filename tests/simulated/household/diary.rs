@@ -86,7 +86,7 @@ pub struct Diary {
     pub wanted: Vec<(Host, Period)>,
     /// The same after its power button or a guest's start by hand, whose end is announced.
     pub by_hand: Vec<(Host, Period)>,
-    /// The `idle` time of a door after each use, and the time of each scrub or resilver.
+    /// The `idle` time of a door after each use, and the time of each scrub, resilver or renewal.
     pub held_by_policy: Vec<(Host, Period)>,
     /// When the last lease of each power button ends.
     pub button_leases: BTreeMap<Host, Duration>,
@@ -96,6 +96,10 @@ pub struct Diary {
     pub excused: Vec<(&'static Exception, Subject, Period)>,
     /// The guests that `spot` asked PVE to start.
     pub starts: Vec<(Duration, Vmid, Host)>,
+    /// When `spot` began to wake a host that was not up.
+    pub wakes: Vec<(Duration, Host)>,
+    /// When a drained host was off with its case open.
+    pub repairs: Vec<(Host, Period)>,
     /// When the nightly backup ended well.
     pub backups: BTreeSet<Duration>,
     pub warnings: Vec<Warning>,

@@ -8,8 +8,9 @@ pub enum Count {
     /// Cut off, or not served after one boot.
     UsesFailed,
     UnwantedStarts,
+    NeedlessWakes,
     BackupsLost,
-    /// For six hours.
+    /// For six hours, at a stretch or added up over a week.
     HostsOnForNothing,
     /// A warning without a problem, an "over" while it lasts, or a remedy that does not help.
     WrongMessages,
@@ -19,8 +20,15 @@ pub enum Count {
 
 use Count::*;
 
-pub const COUNTS: [Count; 6] =
-    [UsesFailed, UnwantedStarts, BackupsLost, HostsOnForNothing, WrongMessages, PromisesBroken];
+pub const COUNTS: [Count; 7] = [
+    UsesFailed,
+    UnwantedStarts,
+    NeedlessWakes,
+    BackupsLost,
+    HostsOnForNothing,
+    WrongMessages,
+    PromisesBroken,
+];
 
 pub struct Exception {
     pub excuses: &'static [Count],
@@ -38,15 +46,15 @@ macro_rules! exceptions {
 }
 
 exceptions! {
-    ONE_WAKE_OF_A_SHARE [UnwantedStarts] "doors.md"
+    ONE_WAKE_OF_A_SHARE [UnwantedStarts, NeedlessWakes] "doors.md"
         "So a share costs one needless wake, not one every night."
     JUST_SHUT_DOWN [UsesFailed] "doors.md"
         "If the client is still trying five minutes later, the guest starts."
-    SCANNER [UnwantedStarts, HostsOnForNothing] "doors.md"
+    SCANNER [UnwantedStarts, NeedlessWakes, HostsOnForNothing] "doors.md"
         "Every connection wakes the host, even a port scan."
     START_AT_BOOT [UnwantedStarts] "concepts.md"
         "A guest that you stopped stays off until you, or \"Start at boot\", start it."
-    ON_FOR_SAFETY [UnwantedStarts, HostsOnForNothing] "quorum.md"
+    ON_FOR_SAFETY [UnwantedStarts, NeedlessWakes, HostsOnForNothing] "quorum.md"
         "never powers a host off if that would cost the quorum, and it wakes a host when votes"
     BELOW_THE_THRESHOLDS [UsesFailed] "doors.md"
         "Sending 30 kB/s over the network is enough"
@@ -54,6 +62,12 @@ exceptions! {
         "A guest that you stopped stays off"
     SHUT_DOWN_BY_OWNER [UsesFailed, BackupsLost] "concepts.md"
         "keeps it off, because you may be working on its hardware"
+    DOWN_WITH_ITS_HOST [UsesFailed] "concepts.md"
+        "They stay down until that host is on again."
+    AFTER_A_POWER_CUT [UnwantedStarts] "concepts.md"
+        "A guest that was running when its host went down runs again when the host is back."
+    DOUBTFUL_CLOCK [HostsOnForNothing] "safety.md"
+        "It stops nothing and powers nothing off, and no lease, pause or manual shutdown expires."
     COMMAND_COMES_FIRST [UsesFailed, BackupsLost] "concepts.md"
         "`spot drain`, the guest's own `run:` window, `preemptible` and an outage come first."
 }

@@ -7,8 +7,7 @@ use serde_json::{Value, json};
 
 use crate::diary::{Cause, Subject, Use};
 use crate::exceptions::{
-    BELOW_THE_THRESHOLDS, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER, SHUT_DOWN_BY_OWNER,
-    STOPPED_BY_OWNER,
+    BELOW_THE_THRESHOLDS, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER, STOPPED_BY_OWNER,
 };
 use crate::home::{Access, App, MONITOR, Measure, Pastime, Shape, chance, pick};
 use crate::house::House;
@@ -214,16 +213,14 @@ pub async fn build(house: &House, random: &mut Rng) -> Option<()> {
 /// Somebody switches a host on by its button, and perhaps off again.
 pub async fn press_button(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
-    let _hands =
+    let hands =
         house.take(OWNER).filter(|_| !house.is_up(host) && owner::is_usable(house, host))?;
     owner::switch_on(house, host);
     house.wait(minutes(random.u64(10..50))).await;
     // The manual asks for a command instead if the host is standalone, or may have the vote.
     let may_shut_down = matches!(house.home.shape, Shape::Reference | Shape::Pair);
     if may_shut_down && house.is_up(host) && chance(random, 40) {
-        house.happen(json!({ "press": host }));
-        house.excuse(SHUT_DOWN_BY_OWNER, Subject::Host(host), house.next(hours(12) + minutes(15)));
-        house.wait(minutes(10)).await;
+        owner::shut_down(house, host, hands).await;
     }
     Some(())
 }

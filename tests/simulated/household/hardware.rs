@@ -1,14 +1,19 @@
 //! Episodes in which hosts are updated, repaired, or fail. Each takes its host by name, so that one
 //! host has one defect at a time.
 
+use std::time::Duration;
+
 use fastrand::Rng;
 use serde_json::json;
 
 use crate::diary::{Cause, Subject, host_named};
+use crate::exceptions::{AFTER_A_POWER_CUT, DOUBTFUL_CLOCK};
 use crate::home::{Host, OFFICE, Shape, chance, pick};
 use crate::house::{House, OpenTrouble, written};
 use crate::owner::{self, OWNER, sit_down, when_free, when_warned};
 use crate::periods::{NEVER, hours, minutes, seconds};
+
+const BATTERY_LASTS: Duration = minutes(25);
 
 async fn drain(house: &House, host: Host) {
     house.tell_spot(json!({ "drain": host, "yes": true }));
@@ -154,6 +159,52 @@ pub async fn replace_part(house: &House, random: &mut Rng) -> Option<()> {
     Some(())
 }
 
+/// A host waits for a spare part for days. The owner drains it as the manual says, or only shuts it
+/// down and unplugs it.
+pub async fn long_repair(house: &House, random: &mut Rng) -> Option<()> {
+    let host = pick(random, &house.home.sleepers);
+    let is_in_order = house.home.sleepers.iter().all(|host| !house.is_taken(host));
+    let hardware = house.take(host).filter(|_| is_in_order)?;
+    let owner = sit_down(house, host).await?;
+    let length = hours(random.u64(24..96));
+    if house.home.shape == Shape::Single || random.bool() {
+        drain(house, host).await;
+        house.happen(json!({ "press": host }));
+        house.diary().repairs.push((host, house.next(length)));
+        house.diary().pauses.push((host, house.next(length)));
+        owner::out_of_service(house, host, length + minutes(30));
+        drop(owner);
+        house.wait(length).await;
+        owner::switch_on(house, host);
+        wait_for_boot(house, host).await;
+        house.tell_spot(json!({ "undrain": host }));
+    } else {
+        let unplugged = house.trouble(Cause::Unreachable, Subject::Host(host));
+        owner::needs_stand_in(house, host, length);
+        house.happen_after(minutes(10), json!({ "cut": host }));
+        house.happen_after(length, json!({ "switch_on": host }));
+        owner::shut_down(house, host, owner).await;
+        drop((unplugged, hardware));
+        after_failed_wake(house, host).await;
+    }
+    Some(())
+}
+
+/// No time server is reached for hours. That costs nothing unless the machine of `spot` reboots.
+pub async fn lose_internet(house: &House, random: &mut Rng) -> Option<()> {
+    let _line = house.take("internet")?;
+    let offline = house.next(hours(random.u64(2..40)));
+    house.happen(json!({ "clock_state": "unsynchronised" }));
+    if house.until(offline.end - offline.start, || house.spot_rebooted.get() >= offline.start).await
+    {
+        let _told = house.trouble(Cause::Harmless, Subject::Home);
+        house.excuse(DOUBTFUL_CLOCK, Subject::Home, house.now()..offline.end + minutes(30));
+        house.wait(offline.end.saturating_sub(house.now())).await;
+    }
+    house.happen(json!({ "clock_state": "synchronised" }));
+    Some(())
+}
+
 /// A power supply dies, and a new one takes up to two days.
 pub async fn die(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
@@ -208,6 +259,26 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
     let _dark = house.take(OWNER)?;
     let _outage = house.trouble(Cause::Outage, Subject::Home);
     let length = seconds(pick(random, &[20, 180, 600, 3600]) + random.u64(..60));
+    if !house.home.has_ups {
+        black_out(house, length).await;
+        return Some(());
+    }
+    house.tell_spot(json!({ "signal": { "mains": "battery" } }));
+    house.wait(length.min(BATTERY_LASTS)).await;
+    house.tell_spot(json!({ "signal": { "mains": "online" } }));
+    if length > BATTERY_LASTS {
+        black_out(house, length - BATTERY_LASTS).await;
+    }
+    // Hosts that are off are woken only after a quarter of an hour on mains power.
+    house.wait(minutes(15)).await;
+    Some(())
+}
+
+/// Everything is without power for this time.
+async fn black_out(house: &House, length: Duration) {
+    if length > minutes(30) {
+        house.excuse(AFTER_A_POWER_CUT, Subject::Home, house.next(length + hours(1)));
+    }
     let mut hosts: Vec<Host> =
         house.world().hosts().map(|it| host_named(it.name.as_str())).collect();
     hosts.extend(house.world().machines().map(|machine| host_named(machine.name.as_str())));
@@ -216,16 +287,15 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
         if !house.home.starts_with_power(host) {
             house.forces_off(host);
         }
-        if !is_dead {
+        if !is_dead && !house.is_under_repair(host) {
             owner::renew_button_lease(house, host, length + minutes(10));
             house.happen(json!({ "cut": host }));
             house.happen_after(length, json!({ "mains_back": host }));
         }
     }
     let down = length + seconds(random.u64(50..90));
-    house.tell_spot(json!({ "spot_loses_power": written(down) }));
+    house.reboot_spot(down);
     house.wait(down + minutes(5)).await;
-    Some(())
 }
 
 /// `spot` is updated, or the host that is always on is, with a reboot.
@@ -235,7 +305,7 @@ pub async fn restart_spot(house: &House, random: &mut Rng) -> Option<()> {
         let _outage = house.trouble(Cause::Outage, Subject::Home);
         install_qemu(house, "host1");
         house.happen(json!({ "reboot": "host1" }));
-        house.tell_spot(json!({ "spot_loses_power": "150s" }));
+        house.reboot_spot(seconds(150));
         wait_for_boot(house, "host1").await;
     } else {
         house.tell_spot(json!({ "service_down": written(seconds(random.u64(2..60))) }));

@@ -116,6 +116,7 @@ pub struct Home {
     pub has_nas: bool,
     pub has_pools: bool,
     pub has_runner: bool,
+    pub has_ups: bool,
     /// Whether a rule shuts down every guest that has no rule of its own, as `spot init` writes it.
     pub has_rule_for_all: bool,
     /// Whether its version of PVE shows if a card is armed for Wake-on-LAN.
@@ -166,7 +167,21 @@ impl Window {
 impl Home {
     pub fn draw(random: &mut Rng) -> Home {
         let shape = pick(random, &[Shape::Stock, Shape::Reference, Shape::Pair, Shape::Single]);
-        Home::of_shape(shape, random)
+        let mut home = Home::of_shape(shape, random);
+        if chance(random, 30) {
+            home.add_ups();
+        }
+        home
+    }
+
+    fn add_ups(&mut self) {
+        self.has_ups = true;
+        self.story["settings"]["signals"]["mains"] = json!("online");
+        let rest = json!({ "is": "mains = battery", "for": "5m" });
+        self.add(
+            "/policy/policies",
+            json!({ "name": "ups", "hosts": self.sleepers, "rest_when": rest }),
+        );
     }
 
     pub fn of_shape(shape: Shape, random: &mut Rng) -> Home {
@@ -298,6 +313,7 @@ impl Home {
             has_nas: false,
             has_pools: false,
             has_runner: false,
+            has_ups: false,
             has_rule_for_all: false,
             shows_cards: chance(random, 70),
         };

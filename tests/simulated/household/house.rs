@@ -43,6 +43,8 @@ pub struct House {
     pub refusal: Cell<Option<String>>,
     /// The guest that is the NAS now.
     pub nas: Cell<Vmid>,
+    /// When the machine of `spot` last went down.
+    pub spot_rebooted: Cell<Duration>,
     taken: RefCell<BTreeSet<&'static str>>,
 }
 
@@ -99,6 +101,7 @@ impl House {
             listed: RefCell::default(),
             refusal: Cell::default(),
             nas: Cell::new(NAS),
+            spot_rebooted: Cell::default(),
             taken: RefCell::default(),
         }
     }
@@ -132,11 +135,37 @@ impl House {
         periods_of(&self.diary().pauses, host).any(|pause| pause.contains(&self.now()))
     }
 
+    pub fn is_under_repair(&self, host: Host) -> bool {
+        periods_of(&self.diary().repairs, host).any(|repair| repair.contains(&self.now()))
+    }
+
+    /// The packets of one wake count once.
+    pub fn note_wake(&self, host: Host) {
+        let last = self.diary().wakes.iter().rfind(|(_, other)| *other == host).map(|(at, _)| *at);
+        if !self.is_up(host) && last.is_none_or(|at| at + minutes(25) < self.now()) {
+            self.diary().wakes.push((self.now(), host));
+        }
+    }
+
+    /// The owner gives up the window of `host` that is open, or opens within half an hour. Returns
+    /// how long that would have lasted.
+    pub fn skip_window(&self, host: Host) -> Duration {
+        let mut windows = self.windows_of_today(host).into_iter();
+        let skipped = windows.rfind(|open| open.start < self.now() + minutes(30));
+        let left = skipped.map(|open| open.end.saturating_sub(self.now())).unwrap_or_default();
+        self.diary().pauses.push((host, self.next(left)));
+        left
+    }
+
+    fn windows_of_today(&self, host: Host) -> Vec<Period> {
+        let day = u32::try_from(self.now().as_secs() / hours(24).as_secs()).expect("some days");
+        self.diary().open_windows(host, day.saturating_sub(1)..day + 1)
+    }
+
     /// Whether a window of `host` has been open for a while, and stays open for this long.
     pub fn is_in_window(&self, host: Host, length: Duration) -> bool {
-        let day = u32::try_from(self.now().as_secs() / hours(24).as_secs()).expect("some days");
-        let open = self.diary().open_windows(host, day.saturating_sub(1)..day + 1);
-        open.iter()
+        self.windows_of_today(host)
+            .iter()
             .any(|open| open.start + minutes(10) < self.now() && self.now() + length < open.end)
     }
 
@@ -243,6 +272,11 @@ impl House {
 
     pub fn tell_spot(&self, event: Value) {
         self.prepare(event)();
+    }
+
+    pub fn reboot_spot(&self, takes: Duration) {
+        self.spot_rebooted.set(self.now());
+        self.tell_spot(json!({ "spot_loses_power": written(takes) }));
     }
 
     pub fn policy(&self) -> std::cell::Ref<'_, Value> {

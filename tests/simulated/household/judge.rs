@@ -14,6 +14,8 @@ use crate::home::{Access, BACKUP_SERVER, HOSTS, Home, Host, PHOTOS, Shape};
 use crate::periods::{Period, hours, instant, length, local, minutes, widened, without};
 
 const ON_FOR_NOTHING: Duration = hours(6);
+/// Shorter times in which a host is on for nothing are added up over this time.
+const ADDED_UP_OVER: Duration = hours(7 * 24);
 /// A warning is timely if it comes this soon after the harm is plain.
 const WARNED_WITHIN: Duration = hours(1);
 /// Everything works again this long after a trouble has ended.
@@ -69,9 +71,13 @@ pub fn judge(home: &Home, diary: &Diary, days: u32) -> Vec<Finding> {
     harms.extend(judge.missed_hours());
     harms.extend(judge.lost_backups());
     harms.extend(HOSTS.into_iter().flat_map(|host| judge.waste(host)));
+    harms.extend(judge.needless_wakes());
+    let added_up =
+        Vec::from_iter(HOSTS.into_iter().filter_map(|host| judge.added_up(host, &harms)));
     harms.retain(|harm| length(&harm.finding.period) > harm.tolerance);
     let mut findings: Vec<Finding> =
         harms.iter().filter_map(|harm| judge.unforgiven(harm)).collect();
+    findings.extend(added_up);
     findings.extend(judge.wrong_messages(&harms));
     findings.extend(diary.promises_broken.iter().map(|(at, what)| Finding {
         count: Count::PromisesBroken,
@@ -207,7 +213,54 @@ impl Judge<'_> {
         harms
     }
 
+    /// The first week in which the shorter times that `host` was on for nothing add up to too much.
+    fn added_up(&self, host: Host, harms: &[Harm]) -> Option<Finding> {
+        let (count, subject) = (Count::HostsOnForNothing, Subject::Host(host));
+        let idle =
+            harms.iter().filter(|it| (it.finding.count, it.finding.subject) == (count, subject));
+        let parts = idle.flat_map(|harm| self.unforgiven_parts(harm));
+        let short = parts.filter(|part| length(part) <= ON_FOR_NOTHING);
+        let wasted = without(short, self.may_be_on(host, AFTERWARDS));
+        let is_too_much = |last: &&Period| {
+            let week = last.end.saturating_sub(ADDED_UP_OVER)..last.end;
+            let within = wasted.iter().filter(|part| week.contains(&part.start));
+            within.map(length).sum::<Duration>() > ON_FOR_NOTHING
+        };
+        let what = format!("{subject} was on for nothing again and again");
+        Some(Finding { count, subject, period: wasted.iter().find(is_too_much)?.clone(), what })
+    }
+
+    /// When `host` was wanted or held by the policy, with the time before and this time `after`.
+    fn may_be_on(&self, host: Host, after: Duration) -> impl Iterator<Item = Period> {
+        let held = periods_of(&self.diary.held_by_policy, host);
+        held.chain(self.wanted(host)).map(move |period| widened(&period, AHEAD, after))
+    }
+
+    /// A host may also be woken to fetch a guest that should always run.
+    fn needless_wakes(&self) -> impl Iterator<Item = Harm> {
+        self.diary.wakes.iter().filter_map(|&(at, host)| {
+            let is_then = |period: Period| period.contains(&at);
+            let runs = |guest: &Vmid| self.diary.times_up(Subject::Guest(*guest)).any(is_then);
+            let is_wanted =
+                at + AHEAD > self.whole.end || self.may_be_on(host, RECOVERY).any(is_then);
+            let what = if periods_of(&self.diary.repairs, host).any(is_then) {
+                "was woken during its repair"
+            } else if !is_wanted && self.home.movers.iter().all(runs) {
+                "was woken for nobody"
+            } else {
+                return None;
+            };
+            Some(Harm::new(Count::NeedlessWakes, Subject::Host(host), instant(at), what))
+        })
+    }
+
     fn unforgiven(&self, harm: &Harm) -> Option<Finding> {
+        let mut left = self.unforgiven_parts(harm).into_iter();
+        let period = left.find(|part| length(part) > harm.tolerance)?;
+        Some(Finding { period, ..harm.finding.clone() })
+    }
+
+    fn unforgiven_parts(&self, harm: &Harm) -> Vec<Period> {
         let Finding { count, period, .. } = &harm.finding;
         let excused = self.diary.excused.iter().filter(|(exception, subject, _)| {
             exception.excuses.contains(count) && harm.involves(*subject)
@@ -218,9 +271,7 @@ impl Judge<'_> {
         let forgiven = excused.map(|(.., period)| period.clone());
         let forgiven =
             forgiven.chain(unavoidable.map(|it| widened(&it.period, Duration::ZERO, RECOVERY)));
-        let left = without([period.clone()], forgiven);
-        let period = left.into_iter().find(|part| length(part) > harm.tolerance)?;
-        Some(Finding { period, ..harm.finding.clone() })
+        without([period.clone()], forgiven)
     }
 
     fn makes_unavoidable(&self, trouble: &Trouble, harm: &Harm) -> bool {
@@ -243,7 +294,7 @@ impl Judge<'_> {
         let plain = harm.finding.period.start.max(trouble.period.start) + harm.tolerance;
         let deadline = plain + WARNED_WITHIN;
         matches!(trouble.cause, Cause::Outage | Cause::Restart)
-            || harm.finding.count == Count::UnwantedStarts
+            || matches!(harm.finding.count, Count::UnwantedStarts | Count::NeedlessWakes)
             || deadline > self.whole.end
             || self.diary.was_warned(trouble.subject, &(trouble.period.start..deadline))
     }

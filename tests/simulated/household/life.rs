@@ -71,6 +71,9 @@ const KINDS: &[Kind] = kinds! {
     20, 0..24, hardware::balance;
     12, 9..20, members::add_host;
     25, 9..20, members::retire_host;
+    90, 21..24, chores::early_night;
+    8, 9..21, hardware::long_repair;
+    12, 0..24, hardware::lose_internet;
 };
 
 #[derive(Clone)]

@@ -8,7 +8,9 @@ use serde_json::{Value, json};
 use spot_model::Vmid;
 
 use crate::diary::{Cause, Subject, Use, Warning, host_named};
-use crate::exceptions::{COMMAND_COMES_FIRST, ON_FOR_SAFETY};
+use crate::exceptions::{
+    COMMAND_COMES_FIRST, DOWN_WITH_ITS_HOST, ON_FOR_SAFETY, SHUT_DOWN_BY_OWNER,
+};
 use crate::home::{Host, Shape, list};
 use crate::house::{House, Taken, written};
 use crate::periods::{NEVER, hours, minutes};
@@ -22,8 +24,11 @@ pub const LEASE: Duration = hours(4);
 const HELPS_WITHIN: Duration = hours(26);
 
 pub fn is_usable(house: &House, host: Host) -> bool {
-    !house
-        .suffers(host, &[Cause::Outage, Cause::Unreachable, Cause::HiddenWakeFault, Cause::LeftOff])
+    !house.is_under_repair(host)
+        && !house.suffers(
+            host,
+            &[Cause::Outage, Cause::Unreachable, Cause::HiddenWakeFault, Cause::LeftOff],
+        )
 }
 
 /// Waits until the owner is at home, and has nothing else to do.
@@ -81,6 +86,30 @@ pub fn switch_on(house: &House, host: Host) {
     button_lease(house, host, minutes(10));
 }
 
+/// The owner shuts `host` down at the machine. This ends when the host is on again.
+pub async fn shut_down(house: &House, host: Host, hands: Taken<'_>) {
+    let is_there =
+        |vmid: &&Vmid| house.world().guest(**vmid).is_some_and(|it| it.host.as_str() == host);
+    let stranded = house.home.movers.iter().filter(is_there).map(|guest| Subject::Guest(*guest));
+    let stranded = Vec::from_iter(stranded);
+    let _missed = Vec::from_iter(stranded.iter().map(|it| house.trouble(Cause::Harmless, *it)));
+    house.happen(json!({ "press": host }));
+    house.skip_window(host);
+    house.excuse(SHUT_DOWN_BY_OWNER, Subject::Host(host), house.next(hours(12) + minutes(15)));
+    let (pause, first) = (house.diary().pauses.len() - 1, house.now());
+    for guest in &stranded {
+        house.excuse(DOWN_WITH_ITS_HOST, *guest, first..NEVER);
+    }
+    house.wait(minutes(10)).await;
+    drop(hands);
+    house.until(NEVER, || house.is_up(host)).await;
+    let mut diary = house.diary();
+    diary.pauses[pause].1.end = diary.pauses[pause].1.end.min(house.now());
+    for (.., period) in diary.excused.iter_mut().filter(|(.., period)| *period == (first..NEVER)) {
+        period.end = house.now() + minutes(15);
+    }
+}
+
 /// The lease of a host that was switched on, and will have booted within this time.
 pub fn button_lease(house: &House, host: Host, boots_within: Duration) {
     let lease = house.next(boots_within + LEASE);
@@ -99,6 +128,10 @@ pub fn renew_button_lease(house: &House, host: Host, boots_within: Duration) {
 /// A command takes `host` out of service for this time, in which another one may have to vote.
 pub fn out_of_service(house: &House, host: Host, length: Duration) {
     house.excuse(COMMAND_COMES_FIRST, Subject::Host(host), house.next(length));
+    needs_stand_in(house, host, length);
+}
+
+pub fn needs_stand_in(house: &House, host: Host, length: Duration) {
     if house.home.shape == Shape::Stock {
         let other = if host == "host2" { "host3" } else { "host2" };
         house.excuse(ON_FOR_SAFETY, Subject::Host(other), house.next(length + hours(1)));

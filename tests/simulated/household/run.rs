@@ -29,13 +29,15 @@ use crate::home::Home;
 use crate::house::{House, story_with};
 use crate::judge::{Finding, judge};
 use crate::life::{self, Episode, Running};
-use crate::periods::{NEVER, local};
+use crate::periods::{NEVER, instant, local, widened};
 use crate::{chores, hardware, owner};
 
 /// `spot` takes a quarter of an hour without a turn for its own absence.
 const STRIDE: Duration = Duration::from_mins(14);
 /// The length of a scrub or resilver in the simulated cluster.
 const SCAN_TAKES: Duration = Duration::from_hours(2);
+/// PVE renews a certificate at a random moment within this time.
+const RENEWAL_WITHIN: Duration = Duration::from_hours(5);
 /// What a person has set off last, such as a boot, has reached `spot` after this time.
 const SETTLES_WITHIN: Duration = Duration::from_mins(10);
 
@@ -201,6 +203,10 @@ impl Run {
                 let scan = end.saturating_sub(SCAN_TAKES)..end;
                 diary.held_by_policy.push((host_named(&event.who), scan));
             }
+            if event.what.starts_with("renewed") {
+                let wait = widened(&instant(since_start(event.at)), RENEWAL_WITHIN, Duration::ZERO);
+                diary.held_by_policy.push((host_named(&event.who), wait));
+            }
             if event.who == "promise" {
                 diary.promises_broken.push((since_start(event.at), event.what));
             }
@@ -279,6 +285,9 @@ impl Hooks for Run {
         if let Request::StartGuest { guest, host, .. } = request {
             let house = self.house();
             house.diary().starts.push((house.now(), *guest, host_named(host.as_str())));
+        }
+        if let Request::Wake { host, .. } = request {
+            self.house().note_wake(host_named(host.as_str()));
         }
         asked.await
     }

@@ -83,6 +83,7 @@ impl Case {
             (Count::UsesFailed, Subject::Guest(guest)) => json!({ "at": at, "running": [guest] }),
             (Count::UsesFailed, Subject::Host(host)) => json!({ "at": at, "on": [host] }),
             (Count::HostsOnForNothing, Subject::Host(host)) => json!({ "at": at, "off": [host] }),
+            (Count::NeedlessWakes, Subject::Host(host)) => json!({ "at": until, "off": [host] }),
             (Count::UnwantedStarts, Subject::Guest(guest)) => {
                 json!({ "from": from, "until": until, "at_most": { "starts": 0 }, "of": [guest] })
             }
