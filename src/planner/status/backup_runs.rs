@@ -70,8 +70,6 @@ pub(super) fn for_backups(
 
 #[cfg(test)]
 mod tests {
-    use std::time::Duration;
-
     use super::*;
 
     #[test]
