@@ -209,7 +209,7 @@ pub const ROWS: &[Row] = &[
     (
         "drained_long",
         "{host} has been drained for {length}",
-        "[spot undrain {host}] lets guests return",
+        "to let guests return: [spot undrain {host}]",
     ),
     (
         "not_silent_yet",
@@ -219,17 +219,17 @@ pub const ROWS: &[Row] = &[
     (
         "shut_by_hand",
         "{host} was shut down manually; {ends}",
-        "[spot up {host}] wakes it now; [spot drain {host}] keeps it off for a longer repair",
+        "to wake it now: [spot up {host}]; to keep it off for a longer repair: [spot drain {host}]",
     ),
     (
         "shut_by_hand/lately",
         "{host} was shut down or rebooted manually; {ends}",
-        "[spot up {host}] wakes it now; [spot drain {host}] keeps it off for a longer repair",
+        "to wake it now: [spot up {host}]; to keep it off for a longer repair: [spot drain {host}]",
     ),
     (
         "off_while_emptied",
         "{host} is drained and off; it stays off until you wake it or end the drain",
-        "[spot up {host}] wakes it, [spot undrain {host}] ends the drain",
+        "to wake it: [spot up {host}]; to end the drain: [spot undrain {host}]",
     ),
     (
         "min_on",
@@ -325,7 +325,7 @@ pub const ROWS: &[Row] = &[
     (
         "rest_in_vain",
         "the last power-off of {host} was abandoned: {why}",
-        "remove the cause; [spot down {host}] tries again at once",
+        "remove the cause; to try again at once: [spot down {host}]",
     ),
     (
         "host_not_ready",
@@ -350,7 +350,7 @@ pub const ROWS: &[Row] = &[
     (
         "sleep_undone",
         "spot stops moving guests off {host} for a day: guest {guest} came back three times",
-        "find out what moves or starts guest {guest}, such as the HA manager or a script; [spot down {host}] tries again at once",
+        "find out what moves or starts guest {guest}, such as the HA manager or a script; to try again at once: [spot down {host}]",
     ),
     (
         "backup_lost",
@@ -499,7 +499,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "lease_suspended",
-        "the lease of {by} for {host} is suspended while {condition}",
+        "the request by {by} for {host} is suspended while {condition}",
         "the lease continues afterwards, unless it has expired by then",
     ),
     (
@@ -652,12 +652,12 @@ pub const ROWS: &[Row] = &[
     (
         "backup_held_off/paused",
         "backup job {job} ({time}) needs {host}, which was told to stay off at that time",
-        "[spot undo {host}] lets it be woken for the backup",
+        "to let it be woken for the backup: [spot undo {host}]",
     ),
     (
         "backup_held_off/rested",
         "backup job {job} ({time}) needs {host}, which stays off while {condition}",
-        "[spot up {host}] wakes it anyway",
+        "to wake it anyway: [spot up {host}]",
     ),
     (
         "backup_held_off/outage",
@@ -823,12 +823,12 @@ pub const ROWS: &[Row] = &[
     (
         "hook_failed",
         "{host} stays on, because its hook {hook} failed: {why}",
-        "remove the cause; [spot down {host}] tries again at once",
+        "remove the cause; to try again at once: [spot down {host}]",
     ),
     (
         "hook_failed/after_on",
         "hook {hook} of {host} failed {times}: {why}",
-        "remove the cause; [spot up {host}] runs the hook again",
+        "remove the cause; to run the hook again: [spot up {host}]",
     ),
     (
         "busy_while",

@@ -50,7 +50,7 @@ pub const ROWS: &[Row] = &[
     ("remedy/resume", "spot up --guest {vmid} resumes it now", ""),
     ("remedy/start", "start guest {vmid} manually to see why", ""),
     ("remedy/startall", "wait; the task log of {host} shows how far PVE is", ""),
-    ("remedy/stop_now", "shut it down yourself; [spot down {host}] tries again at once", ""),
+    ("remedy/stop_now", "shut it down yourself; to try again at once: [spot down {host}]", ""),
     ("remedy/stop", "stop guest {vmid}, or give its rule `otherwise: shutdown`", ""),
     ("remedy/undrain/other", "[spot undrain {host}] when you are done with it; or {other}", ""),
     ("remedy/undrain", "[spot undrain {host}]", ""),

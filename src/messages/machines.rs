@@ -48,7 +48,7 @@ pub const ROWS: &[Row] = &[
     (
         "stop_failing",
         "{host} did not shut down: {why}",
-        "`spot doctor` checks the login and its rights; [spot down {host}] tries again at once",
+        "`spot doctor` checks the login and its rights; to try again at once: [spot down {host}]",
     ),
     // Refusals of the safety check.
     (

@@ -10,13 +10,13 @@ pub const ROWS: &[Row] = &[
     ),
     ("window", "policy {policy}", "[spot down {host}]"),
     ("ahead", "policy {policy} opens soon", "[spot down {host}]"),
-    ("ahead/lease", "the lease of {by} begins soon", ""),
+    ("ahead/lease", "a booking by {by} begins soon", ""),
     (
         "lease_awake",
-        "lease of {by}{because}",
+        "it was requested by {by}{because}",
         "[spot undo {host}, with --yes if the lease is not yours]",
     ),
-    ("lease_awake/guest", "lease of {by} for guest {guest}{because}", ""),
+    ("lease_awake/guest", "guest {guest} was requested by {by}{because}", ""),
     ("signal", "{signal} is {reading}, read {ago} ago (policy {policy})", "[spot down {host}]"),
     ("signal/was", "{signal} was {reading} until {ago} ago (policy {policy})", ""),
     (
@@ -87,7 +87,7 @@ pub const ROWS: &[Row] = &[
     ("pool/room", "its guests fit on other hosts again", ""),
     ("night", "{host} stays on: {why}", ""),
     ("preemptible", "there is room for it", ""),
-    ("found_on", "it was already on when spot first saw it", "[spot down {host}]"),
+    ("found_on", "spot found it running", "[spot down {host}]"),
     ("came_back", "it came up again right after its power-off", "[spot down {host}]"),
     ("guest_by_hand", "guest {guest} was started manually", "[spot down {host}]"),
     (
@@ -137,7 +137,7 @@ pub const ROWS: &[Row] = &[
     ("idle", "it was idle, so its schedule is paused", "[spot up {host}]"),
     ("nothing", "nothing needs it", ""),
     // Windows in the agenda.
-    ("booked", "lease of {by}", ""),
+    ("booked", "booking by {by}", ""),
     ("cheapest", "cheapest hours, at {price}", ""),
     // Why a request has ended.
     ("over/shut", "{host} was shut down manually", ""),

@@ -20,7 +20,7 @@ pub const ROWS: &[Row] = &[
     ("up/hooks", "these hooks of {host} run now, because one has failed: {hooks}", ""),
     ("down", "{host} is set to stay off until {until}", ""),
     ("down/window", "{host} is set to stay off until policy {policy} opens at {until}", ""),
-    ("down/booked", "the lease of {by} from {from} still applies, and wakes {host} then", ""),
+    ("down/booked", "the booking by {by} from {from} still applies, and wakes {host} then", ""),
     (
         "down/voter",
         "{voter} stays on until another host replaces it for the quorum: [spot up {host}]",
@@ -98,12 +98,12 @@ pub const ROWS: &[Row] = &[
     (
         "is_low",
         "{host} is of tier low, so it is always on",
-        "[spot drain {host}] moves its guests away; to let it sleep, give it another tier in its policy",
+        "to move its guests away: [spot drain {host}]; to let it sleep, give it another tier in its policy",
     ),
     (
         "own_host",
         "spot itself runs on {host}",
-        "[spot drain {host}] moves its guests away; to let it sleep, move spot to a host that is always on",
+        "to move its guests away: [spot drain {host}]; to let it sleep, move spot to a host that is always on",
     ),
     ("outage", "{condition} (policy {policy}), and {host} will use the battery", ""),
     (
@@ -130,7 +130,7 @@ pub const ROWS: &[Row] = &[
     ),
     ("up/before", "that would end before it begins ({from})", "name a later end"),
     ("others/later", "{by} has booked {host} from {from}", ""),
-    ("release/booking", "the lease of {by} for {host} from {from} is cancelled", ""),
+    ("release/booking", "the booking by {by} for {host} from {from} is cancelled", ""),
     ("past", "{until} is in the past", "give a later end, or a length: --for 4h"),
     (
         "no_address",
@@ -184,13 +184,13 @@ pub const ROWS: &[Row] = &[
     (
         "hour/paused",
         "somebody has switched {host} off on purpose",
-        "[spot up {host}] overrides that",
+        "to override that: [spot up {host}]",
     ),
     // Why a door stays closed.
     (
         "door/ended",
         "its host was switched off or released manually while in use. The door works again after {idle} without a request",
-        "[spot up {host}] starts it at once",
+        "to start it at once: [spot up {host}]",
     ),
     (
         "door/ended/guest",
@@ -200,7 +200,7 @@ pub const ROWS: &[Row] = &[
     (
         "door/by_hand",
         "{host} was shut down manually and stays off until {until}",
-        "[spot up {host}] wakes it sooner",
+        "to wake it sooner: [spot up {host}]",
     ),
     (
         "door/paused",

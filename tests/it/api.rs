@@ -172,7 +172,7 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
     assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
     // The page warns of the sentences in `others`.
     let shown = post("hosts/host3/release?preview", ANNA, "").json();
-    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("lease of ci")), "{shown}");
+    assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("booking by ci")), "{shown}");
 
     // A guest that was never seen running is not in the status.
     let (code, said) = home.laptop(READER, &["why", "games"]);

@@ -348,9 +348,7 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
         let holds = "[...document.querySelectorAll('article.host .hold')]";
         browser.until(&format!("{holds}.some(hold => {names_it})")).await;
         browser.goto(&home.url("/history?words=anna+host3")).await;
-        browser
-            .until("document.querySelector('#entries').innerText.includes('anna (at the page)')")
-            .await;
+        browser.until("document.querySelector('#entries').innerText.includes('anna (web)')").await;
 
         // The service stops and starts again: an open page notices both.
         browser.goto(&home.url("/")).await;
@@ -423,7 +421,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         browser.until("location.pathname === '/host/host2'").await;
         let reasons = format!("return document.querySelector(\"{host2} .why\").innerText");
         let before = browser.script(&reasons).await;
-        assert!(before.to_string().contains("(films) until"), "{before}");
+        assert!(before.to_string().contains("(films) · kept on until"), "{before}");
         press("a.switch", "/ask/down/host2").await;
         says(".state", "turning off").await;
         says("a.switch", "Undo").await;
@@ -460,19 +458,19 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.until("document.body.innerText.includes('host3 will be on from')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
-        let ends = "a[href='/ask/release/host3']";
+        let ends = "a[href^='/ask/cancel/host3']";
         browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
         browser.click(ends).await;
         browser.until("document.body.innerText.includes('is cancelled')").await;
         browser.click("button.primary").await;
-        browser.until("location.pathname === '/host/host3'").await;
+        browser.until("location.pathname === '/week'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
     });
 }
 
 #[test]
 #[ignore = "needs chromium; tests/run installs it"]
-fn a_guest_is_started_by_its_name_and_the_request_is_ended() {
+fn a_guest_is_started_by_its_name_given_back_and_stopped() {
     play(async |home, browser| {
         browser.log_in(home).await;
         browser.until("document.getElementById('guests').innerText.includes('nas')").await;
@@ -481,11 +479,66 @@ fn a_guest_is_started_by_its_name_and_the_request_is_ended() {
         browser.until("location.pathname === '/ask/guest/games'").await;
         browser.loads("starts on host2").await;
         browser.click("button.primary").await;
-        browser.until("/games.*running/.test(document.getElementById('guests').innerText)").await;
+        browser.until("/games[^,]*running on host2, requested/.test(document.getElementById('guests').innerText)").await;
+        browser.until("document.querySelector('a[href^=\"/ask/stop-guest\"]')").await;
+        browser.click("#guest-203 summary").await;
         browser.click("a[href='/ask/release-guest/203']").await;
         browser.until("document.body.innerText.includes('no longer keeps host2 on')").await;
         browser.click("button.primary").await;
         browser.until("!document.getElementById('guests').innerText.includes('request')").await;
+        let stops = "return document.querySelectorAll('a[href^=\"/ask/stop-guest\"]').length";
+        assert_eq!(browser.script(stops).await, json!(1), "the router and the NAS have no Stop");
+        browser.click("a[href='/ask/stop-guest/203']").await;
+        browser.until("document.body.innerText.includes('will be shut down')").await;
+        browser.click("button.primary").await;
+        browser.until("document.querySelector('#guest-203 [data-run=stopped]')").await;
+    });
+}
+
+#[test]
+#[ignore = "needs chromium; tests/run installs it"]
+fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
+    play(async |home, browser| {
+        browser.log_in(home).await;
+        browser.dressed(PHONE, "light").await;
+        let skipped = async |count: usize| {
+            let shown = "document.getElementById('coming').querySelectorAll('.skipped').length";
+            browser.until(&format!("{shown} === {count}")).await;
+        };
+        let says = async |text: &str| {
+            let effects = "document.getElementById('effects').innerText";
+            browser.until(&format!("{effects}.includes('{text}')")).await;
+        };
+        let enter = async |field: &str, time: &str| {
+            let set = format!("const field = document.getElementById('{field}'); field.value");
+            browser
+                .script(&format!("{set} = '{time}'; field.dispatchEvent(new Event('input'))"))
+                .await;
+        };
+        browser.goto(&home.url("/week")).await;
+        browser.until("document.getElementById('coming').innerText.includes('home.yaml')").await;
+        browser.click("#coming a.button").await;
+        says("skips the window of policy evenings").await;
+        browser.click("button.primary").await;
+        skipped(1).await;
+        let bars = "document.querySelector('#ahead svg[aria-label^=host3]').ariaLabel";
+        browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
+
+        browser.click("#ahead a[href^='/ask/book-off/host3']").await;
+        says("host3 will be off").await;
+        enter("from", "2026-11-20T00:00").await;
+        says("The beginning is in the past").await;
+        enter("from", "2026-11-26T00:00").await;
+        says("The end is not after the beginning").await;
+        enter("until", "2026-11-28T00:00").await;
+        says("skips 2 windows").await;
+        browser.click("button.primary").await;
+        skipped(3).await;
+
+        browser.click("#bookings a.button").await;
+        says("is cancelled").await;
+        browser.click("button.primary").await;
+        skipped(2).await;
     });
 }
 
@@ -554,6 +607,9 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
         let red =
             "return [...document.querySelectorAll('[data-fault]')].map((it) => it.dataset.host)";
         assert_eq!(browser.script(red).await, json!(["host5"]));
+        browser
+            .until("document.querySelector('.accept code').textContent.includes('of: host5')")
+            .await;
         let lowest = "return document.querySelector('.hosts').getBoundingClientRect().bottom";
         let lowest = browser.script(lowest).await.as_f64().expect("a number");
         assert!(lowest <= PHONE_SHOWS, "the cards end at {lowest} px");
@@ -743,6 +799,17 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
 
 /// Takes pictures on a desktop by day and on a phone by night, while something happens.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
+    // host3 still sleeps. A window of host2 is skipped, and host3 is booked for Saturday.
+    for action in [
+        "off/host2?from=2026-11-26T08:00&until=2026-11-26T18:00",
+        "on/host3?from=2026-11-28T10:00&until=2026-11-28T22:00",
+    ] {
+        browser.goto(&format!("{url}ask/book-{action}")).await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/week'").await;
+    }
+    browser.dressed(1400, "light").await;
+    browser.picture(&place.join("week.png")).await;
     browser.goto(url).await;
     // This takes minutes of real time, but a wait is limited to one. So it waits by quarters of an
     // hour, until a person asks for host3.
@@ -760,9 +827,6 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.goto(url).await;
         browser.picture(&place.join(name)).await;
     }
-    browser.dressed(1400, "light").await;
-    browser.goto(&format!("{url}week")).await;
-    browser.picture(&place.join("week.png")).await;
 }
 
 /// Only live updates need scripts; all else is plain pages and forms.

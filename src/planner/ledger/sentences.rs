@@ -100,10 +100,10 @@ impl fmt::Display for Entry {
                     format!("guest {guest} no longer keeps {host} on: {why}")
                 }
                 Some(guest) => {
-                    format!("the lease of {by} for guest {guest} on {host} ended: {why}")
+                    format!("the request by {by} for guest {guest} on {host} ended: {why}")
                 }
                 None if by == BY_HAND => format!("the automatic lease of {host} ended: {why}"),
-                None => format!("the lease of {by} for {host} ended: {why}"),
+                None => format!("the request by {by} for {host} ended: {why}"),
             },
             Entry::DoorCalled { door, caller, .. } => match caller.port {
                 Some(port) => format!(
@@ -219,7 +219,7 @@ impl fmt::Display for Entry {
             Entry::TestWakeRequested { host, by } => format!("{by} started a test wake of {host}"),
             Entry::TestWakeEnded { host, why } => format!("the test wake of {host} ended: {why}"),
             Entry::HostJoined { host, first_look: true, .. } => {
-                format!("{host} is on (when spot first saw it)")
+                format!("{host} was on when spot began to watch it")
             }
             Entry::HostJoined { host, same_boot: true, .. } => format!("{host} is back"),
             Entry::HostJoined { host, .. } => format!("{host} is up"),
@@ -340,7 +340,9 @@ impl fmt::Display for Entry {
                 LeaveCause::OnBattery => {
                     format!("{host} was shut down while the UPS was on battery")
                 }
-                LeaveCause::BeforeFirstLook => format!("{host} is off (when spot first saw it)"),
+                LeaveCause::BeforeFirstLook => {
+                    format!("{host} was off when spot began to watch it")
+                }
                 LeaveCause::Vanished => {
                     format!("{host} was lost: it left the cluster without a shutdown")
                 }

@@ -17,6 +17,7 @@ use maud::{Markup, html};
 use serde::Deserialize;
 use spot_messages::{BlockCode, advice};
 use spot_model::{HostName, Vmid};
+use spot_planner::ledger::Wants;
 use spot_planner::status::{
     BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
     ServiceTrouble, plain,
@@ -28,7 +29,7 @@ use tokio::sync::oneshot;
 use super::auth::{Session, is_same_origin};
 use super::buttons::{HostAction, address, encoded, start_guest};
 use super::page::{PageContext, host_path, refusal, refusal_with};
-use super::{Web, guests, login};
+use super::{Web, bookings, guests, login};
 
 /// Longer than a request may wait for its turn.
 const TURN_WITHIN: Duration = Duration::from_secs(40);
@@ -77,6 +78,9 @@ enum Action {
     Host(HostAction, Box<HostView>),
     Start(GuestRef),
     ReleaseGuest(Vmid),
+    StopGuest(Vmid),
+    Book(Wants, Box<HostView>),
+    CancelBooking(Box<HostView>),
 }
 
 impl Action {
@@ -85,13 +89,51 @@ impl Action {
             Action::Host(want, host) => want.ask(ctx, &host.name, given),
             Action::Start(guest) => given.lease(ctx, Vec::new(), Some(guest.clone())),
             Action::ReleaseGuest(guest) => Command::ReleaseGuest { guest: *guest },
+            Action::StopGuest(guest) => Command::StopGuest { guest: (*guest).into() },
+            Action::Book(wants, host) => given.booking(ctx, *wants, &host.name),
+            Action::CancelBooking(host) => Command::CancelBooking {
+                host: host.name.clone(),
+                from: given.begins,
+                key: given.key.clone(),
+            },
         }
     }
 
     fn host(&self) -> Option<&HostView> {
         match self {
-            Action::Host(_, host) => Some(host),
-            Action::Start(_) | Action::ReleaseGuest(_) => None,
+            Action::Host(_, host) | Action::Book(_, host) | Action::CancelBooking(host) => {
+                Some(host)
+            }
+            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => None,
+        }
+    }
+
+    /// The page that shows its result.
+    fn result_page(&self) -> String {
+        match self {
+            Action::Host(_, host) => host_path(&host.name),
+            Action::Book(..) | Action::CancelBooking(_) => "/week".to_owned(),
+            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => {
+                guests::ADDRESS.to_owned()
+            }
+        }
+    }
+
+    /// The label of the button that confirms it.
+    fn title(&self, ctx: &PageContext<'_>) -> String {
+        match self {
+            Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
+            Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
+            Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),
+            Action::ReleaseGuest(vmid) => format!("End your request for {}", ctx.guest(*vmid)),
+            Action::Book(Wants::On, host) => format!("Book {} to be on", host.name),
+            Action::Book(Wants::Off, host) => format!("Book {} to be off", host.name),
+            Action::CancelBooking(_) => "Cancel this booking".to_owned(),
+            Action::Host(want, host) => {
+                let mut phrase = want.phrase(host);
+                phrase[..1].make_ascii_uppercase();
+                phrase
+            }
         }
     }
 }
@@ -123,6 +165,9 @@ struct ActionForm {
     /// The refused door that is started anyway.
     #[serde(default)]
     door: String,
+    /// The beginning and the key of the booking that is cancelled.
+    begins: Option<Timestamp>,
+    key: Option<String>,
 }
 
 impl ActionForm {
@@ -145,13 +190,48 @@ impl ActionForm {
         Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
     }
 
+    fn booking(&self, ctx: &PageContext<'_>, wants: Wants, host: &HostName) -> Command {
+        let (from, until) = (local_time(ctx, &self.from), local_time(ctx, &self.until));
+        let (hosts, for_seconds) = (vec![host.clone()], None);
+        match wants {
+            Wants::On => Command::Up {
+                hosts,
+                guest: None,
+                from,
+                until,
+                for_seconds,
+                because: None,
+                alone: false,
+            },
+            Wants::Off => Command::BookOff {
+                hosts,
+                from: from.unwrap_or(ctx.status().at),
+                until,
+                for_seconds,
+            },
+        }
+    }
+
     /// Refuses what is not a valid future time, so that it is not taken for an empty field.
-    fn mistimed(&self, ctx: &PageContext<'_>) -> Option<Response> {
-        let mut filled = [&self.from, &self.until].into_iter().filter(|field| !field.is_empty());
-        let is_wrong = filled.any(|field| local_time(ctx, field) <= Some(ctx.status().at));
-        let why = "That time is not in the future.".to_owned();
-        let so = "Go back and choose a later time, or leave the field empty.".to_owned();
-        is_wrong.then(|| refusal(StatusCode::BAD_REQUEST, &why, &so))
+    fn mistimed(&self, ctx: &PageContext<'_>, action: &Action) -> Option<CommandReply> {
+        let (from, until) = (local_time(ctx, &self.from), local_time(ctx, &self.until));
+        let needs_both = matches!(action, Action::Book(..));
+        let is_unread = |field: &str, time: Option<Timestamp>| {
+            time.is_none() && (needs_both || !field.is_empty())
+        };
+        let now = ctx.status().at;
+        let (sentence, remedy) = if is_unread(&self.from, from) || is_unread(&self.until, until) {
+            ("A date is missing or incomplete", "Enter all of it.")
+        } else if from.is_some_and(|from| from <= now - Duration::from_mins(1)) {
+            ("The beginning is in the past", "Choose a later one.")
+        } else if until.is_some_and(|until| until <= now) {
+            ("The end is in the past", "Choose a later one.")
+        } else if until.is_some() && until <= from {
+            ("The end is not after the beginning", "Choose a later end.")
+        } else {
+            return None;
+        };
+        Some(CommandReply::Refused { sentence: sentence.to_owned(), remedy: remedy.into() })
     }
 
     fn times_were_shown(&self) -> bool {
@@ -222,7 +302,7 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                         p {
                             @if held { "the command is waiting" } @else { (ctx.words(&one.sentence)) }
                             span.dim {
-                                @if let Some(by) = &one.by { " · " (plain(by)) }
+                                @if let Some(by) = &one.by { " · " (ctx.localise(by)) }
                                 " · " (ctx.when(one.since))
                             }
                         }
@@ -245,6 +325,7 @@ pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
             h2 id="actions-title" { "More actions" }
+            (bookings::buttons(ctx, host))
             @if fitting.is_empty() { p.empty { "No other action is available." } }
             ul.actions {
                 @for want in fitting {
@@ -266,13 +347,21 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
     if want == "release-guest" {
         return Some(Action::ReleaseGuest(Vmid(host.parse().ok()?)));
     }
+    if want == "stop-guest" {
+        return Some(Action::StopGuest(Vmid(host.parse().ok()?)));
+    }
     if want == "guest" {
         let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
         return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
     }
-    let want = HostAction::all().find(|one| one.url_name() == want)?;
     let host = ctx.status().hosts.iter().find(|one| one.name.as_str() == host)?;
-    Some(Action::Host(want, Box::new(host.clone())))
+    let host = Box::new(host.clone());
+    Some(match want {
+        "book-on" => Action::Book(Wants::On, host),
+        "book-off" => Action::Book(Wants::Off, host),
+        "cancel" => Action::CancelBooking(host),
+        _ => Action::Host(HostAction::all().find(|action| action.url_name() == want)?, host),
+    })
 }
 
 pub(super) fn nothing_there() -> Response {
@@ -290,8 +379,9 @@ async fn show(
     let ctx = PageContext::new(&web, &headers);
     let Some(session) = &ctx.session else { return unknown_asker(&web) };
     let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
-    if let Some(refused) = given.mistimed(&ctx) {
-        return refused;
+    if let Some(refused) = given.mistimed(&ctx, &action) {
+        let page = confirmation(&ctx, session, &action, &given, &Ok(refused));
+        return (StatusCode::BAD_REQUEST, page).into_response();
     }
     let shown = preview(&web, action.command(&ctx, &given), &session.by).await;
     confirmation(&ctx, session, &action, &given, &shown)
@@ -309,8 +399,9 @@ async fn ask(
         return login::invalid_form();
     }
     let Some(action) = named(&ctx, &want, &host) else { return nothing_there() };
-    if let Some(refused) = given.mistimed(&ctx) {
-        return refused;
+    if let Some(refused) = given.mistimed(&ctx, &action) {
+        let page = confirmation(&ctx, session, &action, &given, &Ok(refused));
+        return (StatusCode::BAD_REQUEST, page).into_response();
     }
     let ask = action.command(&ctx, &given);
     // The button confirms the effect only on the people and for the time listed beside it.
@@ -321,13 +412,7 @@ async fn ask(
     }
     let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
     match put(&web, alone.unwrap_or(ask), &session.by).await {
-        // The host's page now shows the result: lease, reasons, what is blocked.
-        Ok(CommandReply::Accepted { .. }) => {
-            let path = action
-                .host()
-                .map_or_else(|| guests::ADDRESS.to_owned(), |host| host_path(&host.name));
-            Redirect::to(&path).into_response()
-        }
+        Ok(CommandReply::Accepted { .. }) => Redirect::to(&action.result_page()).into_response(),
         Ok(CommandReply::Refused { sentence, remedy }) => {
             refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
         }
@@ -412,70 +497,59 @@ fn confirmation(
     given: &ActionForm,
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Response {
-    let want = match asked {
-        Action::Host(want, _) => *want,
-        Action::Start(_) => HostAction::Up,
-        Action::ReleaseGuest(_) => HostAction::Release,
-    };
+    let is_up = matches!(asked, Action::Host(HostAction::Up, _) | Action::Start(_));
+    let is_down = matches!(asked, Action::Host(HostAction::Down, _));
+    let is_booking = matches!(asked, Action::Book(..));
     let host = asked.host();
-    let door = given.door(ctx).filter(|_| want == HostAction::Up && host.is_some());
-    let action = plain(&match (asked, door) {
-        (_, Some(door)) => format!("Start {guest}", guest = door.name),
-        (Action::Start(GuestRef::Name(guest)), _) => format!("Start {guest}"),
-        (Action::Start(GuestRef::Number(vmid)), _) => {
-            format!("Start {guest}", guest = ctx.guest(*vmid))
-        }
-        (Action::ReleaseGuest(vmid), _) => {
-            format!("End your request for {guest}", guest = ctx.guest(*vmid))
-        }
-        (Action::Host(HostAction::Undo, host), _) => {
-            format!("Undo turning off {host}", host = host.name)
-        }
-        (Action::Host(want, host), _) => {
-            format!("{} {}", want.label_and_description(host).0, host.name)
-        }
-    });
+    let door = given.door(ctx).filter(|_| is_up && host.is_some());
+    let action =
+        plain(&door.map_or_else(|| asked.title(ctx), |door| format!("Start {}", door.name)));
     let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
     // Another time may make it possible.
-    let has_time = !given.from.is_empty() || !given.until.is_empty();
+    let has_time = is_booking || !given.from.is_empty() || !given.until.is_empty();
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" {
             a href="/" { "Overview" }
             @if let Some(host) = host { " / " a href=(host_path(&host.name)) { (plain(host.name.as_str())) } }
         }
         h1 { (action) "?" }
-        section.card.ask {
-            @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
-                p.note.warn { (ctx.words(why)) }
-            }
-            @if !given.form.is_empty() && !given.times_were_shown() {
-                p.note role="status" { "Nothing has been done yet. This preview now uses the time \
-                                        you entered. Check it, and confirm." }
-            }
-            (what_happens(ctx, host, shown))
-            @if possible && ctx.status().mode == ModeCode::DryRun {
-                p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
-            }
-            form.fields method="post" {
-                @let has_length = matches!(want, HostAction::Up | HostAction::Down);
-                @if possible && door.is_none() && has_length {
-                    (lengths(want, given))
+        form.card.ask method="post" {
+            @if is_booking { (bookings::fields(ctx, &given.from, &given.until)) }
+            // The script replaces this part when a time is changed.
+            div id="effects" aria-live="polite" {
+                @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
+                    p.note.warn { (ctx.words(why)) }
                 }
-                @if door.is_none() && want == HostAction::Up { (later(given)) }
-                @if want == HostAction::Down && (possible || has_time) { (return_date(ctx, given)) }
+                @if possible && !given.form.is_empty() && !given.times_were_shown() {
+                    p.note role="status" {
+                        "Nothing has been done yet. This preview now uses the time you entered. "
+                        "Check it, and confirm."
+                    }
+                }
+                (what_happens(ctx, asked, shown))
+                @if possible && !is_booking && ctx.status().mode == ModeCode::DryRun {
+                    p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
+                }
+                input type="hidden" name="shown_from" value=(given.from);
                 input type="hidden" name="shown_until" value=(given.until);
+                input type="hidden" name="others" value=(others(shown));
+            }
+            div.fields {
+                @if possible && door.is_none() && (is_up || is_down) { (lengths(is_up, given)) }
+                @if door.is_none() && is_up { (later(given)) }
+                @if is_down && (possible || has_time) { (return_date(ctx, given)) }
                 input type="hidden" name="door" value=(given.door);
                 input type="hidden" name="form" value=(session.form);
                 input type="hidden" name="hours" value=(given.hours);
-                input type="hidden" name="shown_from" value=(given.from);
-                input type="hidden" name="others" value=(others(shown));
-                @if possible && want == HostAction::Up {
+                @if let Some(at) = given.begins { input type="hidden" name="begins" value=(at.to_string()); }
+                @if let Some(key) = &given.key { input type="hidden" name="key" value=(key); }
+                @if possible && is_up {
                     label for="because" { "Reason (optional)" }
                     input id="because" name="because" type="text" maxlength="200" value=(given.because);
                 }
                 p.choice {
                     button.primary type="submit" disabled[!possible && !has_time] { (action) }
-                    a.button href="/" { "Cancel" }
+                    a.button href=(asked.result_page()) { "Back" }
                 }
             }
         }
@@ -506,8 +580,8 @@ fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
 }
 
 /// Links, so that the effects are shown for the chosen duration before it is confirmed.
-fn lengths(want: HostAction, given: &ActionForm) -> Markup {
-    let usual = if want == HostAction::Up { "default" } else { "until its next window" };
+fn lengths(is_up: bool, given: &ActionForm) -> Markup {
+    let usual = if is_up { "default" } else { "until its next window" };
     let all = std::iter::once(("", usual)).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),
@@ -526,7 +600,7 @@ fn lengths(want: HostAction, given: &ActionForm) -> Markup {
 
 fn what_happens(
     ctx: &PageContext<'_>,
-    host: Option<&HostView>,
+    action: &Action,
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Markup {
     let refused = |sentence: &str, remedy: Markup| {
@@ -544,7 +618,9 @@ fn what_happens(
             return html! { p.note.bad { "No preview is available for this action." } };
         }
     };
-    let its = |hold: &&BlockView| match (&hold.host, host) {
+    // What is blocked or planned now says nothing about a later time.
+    let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
+    let its = |hold: &&BlockView| match (&hold.host, action.host()) {
         (None, _) => !hold.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // The service chooses the host of a guest, so what the start adds is shown.
@@ -568,11 +644,11 @@ fn what_happens(
             @for sentence in own { li.move { (ctx.text(sentence)) } }
             @for sentence in effects { li.move { (ctx.words(&sentence)) } }
         }
-        @if !holds.is_empty() {
+        @if is_for_now && !holds.is_empty() {
             h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
-        @if !plan.moves.is_empty() {
+        @if is_for_now && !plan.moves.is_empty() {
             details.more {
                 summary { "The next steps" }
                 ul.plain { @for one in &plan.moves { li.move {

@@ -59,7 +59,6 @@ impl HostAction {
 
     /// The label of its button, and a description.
     pub(super) fn label_and_description(self, host: &HostView) -> (String, String) {
-        let paused = || host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off);
         match self {
             HostAction::Up if is_on(host) => {
                 ("Keep on".to_owned(), "It stays on for as long as you choose.".to_owned())
@@ -81,7 +80,7 @@ impl HostAction {
             HostAction::Release if host.testing_wake => {
                 ("Cancel test wake".to_owned(), "The test is cancelled.".to_owned())
             }
-            HostAction::Release if paused() => {
+            HostAction::Release if is_paused(host) => {
                 ("Resume schedule".to_owned(), "The host follows its schedule again.".to_owned())
             }
             HostAction::Release => (
@@ -106,6 +105,28 @@ impl HostAction {
         }
     }
 
+    /// The action with its host, as part of a sentence: `resume the schedule of host3`.
+    pub(super) fn phrase(self, host: &HostView) -> String {
+        let name = &host.name;
+        match self {
+            HostAction::Up if is_on(host) => format!("keep {name} on"),
+            HostAction::Up => format!("turn on {name}"),
+            HostAction::Down => format!("turn off {name}"),
+            HostAction::Drain => format!("drain {name}"),
+            HostAction::Undrain => format!("undrain {name}"),
+            HostAction::Release if host.draining => format!("undrain {name}"),
+            HostAction::Release if host.testing_wake => format!("cancel the test wake of {name}"),
+            HostAction::Release if is_paused(host) || !is_on(host) && host.lease.is_none() => {
+                format!("resume the schedule of {name}")
+            }
+            HostAction::Release => format!("end the lease of {name}"),
+            HostAction::TestWake => format!("test the wake of {name}"),
+            HostAction::Freeze => format!("freeze {name}"),
+            HostAction::Unfreeze => format!("unfreeze {name}"),
+            HostAction::Undo => format!("undo turning off {name}"),
+        }
+    }
+
     /// Whether the action makes sense for the host's current state.
     pub(super) fn applies_to(self, host: &HostView) -> bool {
         let (switchable, on) = (host.switchable(), is_on(host));
@@ -115,10 +136,7 @@ impl HostAction {
             HostAction::Down => switchable && (on || host.state == StateCode::Starting),
             HostAction::Drain => host.tier.is_some() && on && !host.frozen && !host.draining,
             HostAction::Undrain => host.draining,
-            HostAction::Release => {
-                !host.draining
-                    && (!host.leases.is_empty() || host.testing_wake || host.booked.is_some())
-            }
+            HostAction::Release => !host.draining && (!host.leases.is_empty() || host.testing_wake),
             HostAction::TestWake => switchable && on && !host.proven && !host.testing_wake,
             HostAction::Freeze => host.tier.is_some() && !host.frozen,
             HostAction::Unfreeze => host.frozen,
@@ -142,6 +160,10 @@ impl HostAction {
     }
 }
 
+fn is_paused(host: &HostView) -> bool {
+    host.lease.as_ref().is_some_and(|lease| lease.wants == Wants::Off)
+}
+
 /// Whether the host appears to be on.
 fn is_on(host: &HostView) -> bool {
     !host.state.is_down() && host.state != StateCode::Starting
@@ -154,6 +176,10 @@ pub(super) fn address(want: HostAction, host: &HostView) -> String {
 /// The address that starts a guest, given by its number or its name.
 pub(super) fn start_guest(guest: &str) -> String {
     format!("/ask/guest/{}", encoded(guest))
+}
+
+pub(super) fn stop_guest(guest: spot_model::Vmid) -> String {
+    format!("/ask/stop-guest/{guest}")
 }
 
 /// The address that ends the user's request for a guest.
@@ -176,13 +202,16 @@ pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s
 /// The label and the address of the button for a command that a sentence offers.
 pub(super) fn offered(offer: &SuggestedCommand, hosts: &[HostView]) -> Option<(String, String)> {
     let host = hosts.iter().find(|host| host.name.as_str() == offer.host)?;
-    let (label, _) = match offer.verb.into() {
+    if offer.verb == Verb::CancelBooking {
+        return Some(("cancel the booking".to_owned(), "/week#bookings".to_owned()));
+    }
+    let label = match offer.verb.into() {
         // Messages offer `up` for when the host is off, so the label ignores the host's present
         // state.
-        HostAction::Up => advice!(PAGE, "up"),
-        want => want.label_and_description(host),
+        HostAction::Up => format!("turn on {}", host.name),
+        want => want.phrase(host),
     };
-    Some((format!("{label} {}", host.name), address(offer.verb.into(), host)))
+    Some((label, address(offer.verb.into(), host)))
 }
 
 /// Percent-encodes `text` for a URL.

@@ -77,7 +77,9 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
 pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
     html! {
         (ctx.words(&reason.sentence))
-        @if let Some(until) = reason.until { span.dim { " until " (ctx.when(until)) } }
+        @if let Some(until) = reason.until {
+            span.dim { " · " @if !reason.keeps_off() { "kept on " } "until " (ctx.when(until)) }
+        }
     }
 }
 
@@ -87,11 +89,12 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     if host.desired == Some(Wants::On) {
         return None;
     }
-    let next = windows.iter().find(|one| one.host == host.name && one.opens > now)?;
+    let next =
+        windows.iter().find(|one| one.host == host.name && one.opens > now && !one.paused)?;
     if ctx.published.upkeep.contains(next) {
         return Some(html! { "turns on at " (ctx.when(next.opens)) " for " (next.policy) });
     }
     let wakes = host.ahead.as_ref().map_or(next.opens, |ahead| ahead.wakes_at.max(now));
     let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-    Some(html! { "turns on at " (ctx.when(wakes)) " for " (kind) (plain(&next.named())) })
+    Some(html! { "turns on at " (ctx.when(wakes)) " for " (kind) (ctx.localise(&next.named())) })
 }

@@ -3,9 +3,11 @@
 use maud::{Markup, html};
 use spot_messages::{advice, list, phrase};
 use spot_planner::ledger::StopCause;
-use spot_planner::status::{GuestView, LeaseView, OtherwiseCode, RunCode, plain};
+use spot_planner::status::{
+    CommandState, CommandView, CommandWant, GuestView, LeaseView, OtherwiseCode, RunCode, plain,
+};
 
-use super::buttons::{release_guest, start_guest};
+use super::buttons::{release_guest, start_guest, stop_guest};
 use super::page::{PageContext, encoded, host_path};
 
 /// With more running guests than this, each host has a folded list of its own.
@@ -24,9 +26,12 @@ pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
 
 /// Guests with a button come first: the user's own, those that ran before, and then the others.
 pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
-    let (mut first, mut running): (Vec<_>, Vec<_>) =
-        all(ctx).partition(|guest| can_start(guest) || own_request(ctx, guest).is_some());
-    first.sort_by_key(|guest| (own_request(ctx, guest).is_none(), !has_run(guest)));
+    let (mut first, mut running): (Vec<_>, Vec<_>) = all(ctx).partition(|guest| {
+        can_start(guest) || guest.started_on_request || own_request(ctx, guest).is_some()
+    });
+    first.sort_by_key(|guest| {
+        (own_request(ctx, guest).is_none(), !guest.started_on_request, !has_run(guest))
+    });
     running.sort_by_key(|guest| (ctx.place_of(&guest.host), &guest.host));
     let folded = first.split_off(STOPPED_SHOWN.min(first.len()));
     if running.len() <= RUNNING_SHOWN {
@@ -109,14 +114,17 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
 fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let start =
         can_start(guest).then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
-    let release = own_request(ctx, guest).map(|_| {
-        (
-            release_guest(guest.vmid),
-            ("End request".to_owned(), "The guest no longer keeps its host on for you.".to_owned()),
-        )
+    let is_stopping = stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended());
+    let stop = (guest.started_on_request && !is_stopping).then(|| {
+        let meaning = "The guest is shut down, so that its host can sleep.";
+        (stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned()))
+    });
+    let release = own_request(ctx, guest).filter(|_| stop.is_none()).map(|_| {
+        let meaning = "The guest no longer keeps its host on for you.";
+        (release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned()))
     });
     html! {
-        @for (address, (label, meaning)) in start.into_iter().chain(release) {
+        @for (address, (label, meaning)) in start.into_iter().chain(stop).chain(release) {
             a.button href=(address) title=(meaning) {
                 (label) span.unseen { " " (ctx.guest(guest.vmid)) }
             }
@@ -124,18 +132,29 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     }
 }
 
+fn stop_command<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c CommandView> {
+    let mut commands = ctx.status().commands.iter().flatten();
+    commands.find(|it| it.want == CommandWant::StopGuest && it.guest == Some(guest.vmid))
+}
+
 fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
+    let stop = stop_command(ctx, guest).filter(|_| guest.status == RunCode::Running);
     let word = match guest.put_away.as_ref().map(|stop| stop.how) {
+        _ if stop.is_some_and(|stop| !stop.has_ended()) => "stopping",
+        _ if guest.asked.is_some() && guest.status != RunCode::Running => "waiting",
         Some(StopCause::Hibernated) => "hibernated",
         _ if has_run(guest) && guest.status != RunCode::Running => "stopped",
         _ => guest.status.as_str(),
     };
     html! {
-        (plain(word)) " on " (plain(guest.host.as_str()))
+        span.badge data-run=(word) { (plain(word)) } " on " (plain(guest.host.as_str()))
         @if guest.in_use.is_some() { ", in use" }
         @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
         @if let Some(until) = own_request(ctx, guest).and_then(|lease| lease.until) {
             ", requested by you until " (ctx.when(until))
+        }
+        @if let Some(failed) = stop.filter(|stop| stop.state == CommandState::Cancelled) {
+            br; span.fault { (ctx.words(&failed.sentence)) }
         }
     }
 }
@@ -145,7 +164,11 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     let host = status.hosts.iter().find(|host| host.name == guest.host);
     html! { dl {
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
-        @if let Some(stop) = &guest.put_away {
+        @if guest.started_on_request && own_request(ctx, guest).is_some() {
+                dt { "Your request" }
+                dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
+            }
+            @if let Some(stop) = &guest.put_away {
             dt { "Stopped" }
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"

@@ -37,7 +37,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
     html! {
         header.headline.bad[worst.is_some()] id="headline" data-live {
             h1 { @if let Some(fault) = worst { (ctx.words(fault)) } @else { (whole(status)) } }
-            @for problem in in_title { (ctx.remedy(&problem.remedy)) }
+            @for problem in in_title { (ctx.remedy(&problem.remedy)) (ctx.acceptance(problem)) }
             @for fault in unlisted.take(NAMED) { p.fault { (ctx.words(fault)) } }
             (guests::shortcut(ctx))
             p.next {

@@ -9,7 +9,8 @@ use spot_model::HostName;
 use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
 use spot_service::{HistorySearch, SearchResults};
 
-use super::page::{PageContext, counted, encoded, host_path};
+use super::auth::WEB_USER;
+use super::page::{PageContext, encoded, host_path};
 use super::{Web, login, under_way};
 
 /// Entries on one page.
@@ -25,6 +26,9 @@ pub(super) struct HistoryQuery {
     words: String,
     #[serde(default)]
     host: String,
+    /// Not empty if the steps between the events are shown too.
+    #[serde(default)]
+    steps: String,
     #[serde(default)]
     before: String,
 }
@@ -52,7 +56,8 @@ pub(super) async fn page(
     let address = |before: Option<u64>| {
         let words = encoded(&wanted.words);
         let before = before.map_or(String::new(), |seq| format!("&before={seq}"));
-        format!("/history?words={words}&host={}{before}", encoded(&wanted.host))
+        let steps = if wanted.steps.is_empty() { "" } else { "&steps=on" };
+        format!("/history?words={words}&host={}{before}{steps}", encoded(&wanted.host))
     };
     let body = html! {
         h1 { "History" }
@@ -69,10 +74,14 @@ pub(super) async fn page(
                     }
                 }
             }
+            label.check {
+                input type="checkbox" name="steps" checked[!wanted.steps.is_empty()];
+                "With every step"
+            }
             button.primary type="submit" { "Search" }
         }
         section.card id="entries" data-live[before.is_none()] aria-label="Entries, the newest first" {
-            (list(&ctx, &found, wanted.words.trim().is_empty()))
+            (list(&ctx, &found, wanted.words.trim().is_empty() && wanted.steps.is_empty()))
             (looked_to(&ctx, &found))
         }
         nav.pages aria-label="Pages of the history" {
@@ -152,12 +161,12 @@ pub(super) async fn operation(
     ctx.draw(&format!("Action #{id}"), "/undertaking", &body)
 }
 
-/// Entries as rows, with a heading for each day. With `folded`, the steps between two events are
-/// shown on demand.
+/// Entries as rows, with a heading for each day. With `only_events`, the steps between them are
+/// left out.
 pub(super) fn list(
     ctx: &PageContext<'_>,
     found: &Result<SearchResults, ServiceTrouble>,
-    folded: bool,
+    only_events: bool,
 ) -> Markup {
     let found = match found {
         Ok(found) => found,
@@ -168,24 +177,14 @@ pub(super) fn list(
         }
     };
     let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
-    let rows = without_repeats(&found.entries);
-    let step = |one: &EntryView| folded && EntryKind::STEPS.contains(&one.kind);
+    let mut rows = without_repeats(&found.entries);
+    rows.retain(|(entry, _)| !only_events || !EntryKind::STEPS.contains(&entry.kind));
     html! {
-        @if found.entries.is_empty() { p.empty { "No entries found." } }
+        @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
             @for day in rows.chunk_by(|(one, _), (other, _)| date(one) == date(other)) {
                 li.day { (date(day[0].0)) }
-                @for run in day.chunk_by(|(one, _), (other, _)| step(one) && step(other)) {
-                    @let (oldest, times) = run[run.len() - 1];
-                    @if step(oldest) {
-                        // The element's id comes from the oldest entry, so that it stays expanded
-                        // while newer entries arrive.
-                        li.steps { details id={ "steps-" (oldest.seq) } {
-                            summary { (counted(run.len(), "step")) }
-                            ol.entries { @for (one, times) in run { (row(ctx, one, *times)) } }
-                        } }
-                    } @else { (row(ctx, oldest, times)) }
-                }
+                @for (entry, times) in day { (row(ctx, entry, *times)) }
             }
         }
     }
@@ -206,7 +205,8 @@ fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
                 }
             }
             span.what {
-                (ctx.words(&one.sentence))
+                // Anybody can type any name at the login, so the record says where it came from.
+                (ctx.words(&one.sentence.replace(WEB_USER, " (web)")))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if let Some(id) = one.operation {
                     " " a.number href={ "/undertaking/" (id) }

@@ -13,7 +13,9 @@ use spot_service::HistorySearch;
 use super::buttons::HostAction;
 use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
-use super::{Web, actions, another_hour, history, login, overview, problems, timeline, under_way};
+use super::{
+    Web, actions, another_hour, bookings, history, login, overview, problems, timeline, under_way,
+};
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
@@ -61,6 +63,7 @@ pub(super) async fn page(
             section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
             (actions::actions(&ctx, shown))
         }
+        (bookings::list(&ctx, Some(&shown.name)))
         div.pair id="why" data-live {
             @if !blocks.is_empty() {
                 section.card aria-labelledby="why-title" {
@@ -92,7 +95,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         others.into_iter().partition(|hold| is_hint(hold));
     let listed = |holds: &[&BlockView]| {
         html! {
-            @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked(hold)) } } }
+            @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked_with(hold, &acceptance(ctx, hold))) } } }
         }
     };
     let open = ctx.status().operations.iter().filter(|one| one.host == host.name);
@@ -125,6 +128,15 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (guests(ctx, host))
         (listed(&hints))
     }
+}
+
+/// The line that accepts a block, if it counts as a problem.
+fn acceptance(ctx: &PageContext<'_>, hold: &BlockView) -> Markup {
+    let problem = ctx.status().problems.iter().find(|problem| {
+        (&problem.code, &problem.host, problem.guest, &problem.part)
+            == (&hold.code, &hold.host, hold.guest, &hold.part)
+    });
+    problem.map(|problem| ctx.acceptance(problem)).unwrap_or_default()
 }
 
 /// CPU, memory and power, as far as known.
@@ -186,9 +198,9 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         // The reasons above name the leases that count now.
         @for lease in host.leases.iter().filter(|lease| host.desired != Some(lease.wants)) {
             (row(
-                match lease.wants { Wants::On => "Lease", Wants::Off => "Schedule paused" },
+                match lease.wants { Wants::On => "Requested by", Wants::Off => "Paused by" },
                 html! {
-                    (plain(&lease.by))
+                    (ctx.localise(&lease.by))
                     @if let Some(guest) = lease.guest { " for guest " (guest.to_string()) }
                     @if let Some(until) = lease.until { " until " (ctx.when(until)) }
                     @if let Some(because) = &lease.because { ": " (plain(because)) }
@@ -197,7 +209,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
         }
         @if let Some(next) = next {
             (row("Next window", html! {
-                (plain(&next.policy)) ", " (ctx.when(next.opens))
+                (ctx.localise(&next.named())) ", " (ctx.when(next.opens))
                 @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }
             }))
         }

@@ -66,6 +66,7 @@ pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
     Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
         .with_booked(&ctx.status().booked)
         .with_booked(&ctx.published.upkeep)
+        .with_hours(&ctx.published)
         .windows
 }
 

@@ -10,10 +10,11 @@ use spot_io::address::Address;
 use spot_messages::{BlockCode, Text};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
-    BlockView, GuestNames, HostView, LocalClock, Published, Purpose, Status, guest_names, plain,
+    BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, guest_names,
+    plain,
 };
 
-use super::auth::Session;
+use super::auth::{Session, WEB_USER};
 pub(super) use super::buttons::encoded;
 use super::{Web, buttons};
 
@@ -88,7 +89,7 @@ impl<'a> PageContext<'a> {
 
     /// Replaces guest numbers by names, and times by local times.
     pub(super) fn localise(&self, sentence: &str) -> String {
-        plain(&self.local.with_names(&sentence.into(), &self.names))
+        plain(&self.local.with_names(&sentence.into(), &self.names)).replace(WEB_USER, "")
     }
 
     /// The description of an operation.
@@ -104,9 +105,9 @@ impl<'a> PageContext<'a> {
             @for (piece, offer) in text.pieces() {
                 @if let Some(offer) = offer
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
-                    @if offer.until { "until you press" " " }
-                    a href=(address) { "“" (plain(&label)) "”" }
-                } @else { (with_code(&plain(piece))) }
+                    @if offer.until { "until you " }
+                    a.offer href=(address) { (plain(&label)) }
+                } @else { (with_code(&plain(piece).replace(WEB_USER, ""))) }
             }
         }
     }
@@ -122,7 +123,27 @@ impl<'a> PageContext<'a> {
         html! { time datetime=(at.to_string()) title=(exact) { (short) } }
     }
 
+    /// `today 08:00 – 18:00`, `Sat 09:00 – Sun 23:00`
+    pub(super) fn period(&self, from: Timestamp, until: Timestamp) -> String {
+        let local = &self.local;
+        let date = |at| local.at(at).date();
+        let with_day = |at| {
+            let today = if date(at) == date(local.now) { "today " } else { "" };
+            format!("{today}{}", local.when(at))
+        };
+        let end = if date(until) == date(from) {
+            local.at(until).strftime("%H:%M").to_string()
+        } else {
+            with_day(until)
+        };
+        format!("{} – {end}", with_day(from))
+    }
+
     pub(super) fn blocked(&self, hold: &BlockView) -> Markup {
+        self.blocked_with(hold, &Markup::default())
+    }
+
+    pub(super) fn blocked_with(&self, hold: &BlockView, below: &Markup) -> Markup {
         html! {
             li.hold.bad[self.is_fault(hold)] {
                 p {
@@ -130,6 +151,22 @@ impl<'a> PageContext<'a> {
                     @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
                 }
                 (self.remedy(&hold.remedy))
+                (below)
+            }
+        }
+    }
+
+    /// The line of the policy that accepts a problem. It is folded, to keep the hosts in view.
+    pub(super) fn acceptance(&self, problem: &Problem) -> Markup {
+        let line = plain(&problem.accept_line());
+        let subjects = Vec::from_iter(problem.subjects()).join("-");
+        html! {
+            @if !problem.accepted {
+                details.accept id=(encoded(&format!("accept-{}-{subjects}", problem.code))) {
+                    summary { "Accept this problem" }
+                    p { "To get no more notifications about it, add this line to the policy:" }
+                    code { (line) }
+                }
             }
         }
     }
@@ -179,7 +216,7 @@ impl<'a> PageContext<'a> {
                 @if let Some(session) = &self.session {
                     form.inline method="post" action="/logout" {
                         input type="hidden" name="form" value=(session.form);
-                        button.quiet type="submit" title={ "Logged in as " (session.by) } { "Log out" }
+                        button.quiet type="submit" title={ "Logged in as " (self.localise(&session.by)) } { "Log out" }
                     }
                 } @else if self.offers_actions() {
                     a.button href="/login" { "Log in" }

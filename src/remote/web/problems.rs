@@ -52,6 +52,7 @@ fn rows(ctx: &PageContext<'_>, problems: &[&Problem]) -> Markup {
                     }
                 }
                 (ctx.remedy(&problem.remedy))
+                    (ctx.acceptance(problem))
             }
         } }
     }

@@ -833,7 +833,7 @@ fn only_the_commands_that_a_sentence_offers_become_buttons() {
         host.reasons[0].sentence = "lease of anna (do not run spot down host3 today)".into();
         fixture.publications.send_replace(Arc::new(Published::unplanned(status)));
         let page = fixture.get("/host/host3", "").await.body;
-        let button = "<a href=\"/ask/release/host3\">“End lease host3”</a> ends that too";
+        let button = "href=\"/ask/release/host3\">end the lease of host3</a>";
         assert!(page.contains(button) && !page.contains("--yes"), "{page}");
         assert!(page.contains("(do not run spot down host3 today)"), "{page}");
     });

@@ -237,7 +237,7 @@ impl<'a> TimelineScale<'a> {
 
 fn leased_by(wants: Wants, by: &str) -> String {
     match wants {
-        Wants::On => format!("lease of {by}"),
+        Wants::On => format!("requested by {by}"),
         Wants::Off => format!("schedule paused by {by}"),
     }
 }

@@ -1,18 +1,20 @@
-//! `GET /week`: for each host a calendar of the past and the next seven days, coloured by the cause
-//! for which it is on, with the hours of each cause and the change that would save most.
+//! `GET /week`: the coming days, with the buttons that plan exceptions. Below them are the past
+//! days, with the hours of each cause and the change that would save most.
+
+use std::collections::BTreeSet;
 
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
-use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
 use spot_messages::phrase;
-use spot_planner::ledger::OnKind;
-use spot_planner::status::plain;
-use spot_planner::status::week::{HostWeek, Week, WeekPeriod, days, kind_name};
+use spot_planner::ledger::{OnKind, Wants};
+use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, kind_name};
+use spot_planner::status::{HostView, plain};
 
-use super::page::{PageContext, encoded, host_path, percent};
-use super::{Web, energy, login, overview, tables};
+use super::chart::{Chart, code};
+use super::page::{PageContext, encoded, host_path};
+use super::{Web, bookings, energy, login, overview, windows};
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
@@ -21,33 +23,39 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let ctx = PageContext::new(&web, &headers);
     let past = web.past(ctx.status().at).await;
     let unread = past.as_ref().err().cloned();
-    let week = Week::of(&ctx.published, &past.unwrap_or_default().on_times, None);
+    let past = past.unwrap_or_default();
+    let week = Week::of(&ctx.published, &past.on_times, None);
     let days = days(&week, &ctx.local.zone);
+    let today = days.iter().position(|(_, end)| week.at < *end).unwrap_or(0);
+    let ahead = Chart { ctx: &ctx, days: &days[today..days.len().min(today + DAYS as usize)] };
+    let back = Chart { ctx: &ctx, days: &days[..days.len().min(today + 1)] };
     let body = html! {
-        section.headline id="change" data-live {
-            h1 { "When and why hosts were on" }
-            @if let Some(trouble) = &unread {
-                p.fault role="alert" { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
-            } @else { (best_change(&ctx, &week)) }
-        }
-        ul.legend id="legend" data-live {
-            @for kind in week.kinds() { li { (key(kind)) (kind_name(kind)) } }
-            li { "Pale bars are planned. Without a bar, the host is off or spot was not running." }
-        }
-        div.pair.weeks {
-            @for host in &week.hosts {
-                section.card.week id={ "week-of-" (encoded(host.host.as_str())) } data-live {
-                    h2 { a href=(host_path(&host.host)) { (plain(host.host.as_str())) } }
-                    (calendar(&ctx, host, &days))
-                    (causes(&ctx, host))
+        section.card id="ahead" data-live aria-labelledby="ahead-title" {
+            h1 id="ahead-title" { "The coming week" }
+            div.chart {
+                (ahead.axis())
+                @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
+                    (coming_row(&ahead, hours, host))
                 }
             }
+            (coming_legend(&ahead, &week))
         }
-        p.small { "Energy is estimated from what each host usually draws while it is on." }
-        div.pair {
-            (tables::coming(&ctx, &overview::windows(&ctx)))
-            (energy::energy(&ctx))
+        (bookings::list(&ctx, None))
+        (windows::coming(&ctx, &overview::windows(&ctx), past.backup))
+        section.card id="past" data-live aria-labelledby="past-title" {
+            h2 id="past-title" { "The past week" }
+            @if let Some(trouble) = &unread {
+                p.fault role="alert" { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
+            } @else {
+                (best_change(&ctx, &week))
+            }
+            div.chart { (back.axis()) @for host in &week.hosts { (past_row(&back, host)) } }
+            p.small {
+                "Without a bar, the host was off or spot was not running. "
+                "Energy is estimated from what each host usually draws while it is on."
+            }
         }
+        (energy::energy(&ctx))
     };
     ctx.draw("Week", "/week", &body)
 }
@@ -68,28 +76,68 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
     }
 }
 
-/// One row for each day. The table below it says the same in words.
-fn calendar(ctx: &PageContext<'_>, host: &HostWeek, days: &[(Zoned, Timestamp)]) -> Markup {
-    let now = ctx.status().at;
+fn coming_row(chart: &Chart<'_>, hours: &HostWeek, host: &HostView) -> Markup {
+    let (ctx, name) = (chart.ctx, plain(host.name.as_str()));
+    let periods = Vec::from_iter(hours.past.iter().chain(&hours.planned));
+    let own = ctx.status().bookings.iter().filter(|booking| booking.host == host.name);
+    let off = Vec::from_iter(own.filter(|booking| booking.wants == Wants::Off));
+    let label = format!("{name}: {}", in_words(ctx, &hours.planned));
     html! {
-        div.calendar {
-            span {}
-            div.hours aria-hidden="true" { @for hour in ["00", "06", "12", "18"] { span { (hour) } } }
-            @for (day, end) in days {
-                @let (begin, end) = (day.timestamp(), *end);
-                @let is_today = (begin..end).contains(&now);
-                @let date = day.strftime("%a %-d").to_string();
-                span.date.today[is_today] { (date) }
-                svg role="img" aria-label=(date) width="100%" height="14" {
-                    rect.ground width="100%" height="14" rx="2" {}
-                    @for quarter in [25.0, 50.0, 75.0] {
-                        line.hour x1=(percent(quarter)) x2=(percent(quarter)) y1="0" y2="14" {}
+        div.lane data-state=(host.state) {
+            p.name {
+                a href=(host_path(&host.name)) { (name) } " " span.state { (host.state.word()) }
+            }
+            (chart.bars(&label, &periods, &off))
+            (bookings::buttons(ctx, host))
+        }
+    }
+}
+
+/// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
+fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
+    let unbroken = periods.chunk_by(|one, next| (one.until, one.open) == (next.from, next.open));
+    let spans = unbroken.map(|span| match span[0].open {
+        true => format!("may be on from {}", ctx.local.when(span[0].from)),
+        false => format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until)),
+    });
+    if periods.is_empty() { "off".to_owned() } else { Vec::from_iter(spans).join(", ") }
+}
+
+fn coming_legend(chart: &Chart<'_>, week: &Week) -> Markup {
+    let today = chart.days.first().map(|(day, _)| day.timestamp());
+    let periods = week.hosts.iter().flat_map(|host| host.past.iter().chain(&host.planned));
+    let periods = Vec::from_iter(periods.filter(|period| Some(period.until) > today));
+    let kinds = BTreeSet::from_iter(periods.iter().map(|period| period.kind));
+    let has_open = periods.iter().any(|period| period.open);
+    let has_booked = chart.ctx.status().bookings.iter().any(|booking| booking.wants == Wants::Off);
+    html! {
+        ul.legend {
+            @for kind in kinds { li { (key(kind)) (kind_name(kind)) } }
+            @if has_open { li { span.key.open data-on="schedule" {} "pale: may be on, end unknown" } }
+            li { span.key.off {} "off" }
+            @if has_booked { li { span.key.booked {} "booked to be off" } }
+        }
+    }
+}
+
+fn past_row(chart: &Chart<'_>, host: &HostWeek) -> Markup {
+    let (ctx, name) = (chart.ctx, plain(host.host.as_str()));
+    let label = format!("{name}: {}", in_words(ctx, &host.past));
+    html! {
+        div.lane {
+            p.name { a href=(host_path(&host.host)) { (name) } }
+            (chart.bars(&label, &Vec::from_iter(&host.past), &[]))
+            @if !host.causes.is_empty() {
+                details.causes id={ "causes-of-" (encoded(host.host.as_str())) } {
+                    summary {
+                        @for total in by_kind(&host.causes) {
+                            span.total { (key(total.kind)) " " (kind_name(total.kind)) " " (amount(&total)) } " "
+                        }
                     }
-                    g { @for period in &host.past { (bar(ctx, period, begin, end)) } }
-                    g.planned { @for period in &host.planned { (bar(ctx, period, begin, end)) } }
-                    @if is_today {
-                        @let x = percent(place(now, begin, end));
-                        line.now x1=(x) x2=(x) y1="0" y2="14" {}
+                    ul.plain {
+                        @for total in &host.causes {
+                            li { (key(total.kind)) " " (amount(total)) ": " (ctx.words(&total.sentence)) }
+                        }
                     }
                 }
             }
@@ -97,49 +145,30 @@ fn calendar(ctx: &PageContext<'_>, host: &HostWeek, days: &[(Zoned, Timestamp)])
     }
 }
 
-/// Where an instant lies in a day, in percent.
-fn place(at: Timestamp, begin: Timestamp, end: Timestamp) -> f64 {
-    100.0 * at.clamp(begin, end).duration_since(begin).div_duration_f64(end.duration_since(begin))
-}
-
-/// The part of a period that lies in the day from `begin` to `end`.
-fn bar(ctx: &PageContext<'_>, period: &WeekPeriod, begin: Timestamp, end: Timestamp) -> Markup {
-    let (left, right) = (place(period.from, begin, end), place(period.until, begin, end));
-    html! {
-        @if right > left {
-            rect data-on=(code(period.kind)) x=(percent(left)) width=(percent(right - left)) height="14" {
-                title {
-                    (ctx.localise(&period.sentence)) ", "
-                    (ctx.local.when(period.from)) " to " (ctx.local.when(period.until))
-                }
+/// The sums of each kind, the longest first.
+fn by_kind(causes: &[CauseTotal]) -> Vec<CauseTotal> {
+    let mut sums: Vec<CauseTotal> = Vec::new();
+    for cause in causes {
+        match sums.iter_mut().find(|sum| sum.kind == cause.kind) {
+            Some(sum) => {
+                sum.seconds += cause.seconds;
+                sum.watt_hours =
+                    sum.watt_hours.into_iter().chain(cause.watt_hours).reduce(u64::saturating_add);
             }
+            None => sums.push(cause.clone()),
         }
     }
+    sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
+    sums
 }
 
-fn causes(ctx: &PageContext<'_>, host: &HostWeek) -> Markup {
+fn amount(total: &CauseTotal) -> Markup {
     html! {
-        @if host.causes.is_empty() { p.small { "spot has not seen this host on in the past 7 days." } } @else {
-            table.causes {
-                thead { tr {
-                    th scope="col" { "On in the past 7 days" }
-                    th scope="col" { "Hours" } th scope="col" { "Energy" }
-                } }
-                tbody { @for total in &host.causes { tr {
-                    td { (key(total.kind)) " " (ctx.words(&total.sentence)) }
-                    td { (total.hours()) }
-                    td { (total.energy().unwrap_or_else(|| "–".into())) }
-                } } }
-            }
-        }
+        strong { (total.hours()) }
+        @if let Some(energy) = total.energy() { " (" (energy) ")" }
     }
 }
 
 fn key(kind: OnKind) -> Markup {
-    html! { span.key data-on=(code(kind)) title=(kind_name(kind)) {} }
-}
-
-/// The name of a kind in the JSON, by which the style sheet colours it.
-fn code(kind: OnKind) -> String {
-    serde_json::json!(kind).as_str().unwrap_or_default().to_owned()
+    html! { span.key data-on=(code(kind)) {} }
 }

@@ -425,7 +425,7 @@ paths:
         in: path
         required: true
         description: The action.
-        schema: { enum: [up, down, undo, release, empty, undrain, freeze, thaw, prove, guest, release-guest] }
+        schema: { enum: [up, down, undo, release, empty, undrain, freeze, thaw, prove, guest, release-guest, stop-guest, book-on, book-off, cancel] }
       - { name: host, in: path, required: true, description: "A host, or the guest of an action for guests.", schema: { type: string } }
     get:
       tags: [page]
@@ -433,7 +433,7 @@ paths:
       security: &user [{ session: [] }]
       responses:
         "200": *page
-        "400": &mistimed { description: The time is not in the future., content: *html }
+        "400": &mistimed { description: "A time is in the past, or an end is not after its beginning.", content: *html }
         "401": *login
         "403": &forbidden { description: "The page has no password, or the form or the password is wrong.", content: *html }
         "404": *nothing

@@ -7,6 +7,7 @@
   const said = document.getElementById("said");
   const AGAIN_MS = 3000;
   const TOO_LONG_MS = 20000;
+  const TYPING_MS = 300;
   const LOG_IN_FIRST = 401;
   // As received: details opened or scrolled by the reader do not count as differences.
   const sent = new Map(parts().map((part) => [part.id, part.outerHTML]));
@@ -109,6 +110,21 @@
       link.href = address.href;
     });
   }
+
+  // The preview follows the times that are typed, so that one press confirms what is shown.
+  const times = [...document.querySelectorAll(".ask #from, .ask #until")];
+  let newest = 0;
+  const preview = async (mine) => {
+    if (mine !== newest) return;
+    const address = new URL(location.href);
+    for (const field of times) address.searchParams.set(field.name, field.value);
+    try {
+      const answer = await fetch(address, { credentials: "same-origin" });
+      const fresh = new DOMParser().parseFromString(await answer.text(), "text/html").getElementById("effects");
+      if (fresh && mine === newest) document.getElementById("effects").replaceChildren(...fresh.childNodes);
+    } catch (_) { /* The button then shows the preview first. */ }
+  };
+  for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++newest));
 
   // The timeline starts centred on the current time.
   const strip = document.getElementById("strip");

@@ -1,0 +1,104 @@
+//! Bookings on the pages: the buttons that make one, the fields for its times, and their list.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use maud::{Markup, html};
+use spot_model::HostName;
+use spot_planner::ledger::Wants;
+use spot_planner::status::{BookingView, HostView, plain};
+
+use super::page::{PageContext, encoded};
+
+/// The length that the form proposes for a booking to be on.
+const PROPOSED_LENGTH: Duration = Duration::from_hours(4);
+
+/// The address of the form for a booking, with these times filled in.
+pub(super) fn address(
+    ctx: &PageContext<'_>,
+    wants: Wants,
+    host: &HostName,
+    (from, until): (Timestamp, Timestamp),
+) -> String {
+    let action = match wants {
+        Wants::On => "book-on",
+        Wants::Off => "book-off",
+    };
+    // The fields have no seconds, so the end is rounded up.
+    let until = until.checked_add(Duration::from_secs(59)).unwrap_or(until);
+    let [from, until] =
+        [from, until].map(|at| ctx.local.at(at).strftime("%Y-%m-%dT%H:%M").to_string());
+    format!("/ask/{action}/{}?from={from}&until={until}", encoded(host.as_str()))
+}
+
+/// The buttons of a host. Their forms propose tomorrow: its morning to be on, all of it to be off.
+pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
+    let proposals = || {
+        let tomorrow = ctx.local.at(ctx.status().at).tomorrow().ok()?.start_of_day().ok()?;
+        let morning = tomorrow.with().hour(9).build().ok()?.timestamp();
+        Some([
+            ("On", Wants::On, (morning, morning + PROPOSED_LENGTH)),
+            ("Off", Wants::Off, (tomorrow.timestamp(), tomorrow.tomorrow().ok()?.timestamp())),
+        ])
+    };
+    html! {
+        @if let Some(proposals) = proposals().filter(|_| ctx.offers_actions() && host.switchable()) {
+            p.book {
+                @for (label, wants, times) in proposals {
+                    a.button href=(address(ctx, wants, &host.name, times)) {
+                        span.unseen { (plain(host.name.as_str())) ": " } (label) " from … until"
+                    }
+                }
+            }
+        }
+    }
+}
+
+pub(super) fn fields(ctx: &PageContext<'_>, from: &str, until: &str) -> Markup {
+    html! {
+        div.times {
+            label for="from" { "From" }
+            input id="from" name="from" type="datetime-local" required value=(from);
+            label for="until" { "Until" }
+            input id="until" name="until" type="datetime-local" required value=(until);
+        }
+        @if let Some(zone) = ctx.local.zone.iana_name() { p.small { "Times are in " (zone) "." } }
+    }
+}
+
+/// The bookings of one host, or of all. Without any, it is an empty place for the live updates.
+pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
+    let all = ctx.status().bookings.iter();
+    let shown = Vec::from_iter(all.filter(|it| only.is_none_or(|host| it.host == *host)));
+    html! {
+        div.notes id="bookings" data-live {
+            @if !shown.is_empty() {
+                section.card aria-labelledby="bookings-title" {
+                    h2 id="bookings-title" { "Bookings" }
+                    ul.rows { @for booking in shown { (row(ctx, booking)) } }
+                }
+            }
+        }
+    }
+}
+
+fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
+    let (host, key) = (encoded(booking.host.as_str()), encoded(&booking.key()));
+    let cancel = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
+    let what = format!("{} {}", plain(booking.host.as_str()), booking.state());
+    let times = ctx.period(booking.from, booking.until);
+    html! {
+        li {
+            p {
+                strong { (what) } " " (times)
+                span.small {
+                    "booked by " (ctx.localise(&booking.by))
+                    @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }
+                }
+            }
+            @if ctx.offers_actions() {
+                a.button href=(cancel) { "Cancel" span.unseen { " " (what) " " (times) } }
+            }
+        }
+    }
+}

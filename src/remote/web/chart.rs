@@ -1,0 +1,89 @@
+//! The hours of several hosts as bars on one time axis of whole days.
+
+use jiff::{Timestamp, Zoned};
+use maud::{Markup, html};
+use spot_planner::ledger::OnKind;
+use spot_planner::status::BookingView;
+use spot_planner::status::week::WeekPeriod;
+
+use super::page::{PageContext, percent};
+
+pub(super) struct Chart<'a> {
+    pub ctx: &'a PageContext<'a>,
+    /// Each day with its end.
+    pub days: &'a [(Zoned, Timestamp)],
+}
+
+impl Chart<'_> {
+    pub fn axis(&self) -> Markup {
+        let now = self.ctx.status().at;
+        html! {
+            div.axis aria-hidden="true" {
+                @for (day, end) in self.days {
+                    @let is_today = (day.timestamp()..*end).contains(&now);
+                    span.today[is_today] {
+                        @if is_today { "Today" } @else { (day.strftime("%a").to_string()) }
+                        " " span.date { (day.day()) }
+                    }
+                }
+            }
+        }
+    }
+
+    /// The row of one host. `label` says the same for those who cannot see it.
+    pub fn bars(&self, label: &str, periods: &[&WeekPeriod], off: &[&BookingView]) -> Markup {
+        let now = percent(self.place(self.ctx.status().at));
+        html! {
+            svg.bars role="img" aria-label=(label) width="100%" height="28" {
+                @for booking in off {
+                    @let why = format!("booked to be off by {}", booking.by);
+                    g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
+                }
+                @for period in periods {
+                    g.open[period.open] data-on=(code(period.kind)) {
+                        (self.bar(period.from, period.until, &self.title_of(period)))
+                    }
+                }
+                @for (day, _) in self.days.iter().skip(1) {
+                    @let x = percent(self.place(day.timestamp()));
+                    line.day x1=(x) x2=(x) y1="0" y2="100%" {}
+                }
+                line.now x1=(now) x2=(now) y1="0" y2="100%" {}
+            }
+        }
+    }
+
+    fn bar(&self, from: Timestamp, until: Timestamp, title: &str) -> Markup {
+        let (left, right) = (self.place(from), self.place(until));
+        html! {
+            @if right > left {
+                rect x=(percent(left)) width=(percent(right - left)) height="100%" { title { (title) } }
+            }
+        }
+    }
+
+    fn title_of(&self, period: &WeekPeriod) -> String {
+        if !period.open {
+            return self.title(&period.sentence, period.from, period.until);
+        }
+        self.ctx.localise(&format!("May be on from {:.0}: {}", period.from, period.sentence))
+    }
+
+    fn title(&self, why: &str, from: Timestamp, until: Timestamp) -> String {
+        format!("{}: {}", self.ctx.period(from, until), self.ctx.localise(why))
+    }
+
+    /// Where an instant lies, in percent. A day of 23 or 25 hours is as wide as the others.
+    fn place(&self, at: Timestamp) -> f64 {
+        let passed = self.days.iter().map(|(day, end)| {
+            let begin = day.timestamp();
+            at.clamp(begin, *end).duration_since(begin).div_duration_f64(end.duration_since(begin))
+        });
+        100.0 * passed.sum::<f64>() / self.days.len().max(1) as f64
+    }
+}
+
+/// The name of a kind in the JSON, by which the style sheet colours it.
+pub(super) fn code(kind: OnKind) -> String {
+    serde_json::json!(kind).as_str().unwrap_or_default().to_owned()
+}
