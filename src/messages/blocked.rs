@@ -655,6 +655,11 @@ pub const ROWS: &[Row] = &[
         "to let it be woken for the backup: [spot undo {host}]",
     ),
     (
+        "backup_held_off/booked",
+        "backup job {job} ({time}) needs {host}, which is booked to be off at that time",
+        "if you need this backup, cancel the booking; `spot status` shows how",
+    ),
+    (
         "backup_held_off/rested",
         "backup job {job} ({time}) needs {host}, which stays off while {condition}",
         "to wake it anyway: [spot up {host}]",

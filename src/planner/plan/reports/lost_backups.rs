@@ -276,7 +276,7 @@ fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     record.frozen().is_some()
         || record.drained().is_some()
-        || paused(ctx, host).is_some_and(|pause| pause.asked())
+        || paused(ctx, host).is_some_and(|pause| pause.is_instruction())
         || ctx.pausing_signal(host).is_some()
         || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
 }

@@ -113,6 +113,8 @@ fn held_off(
         blocked!("backup_held_off/drained", host, job = id, time)
     } else if on || record.frozen().is_some() {
         return None;
+    } else if record.booked_off_until(at).is_some() {
+        blocked!("backup_held_off/booked", host, job = id, time)
     } else if paused(ctx, host).is_some_and(|pause| lasts(pause.until)) {
         blocked!("backup_held_off/paused", host, job = id, time)
     } else {
