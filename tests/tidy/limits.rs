@@ -6,7 +6,7 @@ use super::{assert_none, root};
 
 /// The beginning of a row, and the file and the name of its constant.
 const LIMITS: &[(&str, &str, &str)] = &[
-    ("later leases", "service/commands/booking", "BOOKINGS"),
+    ("bookings of a host", "service/commands/booking", "BOOKINGS"),
     ("power-offs of one host", "planner/plan/hosts/hourly_limit", "POWER_OFFS_AN_HOUR"),
     ("a host that stays on", "planner/plan/hosts/questions", "DOUBTFUL_CARD_AGAIN"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),
