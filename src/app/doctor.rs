@@ -226,27 +226,7 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
     let has_faults = checks.any(FindingState::Fault);
     let is_shown =
         |one: &DoctorFinding| one.state == FindingState::Fault || one.code == WAKE_CARD_CHECK;
-    let of_power_cuts = [
-        (
-            "wait_for_all",
-            "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So \
-             spot cannot wake them after a power cut"
-                .to_owned(),
-            "run spot on the always-on host itself, or do without wait_for_all (`two_node` turns \
-             it on)"
-                .to_owned(),
-        )
-            .0,
-        (
-            "here_without_quorum",
-            "spot runs in a guest, which starts after a power cut only when enough other hosts \
-             are on"
-                .to_owned(),
-            "run spot on a host or outside the cluster, or let every host start when power returns"
-                .to_owned(),
-        )
-            .0,
-    ];
+    let of_power_cuts = ["wait_for_all", "here_without_quorum"];
     let drawn = |is_wanted: &dyn Fn(&DoctorFinding) -> bool| {
         let wanted = checks.0.iter().filter(|one| is_wanted(one)).cloned();
         let wanted = Vec::from_iter(wanted.map(|one| DoctorFinding { how: String::new(), ..one }));
