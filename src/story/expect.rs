@@ -123,6 +123,8 @@ pub struct Expectation {
     /// For each of these, the status or a notice must show the owner that something is blocked or
     /// wrong.
     pub told: Vec<Subject>,
+    /// The codes of blocks or unusual reasons that the status must show for each subject in `of`.
+    pub shown_codes: Vec<String>,
     /// A deviation from `states` is accepted if the owner is told about it.
     pub or_told: bool,
     /// A backup of each of these guests must have been completed.
@@ -166,6 +168,7 @@ impl Expectation {
         parts.extend(self.hooks.iter().map(|hooks| format!("the hooks [{}]", hooks.join(", "))));
         let of: Vec<String> = self.of.iter().map(Subject::to_string).collect();
         let of = if of.is_empty() { String::new() } else { format!(" of {}", of.join(", ")) };
+        parts.extend(self.shown_codes.iter().map(|code| format!("the status shows {code}{of}")));
         parts.extend(self.backed_up.iter().map(|guest| format!("{guest} backed up")));
         parts.extend(self.on_for.iter().map(TimeOn::to_string));
         parts.extend(self.warned.iter().map(|code| format!("warning {code}{of}")));

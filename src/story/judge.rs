@@ -59,6 +59,12 @@ impl Recording {
         for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
             but.push(format!("nothing is told of {subject}"));
         }
+        for subject in of {
+            let shown = self.codes_shown(subject, *from);
+            if expects.shown_codes.iter().any(|code| !shown.contains(code)) {
+                but.push(format!("the status shows [{}] of {subject}", shown.join(", ")));
+            }
+        }
         let begun = self.hooks.iter().filter(|(at, _)| from <= at && at <= until);
         let begun: Vec<String> = begun.map(|(_, hook)| hook.clone()).collect();
         if hooks.as_ref().is_some_and(|hooks| *hooks != begun) {
@@ -90,11 +96,15 @@ impl Recording {
     /// Whether the status, or a notice sent by then, showed the owner that something about it is
     /// blocked or wrong.
     fn is_told(&self, subject: &Subject, at: Duration) -> bool {
-        let subject = subject.to_string();
-        let shown = self.shown.iter().rfind(|(since, _)| *since <= at);
         let mut notices = self.notices.iter().filter(|(sent, _)| *sent <= at);
-        shown.is_some_and(|(_, about)| about.contains(&subject))
-            || notices.any(|(_, about)| about.contains(&subject))
+        !self.codes_shown(subject, at).is_empty()
+            || notices.any(|(_, about)| about.contains(&subject.to_string()))
+    }
+
+    fn codes_shown(&self, subject: &Subject, at: Duration) -> Vec<String> {
+        let shown = self.shown.iter().rfind(|(since, _)| *since <= at);
+        let codes = shown.and_then(|(_, about)| about.get(&subject.to_string()));
+        codes.into_iter().flatten().cloned().collect()
     }
 
     fn count(

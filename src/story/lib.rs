@@ -63,7 +63,7 @@ use serde_json::{Map, Value};
 use spot_model::Here;
 use spot_planner::ledger::Entry;
 use spot_policy::Policy;
-pub use warnings::unexpected_warnings;
+pub use warnings::{unexpected_warnings, vacuous_expectations};
 
 /// A home read from a bundle.
 pub struct BundledHome {

@@ -2,7 +2,7 @@
 //! of `spot`, and what its owner could read in the status and in notices.
 
 use std::cell::{Cell, RefCell};
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::rc::Rc;
 use std::sync::{Arc, Mutex};
 use std::time::Duration;
@@ -12,7 +12,7 @@ use jiff::tz::TimeZone;
 use spot_backend::{Call, Clock};
 use spot_model::Vmid;
 use spot_model::request::{Request, RequestResult};
-use spot_planner::status::{BlockView, EntryView, ReasonView, Status};
+use spot_planner::status::{EntryView, Status};
 use spot_service::alerts::{Alert, AlertKey, Severity};
 use spot_service::journal::{JournalStore, StoredEntry};
 use spot_service::outbox::{NoticeContent, Outbox};
@@ -37,6 +37,9 @@ pub struct LogLine {
     pub what: String,
 }
 
+/// Codes of the status, by the name of a host or the number of a guest.
+pub(super) type CodesBySubject = BTreeMap<String, BTreeSet<String>>;
+
 /// The result of playing a story.
 pub struct Recording {
     /// In order of time.
@@ -50,7 +53,7 @@ pub struct Recording {
     /// The hooks that began, and when.
     pub(super) hooks: Vec<(Duration, String)>,
     /// The hosts and guests that the status showed as blocked or wrong, from each time on.
-    pub(super) shown: Vec<(Duration, BTreeSet<String>)>,
+    pub(super) shown: Vec<(Duration, CodesBySubject)>,
     /// Notices of severity warning or higher, with the hosts and guests that they concern.
     pub(super) notices: Vec<(Duration, BTreeSet<String>)>,
     /// The alerts in those notices.
@@ -140,7 +143,7 @@ struct RecordingHooks<K> {
     lines: RefCell<Vec<LogLine>>,
     backups: RefCell<BTreeSet<(Timestamp, Vmid)>>,
     asked: RefCell<Vec<(Duration, Request)>>,
-    shown: RefCell<Vec<(Duration, BTreeSet<String>)>>,
+    shown: RefCell<Vec<(Duration, CodesBySubject)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
     warnings: RefCell<Vec<(Duration, Alert)>>,
     ended: RefCell<Vec<(Duration, AlertKey)>>,
@@ -239,18 +242,18 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
 }
 
 /// The hosts and guests that `spot status` shows as blocked or wrong.
-fn problems(status: &Status) -> BTreeSet<String> {
-    let mut about = BTreeSet::new();
-    let mut blocked = |hold: &BlockView| {
-        about.extend(hold.host.iter().map(ToString::to_string));
-        about.extend(hold.guest.iter().map(ToString::to_string));
-    };
-    status.holds.iter().for_each(&mut blocked);
-    for host in &status.hosts {
-        host.holds.iter().for_each(&mut blocked);
+fn problems(status: &Status) -> CodesBySubject {
+    let mut about = CodesBySubject::new();
+    for hold in status.holds.iter().chain(status.hosts.iter().flat_map(|host| &host.holds)) {
+        let host = hold.host.iter().map(ToString::to_string);
+        for subject in host.chain(hold.guest.iter().map(ToString::to_string)) {
+            about.entry(subject).or_default().insert(hold.code.to_string());
+        }
     }
-    let strange = |reason: &ReasonView| !reason.code.ordinary();
-    let strange = status.hosts.iter().filter(|host| host.reasons.iter().any(strange));
-    about.extend(strange.map(|host| host.name.to_string()));
+    for host in &status.hosts {
+        for reason in host.reasons.iter().filter(|reason| !reason.code.ordinary()) {
+            about.entry(host.name.to_string()).or_default().insert(reason.code.to_string());
+        }
+    }
     about
 }

@@ -105,6 +105,7 @@ fn backups_hours_and_warnings_are_judged() {
         ("{ warned: [goes_off], of: [host2] }", true),
         ("{ warned: [goes_off], of: [host3] }", false),
         ("{ warned: [wake_failing] }", false),
+        ("{ at: 'Mon 19:35', shown: [wake_failing], of: [host2] }", false),
     ] {
         let verdicts = judge(&with(item), &record);
         assert_eq!(verdicts[0].but.is_empty(), holds, "{verdicts:#?}");

@@ -75,6 +75,26 @@ pub fn unexpected_warnings(story: &Story, record: &Recording) -> Vec<String> {
     unexpected.into_values().collect()
 }
 
+/// The uses of `told` that cannot fail, because the notice at the first start names their host.
+pub fn vacuous_expectations(story: &Story, record: &Recording) -> Vec<String> {
+    let was_found_on = |subject: &Subject| {
+        let mut keys = record.warnings.iter().map(|(_, alert)| &alert.key);
+        keys.any(|key| key.topic == AlertTopic::FoundOn && is_about(key, subject))
+    };
+    let vacuous = story.expects.iter().filter(|expects| {
+        expects.told.iter().any(was_found_on)
+            || expects.or_told && expects.states.iter().any(|state| was_found_on(&state.subject()))
+    });
+    let describe = |expects: &Expectation| {
+        format!(
+            "`{}` cannot fail, because the notice at the first start names that host. Expect a \
+             code with `shown` or `warned` instead.",
+            expects.shown(&story.times)
+        )
+    };
+    vacuous.map(describe).collect()
+}
+
 fn is_about(key: &AlertKey, subject: &Subject) -> bool {
     match subject {
         Subject::Host(host) => key.host.as_deref() == Some(host.as_str()),

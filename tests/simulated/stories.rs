@@ -12,7 +12,9 @@ mod remedies;
 use std::rc::Rc;
 
 use libtest_mimic::{Arguments, Failed, Trial};
-use spot_story::{Story, block_on_local, judge, record_beside, unexpected_warnings};
+use spot_story::{
+    Story, block_on_local, judge, record_beside, unexpected_warnings, vacuous_expectations,
+};
 use spot_testkit::files::File;
 use spot_testkit::statements::Statements;
 use spot_testkit::{files, sample};
@@ -73,6 +75,7 @@ fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
     }
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
+    failed.extend(vacuous_expectations(story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),
         (true, true) => Err("it ends well: take its name off tests/stories/PENDING".into()),

@@ -29,6 +29,7 @@ impl StoryDraft {
             "stopped",
             "saved",
             "told",
+            "shown",
             "or",
             "at_most",
             "of",
@@ -64,7 +65,7 @@ impl StoryDraft {
                 reader.error(&fields.place(), "this ends before it begins", help);
             }
         }
-        for key in ["told", "or"].iter().filter(|key| !at_once && fields.has(key)) {
+        for key in ["told", "shown", "or"].iter().filter(|key| !at_once && fields.has(key)) {
             let help = "write `at:` a moment";
             reader.error(&fields.place(), format!("`{key}` is judged at a moment"), help);
         }
@@ -101,6 +102,15 @@ impl StoryDraft {
         expects.states.extend(saved.into_iter().map(ExpectedState::Saved));
         expects.told = self.subjects(reader, &fields, "told");
         expects.of = self.subjects(reader, &fields, "of").into_iter().collect();
+        for at in self.listed(reader, &fields, "shown") {
+            let code =
+                reader.word(&at, "write a code of `spot status --json`, such as guest_stays");
+            expects.shown_codes.extend(code.map(str::to_owned));
+        }
+        if fields.has("shown") && !fields.has("of") {
+            let help = "name the host or guest, such as `of: [host2]`";
+            reader.error(&fields.place(), "`shown` needs `of`", help);
+        }
         if let Some(at) = fields.get(reader, "or") {
             expects.or_told = reader.one_of(&at, &[("told", true)])?;
         }
@@ -127,6 +137,7 @@ impl StoryDraft {
         } else if no_totals
             && expects.states.is_empty()
             && expects.told.is_empty()
+            && expects.shown_codes.is_empty()
             && expects.at_most.is_empty()
         {
             let help = "write what must hold, such as `off: [host2]`";
