@@ -20,7 +20,6 @@ use serde::{Deserialize, Serialize};
 pub enum Verb {
     Up,
     Down,
-    Release,
     Undo,
     /// `spot undo HOST --from TIME`
     CancelBooking,
@@ -32,9 +31,9 @@ pub enum Verb {
 }
 
 impl Verb {
-    pub const ALL: [Verb; 9] = {
+    pub const ALL: [Verb; 8] = {
         use Verb::*;
-        [Up, Down, Release, Undo, Drain, Undrain, Freeze, Unfreeze, TestWake]
+        [Up, Down, Undo, Drain, Undrain, Freeze, Unfreeze, TestWake]
     };
 
     /// Its name on the command line.
@@ -42,7 +41,6 @@ impl Verb {
         match self {
             Verb::Up => "up",
             Verb::Down => "down",
-            Verb::Release => "release",
             Verb::Undo | Verb::CancelBooking => "undo",
             Verb::Drain => "drain",
             Verb::Undrain => "undrain",

@@ -233,7 +233,7 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
     match &entry {
         // A host had one lease, and each new one replaced it.
         Entry::LeaseOrPause { host, .. } => {
-            let (host, why) = (host.clone(), phrase!(CAUSES, "lease/replaced"));
+            let (host, why) = (host.clone(), "a newer lease replaced it".to_owned());
             vec![Entry::LeaseEnded { host, why, by: None, guest: None, ended_by: None }, entry]
         }
         Entry::LeaseFollowed { guest, from, to } => {

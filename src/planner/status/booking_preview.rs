@@ -43,9 +43,7 @@ struct Preview<'a> {
 impl Preview<'_> {
     fn vote(&self) -> Vec<String> {
         let Preview { facts, plan, host, from, until } = *self;
-        let mut outlook = plan.vote_outlook.clone();
-        outlook.hosts.entry(host.clone()).or_default().pauses.push(from..until);
-        let periods = outlook.periods(facts.policy, facts.now, until, Ending::Early);
+        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
         let first = periods.iter().find(|(voter, _, end)| voter == host && *end > from);
         Vec::from_iter(first.map(|(_, begins, ends)| {
             format!(
