@@ -16,6 +16,6 @@ pub(super) async fn policy_zone(visit: &DoctorContext<'_>, checks: &mut DoctorFi
     let sentence = format!("the hours of the policy are in UTC, but the hosts are in {zone}");
     let remedy = format!("if you mean local hours, write `timezone: {zone}` in the policy");
     let how = "comparing `timezone` of the policy with GET /nodes/NODE/time";
-    let mut results = checks.by(("policy_zone", how.into(), String::new()));
+    let mut results = checks.start("policy_zone", how);
     results.add(FindingState::Warning, (sentence, remedy));
 }
