@@ -69,7 +69,7 @@ fn a_read_that_fails_is_not_blamed_on_a_permission() {
 fn a_host_that_stays_on_is_reported_with_its_cause() {
     for (story, cause) in [
         ("a-vm-that-ignores-its-shutdown", "ignored its shutdown"),
-        ("pool-shared-and-local-disks", "keeps host3 on"),
+        ("pool-shared-and-local-disks", "guest 402 keeps host3 on: it has a local disk"),
         ("a-host-that-cannot-sleep-takes-the-vote", "is a container"),
     ] {
         let sent = lines(story, "more than 6 hours");

@@ -16,11 +16,12 @@ use crate::ledger::NotMoved;
 use crate::plan::constraints::affinity::kept_together;
 use crate::plan::constraints::needed::{Interruption, is_being_stopped};
 use crate::plan::constraints::shutdown::waits_for_dependents;
-use crate::plan::context::{PlanContext, StageOutput};
+use crate::plan::context::{Freshness, PlanContext, StageOutput};
 use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::{Departure, GuestEvacuation, departures};
 use crate::plan::placement::postponement::spare_guests_in_use;
-use crate::reasons::{Blocker, Guest, blocked};
+use crate::plan::placement::staying::stuck;
+use crate::reasons::{Blocked, Blocker, Guest, blocked};
 
 /// Guests shut down or hibernated at once on one host.
 const STOPS_AT_ONCE: usize = 2;
@@ -76,8 +77,15 @@ pub fn drain(ctx: &PlanContext<'_>, promised: &mut Reservations, host: &HostName
     }
     spare_guests_in_use(ctx, &mut departures);
     let blockers = departures.iter().filter_map(|(_, departure)| departure.as_ref().err());
-    let objections: Vec<Blocker> =
+    let mut objections: Vec<Blocker> =
         blockers.filter(|blocker| **blocker != Blocker::AwaitingData).cloned().collect();
+    if objections.len() > 1 {
+        // The first objection is reported as the cause. Other guests may be on this host only
+        // because one that can never leave keeps it on anyway.
+        let cause = ctx.with_freshness(Freshness::CachedOnly, || stuck(ctx, host));
+        let is_cause = |block: &Blocked| cause.is_some() && block.guest == cause;
+        objections.sort_by_key(|objection| !objection.blocked().is_some_and(is_cause));
+    }
     let progress = if departures.is_empty() {
         if has_guest_request_in_flight(ctx, host) {
             DrainProgress::Waits
