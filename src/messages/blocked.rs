@@ -283,7 +283,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_failing",
-        "{host} did not come up after {times}; spot keeps trying",
+        "{host} did not come up after {times}; spot tries again whenever it is needed",
         "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; then [spot up {host}]",
     ),
     (

@@ -306,7 +306,13 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
         1 => "one attempt".to_owned(),
         many => format!("{many} attempts"),
     };
-    ctx.not_before(failed.until(AttemptKind::Wake), || blocked!("wake_failing", host, times))
+    let next_try = failed.until(AttemptKind::Wake);
+    if !ctx.waits_until(next_try) {
+        return Ok(());
+    }
+    let needed_until = ctx.desired_state(host).and_then(DesiredState::until);
+    let is_needed_then = needed_until.is_none_or(|end| next_try < end);
+    blocked!("wake_failing", host, times).until(is_needed_then.then_some(next_try)).temporary()
 }
 
 /// The last failed wake, unless a new reason has appeared since, or another policy, which may
