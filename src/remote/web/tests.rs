@@ -727,6 +727,7 @@ fn monitors_are_content_with_a_guest_that_is_off_on_purpose() {
             ("awake", &[], Some("by_policy"), 200),
             ("awake", &[], Some("died"), 503),
             ("resting", &["wake_failing"], Some("shut_down"), 503),
+            ("resting", &["wake_failing"], Some("by_policy"), 503),
             ("missing", &["host_missing"], Some("with_host"), 503),
         ] {
             let mut status = with_host3(state, codes);

@@ -1,7 +1,7 @@
 //! What makes a monitor raise an alarm: fewer things than lead to a warning, but without delay.
 
 use spot_messages::problems::Fault;
-use spot_messages::{BlockCode, StateCode, phrase};
+use spot_messages::{BlockCode, StageCode, StateCode, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
     AlertKind, GuestView, HostView, ModeCode, Problem, RunCode, Severity, Status,
@@ -35,8 +35,9 @@ fn state_fault(host: &HostView) -> Option<String> {
 /// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
 pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     let host = status.hosts.iter().find(|host| host.name == guest.host);
-    let is_lost = host.is_some_and(|host| host.state == StateCode::Lost);
-    if guest.status == RunCode::Running && !is_lost {
+    // PVE goes on listing the guests of a lost host as running, also while that host is woken.
+    let is_gone = host.is_some_and(|host| host.state.is_down() || host.stage == StageCode::Calling);
+    if guest.status == RunCode::Running && !is_gone {
         return None;
     }
     let holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
@@ -48,21 +49,15 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
             && problem.code == BlockCode::GuestWaits
             && problem.severity > Severity::Remark
     });
-    let host_has_failed = status.problems.iter().any(|problem| {
-        problem.fault
-            && problem.host.as_ref() == Some(&guest.host)
-            && !host.is_some_and(symptoms::is_ready)
-    });
-    let is_down = match guest.put_away.as_ref().map(|stopped| stopped.how) {
-        Some(StopCause::Died) => true,
-        Some(StopCause::WithHost | StopCause::ShutDown | StopCause::Hibernated) => host_has_failed,
-        Some(StopCause::ByPolicy) | None => {
-            host_has_failed && (guest.asked.is_some() || guest.status == RunCode::Running)
-        }
-    };
-    let symptom = (is_down || is_listed)
-        .then(|| format!("guest {guest} should run, but does not", guest = guest.vmid));
-    cause.map(|cause| cause.sentence).or(symptom)
+    let has_died = guest.put_away.as_ref().is_some_and(|stopped| stopped.how == StopCause::Died);
+    let symptom =
+        (has_died || is_listed).then(|| format!("guest {} should run, but does not", guest.vmid));
+    let is_left_off = guest.left_off.is_some() && guest.asked.is_none();
+    let of_host = host
+        .filter(|host| !is_left_off && !symptoms::is_ready(host))
+        .and_then(|host| host_fault(host, status))
+        .map(|fault| format!("guest {} cannot run: {fault}", guest.vmid));
+    cause.map(|cause| cause.sentence).or(symptom).or(of_host)
 }
 
 /// Whether a host has failed, or `spot` cannot do its job as a whole.
