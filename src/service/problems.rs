@@ -128,6 +128,8 @@ pub struct ProblemList {
     unjudged: Vec<BlockCode>,
     /// What came of the last run of each backup job.
     backup_results: BTreeMap<String, JobResult>,
+    /// The guests whose signal is a problem, and has not been read since.
+    unread_guests: Vec<Vmid>,
     /// What the journal has, as far as a change of it is worth a write.
     saved: (Vec<Revision>, SymptomCounts),
 }
@@ -264,13 +266,12 @@ impl ProblemList {
                 !key.topic.needs_observation() || (is_observed && (is_always_judged || !is_halted));
             let is_judged = !self.unjudged.contains(&tracked.problem.code);
             if can_end && is_judged && !tracked.is_found && tracked.ended.is_none() {
-                let ending = proof::ending(
-                    tracked.proof,
-                    &tracked.problem,
-                    tracked.last_found,
-                    status,
-                    stopped,
-                );
+                // The signal of a guest is reported only while it keeps a host on.
+                let is_unread = proof::guest_with_unread_signal(&tracked.problem)
+                    .is_some_and(|guest| self.unread_guests.contains(&guest));
+                let proof = if is_unread { Proof::QuietWeek } else { tracked.proof };
+                let ending =
+                    proof::ending(proof, &tracked.problem, tracked.last_found, status, stopped);
                 tracked.ended = ending.map(|ending| (status.at, ending));
             }
             match tracked.ended {
@@ -387,6 +388,15 @@ impl<S: Backend> Service<S> {
         }
         self.problems.unjudged = proof::unjudged(seen);
         self.problems.backup_results.clone_from(&self.store.ledger().backups.results);
+        let tracked = self.problems.tracked.values();
+        self.problems.unread_guests = tracked
+            .filter_map(|tracked| proof::guest_with_unread_signal(&tracked.problem))
+            .filter(|guest| {
+                policy.is_none_or(|policy| {
+                    !proof::signals_are_read(*guest, policy, seen, self.store.ledger())
+                })
+            })
+            .collect();
         self.problems.update(status, findings, stopped, policy);
         let revisions = self.problems.revisions();
         if revisions != self.problems.saved {

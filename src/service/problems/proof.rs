@@ -6,8 +6,11 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::problems::Proof;
 use spot_messages::{BlockCode, ModeCode, ReasonCode, StateCode};
-use spot_model::{Observation, Question};
+use spot_model::{Observation, Question, Vmid};
+use spot_planner::ledger::Ledger;
+use spot_planner::reasons::Facts;
 use spot_planner::status::{DoorState, DoorView, GuestView, HostView, Problem, RunCode, Status};
+use spot_policy::{GuestRule, Policy};
 
 use super::host_of;
 use super::symptoms::{is_kept_on_by_policy, is_ready};
@@ -143,6 +146,25 @@ pub(super) fn unjudged(seen: &Observation) -> Vec<BlockCode> {
         .map(|(code, _)| code)
         .filter(|code| *code != BlockCode::BackupMissed || !seen.standalone_is_off())
         .collect()
+}
+
+pub(super) fn guest_with_unread_signal(problem: &Problem) -> Option<Vmid> {
+    problem.guest.filter(|_| problem.code == BlockCode::SignalUnread)
+}
+
+/// Whether every signal in the rule of a guest has a value that its condition can be judged by.
+pub(super) fn signals_are_read(
+    guest: Vmid,
+    policy: &Policy,
+    seen: &Observation,
+    ledger: &Ledger,
+) -> bool {
+    let facts = Facts::new(policy, seen, ledger, seen.at.civil);
+    let rule = facts.guest(guest).and_then(|guest| guest.rule);
+    rule.into_iter().flat_map(GuestRule::conditions).all(|condition| {
+        let signal = seen.signals.get(&condition.signal).filter(|signal| signal.fault.is_none());
+        signal.and_then(|signal| condition.holds(&signal.last.as_ref()?.0)).is_some()
+    })
 }
 
 fn guest_of<'a>(problem: &Problem, guests: &'a [GuestView]) -> Option<&'a GuestView> {
