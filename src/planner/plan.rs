@@ -36,6 +36,7 @@ use placement::pool;
 pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use recent_objections::RecentObjections;
+pub use reports::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
@@ -67,6 +68,7 @@ pub struct PreviousTurn {
     pub ends: BTreeMap<HostName, AnnouncedEnd>,
     pub pool: PoolState,
     pub objections: RecentObjections,
+    pub coming_sleeps: ComingSleeps,
 }
 
 /// What happens next, and why the rest does not.
@@ -98,6 +100,7 @@ pub struct Plan {
     /// The first objection of the plan or the safety check to emptying or powering off each host.
     pub objections: BTreeMap<HostName, Blocked>,
     pub recent_objections: RecentObjections,
+    pub coming_sleeps: ComingSleeps,
     /// Guests that cannot migrate when their host sleeps, and what happens to them instead.
     pub forecasts: Vec<Forecast>,
     /// Why the guests that the drains of this plan stop are not migrated.
@@ -208,6 +211,7 @@ pub fn plan(
     }
     reports::lost_backups::report(&ctx, &mut all, &mut plan.findings);
     plan.findings.extend(reports::watchdog::report(&ctx));
+    plan.coming_sleeps = reports::coming_sleeps::report(&ctx, &before.coming_sleeps);
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));

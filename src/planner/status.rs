@@ -135,6 +135,9 @@ pub struct Status {
     /// The hosts that stay on for guests when all windows and leases have ended.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub night: Vec<CarrierView>,
+    /// Whether the hosts that are due to sleep can. It is known only in the service's process.
+    #[serde(skip)]
+    pub coming_sleeps: crate::plan::ComingSleeps,
     /// What all hosts together have saved by being off.
     #[serde(default)]
     pub savings: Savings,
@@ -357,6 +360,7 @@ impl Status {
             bookings: BookingView::all(ledger),
             operations: operations(ledger, seen),
             commands: None,
+            coming_sleeps: plan.coming_sleeps.clone(),
             problems: Vec::new(),
             solved: Vec::new(),
             holds: plan.blocked.iter().map(BlockView::from).collect(),

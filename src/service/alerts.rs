@@ -17,6 +17,7 @@ use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list};
 use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
+use spot_planner::plan::SleepVerdict;
 use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
 use spot_planner::reasons::{Blocked, in_use};
 pub use spot_planner::status::{AlertKind, Severity};
@@ -421,7 +422,11 @@ pub fn announced_power_off(host: &HostView, status: &Status) -> Option<Timestamp
     power_off_alert(host, status)?;
     let stays =
         status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
-    host.reasons_end().filter(|_| !stays)
+    host.reasons_end().filter(|_| !stays && *sleep_verdict(host, status) == SleepVerdict::Free)
+}
+
+fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
+    status.coming_sleeps.get(&host.name).map_or(&SleepVerdict::Free, |sleep| &sleep.verdict)
 }
 
 /// Announces that a host will be powered off within half an hour, other than at the end of a
@@ -518,6 +523,20 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
             said.1
         );
     }
+    let severity = match sleep_verdict(host, status) {
+        SleepVerdict::Unread => return None,
+        SleepVerdict::Free => severity,
+        SleepVerdict::Inhibited(block) => {
+            said.0 = format!(
+                "{name} is not needed after {until}, but its power-off may have to wait: {}",
+                block.sentence
+            );
+            // Other waits may end at any moment, and no host goes off unannounced.
+            let lasts = block.code == BlockCode::ZfsScan || block.code.is_lasting();
+            let is_in_use = interrupted.iter().any(|guest| guest.in_use.is_some());
+            if lasts && !is_in_use { Severity::Remark } else { severity }
+        }
+    };
     let mut forecasts = status.forecasts.iter().filter(|forecast| forecast.host == host.name);
     if let Some(obstacle) = forecasts.find(|forecast| forecast.stays) {
         said = (

@@ -162,6 +162,7 @@ impl<S: Backend> Service<S> {
     ) -> Result<(), JournalError> {
         self.previous_turn.ends.clone_from(&plan.ends);
         self.previous_turn.pool.clone_from(&plan.pool);
+        self.previous_turn.coming_sleeps.clone_from(&plan.coming_sleeps);
         self.previous_turn.objections.clone_from(&plan.recent_objections);
         let ledger = self.store.ledger();
         let declined =

@@ -221,6 +221,7 @@ impl OfflineState {
             doors: Vec::new(),
             operations: self.ledger.operations.values().map(OperationView::from).collect(),
             commands: None,
+            coming_sleeps: Default::default(),
             problems: spot_service::problems::remembered(&self.journal),
             solved: Vec::new(),
             holds: self.holds(None),

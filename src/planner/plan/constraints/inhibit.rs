@@ -2,7 +2,8 @@
 //!
 //! Each one is active by default, can be switched off under `inhibit:`, counts as active when it
 //! cannot be read, and has its own sentence and code. They are checked when a host is about to be
-//! drained or powered off, and rarely while one of them applies; otherwise they cost no requests.
+//! drained or powered off, once before that is announced, and rarely while one of them applies;
+//! otherwise they cost no requests.
 
 #[cfg(test)]
 mod tests;

@@ -1,0 +1,80 @@
+//! Whether a host can go off when its last reason ends. That is read once before the power-off is
+//! announced, so that the owner is not told a time that `spot` could know to be wrong.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::ReasonCode;
+use spot_model::HostName;
+
+use crate::ledger::NOTICE_BEFORE_SLEEP;
+use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::context::PlanContext;
+use crate::reasons::{Blocked, Blocker};
+
+/// The announcement waits this long for missing answers, because it must not be lost.
+const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+const LOOKS_AGAIN: Duration = Duration::from_secs(2);
+/// An inhibitor may end in time, so it is read again.
+const INHIBITED_FOR: Duration = Duration::from_mins(5);
+
+/// A power-off that is due within the next half hour.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ComingSleep {
+    pub verdict: SleepVerdict,
+    next_read: Timestamp,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SleepVerdict {
+    Unread,
+    Free,
+    Inhibited(Blocked),
+}
+
+pub type ComingSleeps = BTreeMap<HostName, ComingSleep>;
+
+pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> ComingSleeps {
+    let hosts = ctx.policy.hosts().keys();
+    hosts.filter_map(|host| Some((host.clone(), of_host(ctx, host, before.get(host))?))).collect()
+}
+
+fn of_host(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    before: Option<&ComingSleep>,
+) -> Option<ComingSleep> {
+    let end = announced_end(ctx, host)?;
+    let known = before
+        .cloned()
+        .unwrap_or(ComingSleep { verdict: SleepVerdict::Unread, next_read: ctx.now });
+    if ctx.now < known.next_read {
+        return Some(known);
+    }
+    let found = inhibitors(ctx, host, ctx.policy.host(host)?, false);
+    let mut blocks = found.iter().filter_map(Blocker::blocked);
+    let (verdict, stands_for) = if let Some(block) =
+        blocks.find(|block| block.until.is_none_or(|until| end < until))
+    {
+        (SleepVerdict::Inhibited(block.clone()), INHIBITED_FOR)
+    } else if found.contains(&Blocker::AwaitingData) && ctx.now < known.next_read + ANSWERS_WITHIN {
+        ctx.waits_until(ctx.now + LOOKS_AGAIN);
+        return Some(known);
+    } else {
+        (SleepVerdict::Free, NOTICE_BEFORE_SLEEP)
+    };
+    Some(ComingSleep { verdict, next_read: ctx.now + stands_for })
+}
+
+/// The end of a host's last reason, if it is near and of a kind that is announced.
+fn announced_end(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
+    let end =
+        ctx.desired_state(host)?.until().filter(|end| *end <= ctx.now + NOTICE_BEFORE_SLEEP)?;
+    let mut last = ctx.reasons(host).iter().filter(|reason| reason.until == Some(end));
+    let is_announced = last.any(|reason| {
+        reason.code.by_person() || matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
+    });
+    let is_ready = ctx.seen.is_member(host) && ctx.ledger.host(host).ready.is_some();
+    (is_announced && is_ready && !ctx.seen.is_dry_run && !ctx.left_alone(host)).then_some(end)
+}
