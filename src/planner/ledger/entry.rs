@@ -166,6 +166,9 @@ pub enum Entry {
         /// When the next window opens, for a pause that lasts until then.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         opens: Option<Timestamp>,
+        /// The end of an earlier lease of the same holder, if that lasts longer.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        longer: Option<Timestamp>,
     },
     /// The program that holds a lease still runs. Only the end of the lease changes.
     LeaseExtended {
@@ -880,6 +883,17 @@ impl Entry {
     ) -> Entry {
         let (host, by, wants) = (host.clone(), by.into(), Wants::Off);
         let (because, guest, origin, alone) = Default::default();
-        Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, alone, opens }
+        Entry::LeaseOrPause {
+            host,
+            wants,
+            until,
+            because,
+            by,
+            guest,
+            origin,
+            alone,
+            opens,
+            longer: None,
+        }
     }
 }

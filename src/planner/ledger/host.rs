@@ -77,7 +77,18 @@ impl Lease {
     pub fn granted(self, host: &HostName) -> Entry {
         let Lease { by, origin, since: _, until, because, guest, alone } = self;
         let (host, wants, opens) = (host.clone(), Wants::On, None);
-        Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, alone, opens }
+        Entry::LeaseOrPause {
+            host,
+            wants,
+            until,
+            because,
+            by,
+            guest,
+            origin,
+            alone,
+            opens,
+            longer: None,
+        }
     }
 
     /// The entry that ends this lease; `ended_by` is set if a user other than its holder ended it.

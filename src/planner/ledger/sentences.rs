@@ -689,7 +689,9 @@ fn behind(before: &str, text: Option<impl fmt::Display>) -> String {
 }
 
 fn lease_granted(granted: &Entry) -> String {
-    let Entry::LeaseOrPause { host, wants, until, because, by, guest, origin, opens, .. } = granted
+    let Entry::LeaseOrPause {
+        host, wants, until, because, by, guest, origin, opens, longer, ..
+    } = granted
     else {
         return String::new();
     };
@@ -724,7 +726,12 @@ fn lease_granted(granted: &Entry) -> String {
         },
         (Wants::On, _, _) => {
             let because = behind(": ", because.as_ref());
-            format!("{by} keeps {host} on until {until}{with}{because}")
+            match longer {
+                Some(longer) => format!(
+                    "{by} needs {host} until {until}{with}{because}; an earlier lease of {by} keeps it on until {longer:.0}"
+                ),
+                None => format!("{by} keeps {host} on until {until}{with}{because}"),
+            }
         }
     }
 }

@@ -201,6 +201,7 @@ fn arrange(
                 origin: LeaseOrigin::Requested,
                 alone: false,
                 opens: Default::default(),
+                longer: None,
             };
             ledger.write(at(10), &lease, &[]).unwrap();
         }

@@ -152,7 +152,11 @@ impl CommandContext<'_> {
         if let Some(until) = self.paused_until(name, until) {
             granted.sentences.push(text!(REPLIES, "up/paused", host = name, until));
         }
-        granted.entries.push(lease.granted(name));
+        let mut entry = lease.granted(name);
+        if let Entry::LeaseOrPause { longer: outlasted_until, .. } = &mut entry {
+            *outlasted_until = longer;
+        }
+        granted.entries.push(entry);
         Ok(granted.followed(up_id(name, guest, lease_request.by)))
     }
 

@@ -68,3 +68,16 @@ async fn giving_a_guest_back_ends_only_the_own_lease_for_that_guest() {
     assert_eq!(left, [("anna", Some(Vmid(202))), ("anna", None), ("ben", Some(Vmid(201)))]);
     assert!(said(home.ask(command).await.0).starts_with("refused: you have no request"));
 }
+
+#[tokio::test]
+async fn the_log_names_the_end_of_an_earlier_lease_that_lasts_longer() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask(up("host3")).await;
+    let mut shorter = up("host3");
+    if let Command::Up { for_seconds, .. } = &mut shorter {
+        *for_seconds = Some(3_600);
+    }
+    let (_, turn) = home.ask(shorter).await;
+    let line = turn.entries[0].entry.to_string();
+    assert!(line.ends_with("keeps it on until 2026-11-23T10:00:00Z"), "{line}");
+}
