@@ -149,7 +149,7 @@ impl HostAction {
     pub(super) fn primary(status: &Status, host: &HostView) -> Option<HostAction> {
         let first = match host.state {
             _ if host.frozen => HostAction::Unfreeze,
-            _ if let Some(down) = turning_off(status, host) => {
+            _ if let Some(down) = pending_down(status, host) => {
                 return Some(if down.undoable { HostAction::Undo } else { HostAction::Up });
             }
             StateCode::On | StateCode::Starting => HostAction::Down,
@@ -194,9 +194,14 @@ pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
 }
 
 /// The command by which a person has turned the host off, while it is still on.
-pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
+fn pending_down<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
     let mut commands = status.commands.iter().flatten().filter(|_| host.should_be_off());
     commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.has_ended())
+}
+
+/// The same, unless something keeps the host on.
+pub(super) fn turning_off<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
+    pending_down(status, host).filter(|down| down.hold.is_none())
 }
 
 /// The label and the address of the button for a command that a sentence offers.

@@ -283,6 +283,10 @@ fn a_host_on_its_way_says_so_and_since_when() {
         command("down", "under_way", "2026-11-23T08:30:00Z", "guests leave host2"),
     ]))
     .expect("commands");
+    let mut blocked = published.clone();
+    blocked.status.commands.as_mut().expect("commands")[1].hold = Some("guest_stays".into());
+    let page = read(&drawn(blocked, ClusterHistory::default()));
+    assert!(page.contains("host2 is on") && !page.contains("is turning off"), "{page}");
     let page = read(&drawn(published, ClusterHistory::default()));
     says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
     assert!(!page.contains("the lease ended"), "{page}");
