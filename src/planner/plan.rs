@@ -305,6 +305,15 @@ pub fn outcomes(
     outcome::outcomes(&ctx, host)
 }
 
+/// How a guest that is started on `host` would keep that host on after its lease, if it might.
+pub fn outlasts_lease(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> Option<String> {
+    let ctx =
+        build_context(facts.policy, facts.seen, facts.ledger, facts.now, &PreviousTurn::default());
+    ctx.with_freshness(context::Freshness::CachedOnly, || {
+        forecast::outlasts_lease(&ctx, ctx.guest(guest)?, host)
+    })
+}
+
 /// The work that stands against a reboot of `host`, and what must be read to know.
 pub fn work_against_reboot(
     policy: &Policy,

@@ -165,7 +165,7 @@ impl CommandContext<'_> {
                 };
                 let mut granted = Accepted::default();
                 if let Some(guest) = guest {
-                    granted.add(self.up_guest(self.number(guest)?, &lease_request)?);
+                    granted.add(self.ask_for_guest(self.number(guest)?, &lease_request)?);
                 }
                 if !hosts.is_empty() || guest.is_none() {
                     granted.add(self.each(hosts, |name, host| {

@@ -8,6 +8,7 @@
 use spot_messages::{Text, list, text};
 use spot_model::request::Request;
 use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
+use spot_planner::plan::outlasts_lease;
 use spot_planner::reasons::obstacle::migration_method;
 use spot_planner::reasons::{Blocker, Guest};
 
@@ -21,6 +22,19 @@ struct TargetHost {
 }
 
 impl CommandContext<'_> {
+    /// The command of a person, who is also told what happens after the lease.
+    pub(super) fn ask_for_guest(
+        &self,
+        vmid: Vmid,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Result<Accepted, CommandReply> {
+        let mut granted = self.up_guest(vmid, lease_request)?;
+        let host = self.goal(vmid, self.seen_guest(vmid)?)?.host;
+        let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
+        granted.sentences.extend(afterwards.map(Text::from));
+        Ok(granted)
+    }
+
     pub(super) fn up_guest(
         &self,
         vmid: Vmid,

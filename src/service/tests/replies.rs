@@ -1,6 +1,6 @@
 //! Replies name the true cause, lease and end.
 
-use spot_model::Vmid;
+use spot_model::{GuestKind, ObservedGuest, RunState, Vmid};
 use spot_planner::ledger::LeaseOrigin;
 
 use super::*;
@@ -80,4 +80,25 @@ async fn the_log_names_the_end_of_an_earlier_lease_that_lasts_longer() {
     let (_, turn) = home.ask(shorter).await;
     let line = turn.entries[0].entry.to_string();
     assert!(line.ends_with("keeps it on until 2026-11-23T10:00:00Z"), "{line}");
+}
+
+#[tokio::test]
+async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
+    for (rule, is_said) in [
+        ("", true),
+        ("guests: [{ match: { vmid: [200] }, pinned: true }]", true),
+        ("guests: [{ match: { vmid: [200] }, otherwise: shutdown }]", false),
+    ] {
+        let mut home = Try::begun(Mode::Act).await;
+        let guest = ObservedGuest::plain(GuestKind::Vm, "host3".into(), RunState::Stopped);
+        home.service.backend.guests.push((Vmid(200), guest));
+        home.policy(&format!("{POLICY}\n{rule}"), "def").await;
+        let mut start = up("host3");
+        if let Command::Up { hosts, guest, .. } = &mut start {
+            (*hosts, *guest) = (Vec::new(), Some(Vmid(200).into()));
+        }
+        let reply = said(home.ask(start).await.0);
+        assert!(reply.starts_with("taken"), "{reply}");
+        assert_eq!(reply.contains("keeps host3 on until you stop it"), is_said, "{reply}");
+    }
 }

@@ -13,7 +13,7 @@ use spot_policy::Policy;
 use crate::ledger::NotMoved;
 use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext};
-use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, otherwise};
+use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, may_stop, otherwise};
 use crate::plan::placement::staying::lasting_need;
 use crate::reasons::{Blocker, Guest};
 
@@ -73,6 +73,31 @@ pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     let then =
         need.map_or(then, |need| format!("it keeps {host} on while it {why}", why = need.sentence));
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
+}
+
+/// How a guest that a person asks for would keep `host` on after its lease, if it might.
+pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> Option<String> {
+    if !sleeps(ctx.policy, host)
+        || guest.has_schedule()
+        || guest.preemptible()
+        || may_stop(ctx, guest)
+    {
+        return None;
+    }
+    let (vmid, has_to_move) = (guest.vmid, guest.host != *host);
+    let obstacle =
+        intrinsic_obstacle(ctx, guest, targets(ctx, guest, true)).filter(|_| !has_to_move);
+    let remedy = "With `otherwise: shutdown` in its rule, spot shuts it down for you";
+    let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
+    match obstacle {
+        Some(why) => Some(format!(
+            "guest {vmid} then keeps {host} on until you stop it, because it {why}. {remedy}"
+        )),
+        None if is_known_to_migrate => None,
+        None => Some(format!(
+            "guest {vmid} then keeps {host} on until you stop it, unless it can migrate to another host. {remedy}"
+        )),
+    }
 }
 
 /// The hosts it may have to migrate to: any refuge if its own host sleeps, else only better ones.
