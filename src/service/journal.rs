@@ -413,11 +413,21 @@ impl JournalStore {
         Ok(())
     }
 
-    /// Reads the ledger from disk again after a failed write.
+    /// Writes as much as a large entry needs, and takes it back.
+    fn probe(&self) -> rusqlite::Result<()> {
+        let transaction = self.journal.connection.unchecked_transaction()?;
+        transaction.execute("CREATE TABLE probe AS SELECT zeroblob(65536) AS filler", [])?;
+        transaction.cache_flush()?;
+        transaction.rollback()
+    }
+
+    /// Reads the ledger from disk again after a failed write. It fails until the disk takes writes
+    /// again, so that a turn with nothing to write does not pass for a recovery.
     pub fn refresh(&mut self) -> Result<(), JournalError> {
         self.journal.still_there()?;
         if self.stale {
             self.ledger = self.journal.replay()?;
+            self.probe().map_err(|fault| self.journal.fault(fault))?;
             self.stale = false;
         }
         Ok(())

@@ -23,4 +23,9 @@ async fn a_door_answers_no_client_while_the_journal_cannot_be_written() {
         home.turn().await;
         assert_eq!(orders.borrow().get("films").map(|order| order.duty), duty);
     }
+    // A refused command leaves the following turns nothing to write.
+    home.service.store.journal().writable(false);
+    home.ask(up("host3")).await;
+    home.turn().await;
+    assert!(orders.borrow().is_empty());
 }
