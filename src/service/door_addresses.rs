@@ -230,6 +230,11 @@ impl<S: Backend> Service<S> {
         let watch = self.door_addresses.watches.entry(holder.to_owned());
         let watch = watch.or_insert_with(|| AddressWatch::resumed(&known, stop, now.civil));
         watch.callers.follow(reception, stop, door.idle, now.civil);
+        if let Some(until) =
+            watch.callers.ignores_all_until(now.civil).filter(|_| duty == Duty::Proxy)
+        {
+            show_closed(plan, holder, door, until);
+        }
         let answers =
             (sleep, duty) == (Sleep::Off, Duty::Proxy) && report == ArpProxyReport::SleeperAnswers;
         watch.answers_since = answers.then(|| watch.answers_since.unwrap_or(now.civil));
@@ -292,6 +297,24 @@ impl<S: Backend> Service<S> {
             },
         }
     }
+}
+
+/// Shows that a door ignores every client `until` then, because a person has cut its use off.
+fn show_closed(plan: &mut Plan, holder: &str, door: &Door, until: Timestamp) {
+    let why = "its guest or host was just stopped manually, so clients may only be reconnecting";
+    let closed = blocked!("door", door = holder, why).until(until);
+    let closed = match &door.behind {
+        DoorTarget::Guest(guest) if plan.missing_guests.iter().any(|(it, _)| it == guest) => return,
+        DoorTarget::Guest(guest) => {
+            closed.guest(*guest).remedy(format!("spot up --guest {guest} starts it at once"))
+        }
+        DoorTarget::GuestNamed(_) => closed,
+        DoorTarget::Host(host) => closed.host(host),
+    };
+    let shown = plan.closed_doors.entry(holder.to_owned()).or_insert(closed);
+    plan.blocked.retain(|block| block != shown);
+    shown.until = shown.until.max(Some(until));
+    plan.blocked.push(shown.clone());
 }
 
 /// Whether the journal last knew the guest or machine as running.

@@ -100,18 +100,27 @@ impl DoorCallers {
         has_waited && !self.must_fall_silent(client, known, now)
     }
 
+    /// Until when even a new client is ignored, after a person has stopped what was in use.
+    pub fn ignores_all_until(&self, now: Timestamp) -> Option<Timestamp> {
+        let by_person = self.stop.kind != DoorStopKind::Lost && self.stop_stands();
+        self.stop.cut_off_until.filter(|until| by_person && now < *until)
+    }
+
     pub fn reconnecting(&self) -> BTreeSet<IpAddr> {
         self.reconnecting.keys().copied().collect()
     }
 
     /// Whether a reconnecting client wakes nothing, however long it calls.
     pub fn must_fall_silent(&self, client: IpAddr, known: &ClientsOfDoor, now: Timestamp) -> bool {
-        let stop_stands = match self.stop.kind {
+        self.stop_stands() || known.is_share(client, now)
+    }
+
+    fn stop_stands(&self) -> bool {
+        match self.stop.kind {
             DoorStopKind::Ordinary => false,
             DoorStopKind::Ordered => self.since_shutdown != SinceShutdown::WasClosed,
             DoorStopKind::Manual | DoorStopKind::Lost => true,
-        };
-        stop_stands || known.is_share(client, now)
+        }
     }
 
     /// Whether a client whose first call is heard now may have been calling since the shutdown.
