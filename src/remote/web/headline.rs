@@ -2,12 +2,13 @@
 //! below these the other open problems.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{list, phrase};
-use spot_planner::ledger::Wants;
-use spot_planner::status::{HostView, ModeCode, StateCode, Status, WindowView, plain};
+use spot_planner::status::week::{HostHours, Outlook};
+use spot_planner::status::{HostView, ModeCode, Published, StateCode, Status, plain};
 
 use super::buttons::turning_off;
 use super::page::PageContext;
@@ -15,11 +16,13 @@ use super::{guests, problems};
 
 /// More hosts than this are counted in place of being named.
 const NAMED: usize = 3;
+/// The next change is looked for within so many days.
+const DAYS_AHEAD: u32 = 7;
 
 /// States that take precedence over all others.
 const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
 
-pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup {
+pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
     let mut faults = ctx.faults();
     if status.trouble.is_some() || status.quorate == Some(false) {
@@ -47,7 +50,7 @@ pub(super) fn headline(ctx: &PageContext<'_>, windows: &[WindowView]) -> Markup 
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }
                 }
-                @if let Some((at, what)) = next(status, windows) {
+                @if let Some((at, what)) = next(&ctx.published) {
                     "Next: " (what) " at " (ctx.when(at)) "."
                 }
             }
@@ -102,49 +105,29 @@ fn named(hosts: &[&HostView]) -> String {
     if names.len() <= NAMED { list(names) } else { format!("{} hosts", names.len()) }
 }
 
-/// The next change that depends only on the time.
-pub(super) fn next(status: &Status, windows: &[WindowView]) -> Option<(Timestamp, String)> {
+/// The next change that depends only on the time, by the same hours as Week shows.
+pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
+    let (status, outlook) = (&published.status, Outlook::of(published, DAYS_AHEAD)?);
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
-    for host in status.hosts.iter().filter(|host| host.switchable() && !host.draining) {
-        let windows = in_force(status, host, windows);
-        if host.desired == Some(Wants::On) {
-            // The host may power off when its last reason ends …
-            let end = host.reasons_end();
-            // … unless the next window opens by then, including one for which the host is already
-            // on.
-            let end = windows.iter().fold(end, |end, (opens, closes)| match (end, closes) {
-                (Some(end), closes) if *opens <= end => closes.map(|closes| closes.max(end)),
-                (end, _) => end,
-            });
-            if let Some(end) = end.filter(|_| host.state != StateCode::Lost && host.proven) {
-                ahead.entry((end, false)).or_default().push(host);
-            }
-        } else if let Some((opens, _)) = windows.iter().find(|(opens, _)| *opens > status.at) {
-            ahead.entry((*opens, true)).or_default().push(host);
+    for host in
+        status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
+    {
+        if let Some(change) = next_change(&outlook.hours(host), status.at) {
+            ahead.entry(change).or_default().push(host);
         }
     }
-    let ((at, on), hosts) = ahead.into_iter().find(|((at, _), _)| *at > status.at)?;
+    let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
     Some((at, format!("{}{would} {}", named(&hosts), if on { "on" } else { "off" })))
 }
 
-/// When the windows of `host` open and close, in order, as far as no pause of its schedule covers
-/// them. A lease that begins later is not paused.
-fn in_force(
-    status: &Status,
-    host: &HostView,
-    windows: &[WindowView],
-) -> Vec<(Timestamp, Option<Timestamp>)> {
-    let pauses = host.reasons.iter().filter(|reason| reason.keeps_off());
-    let resumes = pauses.map(|pause| pause.until.unwrap_or(Timestamp::MAX)).max();
-    let left = |one: &WindowView| match resumes {
-        Some(at) if one.opens < at && !status.booked.contains(one) => {
-            (one.closes > Some(at)).then_some((at, one.closes))
-        }
-        Some(_) | None => Some((one.opens, one.closes)),
-    };
-    let mut left: Vec<_> =
-        windows.iter().filter(|one| one.host == host.name).filter_map(left).collect();
-    left.sort();
-    left
+/// When a host is next switched, and whether it is on afterwards; `None` if nobody can know.
+fn next_change(hours: &HostHours, now: Timestamp) -> Option<(Timestamp, bool)> {
+    let (off_at, _) = hours.next_sleep(now);
+    let mut certain = hours.periods.iter().filter(|period| !period.open);
+    if off_at == now {
+        return certain.find(|period| now < period.from).map(|period| (period.from, true));
+    }
+    let ends = off_at < now + Duration::from_hours(24) * DAYS_AHEAD;
+    (ends && certain.any(|period| period.until == off_at)).then_some((off_at, false))
 }

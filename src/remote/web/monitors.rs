@@ -20,7 +20,7 @@ use spot_service::problems::{guest_fault, host_fault, listed_fault};
 use tokio::time::Instant;
 
 use super::page::PageContext;
-use super::{ReadAccess, Web, auth, headline, overview};
+use super::{ReadAccess, Web, auth, headline};
 
 /// Ten quiet turns. An older status says nothing about the present.
 const STALE_AFTER: Duration = Duration::from_secs(300);
@@ -157,7 +157,7 @@ async fn summary(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Res
     let faults = web.0.watch.of_all(status);
     let sentence = faults.first().cloned().unwrap_or_else(|| headline::whole(status));
     let count = |state| status.hosts.iter().filter(|host| host.state == state).count();
-    let next = headline::next(status, &overview::windows(&ctx));
+    let next = headline::next(&ctx.published);
     let watts = status.hosts.iter().filter_map(|host| host.usage.watts).reduce(|a, b| a + b);
     let saved = &status.savings;
     let fields = [

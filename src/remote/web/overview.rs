@@ -37,7 +37,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
     let status = ctx.status();
     let hosts = &status.hosts;
     let body = html! {
-        (headline(&ctx, &windows))
+        (headline(&ctx))
         (alarms(&ctx, trouble.as_ref()))
         (warnings(&ctx))
         section id="hosts" data-live aria-labelledby="hosts-title" {

@@ -206,7 +206,7 @@ fn the_headline_is_the_most_urgent_alert_or_the_hosts_that_are_on() {
         read(&drawn(published, ClusterHistory::default()))
     };
     let calm = told(&|_| {});
-    says(&calm, &["host1 and host2 are on, host3 is off Next: host2 off at 18:00"]);
+    says(&calm, &["host1 and host2 are on, host3 is off"]);
     says(&told(&|status| status.hosts[2].state = "missing".into()), &["host3 is lost"]);
     says(&told(&|status| status.hosts[2].state = "leaving".into()), &["host3 is shutting down"]);
     says(&told(&|status| status.quorate = None), &["spot cannot see the cluster"]);
@@ -408,36 +408,27 @@ fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
 }
 
 #[test]
-fn the_next_change_leaves_out_what_is_paused() {
-    let time = |day_and_hour: &str| at(&format!("2026-11-{day_and_hour}:00:00Z"));
-    let window = |opens, closes| WindowView {
-        host: "host3".into(),
-        policy: "day".into(),
-        opens: time(opens),
-        closes: Some(time(closes)),
-        cheapest: None,
-        paused: false,
-    };
-    let booked = window("24T20", "24T22");
-    let windows = [window("23T08", "23T17"), window("24T08", "24T17"), window("25T08", "25T17")];
-    let reason = |code, until: Option<&str>| json!({ "code": code, "sentence": "", "until": until.map(time) });
-    let (lease, pause) = (reason("lease_awake", Some("23T11")), |end| reason("lease_rest", end));
-    for (wants, reasons, is_booked, expected) in [
-        ("awake", json!([lease]), false, Some(("23T17", "off"))),
-        ("awake", json!([lease, pause(Some("25T12"))]), false, Some(("23T11", "off"))),
-        ("awake", json!([lease, reason("rested", None)]), false, Some(("23T11", "off"))),
-        ("rest", json!([pause(Some("24T20"))]), false, Some(("25T08", "on"))),
-        ("rest", json!([pause(Some("25T12"))]), false, Some(("25T12", "on"))),
-        ("rest", json!([pause(Some("25T12"))]), true, Some(("24T20", "on"))),
-        ("rest", json!([reason("rested", None)]), false, None),
-    ] {
-        let mut status = blank().status;
-        status.mode = spot_messages::ModeCode::Act;
-        status.hosts =
-            vec![host("host3", "awake", &json!({ "desired": wants, "reasons": reasons }))];
-        status.booked.extend(is_booked.then(|| booked.clone()));
-        let all = [&windows[..], &status.booked[..]].concat();
-        let expected = expected.map(|(when, what)| (time(when), format!("host3 {what}")));
-        assert_eq!(crate::web::headline::next(&status, &all), expected, "{reasons}");
-    }
+fn the_headline_announces_no_power_off_of_a_host_that_a_guest_keeps_on() {
+    let policy = "
+timezone: Europe/Berlin
+hosts:
+  host1: { tier: low }
+  host2: { tier: high, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
+";
+    let mut published = blank();
+    published.policy = Some(Arc::new(must_read(policy)));
+    published.status.hosts = vec![host("host2", "awake", &json!({}))];
+    let page = |published: &Published| read(&drawn(published.clone(), ClusterHistory::default()));
+    says(&page(&published), &["Next: host2 off at 18:00"]);
+
+    let mut at_night = published.clone();
+    at_night.status.at = at("2026-11-23T02:00:00Z");
+    at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
+    says(&page(&at_night), &["Next: host2 on at 08:00"]);
+
+    let night =
+        json!([{ "host": "host2", "guests": [201], "sentence": "it stays on", "remedy": "" }]);
+    published.status.night = serde_json::from_value(night).expect("a host that stays on");
+    assert!(!page(&published).contains("Next:"), "{}", page(&published));
 }
