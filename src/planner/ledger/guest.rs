@@ -5,6 +5,7 @@
 //! every guest is kept, whether `spot` caused it or not.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -99,6 +99,7 @@ fn policy(rng: &mut Rng) -> Policy {
         hosts,
         guests,
         rules,
+        rule_files: Default::default(),
         quorum,
         accepted: Vec::new(),
         migrations: Migrations { per_host: 1, bandwidth: None },

@@ -14,7 +14,6 @@ use spot_planner::status::{BlockView, GuestView, HostView, OtherwiseCode, Status
 use spot_policy::Policy;
 
 use super::counts::SymptomCounts;
-use super::host_of;
 use crate::alerts::{Alert, block_alert};
 
 /// Added to `boot_within`, so that the warning about a failed wake, which says more, comes first.
