@@ -1,14 +1,16 @@
 //! PVE's backup jobs and their runs.
 //!
-//! PVE decides when a job runs and reports it (`next-run`); the schedule is kept only for display.
+//! PVE decides when a job runs and reports it (`next-run`). Later runs follow from its schedule.
 //! PVE does not list the storage that a running backup writes to, so a run is identified by its
 //! start time.
 
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
+use jiff::tz::{Offset, TimeZone};
 use serde::{Deserialize, Serialize};
 
+use super::calendar_event::CalendarEvent;
 use super::{HostName, Vmid};
 
 /// One entry of `/cluster/backup`.
@@ -38,6 +40,16 @@ impl BackupJob {
     /// Whether the job backs up this guest while it is on `host`.
     pub fn covers(&self, host: &HostName, guest: Vmid, pool: Option<&str>) -> bool {
         self.node.as_ref().is_none_or(|node| node == host) && self.whose.includes(guest, pool)
+    }
+
+    /// Its first run after `time`, by its schedule. If `zone` does not explain the run that PVE has
+    /// reported, the offset nearest to UTC that does is taken.
+    pub fn run_after(&self, time: Timestamp, zone: Option<&TimeZone>) -> Option<Timestamp> {
+        let event = CalendarEvent::parse(&self.schedule)?;
+        let quarter_hours = (0..=14 * 4).flat_map(|count| [count, -count]);
+        let offsets = quarter_hours.filter_map(|count| Offset::from_seconds(count * 15 * 60).ok());
+        let zones = zone.cloned().into_iter().chain(offsets.map(TimeZone::fixed));
+        event.next_after(time, &event.zone_of_run(self.next_run?, zones)?)
     }
 
     /// The job is active, but the time of its next run is unknown.

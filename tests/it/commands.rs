@@ -59,7 +59,11 @@ fn played(events: &str, previews: bool) -> Rc<Heard> {
 
 /// The same with any further lines of a story.
 fn played_with(lines: &str, previews: bool) -> Rc<Heard> {
-    let file = PolicyFile { name: "home.yaml".into(), text: format!("{HOME}{lines}") };
+    played_story(format!("{HOME}{lines}"), previews)
+}
+
+fn played_story(text: String, previews: bool) -> Rc<Heard> {
+    let file = PolicyFile { name: "home.yaml".into(), text };
     let reading = Story::read(&file, &no_bundles);
     let mut home = reading.story.unwrap_or_else(|| panic!("{:?}", reading.faults)).home();
     for (_, event) in &mut home.events {
@@ -101,6 +105,16 @@ fn down_and_its_preview_name_the_backup_that_will_fail() {
         };
         let told = sentences.iter().filter(|one| one.contains("backup job nightly"));
         assert_eq!(told.count(), named, "{sentences:?}");
+    }
+}
+
+#[test]
+fn down_does_not_call_a_backup_missed_that_it_waits_for() {
+    for (schedule, is_missed) in [("09:20", false), ("09:50", true)] {
+        let home = HOME.replace("02:00", schedule).replace("[backup]", "[backup, host2]");
+        let story = format!("{home}events: [{{ at: 'Mon 09:05', down: host2, for: 2h }}]");
+        let replies = format!("{:?}", played_story(story, false).replies.take());
+        assert_eq!(replies.contains("backup job nightly"), is_missed, "{replies}");
     }
 }
 

@@ -6,12 +6,10 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
-use jiff::tz::{Offset, TimeZone};
-use spot_model::calendar_event::CalendarEvent;
+use jiff::tz::TimeZone;
 use spot_model::{
-    Answer, BackupJob, HostName, Observation, ObservationPart, ObservedGuest, ObservedStorage,
-    Question, ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid,
+    Answer, HostName, Observation, ObservationPart, ObservedGuest, ObservedStorage, Question,
+    ReportedStatus, RunState, StampedAnswer, StandaloneHost, Vmid,
 };
 
 use super::ChangeDetector;
@@ -55,26 +53,13 @@ pub fn complete_standalone(seen: &mut Observation, ledger: &Ledger, zone: Option
     // Nobody can change the jobs while the host is off.
     let mut jobs = ledger.backups.jobs.clone();
     for job in &mut jobs {
-        job.next_run = run_after_missed_one(job, zone, seen.at.civil).or(job.next_run);
+        if job.next_run < Some(seen.at.civil) {
+            job.next_run = job.run_after(seen.at.civil, zone).or(job.next_run);
+        }
     }
     let answer = Ok(Answer::BackupJobs(jobs));
     let asked = seen.turn_began;
     seen.answers.insert(Question::BackupJobs, StampedAnswer { asked, answer });
-}
-
-/// The next run of a job by its schedule, if the last known one has passed. If the host's clock is
-/// not in the policy's zone, the offset nearest to UTC that explains the known run is taken.
-fn run_after_missed_one(
-    job: &BackupJob,
-    zone: Option<&TimeZone>,
-    now: Timestamp,
-) -> Option<Timestamp> {
-    let missed = job.next_run.filter(|at| *at < now)?;
-    let event = CalendarEvent::parse(&job.schedule)?;
-    let quarter_hours = (0..=14 * 4).flat_map(|count| [count, -count]);
-    let offsets = quarter_hours.filter_map(|count| Offset::from_seconds(count * 15 * 60).ok());
-    let zones = zone.cloned().into_iter().chain(offsets.map(TimeZone::fixed));
-    event.next_after(now, &event.zone_of_run(missed, zones)?)
 }
 
 fn recall_guest(guest: &ListedGuest, host: &HostName, status: RunState) -> ObservedGuest {

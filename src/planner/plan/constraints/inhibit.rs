@@ -245,15 +245,8 @@ fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> May {
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
     }
-    let theirs = |job: &BackupJob| {
-        let here = job.node.as_ref().is_none_or(|node| node == host);
-        // If PVE does not list the guests of a pool, any guest may belong to it.
-        let untold = matches!(&job.whose, BackupSelection::Pool(pool) if !shows_pool(ctx, pool));
-        let mut guests = ctx.guests_on(host);
-        here && (untold || guests.any(|it| job.whose.includes(it.vmid, it.pool.as_deref())))
-    };
-    // A drain that has begun continues, unless the backup is only minutes away.
-    let within = if ctx.ledger.draining(host) { AT_ONCE } else { IMMINENT };
+    let theirs = |job: &BackupJob| covers_guests_of(ctx, host, job);
+    let within = backups_awaited_within(ctx, host);
     let soon = |(job, at): (&BackupJob, Timestamp)| {
         blocked!("backup_soon", host, job = job.id, at = format!("{at:.0}")).lasting()
     };
@@ -263,6 +256,37 @@ fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> May {
             .or_else(|| next_run(ctx, jobs, within, &theirs))
             .map_or(Ok(()), soon)
     })
+}
+
+fn covers_guests_of(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
+    let here = job.node.as_ref().is_none_or(|node| node == host);
+    // If PVE does not list the guests of a pool, any guest may belong to it.
+    let untold = matches!(&job.whose, BackupSelection::Pool(pool) if !shows_pool(ctx, pool));
+    here && ctx.guests_on(host).any(|it| untold || job.whose.includes(it.vmid, it.pool.as_deref()))
+}
+
+/// A drain that has begun continues, unless the backup is only minutes away.
+fn backups_awaited_within(ctx: &PlanContext<'_>, host: &HostName) -> Duration {
+    if ctx.ledger.draining(host) { AT_ONCE } else { IMMINENT }
+}
+
+/// Whether the next run of `job` is so near that `host` does not sleep before it.
+pub(in crate::plan) fn waits_for_next_run(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    job: &BackupJob,
+) -> bool {
+    let is_within = |time| job.next_run.is_some_and(|at| at <= ctx.now + time);
+    let is_on = ctx.seen.is_member(host) && !ctx.ledger.power_off_progress(host).is_requested();
+    let Some(settings) = ctx.policy.host(host).filter(|_| is_on && is_within(IMMINENT)) else {
+        return false;
+    };
+    let storage =
+        job.storage.clone().map(|name| Serves::Storage { name, busy_when: BusyWhen::Backups });
+    storage.is_some_and(|storage| settings.serves.contains(&storage))
+        || (!settings.uninhibited.contains(&Inhibitor::Backups)
+            && is_within(backups_awaited_within(ctx, host))
+            && covers_guests_of(ctx, host, job))
 }
 
 type Jobs<'a> = &'a dyn Fn(&BackupJob) -> bool;

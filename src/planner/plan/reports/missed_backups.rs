@@ -14,6 +14,7 @@ use spot_policy::{BusyWhen, Policy, Serves};
 
 use super::forecast::for_guest;
 use crate::ledger::RESTART_WITHIN;
+use crate::plan::constraints::inhibit::waits_for_next_run;
 use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
@@ -45,17 +46,20 @@ pub fn missed(
             missed.push(blocked!("backup_missed/untimed", job = job.id));
             continue;
         };
-        for host in policy.hosts().keys() {
-            missed.extend(
-                held_off(ctx, host, job, at).or_else(|| server_drained(ctx, host, job, at)),
-            );
-        }
         missed.extend(server_outside_its_hours(ctx, job, at));
         missed.extend(needed_guest_stopped(ctx, job, at));
-        for host in policy.hosts().keys().filter(|host| sleeps_through(ctx, voters, host, job)) {
-            missed.extend(
-                server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
-            );
+        for host in policy.hosts().keys() {
+            let drained = server_drained(ctx, host, job, at);
+            // A host that waits for the next run can only miss the one after it.
+            let following = waits_for_next_run(ctx, host, job)
+                .then(|| BackupJob { next_run: job.run_after(at, policy.zone()), ..job.clone() });
+            let job = following.as_ref().unwrap_or(job);
+            missed.extend(job.next_run.and_then(|at| held_off(ctx, host, job, at)).or(drained));
+            if let Some(at) = job.next_run.filter(|_| sleeps_through(ctx, voters, host, job)) {
+                missed.extend(
+                    server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
+                );
+            }
         }
     }
     missed
