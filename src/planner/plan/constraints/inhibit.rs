@@ -46,7 +46,7 @@ const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
 /// How long the HA manager keeps its watchdog after the last service has left a host.
 const ARMED_FOR: Duration = Duration::from_secs(600);
-/// How long after its beginning a scrub keeps its host on, and a resilver.
+/// How long a scrub keeps its host on in one boot, and a resilver.
 const SCRUB_HOLDS_FOR: Duration = Duration::from_hours(24);
 const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
 /// How long a host without ZFS pools counts as such.
@@ -397,6 +397,8 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
                 ScanKind::Scrub => SCRUB_HOLDS_FOR,
                 ScanKind::Resilver => RESILVER_HOLDS_FOR,
             };
+            // A scan that ZFS resumes after a boot keeps the date of its first start.
+            let since = record.booted.map_or(since, |booted| booted.max(since));
             if ctx.waits_until(since + limit) {
                 return blocked!("zfs_scan", host, kind, pool, limit = about(limit)).lasting();
             }
