@@ -777,7 +777,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "certificate_ends/in_vain",
-        "the certificate of {host} is valid until {date}, and PVE did not renew it in three nights. spot no longer wakes {host} for the renewal",
+        "the certificate of {host} is valid until {date}, and PVE did not renew it in three wakes. spot no longer wakes {host} for the renewal",
         "`journalctl -u pve-daily-update` on {host} shows why; {renewal}",
     ),
     (

@@ -73,12 +73,14 @@ pub(crate) struct Pool {
     left: Duration,
 }
 
-/// When the timers fire next in one boot. One that was missed is not made up.
+/// When the timers fire next in one boot. A missed scrub is not made up, but a missed update is
+/// (`Persistent=true`).
 #[derive(Clone, Copy, Debug)]
 struct Timers {
     boot: u64,
     scrub: Timestamp,
     update: Timestamp,
+    last_update: Timestamp,
 }
 
 #[derive(Clone, Debug, Default)]
@@ -134,10 +136,12 @@ impl Upkeep {
             return log;
         }
         let armed = self.timers.filter(|timers| timers.boot == boot);
+        let last_update = self.timers.map_or(now, |timers| timers.last_update);
         let mut timers = armed.unwrap_or_else(|| Timers {
             boot,
             scrub: next_scrub(now, zone),
-            update: next_update(now, zone),
+            update: next_update(last_update, now, zone),
+            last_update,
         });
         for pool in &mut self.pools {
             if pool.finishes_within(step, now) {
@@ -153,7 +157,7 @@ impl Upkeep {
             timers.scrub = next_scrub(now, zone);
         }
         if timers.update <= now {
-            timers.update = next_update(now, zone);
+            (timers.update, timers.last_update) = (next_update(now, now, zone), now);
             log.extend(self.renews(now).then(|| "renewed its certificate".to_owned()));
         }
         self.timers = Some(timers);
@@ -239,11 +243,12 @@ fn next_scrub(now: Timestamp, zone: &TimeZone) -> Timestamp {
     runs.find(|at| *at > now).unwrap_or(Timestamp::MAX)
 }
 
-/// The next 01:00, with a delay that is drawn anew each time.
-fn next_update(now: Timestamp, zone: &TimeZone) -> Timestamp {
+/// The first 01:00 after the `last` run, or now if that has passed, with a delay that is drawn anew
+/// each time.
+fn next_update(last: Timestamp, now: Timestamp, zone: &TimeZone) -> Timestamp {
     let mut random = fastrand::Rng::with_seed(now.as_second().unsigned_abs());
     let delay = Duration::from_secs(random.u64(..DELAY_SECONDS_AT_MOST));
-    let days = zone.to_datetime(now).date().series(1.day());
+    let days = zone.to_datetime(last).date().series(1.day());
     let mut runs = days.filter_map(|day| zone.to_timestamp(day.at(1, 0, 0, 0)).ok());
-    runs.find(|at| *at > now).map_or(Timestamp::MAX, |at| at + delay)
+    runs.find(|at| *at > last).map_or(Timestamp::MAX, |at| at.max(now) + delay)
 }

@@ -11,7 +11,7 @@ use jiff::{Timestamp, ToSpan};
 use spot_messages::coded;
 use spot_model::HostName;
 use spot_model::upkeep::{Certificate, CertificateIssuer};
-use spot_policy::zones;
+use spot_policy::{Host, stretches, zones};
 
 use super::facts::Facts;
 use super::order::Wish;
@@ -29,8 +29,14 @@ const SCRUB_SEEN_WITHIN: Duration = Duration::from_mins(20);
 const SCRUB_LASTS: Duration = Duration::from_hours(21 * 24);
 /// PVE's daily update renews certificates at this time …
 const RENEWAL_AT: Time = time(1, 0, 0, 0);
-/// … after a random delay of up to five hours, and takes some minutes.
+/// … after a random delay of up to five hours, and takes some minutes. A run that was missed comes
+/// within the same time after any boot.
 const RENEWED_WITHIN: Duration = Duration::from_mins(5 * 60 + 15);
+/// PVE would have renewed a certificate some days before this.
+pub(crate) const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
+/// So many windows of a host are searched for one that is long enough for a renewal.
+const WINDOWS_SEARCHED: usize = 32;
+const DAY: Duration = Duration::from_hours(24);
 /// After this many windows in vain, the host is no longer woken for that chore.
 const TRIES_AT_MOST: u32 = 3;
 /// The next window is among so many dates of a timer: the first may be over.
@@ -91,15 +97,25 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     let is_up = record.member || facts.ledger.waking(host).is_some();
     let next_window = |chore: Chore| {
         let due = due_from(record, chore, facts.now)?;
-        let (lasts, can_be_joined_late) = match chore {
-            Chore::Scrub => (SCRUB_SEEN_WITHIN, is_up),
-            Chore::Renewal => (RENEWED_WITHIN, true),
+        let (begins, lasts) = match chore {
+            Chore::Scrub => {
+                let earliest = if is_up { facts.now - SCRUB_SEEN_WITHIN } else { facts.now };
+                (next_timer(chore, due.max(earliest), &zone)?, SCRUB_SEEN_WITHIN)
+            }
+            Chore::Renewal if is_renewed_in_a_window(facts, host, due) => return None,
+            Chore::Renewal => {
+                (renewal_begins(settings, record, due, facts.now, &zone)?, RENEWED_WITHIN)
+            }
         };
-        let earliest = due.max(if can_be_joined_late { facts.now - lasts } else { facts.now });
-        let fires = next_timer(chore, earliest, &zone)?;
-        let opens = first_allowed(facts, host, fires.checked_sub(settings.boot_within).ok()?)?;
-        let closes = fires.checked_add(lasts).ok()?;
-        let is_in_time = opens < if chore == Chore::Scrub { fires } else { closes };
+        let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
+        let closes = begins.checked_add(lasts).ok()?;
+        let is_in_time = opens < if chore == Chore::Scrub { begins } else { closes };
+        // A renewal that begins late still gets its whole time.
+        let is_begun = record.upkeep.tries.get(&chore).is_some_and(|tries| tries.until == closes);
+        let closes = match chore {
+            Chore::Renewal if !is_begun => closes.max(opens.max(facts.now) + lasts),
+            Chore::Renewal | Chore::Scrub => closes,
+        };
         is_in_time.then(|| UpkeepWindow { host: host.clone(), chore, opens, closes })
     };
     let chores = [Chore::Scrub, Chore::Renewal].into_iter();
@@ -107,6 +123,55 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
         .filter(|chore| !is_given_up(&record.upkeep, *chore, facts.now))
         .filter_map(next_window)
         .collect()
+}
+
+/// Whether a window of `host` gives PVE enough time for the renewal before the owner is warned.
+fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) -> bool {
+    let certificates = facts.ledger.host(host).upkeep.health.certificates.iter();
+    let renewable = certificates.filter(|certificate| certificate.renewed_from().is_some());
+    let Some(ends) = renewable.map(|certificate| certificate.ends).min() else { return false };
+    let next = |after| facts.policy.next_opening(host, after, &[]).map(|(_, window)| window);
+    let first = next(due.max(facts.now - RENEWED_WITHIN));
+    std::iter::successors(first, |window| next(window.opens))
+        .take(WINDOWS_SEARCHED)
+        .take_while(|window| window.opens + RENEWED_WITHIN + EXPIRY_WARNED_BEFORE <= ends)
+        .any(|window| {
+            let opens = first_allowed(facts, host, window.opens);
+            opens.zip(window.closes).is_some_and(|(opens, closes)| opens + RENEWED_WITHIN <= closes)
+        })
+}
+
+/// When the present or the next try for a renewal begins. There is one a day.
+fn renewal_begins(
+    settings: &Host,
+    record: &HostRecord,
+    due: Timestamp,
+    now: Timestamp,
+    zone: &TimeZone,
+) -> Option<Timestamp> {
+    let last_try = record.upkeep.tries.get(&Chore::Renewal);
+    if let Some(tries) = last_try.filter(|tries| due <= now && now < tries.until) {
+        return Some(tries.until - RENEWED_WITHIN);
+    }
+    let next = |after: &Timestamp| next_timer(Chore::Renewal, *after, zone);
+    let timers = std::iter::successors(next(&due.max(now - DAY - RENEWED_WITHIN)), next);
+    let mut tries = timers.map(|fires| clear_of_quiet_hours(settings, fires));
+    tries.find(|begins| now < *begins + RENEWED_WITHIN)
+}
+
+/// The first time within a day after the timer `fires` from which no quiet hours cut a renewal
+/// short. If there is none, the timer's own time is tried.
+fn clear_of_quiet_hours(settings: &Host, fires: Timestamp) -> Timestamp {
+    let mut begins = fires;
+    for quiet in stretches::between(&settings.quiet, fires - settings.boot_within, fires + 2 * DAY)
+    {
+        match quiet.closes {
+            _ if begins + RENEWED_WITHIN <= quiet.opens => break,
+            Some(closes) if closes < fires + DAY => begins = closes + settings.boot_within,
+            Some(_) | None => return fires,
+        }
+    }
+    begins
 }
 
 /// The time `from`, or the end of the pause and the quiet hours that cover it.

@@ -10,7 +10,7 @@ policy:
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { vmid: [201] }, prefer: [host2], otherwise: shutdown }]
   policies:
-    - { name: day, hosts: [host2], run: [{ from: "0 8 * * Sat", for: 14h }] }
+    - { name: day, hosts: [host2], run: [{ from: "0 20 * * Sat", for: 2h }] }
 begins: Sat 21:30
 ends: Wed 01:30
 expect:

@@ -11,13 +11,11 @@ use spot_policy::Host;
 
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
 use crate::plan::context::PlanContext;
-use crate::reasons::upkeep::{UpkeepWindow, is_given_up, next_windows};
+use crate::reasons::upkeep::{EXPIRY_WARNED_BEFORE, UpkeepWindow, is_given_up, next_windows};
 use crate::reasons::{Blocked, ReasonSource, blocked};
 
 /// By then a pool has missed two monthly scrubs.
 const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
-/// PVE would have renewed a certificate some days before this.
-const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 /// Pools and certificates are read this often while their host is on …
 const READ_EVERY: Duration = Duration::from_hours(24);
 /// … and this often while a change is expected, or after a failure.
