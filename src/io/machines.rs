@@ -30,7 +30,7 @@ pub use pbs::{may_power_off, tasks};
 pub use redfish::SYSTEMS as REDFISH_SYSTEMS;
 pub use setup::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
-    PlugFirmware, PowerDevice, ShutdownMethod, SmartPlug, SwitchControl, SwitchUrls,
+    PlugFirmware, PowerAction, PowerDevice, SmartPlug, SwitchControl, SwitchUrls,
 };
 pub use shutdown::{ssh_login, try_login};
 use spot_backend::link::{MachineLink, WebCall};

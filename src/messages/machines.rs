@@ -128,6 +128,11 @@ pub const ROWS: &[Row] = &[
         "add {host} under `hosts:` of a policy",
     ),
     (
+        "way/no_program",
+        "the program {program} of way {way} does not exist",
+        "install it, or correct `on.run` of {way} in spot.yaml",
+    ),
+    (
         "machine/no_program",
         "{program}, which should shut {host} down, does not exist",
         "install it, or correct `off.run` of {host} in spot.yaml",

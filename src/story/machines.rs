@@ -3,7 +3,7 @@
 use spot_backend::{Backend, Method};
 use spot_io::machines::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
-    PlugFirmware, PowerDevice, ShutdownMethod, SmartPlug, SwitchControl, SwitchUrls, WithMachines,
+    PlugFirmware, PowerAction, PowerDevice, SmartPlug, SwitchControl, SwitchUrls, WithMachines,
 };
 use spot_pve::Secret;
 use spot_sim::{BMC_USER, MemoryLink, PBS_TOKEN, SharedWorld, WayFile, World};
@@ -33,7 +33,7 @@ fn setup(world: &World) -> MachinesConfig {
                 method: Method::Post,
                 ..url(&format!("{name}/poweroff"), HttpAuth::None)
             };
-            (MachineProbe::Tcp(format!("{name}:2049")), Some(ShutdownMethod::Url(off)))
+            (MachineProbe::Tcp(format!("{name}:2049")), Some(PowerAction::Url(off)))
         };
         setup.machines.insert(machine.name.clone(), MachineConfig { probe, off });
     }
@@ -55,7 +55,7 @@ fn setup(world: &World) -> MachinesConfig {
                 };
                 let json = Some("/state".into());
                 let meter = Some(HttpValue { url: api("states/sensor.plug_power"), json });
-                let (on, off) = (Some(turn("on")), Some(turn("off")));
+                let (on, off) = (Some(PowerAction::Url(turn("on"))), Some(turn("off")));
                 plug(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
             }
         };

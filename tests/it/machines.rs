@@ -612,6 +612,21 @@ fn check_warns_of_a_way_that_spot_yaml_does_not_have() {
 }
 
 #[tokio::test]
+async fn a_way_switches_on_by_a_program() {
+    let folder = TempDir::new().expect("a folder");
+    let amt = write(&folder, "amt", "#!/bin/sh\necho \"$1\" >>\"$0.log\"\nexit $1\n", 0o700);
+    let way = |code| format!("{{ on: {{ run: [{amt}, '{code}'] }} }}");
+    let (setup, link) = setup(&format!("ways: {{ good: {}, bad: {} }}", way(0), way(3)));
+    assert_eq!(read(&link, &setup, "good").await.map(|reading| reading.off), Ok(None));
+    assert_eq!(switch_on(&link, &setup, "good").await, Ok(()));
+    let sentence = format!("{amt} ended with 3");
+    assert_eq!(switch_on(&link, &setup, "bad").await, Err(RequestResult::Refused { sentence }));
+    assert_eq!(fs::read_to_string(format!("{amt}.log")).expect("it ran"), "0\n3\n");
+    let faults = config("ways: { amt: { on: { run: [amt] } } }").expect_err("a relative path");
+    assert!(faults[0].contains("way `amt`"), "{faults:?}");
+}
+
+#[tokio::test]
 async fn a_program_that_never_reached_its_machine_is_a_refusal_without_its_secrets() {
     let folder = TempDir::new().expect("a folder");
     let ssh = write(

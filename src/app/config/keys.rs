@@ -267,7 +267,7 @@ pub const REQUEST: Section = Section {
 #[rustfmt::skip]
 pub const PROGRAM: Section = Section {
     title: "Program",
-    about: "A program that shuts a machine down.",
+    about: "A program that shuts a machine down, or switches a host on. It has ten seconds to exit with 0.",
     keys: &[key("run", COMMAND, REQUIRED, "The full path of the program, then each argument.")],
 };
 
@@ -282,7 +282,7 @@ pub const WAY: Section = Section {
         key("tasmota", URL, "", "A smart plug with Tasmota."),
         key("shelly", URL, "", "A smart plug by Shelly, without authentication."),
         key("outlet", Text("number"), "", "The outlet of a plug that has several. Tasmota counts from 1, Shelly from 0.").with(&["tasmota", "shelly"]),
-        key("on", Either(&[Text("URL"), Keys(&REQUEST)]), "", "The request that switches the power on, or presses the power button."),
+        key("on", Either(&[Text("URL"), Keys(&REQUEST), Keys(&PROGRAM)]), "", "The request or the program that switches the power on, or presses the power button."),
         key("off", Either(&[Text("URL"), Keys(&REQUEST)]), "", "The request that cuts the power.").with(&["on"]),
         key("state", Either(&[Text("URL"), Keys(&METER)]), "", "The request that reads whether the power is on. `off` must be set too.").with(&["on"]),
         key("watts", Either(&[Text("URL"), Keys(&METER)]), "", "The request that reads the power draw.").with(&["on", "watts"]),

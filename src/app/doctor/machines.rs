@@ -6,7 +6,7 @@ use std::path::Path;
 
 use nix::unistd::{Uid, User};
 use spot_io::address::host_of;
-use spot_io::machines::{self, MachineConfig, MachineProbe, ProbeResult, RealLink, ShutdownMethod};
+use spot_io::machines::{self, MachineConfig, MachineProbe, PowerAction, ProbeResult, RealLink};
 use spot_messages::{BlockCode, list, remedied, row};
 use spot_model::{HostName, PowerDeviceKind};
 use spot_planner::plan::unknown_ways;
@@ -56,7 +56,7 @@ async fn machine(
     if !machine.seen().stoppable && visit.sleeps(host) {
         results.record(FindingState::Warning, row!(MACHINES, "no_off", host));
     }
-    if let Some(ShutdownMethod::Run(words)) = &machine.off
+    if let Some(PowerAction::Run(words)) = &machine.off
         && let Some(program) = words.first().filter(|program| !Path::new(program).is_file())
     {
         results.record(FindingState::Fault, row!(MACHINES, "machine/no_program", host, program));
@@ -73,7 +73,7 @@ async fn machine(
             return results.record(FindingState::Fault, row!(MACHINES, "machine/stranger", why));
         }
     }
-    if let Some(ShutdownMethod::Run(words)) = &machine.off
+    if let Some(PowerAction::Run(words)) = &machine.off
         && let Some(login) = machines::ssh_login(words)
     {
         ssh(&visit.config.state, link, (host, login), &mut results).await;
@@ -135,6 +135,11 @@ async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut
         (checks.start_with(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
     if seen.kind == PowerDeviceKind::Plug && !seen.sees_off {
         results.record(FindingState::Warning, row!(MACHINES, "way/blind", way));
+    }
+    if let Some(program) = visit.config.machines.ways[way].program()
+        && !Path::new(program).is_file()
+    {
+        return results.record(FindingState::Fault, row!(MACHINES, "way/no_program", way, program));
     }
     if !visit.config.machines.ways[way].is_readable() {
         return results.record(FindingState::Unknown, row!(MACHINES, "way/unread", way));

@@ -28,7 +28,7 @@ pub struct MachinesConfig {
 pub struct MachineConfig {
     pub probe: MachineProbe,
     /// A backup server is shut down through its API unless this says otherwise.
-    pub off: Option<ShutdownMethod>,
+    pub off: Option<PowerAction>,
 }
 
 /// How to see that a machine serves.
@@ -41,9 +41,9 @@ pub enum MachineProbe {
     Pbs(HttpEndpoint),
 }
 
-/// How a machine is shut down.
+/// How a machine is shut down, or a way switches on.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum ShutdownMethod {
+pub enum PowerAction {
     Url(HttpEndpoint),
     /// A program with an absolute path, and its arguments.
     Run(Vec<String>),
@@ -99,7 +99,7 @@ pub enum PlugFirmware {
 /// Any other device, by the requests that the owner has written.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct SwitchUrls {
-    pub on: Option<HttpEndpoint>,
+    pub on: Option<PowerAction>,
     /// Takes the machine's power away.
     pub off: Option<HttpEndpoint>,
     /// Tells whether the plug is on.
@@ -162,7 +162,7 @@ impl MachinesConfig {
         let mut all = Vec::new();
         for (name, machine) in &self.machines {
             all.push((name.as_str(), machine.seen().address));
-            if let Some(ShutdownMethod::Url(url)) = &machine.off {
+            if let Some(PowerAction::Url(url)) = &machine.off {
                 all.push((name.as_str(), url.address()));
             }
         }
@@ -174,7 +174,7 @@ impl MachinesConfig {
                     SwitchControl::Plug(plug) => vec![plug.url.address()],
                     SwitchControl::Urls(urls) => {
                         let read = urls.state.iter().chain(&urls.meter).map(|value| &value.url);
-                        let all = urls.on.iter().chain(&urls.off).chain(read);
+                        let all = urls.on_url().into_iter().chain(&urls.off).chain(read);
                         all.map(HttpEndpoint::address).collect()
                     }
                 },
@@ -221,6 +221,14 @@ impl PowerDevice {
         PowerDeviceInfo { kind, sees_off, measures, asks_bmc }
     }
 
+    /// The path of the program that switches on, if one does.
+    pub fn program(&self) -> Option<&String> {
+        let PowerDevice::Urls(switch) = self else { return None };
+        let SwitchControl::Urls(urls) = &switch.control else { return None };
+        let PowerAction::Run(words) = urls.on.as_ref()? else { return None };
+        words.first()
+    }
+
     /// Whether a reading asks the device itself, and so shows that it answers.
     pub fn is_readable(&self) -> bool {
         match self {
@@ -234,10 +242,17 @@ impl PowerDevice {
 }
 
 impl SwitchUrls {
+    fn on_url(&self) -> Option<&HttpEndpoint> {
+        match self.on.as_ref()? {
+            PowerAction::Url(url) => Some(url),
+            PowerAction::Run(_) => None,
+        }
+    }
+
     /// Where the state of a plug is read. For one behind Home Assistant it follows from `on`.
     pub(super) fn state(&self) -> Option<HttpValue> {
         let of_assistant = || {
-            let on = self.on.as_ref().filter(|_| self.off.is_some())?;
+            let on = self.on_url().filter(|_| self.off.is_some())?;
             let path = on.path();
             let (root, service) = path.split_once("/api/services/")?;
             let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;

@@ -7,7 +7,7 @@ use spot_backend::link::{MachineLink, Program, ProgramOutput};
 use spot_model::HostName;
 use spot_model::request::RequestResult;
 
-use super::setup::{MachineConfig, MachineProbe, ShutdownMethod};
+use super::setup::{MachineConfig, MachineProbe, PowerAction};
 use super::{pbs, web};
 use crate::explanation;
 
@@ -42,10 +42,12 @@ pub(super) async fn shut_down(
     machine: &MachineConfig,
 ) -> Result<(), RequestResult> {
     let asked = match (&machine.off, &machine.probe) {
-        (Some(ShutdownMethod::Url(url)), _) => {
+        (Some(PowerAction::Url(url)), _) => {
             web::request(link, url.call(name.as_str(), REQUEST_LIMIT)).await
         }
-        (Some(ShutdownMethod::Run(words)), _) => by_program(link, name, words).await,
+        (Some(PowerAction::Run(words)), _) => {
+            by_program(link, words, vec![("SPOT_HOST", name.to_string())]).await
+        }
         (None, MachineProbe::Pbs(api)) => {
             pbs::shut_down(link, name.as_str(), api, REQUEST_LIMIT).await
         }
@@ -59,12 +61,11 @@ pub(super) async fn shut_down(
     })
 }
 
-async fn by_program(
+pub(super) async fn by_program(
     link: &impl MachineLink,
-    name: &HostName,
     words: &[String],
+    environment: Vec<(&'static str, String)>,
 ) -> Result<(), RequestResult> {
-    let environment = vec![("SPOT_HOST", name.to_string())];
     let program = Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT };
     let ran = link.run(program).await.map_err(web::unanswered)?;
     let (program, arguments) = words.split_first().map_or(("", words), |(it, rest)| (it, rest));

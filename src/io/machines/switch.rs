@@ -8,7 +8,8 @@ use spot_backend::link::MachineLink;
 use spot_model::request::RequestResult;
 
 use super::plug::{PLUG_LIMIT, is_on};
-use super::setup::{HttpValue, SwitchControl};
+use super::setup::{HttpValue, PowerAction, SwitchControl};
+use super::shutdown::by_program;
 use super::web;
 
 impl SwitchControl {
@@ -77,8 +78,12 @@ impl SwitchControl {
     ) -> Result<(), RequestResult> {
         let (key, url) = match self {
             SwitchControl::Plug(plug) => return plug.switch(link, name, on).await,
-            SwitchControl::Urls(urls) if on => ("on", &urls.on),
-            SwitchControl::Urls(urls) => ("off", &urls.off),
+            SwitchControl::Urls(urls) if on => match &urls.on {
+                Some(PowerAction::Run(words)) => return by_program(link, words, Vec::new()).await,
+                Some(PowerAction::Url(url)) => ("on", Some(url)),
+                None => ("on", None),
+            },
+            SwitchControl::Urls(urls) => ("off", urls.off.as_ref()),
         };
         let Some(url) = url else {
             let sentence = format!("spot.yaml names no `{key}` for {name}");

@@ -6,8 +6,7 @@ use spot_backend::Method;
 use spot_io::address::{Address, host_of};
 use spot_io::machines::{
     HttpAuth, HttpEndpoint, HttpSwitch, HttpValue, MachineConfig, MachineProbe, MachinesConfig,
-    PlugFirmware, PowerDevice, REDFISH_SYSTEMS, ShutdownMethod, SmartPlug, SwitchControl,
-    SwitchUrls,
+    PlugFirmware, PowerAction, PowerDevice, REDFISH_SYSTEMS, SmartPlug, SwitchControl, SwitchUrls,
 };
 use spot_model::machine::OFF_AT_MOST_MILLIWATTS;
 use spot_model::{HostName, PACKET};
@@ -149,20 +148,18 @@ impl ConfigReader<'_> {
             }
         };
         let off = match entries.get("off") {
-            Some(at) => Some(self.off(name, at, &login)?),
+            Some(at) => Some(self.action(&format!("machine `{name}`"), at, &login)?),
             None => None,
         };
         Some(MachineConfig { probe, off })
     }
 
-    fn off(&mut self, name: &str, at: &Located<'_>, login: &HttpAuth) -> Option<ShutdownMethod> {
+    fn action(&mut self, owner: &str, at: &Located<'_>, login: &HttpAuth) -> Option<PowerAction> {
         if !matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "run")) {
-            return self
-                .request(at, login, &keys::REQUEST)
-                .map(|(url, _)| ShutdownMethod::Url(url));
+            return self.request(at, login, &keys::REQUEST).map(|(url, _)| PowerAction::Url(url));
         }
         let entries = self.entries(at, &keys::PROGRAM)?;
-        self.command(entries.get("run")?, &format!("machine `{name}`")).map(ShutdownMethod::Run)
+        self.command(entries.get("run")?, owner).map(PowerAction::Run)
     }
 
     fn pbs(&mut self, entries: &MappingEntries<'_>, at: &Located<'_>) -> Option<HttpEndpoint> {
@@ -227,7 +224,7 @@ impl ConfigReader<'_> {
             }
             ("tasmota", login) => self.plug(PlugFirmware::Tasmota, &entries, login)?,
             ("shelly", login) => self.plug(PlugFirmware::Shelly, &entries, login)?,
-            (_, login) => SwitchControl::Urls(Box::new(self.switch(&entries, &login)?)),
+            (_, login) => SwitchControl::Urls(Box::new(self.switch(name, &entries, &login)?)),
         };
         let mut switch = HttpSwitch { control, off_below_milliwatts: None, bmc: None };
         if let Some(at) = entries.get("bmc") {
@@ -313,16 +310,22 @@ impl ConfigReader<'_> {
         Some(words)
     }
 
-    fn switch(&mut self, entries: &MappingEntries<'_>, login: &HttpAuth) -> Option<SwitchUrls> {
+    fn switch(
+        &mut self,
+        name: &str,
+        entries: &MappingEntries<'_>,
+        login: &HttpAuth,
+    ) -> Option<SwitchUrls> {
         let mut switch = SwitchUrls::default();
         if let Some(at) = entries.get("state").filter(|_| !entries.contains_key("off")) {
             return self
                 .fault(at, "only a switched socket has a `state`; add `off`, or remove `state`");
         }
-        for (key, url) in [("on", &mut switch.on), ("off", &mut switch.off)] {
-            if let Some(at) = entries.get(key) {
-                *url = Some(self.request(at, login, &keys::REQUEST)?.0);
-            }
+        if let Some(at) = entries.get("on") {
+            switch.on = Some(self.action(&format!("way `{name}`"), at, login)?);
+        }
+        if let Some(at) = entries.get("off") {
+            switch.off = Some(self.request(at, login, &keys::REQUEST)?.0);
         }
         for (key, value) in [("state", &mut switch.state), ("watts", &mut switch.meter)] {
             let Some(at) = entries.get(key) else { continue };
