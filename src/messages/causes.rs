@@ -62,7 +62,6 @@ pub const ROWS: &[Row] = &[
     ("startall", "PVE is still starting guests on {host}", ""),
     ("starting", "{host} is still starting", ""),
     ("storage_inactive", "storage {name} is not active on {target}", ""),
-    ("unresponsive", "it ignored its shutdown ({why}); spot tries again at {at}", ""),
     ("without_mounts", "guest {guest} will lack {mounts} if that path does not exist on {to}", ""),
     (
         "remedy/stuck_on_voter",

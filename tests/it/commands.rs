@@ -7,7 +7,7 @@ use std::time::Duration;
 use spot_backend::{Call, Clock};
 use spot_policy::text::PolicyFile;
 use spot_service::{Command, CommandReply, Submission};
-use spot_story::play::{Hooks, ScenarioEvent, Simulation, play};
+use spot_story::play::{CompletedTurn, Hooks, ScenarioEvent, Simulation, play};
 use spot_story::{Story, block_on_local, no_bundles};
 
 const HOME: &str = r#"
@@ -36,9 +36,17 @@ struct Heard {
     replies: RefCell<Vec<CommandReply>>,
     now: Cell<Duration>,
     reads: RefCell<Vec<(Duration, String)>>,
+    /// The warnings of the last turn.
+    warnings: RefCell<Vec<String>>,
 }
 
 impl Hooks for Heard {
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let warnings = turn.report.status().warnings();
+        self.warnings.replace(warnings.map(|warning| warning.sentence.clone()).collect());
+        lasts
+    }
+
     fn begins(&self, stage: &Simulation, _asks: &[Submission]) {
         self.now.set(stage.clock.now().monotonic);
     }
@@ -116,6 +124,14 @@ fn down_does_not_call_a_backup_missed_that_it_waits_for() {
         let replies = format!("{:?}", played_story(story, false).replies.take());
         assert_eq!(replies.contains("backup job nightly"), is_missed, "{replies}");
     }
+}
+
+#[test]
+fn the_warning_about_a_vm_that_ignores_its_shutdown_names_the_guest_agent() {
+    let home = HOME.replace("state: stopped", "deaf: true").replace("Mon 09:10", "Mon 15:45");
+    let story = format!("{home}events: [{{ at: 'Mon 09:05', down: host2, yes: true }}]");
+    let warnings = played_story(story, false).warnings.take();
+    assert!(warnings.iter().any(|warning| warning.contains("guest agent")), "{warnings:?}");
 }
 
 #[test]

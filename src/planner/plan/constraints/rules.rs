@@ -119,3 +119,12 @@ pub fn could_not_stop<'a>(
     let stands = !sent_off_since(ctx, host, failed.at) && ctx.waits_until(until);
     stands.then_some((failed, until))
 }
+
+/// The cause for a guest whose shutdown has failed, and is tried again `at` that time.
+pub fn ignored_shutdown(guest: Guest<'_>, why: &str, at: &str) -> String {
+    let hint = match guest.kind {
+        GuestKind::Vm => ", and may need the QEMU guest agent for that",
+        GuestKind::Ct => "",
+    };
+    format!("it ignored its shutdown ({why}){hint}; spot tries again at {at}")
+}

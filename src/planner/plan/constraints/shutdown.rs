@@ -5,7 +5,7 @@ use spot_messages::phrase;
 
 use super::migratable::device_allows_stop;
 use super::needed::{Dependent, Interruption, is_being_stopped, is_unneeded};
-use super::rules::{backoff, could_not_stop, unlocked};
+use super::rules::{backoff, could_not_stop, ignored_shutdown, unlocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::reasons::{Guest, May, blocked, timed};
@@ -27,7 +27,7 @@ pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
     }
     if let Some((failed, until)) = could_not_stop(ctx, guest, AttemptKind::Stop) {
         let (why, at) = (failed.because.as_deref().unwrap_or("no answer"), format!("{until:.0}"));
-        return runs_on(phrase!(CAUSES, "unresponsive", why, at)).until(until).temporary();
+        return runs_on(ignored_shutdown(guest, why, &at)).until(until).temporary();
     }
     backoff(ctx, vmid, host)?;
     is_unneeded(ctx, guest, Interruption::Shutdown, &|dependent| match dependent {

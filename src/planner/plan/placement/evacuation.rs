@@ -41,7 +41,7 @@ use crate::plan::constraints::migratable::{
 };
 use crate::plan::constraints::needed::{Dependent, Interruption, is_unneeded, serves_other_hosts};
 use crate::plan::constraints::rules::{
-    backoff, could_not_stop, fallback_hosts, pve_hibernates, unlocked, waits,
+    backoff, could_not_stop, fallback_hosts, ignored_shutdown, pve_hibernates, unlocked, waits,
 };
 use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
@@ -534,7 +534,7 @@ fn held_by_failed_stop(
     let why = if attempt == AttemptKind::Hibernate {
         format!("its hibernation failed ({why}); spot tries again at {at}")
     } else {
-        phrase!(CAUSES, "unresponsive", why, at)
+        ignored_shutdown(guest, why, &at)
     };
     keeps_host_on(guest, why, text!(CAUSES, "remedy/stop_now", host)).until(until)
 }
