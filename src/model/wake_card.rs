@@ -31,6 +31,8 @@ pub struct WakeCard {
     /// Its present address, and then its permanent one if that differs, as in a bond.
     pub macs: Vec<Mac>,
     pub wol: WolState,
+    /// Ordinary traffic or a change of the link wakes its host too.
+    pub wakes_on_traffic: bool,
     /// It is part of a bridge or bond, which brings it up at each boot.
     pub is_port: bool,
 }

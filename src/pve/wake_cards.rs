@@ -18,29 +18,38 @@ pub(crate) fn read(report: &str) -> Vec<WakeCard> {
         macs: nic.mac.into_iter().chain(nic.own_mac).collect(),
         is_port: nic.master.is_some(),
         wol: wol_state(network, &nic.name),
+        wakes_on_traffic: letters(network, &nic.name, "Wake-on:")
+            .is_some_and(|letters| letters.contains(['p', 'u', 'm', 'b', 'a'])),
     };
     nics.iter().filter(|nic| !nic.made && nic.mac.is_some()).map(card).collect()
 }
 
-/// In the lines `Supports Wake-on: pumbg` and `Wake-on: d`, the letter `g` is the magic packet.
-fn wol_state(network: &str, card: &str) -> WolState {
-    let is_heading = |line: &str| {
+/// What `ethtool` has printed for a card.
+fn ethtool_lines<'a>(network: &'a str, card: &'a str) -> impl Iterator<Item = &'a str> {
+    let is_heading = move |line: &str| {
         line.strip_prefix("# ethtool ").is_some_and(|name| name.trim().trim_matches('\'') == card)
     };
-    let output = network.lines().skip_while(|line| !is_heading(line)).skip(1);
-    let output = output.take_while(|line| !line.starts_with("# "));
-    let has_line = |text: &str| output.clone().any(|line| line.contains(text));
+    let output = network.lines().skip_while(move |line| !is_heading(line)).skip(1);
+    output.take_while(|line| !line.starts_with("# "))
+}
+
+/// The letters of `Supports Wake-on: pumbg` or `Wake-on: d`, of which `g` is the magic packet.
+fn letters<'a>(network: &'a str, card: &'a str, key: &str) -> Option<&'a str> {
+    let letters =
+        ethtool_lines(network, card).find_map(|line| line.trim().strip_prefix(key))?.trim();
+    let is_readable = !letters.is_empty() && letters.chars().all(|c| "pumbagsfd".contains(c));
+    is_readable.then_some(letters)
+}
+
+fn wol_state(network: &str, card: &str) -> WolState {
+    let has_line = |text: &str| ethtool_lines(network, card).any(|line| line.contains(text));
     if has_line("Link detected: no") {
         return WolState::Unplugged;
     }
     if (has_line("Settings for ") || has_line("No data available")) && !has_line("Wake-on:") {
         return WolState::Unshown;
     }
-    let has_magic = |key: &str| {
-        let letters = output.clone().find_map(|line| line.trim().strip_prefix(key))?.trim();
-        let is_readable = !letters.is_empty() && letters.chars().all(|c| "pumbagsfd".contains(c));
-        is_readable.then(|| letters.contains('g'))
-    };
+    let has_magic = |key| letters(network, card, key).map(|letters| letters.contains('g'));
     match (has_magic("Supports Wake-on:"), has_magic("Wake-on:")) {
         (_, Some(true)) => WolState::Armed,
         (Some(false), _) => WolState::Unsupported,
@@ -88,6 +97,18 @@ mod tests {
             assert_eq!(found, Some(("eno1".into(), expected)), "{lines}");
         }
         assert_eq!(card_for(FIRST, "", FIRST), Some(("eno1".into(), WolState::Unknown)));
+    }
+
+    #[test]
+    fn a_card_may_also_wake_on_ordinary_traffic() {
+        for (letters, expected) in [("g", false), ("gs", false), ("ug", true), ("bg", true)] {
+            let report = format!(
+                "==== info about network ====\n# ip -details -statistics address\n\
+                 2: eno1: <UP>\n    link/ether {FIRST} brd ff\n\
+                 # ethtool eno1\n\tSupports Wake-on: pumbg\n\tWake-on: {letters}\n"
+            );
+            assert_eq!(read(&report)[0].wakes_on_traffic, expected, "{letters}");
+        }
     }
 
     #[test]

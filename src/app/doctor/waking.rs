@@ -247,6 +247,19 @@ fn card(
         );
     }
     let (code, finding, mut remedy) = match wol {
+        WolState::Armed if reported.wakes_on_traffic => {
+            return results.warning(
+                "wake_card",
+                format!(
+                    "card {card} also wakes {name} on ordinary network activity, so {name} may \
+                     not stay off"
+                ),
+                format!(
+                    "run `ethtool -s {card} wol g` on {name}, and use the same letter in \
+                     /etc/network/interfaces"
+                ),
+            );
+        }
         WolState::Armed => {
             return results
                 .good("wake_card", format!("Wake-on-LAN is enabled on card {card} of {name}"));
