@@ -14,21 +14,13 @@ pub struct Nic {
     pub master: Option<String>,
     /// A virtual interface: a bridge, a bond, a VLAN, a guest's tap or veth.
     pub made: bool,
+    /// A bridge or an internal port of Open vSwitch.
+    pub is_ovs: bool,
 }
 
-/// Types of virtual interfaces, as `ip -details` names them.
-const MADE: [&str; 10] = [
-    "bridge",
-    "bond",
-    "vlan",
-    "veth",
-    "tun",
-    "vxlan",
-    "dummy",
-    "openvswitch",
-    "macvlan",
-    "wireguard",
-];
+/// Further types of virtual interfaces, as `ip -details` names them.
+const MADE: [&str; 9] =
+    ["bridge", "bond", "vlan", "veth", "tun", "vxlan", "dummy", "macvlan", "wireguard"];
 /// Enough for 32 bridges and a thousand guests; anything longer is no list of network cards.
 const NICS_AT_MOST: usize = 4_096;
 
@@ -58,6 +50,7 @@ pub(crate) fn nics(report: &str) -> Vec<Nic> {
                 let address = words.next().and_then(|word| word.split('/').next());
                 nic.addresses.extend(address.map(str::to_owned));
             }
+            Some("openvswitch") => (nic.made, nic.is_ovs) = (true, true),
             Some(word) => nic.made |= MADE.contains(&word),
             None => {}
         }

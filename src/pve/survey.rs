@@ -394,8 +394,10 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
     };
     let below = |top: &Nic| -> Vec<&'a Nic> {
         let on = top.name.split('.').next().unwrap_or_default().to_owned();
+        // Linux shows the cards of all bridges of Open vSwitch under one master.
+        let master = if top.is_ovs { "ovs-system" } else { &top.name };
         let top = top.name.clone();
-        let part = nics.iter().filter(|nic| nic.master.as_ref() == Some(&top));
+        let part = nics.iter().filter(|nic| nic.master.as_deref() == Some(master));
         let carrier = nics.iter().filter(|nic| on != top && nic.name == on);
         part.chain(carrier).collect()
     };
@@ -407,7 +409,7 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
             .collect();
     }
     found.retain(|nic| !nic.made && nic.mac.is_some());
-    if found.is_empty() && top.mac.is_some() && below(top).is_empty() {
+    if found.is_empty() && top.mac.is_some() && !top.is_ovs && below(top).is_empty() {
         found.push(top);
     }
     found
@@ -453,6 +455,14 @@ mod tests {
         assert_eq!(behind[0].own_mac.unwrap().to_string(), "a8:a1:59:00:00:22");
         assert!(nics_behind(&nics, "192.168.1.13").is_empty());
         assert!(super::nics("nothing of the kind").is_empty());
+    }
+
+    #[test]
+    fn wol_uses_the_nic_behind_an_internal_port_of_open_vswitch() {
+        let report = REPORT.replace("master vmbr0", "master ovs-system");
+        let nics = nics(&report.replace("bridge forward_delay", "openvswitch numtxqueues"));
+        let behind = nics_behind(&nics, "192.168.1.12");
+        assert_eq!(Vec::from_iter(behind.iter().map(|nic| nic.name.as_str())), ["enp1s0"]);
     }
 
     #[test]
