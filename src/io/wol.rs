@@ -227,7 +227,9 @@ impl SendReport {
         let faults: Vec<String> = self.faults.into_iter().collect();
         if self.packets.is_empty() {
             return Err(if faults.is_empty() {
-                "no network interface is up that packets could leave by".into()
+                "no network interface is up and has an IPv4 address; without one, name the \
+                 interface in `wake.interface`"
+                    .into()
             } else {
                 format!("no packet could be sent ({})", faults.join("; "))
             });

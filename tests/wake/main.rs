@@ -432,7 +432,9 @@ fn a_nic_that_was_down_receives_again() -> Result<(), Failed> {
 fn a_bare_bridge_sends_frames() -> Result<(), Failed> {
     let network = TestNetwork::wired()?;
     let said = send_wake_packets(&network, &way())?;
-    same(&said.as_str(), &"none: no network interface is up that packets could leave by")?;
+    let cause = "none: no network interface is up and has an IPv4 address; without one, name the \
+                 interface in `wake.interface`";
+    same(&said.as_str(), &cause)?;
     let named = WolTarget { interface: Some("vmbr0".into()), ..way() };
     let arrived = arriving(&network, || send_wake_packets(&network, &named).map(drop))?;
     same(&arrived, &WHOLE[..2].iter().map(|way| (*way).to_owned()).collect())

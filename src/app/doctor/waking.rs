@@ -45,11 +45,20 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             "remove `wake_only` from spot.yaml to wake real hosts",
         );
     }
+    let names_interface = |name: &HostName| {
+        let host = visit.policy.and_then(|policy| policy.host(name));
+        host.is_some_and(|host| host.wake.interface.is_some())
+    };
+    let sleepers = visit.may_power_off();
+    let all_are_named = !sleepers.is_empty() && sleepers.into_iter().all(names_interface);
     match wol::interfaces() {
+        // Frames need no address. The named interfaces are checked below.
+        Ok(names) if names.is_empty() && all_are_named => {}
         Ok(names) if names.is_empty() => results.fault(
             "wake_interface",
-            "no network interface is up, so no wake-up packet can be sent",
-            "run spot in the same network segment as the hosts (in a container: host networking)",
+            "no network interface is up and has an IPv4 address, so no wake-up packet can be sent",
+            "run spot in the same network segment as the hosts (in a container: host networking); \
+             with IPv6 only, name the interface in each host's `wake.interface`",
         ),
         Ok(names) => results.good(
             "wake_interface",
