@@ -17,6 +17,16 @@ pub const SIGNAL_COUNTS_ON: Duration = Duration::from_secs(15 * 60);
 /// begun is still judged by it.
 const PAST_KEPT: Duration = Duration::from_secs(2 * 86_400);
 
+/// Whether a reading says that a UPS runs on its battery: `battery` from a NUT server, `On Battery`
+/// from Home Assistant. The latter also names the battery while the mains are there.
+pub fn on_battery(reading: &str) -> bool {
+    let reading = reading.to_lowercase();
+    let words = Vec::from_iter(reading.split(|c: char| !c.is_alphanumeric()));
+    let has_mains =
+        ["online", "charging", "charged", "replaced"].iter().any(|word| words.contains(word));
+    reading.contains("on battery") || (reading.contains("battery") && !has_mains)
+}
+
 /// One attempt to read a signal.
 #[derive(Clone, Debug, PartialEq)]
 pub struct SignalReading<T = SignalValues> {
@@ -136,6 +146,18 @@ mod tests {
         SignalReading {
             at: at(minute),
             value: Ok(SignalValues::List(periods.iter().map(period).collect())),
+        }
+    }
+
+    #[test]
+    fn a_battery_that_is_charging_is_no_outage() {
+        for reading in ["battery", "on_battery", "On Battery, Battery Discharging", "Low Battery"] {
+            assert!(on_battery(reading), "{reading}");
+        }
+        for reading in
+            ["online", "Battery Charging", "Online, Low Battery", "Battery Needs Replaced"]
+        {
+            assert!(!on_battery(reading), "{reading}");
         }
     }
 

@@ -15,6 +15,7 @@ use std::collections::BTreeSet;
 
 use jiff::Timestamp;
 use spot_gate::Bounds;
+use spot_model::signal::on_battery;
 use spot_model::{Answer, EvidenceKind, HostName, Observation, Question, Tier, Vmid};
 use spot_planner::ledger::{HostRecord, Ledger, Pause, Presence};
 use spot_planner::reasons::dependencies::Dependencies;
@@ -129,8 +130,7 @@ impl HostFacts<'_> {
         self.policy.rest_conditions(self.name).any(|(_, rest)| {
             let is_ups = self.seen.signals.get(&rest.is.signal).is_some_and(|signal| signal.ups);
             let holding = self.ledger.conditions.counting(&rest.is);
-            holding
-                .is_some_and(|record| is_ups || record.reading.to_lowercase().contains("battery"))
+            holding.is_some_and(|record| is_ups || on_battery(&record.reading))
         })
     }
 

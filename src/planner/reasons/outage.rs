@@ -4,6 +4,7 @@
 //! and a person is asked first.
 
 use jiff::Timestamp;
+use spot_model::signal::on_battery;
 use spot_model::{HostName, Observation};
 use spot_policy::{Condition, Policy, RestWhen, Rule};
 
@@ -46,11 +47,6 @@ pub fn suspends(facts: &Facts<'_>, host: &HostName) -> bool {
 pub fn suspension<'a>(facts: &Facts<'a>, host: &HostName, lease: &Lease) -> Option<Outage<'a>> {
     let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Start);
     affecting(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
-}
-
-/// `battery` from a NUT server, `On Battery` from Home Assistant.
-pub(super) fn on_battery(reading: &str) -> bool {
-    reading.to_lowercase().contains("battery")
 }
 
 fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {

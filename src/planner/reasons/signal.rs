@@ -11,13 +11,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{about, coded};
+use spot_model::signal::on_battery;
 use spot_model::{HostName, Observation, SIGNAL_COUNTS_ON, Signal};
 use spot_policy::{Condition, GuestRule, GuestTraits, Policy, Rule};
 
 use super::blocked::Blocked;
 use super::facts::Facts;
 use super::order::Wish;
-use super::outage::on_battery;
 use super::pause::condition_counts_since;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::schedule::kept_off_against;
