@@ -80,7 +80,11 @@ impl<'a> Run<'a> {
             _ => None,
         });
         let earlier = known.and_then(|known| known.problem.clone());
-        let earlier = earlier.filter(|loss| hosts.get(&loss.host) == Some(&HostResult::Pending));
+        // With `repeat-missed`, another host may stay pending for weeks.
+        let earlier = earlier.filter(|loss| {
+            let mut pending = hosts.iter().filter(|(_, result)| **result == HostResult::Pending);
+            pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
+        });
         let problem =
             earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
         JobResult { due, hosts, problem }
