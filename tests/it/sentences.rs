@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use spot_planner::status::{Agenda, BlockView, Status};
 use spot_policy::text::PolicyFile;
+use spot_service::{Command, CommandReply};
 use spot_story::play::{CompletedTurn, Hooks, Simulation};
 use spot_story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
 
@@ -27,11 +28,18 @@ struct Said {
     /// Of the next two weeks, after the last turn.
     agenda: RefCell<Option<Agenda>>,
     history: RefCell<Vec<String>>,
+    replies: RefCell<Vec<String>>,
 }
 
 impl Hooks for Said {
     fn turn_interval(&self) -> Option<Duration> {
         Some(STRIDE)
+    }
+
+    fn says(&self, _stage: &Simulation, _by: &str, _ask: &Command, reply: &CommandReply) {
+        if let CommandReply::Accepted { sentences, .. } = reply {
+            self.replies.borrow_mut().extend(sentences.iter().map(ToString::to_string));
+        }
     }
 
     fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
@@ -74,6 +82,28 @@ impl Said {
     /// The lines of the history that contain these words.
     fn lines(&self, words: &str) -> Vec<String> {
         self.history.borrow().iter().filter(|line| line.contains(words)).cloned().collect()
+    }
+}
+
+#[test]
+fn the_reply_to_a_booking_names_what_it_affects_and_nothing_else() {
+    let effects = [
+        "skips the window",
+        "a lease still keeps",
+        "door films is closed",
+        "needed by guest 131",
+        "miss the backup job morning",
+        "needs its vote",
+    ];
+    for (story, expected) in [
+        ("booked-off-interrupts-nobody", &effects[..3]),
+        ("booked-off-host-of-a-needed-guest", &[effects[0], effects[3]][..]),
+        ("booked-off-skips-a-backup", &effects[4..5]),
+        ("booked-off-voter-is-replaced", &effects[5..]),
+    ] {
+        let replies = Said::of_story(story).replies.take().join("; ");
+        let named = Vec::from_iter(effects.into_iter().filter(|words| replies.contains(words)));
+        assert_eq!(named, expected, "{story}: {replies}");
     }
 }
 

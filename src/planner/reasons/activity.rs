@@ -231,7 +231,9 @@ pub fn observe(
     activity.without_sending.clear();
     activity.hosts.clear();
     let has_idle = policy.hosts().values().any(|host| host.idle.is_some());
-    if !has_idle && !policy.guest_rules().iter().any(may_wait) {
+    let has_requested =
+        ledger.guests.values().any(|it| it.started_on_request && it.runs().is_some());
+    if !has_idle && !has_requested && !policy.guest_rules().iter().any(may_wait) {
         return activity;
     }
     let facts = &Facts::new(policy, seen, ledger, now);

@@ -155,7 +155,8 @@ impl<'a> Candidates<'a> {
     /// Whether a host is to be off until a named time, and could not give the vote back after its
     /// lease, because only a cheaper host is woken for that.
     fn would_stay_on_in_its_pause(&self, ctx: &PlanContext<'_>, host: &HostName) -> bool {
-        ctx.ledger.host(host).pause_has_named_end()
+        let record = ctx.ledger.host(host);
+        (record.pause_has_named_end() || record.booked_off_until(ctx.now).is_some())
             && !self.voters.iter().any(|voter| saves_enough(self.costs[*voter], self.costs[host]))
     }
 
