@@ -98,7 +98,7 @@ fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
 fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Timestamp) -> bool {
     let went_down = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
     // A machine also falls silent when only its service or its cable fails.
-    (went_down || !was_a_short_break(off, booted))
+    (went_down || !was_a_short_break(off, booted) || outage::fell_silent_on_battery(facts))
         && !facts.seen.is_machine(host)
         && !failed_alone(facts, host, off)
         && !led_to_a_reset(facts, off)

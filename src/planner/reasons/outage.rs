@@ -96,6 +96,16 @@ fn reports_outage(ledger: &Ledger, seen: &Observation, condition: &Condition) ->
     }) && !is_outdated(ledger, seen, condition)
 }
 
+/// Whether a UPS has reported an outage, and has not been read since.
+pub(crate) fn fell_silent_on_battery(facts: &Facts<'_>) -> bool {
+    let mut conditions = facts.policy.rules().iter().flat_map(|rule| &rule.rest_when);
+    conditions.any(|rest| {
+        let signal = facts.seen.signals.get(&rest.is.signal);
+        signal.is_some_and(|signal| signal.fault.is_some() || signal.last.is_none())
+            && reports_outage(facts.ledger, facts.seen, &rest.is)
+    })
+}
+
 /// Whether a UPS cannot be read, and the power has returned since its last reading. Its server may
 /// be a guest that starts only after the outage has ended, so that reading must not prolong it.
 pub(super) fn is_outdated(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
