@@ -441,6 +441,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && host.switchable()
         && host.proven
         && (is_sent_off || !has_bad_card)
+        && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
         && !host.draining;
     let soon =
         |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;

@@ -239,6 +239,11 @@ impl<S: Backend> Service<S> {
         self.energy.price_signal = signal;
     }
 
+    /// The time that the service goes by, which is an estimate while the clock is in doubt.
+    pub fn now(&self) -> Moment {
+        self.backend.now()
+    }
+
     pub fn backend(&self) -> &S {
         &self.backend
     }

@@ -389,9 +389,10 @@ impl ScenarioRun {
                         if has_news {
                             stage.world().has_news();
                         }
+                        let alive = service.now().civil;
                         let mut store = service.into_parts().1;
                         // The skipped quiet turns would have recorded that the service was alive.
-                        store.heartbeat(stage.clock.now().civil).expect("memory can be written");
+                        store.heartbeat(alive).expect("memory can be written");
                         return Some((at + lasting, store));
                     }
                     ScenarioEvent::Custom(act) => act(stage),

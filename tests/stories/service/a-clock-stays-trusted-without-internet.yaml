@@ -1,6 +1,7 @@
 # Without internet, the kernel calls the clock unsynchronised after some hours. It has not stepped,
 # so the schedule goes on, also after a restart of the service.
 home: reference
+hosts: [{ name: host2, state: off }]
 policy:
   timezone: Europe/Berlin
   hosts:
@@ -15,4 +16,5 @@ events:
   - { at: "Mon 09:20", service_down: 1m }
 ends: Mon 10:20
 expect:
+  - { at: "Mon 09:55", on: [host2] }
   - { at: "Mon 10:15", off: [host2] }
