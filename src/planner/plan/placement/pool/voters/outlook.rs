@@ -210,6 +210,7 @@ impl VoteOutlook {
         let on_for_vote = Vec::from_iter(&self.named);
         let mut stage = Stage { from: at, on_for_vote, ..Stage::default() };
         let (mut ranked, mut edges, mut cheaper_votes) = (Vec::new(), Vec::new(), 0);
+        let mut returned_votes = 0;
         for candidate in self.candidates.iter().filter(|_| self.open_votes > 0) {
             let (host, outlook) = (&candidate.host, &self.hosts[&candidate.host]);
             let (was_on, was_voter) = (before.on.contains(&host), before.voters.contains(&host));
@@ -218,7 +219,13 @@ impl VoteOutlook {
             if Some(at) < candidate.away_until {
                 continue;
             }
-            let ready = then.describe(cheaper_votes < self.open_votes);
+            let mut ready = then.describe(cheaper_votes < self.open_votes);
+            if ready.is_usual_voter && was_on && !was_voter && !then.is_paused() {
+                returned_votes += candidate.votes;
+            } else if !ready.is_usual_voter && was_voter && returned_votes > 0 {
+                returned_votes -= candidate.votes.min(returned_votes);
+                ready.role = Role::StandIn;
+            }
             cheaper_votes += candidate.votes;
             stage.on.extend(ready.stay.has_own_reason().then_some(host));
             let rank = then.rank(&ready, candidate.cost, self.turns_allowed);
@@ -300,10 +307,10 @@ impl HostThen<'_> {
     /// The facts by which [`vote_cost`] will decide.
     fn describe(&self, is_usual_voter: bool) -> ReadyHost {
         let (&HostThen { policy, host, outlook, at, .. }, reasons) = (self, self.reasons());
+        // A turn begins a little before the edge, so two hours are enough to begin one.
+        let turn_ends = at + TURN_LASTS + Duration::from_secs(self.was_voter.into());
         let stays = reasons.iter().map(|(end, trust)| match *trust {
-            Trust::From(from) if from <= at && at + TURN_LASTS <= *end => {
-                ExpectedStay::TwoHoursOrMore
-            }
+            Trust::From(from) if from <= at && turn_ends <= *end => ExpectedStay::TwoHoursOrMore,
             Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
             Trust::PowerButton => ExpectedStay::PowerButton,
             Trust::Ignored => ExpectedStay::NoReason,
@@ -346,7 +353,7 @@ impl HostThen<'_> {
             }
             _ if host.instruction == Some(Instruction::LeaveAlone) => Rank::Unsuitable,
             _ if !is_on && (self.is_paused() || is_quiet()) => return None,
-            VoteCost::KeepsItOn => Rank::Costs(weighted(cost, self.was_voter)),
+            VoteCost::KeepsItOn => Rank::Costs(weighted(cost, host.role == Role::Voter)),
             VoteCost::Unsuitable => Rank::Unsuitable,
         })
     }
@@ -359,7 +366,7 @@ impl HostThen<'_> {
         edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
         edges.extend(self.quiet_until());
         for (end, trust) in self.reasons() {
-            let too_short_for_a_turn = end - TURN_LASTS + Duration::from_secs(1);
+            let too_short_for_a_turn = end - TURN_LASTS;
             edges.extend([end, too_short_for_a_turn]);
             if let Trust::From(trusted) = trust {
                 edges.push(trusted);
@@ -460,6 +467,13 @@ policies:
         lease_host2(&mut outlook, 10, 21);
         let expected = [("host2".into(), 0, 10), ("host2".into(), 21, 30)];
         assert_eq!(periods(&outlook), expected);
+    }
+
+    #[test]
+    fn a_usual_voter_that_is_still_on_takes_the_vote_back_for_the_last_two_hours() {
+        let mut outlook = outlook(true, None, 90);
+        lease_host2(&mut outlook, 16, 20);
+        assert_eq!(periods(&outlook), [("host2".into(), 0, 12), ("host2".into(), 20, 30)]);
     }
 
     #[test]
