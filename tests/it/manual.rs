@@ -9,7 +9,8 @@ use spot_testkit::story::policy_of;
 
 /// All pages, with their texts.
 fn pages() -> Vec<(PathBuf, String)> {
-    let folders = ["", "docs", "docs/reference", "policies"].map(|folder| root().join(folder));
+    let folders = ["", "docs", "docs/contributing", "docs/reference", "policies"]
+        .map(|folder| root().join(folder));
     let entries = folders.iter().flat_map(|folder| fs::read_dir(folder).expect("a folder"));
     let paths = entries.map(|entry| entry.expect("an entry").path());
     let pages = paths.filter(|path| path.extension().is_some_and(|ending| ending == "md"));
@@ -33,7 +34,13 @@ fn every_link_leads_to_a_file_and_a_heading() {
         for link in links.filter(|link| !link.contains("://")) {
             let (file, anchor) = link.split_once('#').unwrap_or((link, ""));
             let target = if file.is_empty() { page.clone() } else { page.with_file_name(file) };
-            if !target.exists() || !(anchor.is_empty() || has_anchor(&target, anchor)) {
+            // The site has only what is in `docs`.
+            let docs = root().join("docs").canonicalize().expect("a folder");
+            let is_on_site =
+                |path: &Path| path.canonicalize().is_ok_and(|it| it.starts_with(&docs));
+            let is_reachable =
+                if is_on_site(&page) { is_on_site(&target) } else { target.exists() };
+            if !is_reachable || !(anchor.is_empty() || has_anchor(&target, anchor)) {
                 broken.push(format!("{}: {link}", page.display()));
             }
         }
@@ -42,11 +49,14 @@ fn every_link_leads_to_a_file_and_a_heading() {
 }
 
 #[test]
-fn the_readme_links_to_every_page() {
+fn the_readme_and_the_site_link_to_every_page() {
     let readme = fs::read_to_string(root().join("README.md")).expect("a README");
-    for (page, _) in pages().iter().filter(|(page, _)| page.starts_with(root().join("docs"))) {
-        let link = format!("]({})", page.strip_prefix(root()).expect("below it").display());
-        assert!(readme.contains(&link), "{link}");
+    let summary = fs::read_to_string(root().join("docs/SUMMARY.md")).expect("a table of contents");
+    for (page, _) in pages().iter().filter(|(page, _)| !page.ends_with("SUMMARY.md")) {
+        let Ok(name) = page.strip_prefix(root().join("docs")) else { continue };
+        let name = name.display();
+        assert!(readme.contains(&format!("](docs/{name})")), "the README lacks {name}");
+        assert!(summary.contains(&format!("]({name})")), "docs/SUMMARY.md lacks {name}");
     }
 }
 

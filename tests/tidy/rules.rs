@@ -599,7 +599,7 @@ fn each_file_and_item_that_the_pages_for_builders_name_exists() {
     let uncommented = code.lines().filter(|line| !line.trim_start().starts_with("//"));
     let words: BTreeSet<&str> = uncommented.flat_map(|line| line.split(|c| !is_name(c))).collect();
     let mut broken = Vec::new();
-    for page in ["docs/architecture.md", "docs/CONTRIBUTING.md"] {
+    for page in ["docs/contributing/architecture.md", "docs/contributing/CONTRIBUTING.md"] {
         let text = fs::read_to_string(root().join(page)).expect("a page");
         let prose: String = text.split("```").step_by(2).collect();
         for name in prose.split('`').skip(1).step_by(2) {

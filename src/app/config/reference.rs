@@ -12,7 +12,7 @@ const HEAD: &str = "# spot.yaml
 prints a JSON Schema for editors. `systemctl reload spot` (SIGHUP) applies a change without
 ending leases or connections at doors; a faulty file changes nothing. A restart is needed for a new
 or changed systemd credential or environment variable, and for a change of RESTART_KEYS.
-[deploy/spot.yaml](../../deploy/spot.yaml) is a commented example.
+`/usr/share/doc/spot/examples/spot.yaml` is a commented example.
 
 Relative paths start at the folder of the file. An unknown key is an error. A duration is a number
 with its unit, such as `90s`, `10m` or `4h30m`.

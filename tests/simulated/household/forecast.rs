@@ -1,5 +1,5 @@
 //! Compares the hours that the agenda and the week foretell with those that then come
-//! (docs/testing.md).
+//! (docs/contributing/testing.md).
 //!
 //! `tests/run forecast` passes its options on as `SPOT_FORECAST_FROM` and `_SEEDS`. A home that
 //! goes wrong leaves its log in `target/tmp/forecast`.
