@@ -146,6 +146,12 @@ pub fn of(command: &str) -> (&'static [&'static str], Vec<&'static str>) {
     (examples, codes.split("; ").chain([FAILED]).collect())
 }
 
+/// The meanings of the exit codes of a command, if they differ from the usual ones.
+pub fn special_exit_codes(command: &str) -> Option<&'static str> {
+    let (.., codes) = MANUAL.iter().find(|(name, ..)| *name == command)?;
+    (![ANSWERED, DONE, CLEAN, PLAIN].contains(codes)).then_some(*codes)
+}
+
 /// The visible commands by task; one that is in no group comes last.
 pub fn grouped(grammar: &Command) -> Vec<(&'static str, Vec<&Command>)> {
     let named = |names: &[&str]| -> Vec<&Command> {

@@ -23,6 +23,8 @@ pub fn reference() -> String {
     }
     out += "\nThese options go with every command:\n";
     out += &arguments(grammar.get_arguments().filter(|arg| arg.is_global_set()));
+    out += "\nA command exits with 0 on success, with 1 if it was refused, was not done or found \
+            faults, and with 2 after a usage, configuration or connection error.\n";
     for (title, commands) in groups {
         out += &format!("\n## {title}\n");
         out.extend(commands.into_iter().map(section));
@@ -51,8 +53,10 @@ fn section(command: &Command) -> String {
             );
         }
     }
-    let (examples, codes) = manual::of(name);
-    out + &format!("\n```sh\n{}\n```\n\nExit code {}.\n", examples.join("\n"), codes.join("; "))
+    let (examples, _) = manual::of(name);
+    out += &format!("\n```sh\n{}\n```\n", examples.join("\n"));
+    out.extend(manual::special_exit_codes(name).map(|codes| format!("\nExit code {codes}.\n")));
+    out
 }
 
 /// A table; nothing if there are no arguments.
