@@ -216,7 +216,15 @@ pub(super) fn guests(
         let asked = asked_for.get(vmid).and_then(|vmid| GuestLeaseView::of(leases(), *vmid));
         let asked = asked.filter(|asked| !there(asked));
         let listed = uses || put_away.is_some() || asked.is_some() || left_off.is_some();
+        // For some minutes, PVE goes on listing the guests of a host that has left as running.
+        let is_back = put_away.is_none() || ledger.host(&guest.host).ready.is_some();
+        let is_stale = uses && (seen.is_absent(&guest.host) || !is_back);
         listed.then(|| GuestView {
+            status: if is_stale {
+                RunState::Unknown.word().into()
+            } else {
+                guest.status.word().into()
+            },
             put_away,
             left_off,
             asked,

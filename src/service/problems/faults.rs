@@ -1,7 +1,7 @@
 //! What makes a monitor raise an alarm: fewer things than lead to a warning, but without delay.
 
 use spot_messages::problems::Fault;
-use spot_messages::{BlockCode, StageCode, StateCode, phrase};
+use spot_messages::{BlockCode, StateCode, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
     AlertKind, GuestView, HostView, ModeCode, Problem, RunCode, Severity, Status,
@@ -35,9 +35,7 @@ fn state_fault(host: &HostView) -> Option<String> {
 /// Why a guest is down, unless it runs or is off on purpose. No delay is added, as for hosts.
 pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     let host = status.hosts.iter().find(|host| host.name == guest.host);
-    // PVE goes on listing the guests of a lost host as running, also while that host is woken.
-    let is_gone = host.is_some_and(|host| host.state.is_down() || host.stage == StageCode::Calling);
-    if guest.status == RunCode::Running && !is_gone {
+    if guest.status == RunCode::Running {
         return None;
     }
     let holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
