@@ -15,10 +15,12 @@ pub fn host_fault(host: &HostView, status: &Status) -> Option<String> {
     listed_fault(host, status).or_else(|| state_fault(host))
 }
 
-/// The newest fault of a host. What keeps all hosts on is no fault of the one that it names.
+/// The newest fault of a host. A fault of the whole cluster is none of the host that it names.
 pub fn listed_fault(host: &HostView, status: &Status) -> Option<String> {
     let own = status.problems.iter().filter(|problem| problem.fault).filter(|fault| {
-        fault.host.as_ref() == Some(&host.name) && !fault.code.stops_all_power_offs()
+        fault.host.as_ref() == Some(&host.name)
+            && fault.kind != AlertKind::Quorum
+            && !fault.code.stops_all_power_offs()
     });
     own.max_by_key(|fault| fault.since).map(|fault| fault.sentence.clone())
 }
@@ -28,7 +30,11 @@ fn state_fault(host: &HostView) -> Option<String> {
     match host.state {
         StateCode::Lost => Some(phrase!(COMMANDS, "missing", host = host.name)),
         StateCode::Unknown => Some(phrase!(COMMANDS, "step/unseen", host = host.name)),
-        _ => None,
+        // A lost host that is being woken shows as starting.
+        _ => {
+            let lost = host.holds.iter().find(|block| block.code == BlockCode::HostMissing);
+            lost.map(|block| block.sentence.clone())
+        }
     }
 }
 
