@@ -9,7 +9,7 @@ use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, 
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
-use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, drawing};
+use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowView, drawing};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{MainReason, Plan};
 use crate::reasons::{Blocked, watts};
@@ -169,7 +169,7 @@ impl WakeAheadView {
         WakeAheadView {
             host: host.clone(),
             policy: estimate.policy.clone(),
-            wakes_at,
+            wakes_at: estimate.quiet_until.unwrap_or(wakes_at),
             serves_at,
             boot_seconds: estimate.boot_seconds,
             guests: estimate.guests,
@@ -265,7 +265,7 @@ impl StatusInputs<'_> {
             reasons: desired
                 .iter()
                 .flat_map(|desired| desired.texts())
-                .map(|text| ReasonView::of(name, text))
+                .map(|text| self.with_upkeep(name, ReasonView::of(name, text)))
                 .collect(),
             holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
             lease: leases.first().cloned(),
@@ -291,6 +291,19 @@ impl StatusInputs<'_> {
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, drawing),
         }
+    }
+
+    /// Adds to a pause that the host will be woken for upkeep before it ends.
+    fn with_upkeep(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
+        let Some(end) = reason.until.filter(|_| reason.keeps_off()) else { return reason };
+        let mut windows = self.plan.upkeep.iter().map(WindowView::from);
+        let within = self.seen.at.civil..end;
+        if let Some(WindowView { policy, opens, .. }) =
+            windows.find(|it| it.host == *host && within.contains(&it.opens))
+        {
+            reason.sentence += &format!(", except for {policy} at {opens:.0}");
+        }
+        reason
     }
 
     fn main_reason(&self, host: &HostName, mode: Mode) -> Option<ReasonView> {

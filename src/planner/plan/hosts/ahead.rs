@@ -23,7 +23,7 @@ use crate::plan::guests::start::startall_runs;
 use crate::plan::guests::transfers::{Link, Network, Transfer};
 use crate::reasons::obstacle::may_restart;
 use crate::reasons::storage::servers;
-use crate::reasons::{Facts, Guest, ReasonSource, backup_needs};
+use crate::reasons::{Facts, Guest, ReasonSource, backup_needs, outage};
 
 /// For this long after a server has come up, the boot time that was just measured is not used.
 const JUST_BOOTED_FOR: Duration = Duration::from_mins(30);
@@ -127,9 +127,30 @@ fn expected<'a>(facts: &Facts<'a>, host: &HostName) -> Option<&'a ExpectedWake> 
 
 /// The estimate for the next window of every host that is woken for it.
 pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
-    let one =
-        |(host, settings): (&HostName, &Host)| Some((host.clone(), estimate(ctx, host, settings)?));
+    let one = |(host, settings): (&HostName, &Host)| {
+        Some((host.clone(), announced(ctx, host, settings)?))
+    };
     ctx.policy.hosts().iter().filter_map(one).collect()
+}
+
+/// The estimate, unless it is known by now that this wake will not happen.
+fn announced(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
+    let estimate = estimate(ctx, host, settings).filter(|_| settings.can_wake())?;
+    let record = ctx.ledger.host(host);
+    if estimate.begun.is_some() {
+        return Some(estimate);
+    } else if record.bookings.iter().any(|booked| booked.since == estimate.opens) {
+        return (!outage::keeps_off(ctx, host))
+            .then_some(WakeEstimate { quiet_until: None, ..estimate });
+    }
+    let is_paused = ctx.pausing_signal(host).is_some()
+        || outage::against_use(ctx, host, None).is_some()
+        || outage::keeps_off(ctx, host)
+        || record.booked_off_until(estimate.opens).is_some();
+    let is_over_by = |at: Timestamp| {
+        estimate.opens <= at && ctx.policy.scheduled(host, at, &[]).next().is_none()
+    };
+    (!is_paused && !estimate.quiet_until.is_some_and(is_over_by)).then_some(estimate)
 }
 
 fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
