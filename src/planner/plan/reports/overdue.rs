@@ -60,6 +60,9 @@ fn awaited_on(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Time
 fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
     let vmid = guest.vmid;
     let (host, since) = awaited_on(ctx, guest)?;
+    if ctx.seen.is_absent(&host) && ctx.policy.quiet_now(&host, ctx.now).is_some() {
+        return None;
+    }
     let opened = guest.rule.and_then(|rule| rule.window_at(ctx.now).0).map(|open| open.opens);
     let stopped = guest.record.last_event_at().max(opened)?;
     let ready = ctx.ledger.host(&host).ready;
