@@ -417,16 +417,30 @@ fn event_alerts(
     host.reasons.iter().filter_map(one).chain(ended).collect()
 }
 
-/// The time at which a notification says that `host` will be powered off.
-pub fn announced_power_off(host: &HostView, status: &Status) -> Option<Timestamp> {
-    power_off_alert(host, status)?;
+/// The time at which a notification says that `host` will be powered off, and for how long the
+/// status must show that time before the notification is sent.
+pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestamp, Duration)> {
+    let alert = power_off_alert(host, status)?;
     let stays =
         status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
-    host.reasons_end().filter(|_| !stays && *sleep_verdict(host, status) == SleepVerdict::Free)
+    let end = host.reasons_end().filter(|_| !stays && delay_of_sleep(host, status).is_none())?;
+    Some((end, alert.after))
 }
 
 fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
     status.coming_sleeps.get(&host.name).map_or(&SleepVerdict::Free, |sleep| &sleep.verdict)
+}
+
+/// What the coming power-off of a host would have to wait for, as things stand.
+fn delay_of_sleep(host: &HostView, status: &Status) -> Option<BlockView> {
+    if let SleepVerdict::Inhibited(block) = sleep_verdict(host, status) {
+        return Some(block.into());
+    }
+    status
+        .holds
+        .iter()
+        .find(|block| block.code.blocks_all() || block.code.stops_all_power_offs())
+        .cloned()
 }
 
 /// Announces that a host will be powered off within half an hour, other than at the end of a
@@ -440,6 +454,7 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && host.state == StateCode::On
         && host.switchable()
         && host.proven
+        && !matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain)
         && (is_sent_off || !has_bad_card)
         && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
         && !host.draining;
@@ -524,10 +539,9 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
             said.1
         );
     }
-    let severity = match sleep_verdict(host, status) {
-        SleepVerdict::Unread => return None,
-        SleepVerdict::Free => severity,
-        SleepVerdict::Inhibited(block) => {
+    let severity = match delay_of_sleep(host, status) {
+        None => severity,
+        Some(block) => {
             said.0 = format!(
                 "{name} is not needed after {until}, but its power-off may have to wait: {}",
                 block.sentence

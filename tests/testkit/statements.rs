@@ -79,7 +79,7 @@ impl Hooks for Statements {
         let requests = std::mem::take(requests);
         let wrong = [
             successes.check(&published.status, &world),
-            times.check(&published.status, &requests, &world),
+            times.check(published, &requests, &world),
             monitors.check(published, &requests, &world),
         ];
         found.extend(wrong.into_iter().flatten().map(|what| (turn.at, what)));

@@ -40,7 +40,7 @@ pub(super) fn is_latent(event: &Event) -> bool {
     )
 }
 
-/// Whether it changes the votes or their evidence, or takes a guest away from another host.
+/// Whether it changes the votes or their evidence, or may use a guest or storage of another host.
 fn reaches_other_hosts(event: &Event) -> bool {
     use Event::*;
     matches!(
@@ -58,6 +58,8 @@ fn reaches_other_hosts(event: &Event) -> bool {
             | QdeviceDaemon { .. }
             | Reboot(_)
             | SwitchOn(_)
+            | Backup { .. }
+            | Task { .. }
     )
 }
 

@@ -9,7 +9,7 @@ use spot_messages::BlockCode;
 use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{GuestView, HostView, Published, RunCode, Status};
+use spot_planner::status::{GuestView, HostView, Published, RunCode, StateCode, Status};
 use spot_service::problems::{guest_fault, host_fault};
 use spot_sim::guests::GuestRunState;
 use spot_sim::power::ApiState;
@@ -83,6 +83,7 @@ impl Monitors {
             history.follow(host, requests, world);
             // While the cluster cannot be seen, every route says so.
             if status.quorate.is_none() {
+                history.api_dead_since = None;
                 continue;
             }
             let health = history.health(host, published, world);
@@ -149,7 +150,11 @@ impl HostHistory {
         } else {
             let serves = self.was_up && (world.host(name).is_none() || world.quorate(name));
             let sleeps = world.phase(name) == Some(Phase::Off) && view.desired == Some(Wants::Off);
-            if serves || sleeps { Health::Fine } else { Health::Undecided }
+            // A wake has succeeded only once the host is ready, and without quorum PVE does not show
+            // how a host has left.
+            let is_known =
+                view.state != StateCode::Starting && published.status.quorate == Some(true);
+            if (serves || sleeps) && is_known { Health::Fine } else { Health::Undecided }
         }
     }
 }

@@ -8,7 +8,7 @@ use spot_messages::BlockCode;
 use spot_model::HostName;
 use spot_model::request::Request;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{CommandWant, HostView, ModeCode, StateCode, Status};
+use spot_planner::status::{CommandWant, HostView, ModeCode, Published, StateCode};
 use spot_service::alerts::announced_power_off;
 use spot_sim::{Event, Phase, World};
 
@@ -17,6 +17,8 @@ use super::events;
 const TOLERANCE: Duration = Duration::from_mins(15);
 /// What `spot` says this soon after an event need not take that event into account.
 const NOTICED_WITHIN: Duration = Duration::from_mins(2);
+/// A time that is corrected this soon, as in the first turns of a service, has misled nobody.
+const READ_WITHIN: Duration = Duration::from_secs(5);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 enum Claim {
@@ -31,6 +33,8 @@ enum Claim {
 
 struct Announcement {
     made: Timestamp,
+    /// Whether it has stood for long enough to reach the owner.
+    is_heard: bool,
     /// It was kept, or an event has excused it.
     is_settled: bool,
 }
@@ -64,15 +68,20 @@ impl AnnouncedTimes {
         });
     }
 
-    pub fn check(&mut self, status: &Status, requests: &[Request], world: &World) -> Vec<String> {
-        let now = world.now();
+    pub fn check(
+        &mut self,
+        published: &Published,
+        requests: &[Request],
+        world: &World,
+    ) -> Vec<String> {
+        let (status, now) = (&published.status, world.now());
         let is_clock_right = status.at.duration_since(now).unsigned_abs() < NOTICED_WITHIN;
         if status.mode != ModeCode::Act || !is_clock_right {
             return Vec::new();
         }
         let mut wrong = Vec::new();
         for host in &status.hosts {
-            self.note_claims(host, status, now);
+            self.note_claims(host, published, now);
             if self.latent_faults.contains(&host.name)
                 && host.desired == Some(Wants::Off)
                 && !host.state.is_down()
@@ -87,7 +96,7 @@ impl AnnouncedTimes {
             for ((_, claim, time), announcement) in open {
                 let verdict = is_kept(*claim, *time, host, requests, world);
                 announcement.is_settled = verdict.is_some();
-                if verdict == Some(false) {
+                if verdict == Some(false) && announcement.is_heard {
                     broken.insert(*claim, describe(*claim, *time, announcement.made, host, world));
                 }
             }
@@ -97,24 +106,31 @@ impl AnnouncedTimes {
         wrong
     }
 
-    fn note_claims(&mut self, host: &HostView, status: &Status, now: Timestamp) {
-        let has_news = self.last_event.get(&host.name).is_some_and(|at| now < *at + NOTICED_WITHIN);
-        for (claim, time) in claims(host, status) {
-            if now < time && !has_news {
-                let announcement = Announcement { made: now, is_settled: false };
-                self.announced.entry((host.name.clone(), claim, time)).or_insert(announcement);
-            }
+    fn note_claims(&mut self, host: &HostView, published: &Published, now: Timestamp) {
+        if self.last_event.get(&host.name).is_some_and(|at| now < *at + NOTICED_WITHIN) {
+            return;
+        }
+        let notified = announced_power_off(host, &published.status)
+            .map(|(time, delay)| (Claim::NotifiedOffAt, time, delay));
+        let shown =
+            claims(host, published).into_iter().map(|(claim, time)| (claim, time, READ_WITHIN));
+        for (claim, time, delay) in shown.chain(notified).filter(|(_, time, _)| now < *time) {
+            let new = Announcement { made: now, is_heard: false, is_settled: false };
+            let known = self.announced.entry((host.name.clone(), claim, time)).or_insert(new);
+            known.is_heard = known.made + delay <= now;
         }
     }
 }
 
-/// The times that this status announces for a host.
-fn claims(host: &HostView, status: &Status) -> Vec<(Claim, Timestamp)> {
-    let mut claims = vec![(Claim::NotifiedOffAt, announced_power_off(host, status))];
+/// The times that the status shows for a host.
+fn claims(host: &HostView, published: &Published) -> Vec<(Claim, Timestamp)> {
+    let (status, mut claims) = (&published.status, Vec::new());
     if host.state == StateCode::Off {
         claims.push((Claim::WakesAt, host.ahead.as_ref().map(|ahead| ahead.wakes_at)));
-        let pause = host.why().filter(|reason| reason.keeps_off());
-        claims.push((Claim::StaysOffUntil, pause.and_then(|pause| pause.until)));
+        // A pause names the upkeep that interrupts it.
+        let upkeep = published.upkeep.iter().filter(|it| it.host == host.name).map(|it| it.opens);
+        let end = host.why().filter(|reason| reason.keeps_off()).and_then(|pause| pause.until);
+        claims.push((Claim::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
     for block in host.holds.iter().filter(|block| block.code.tried_again()) {
         let is_wake = block.code == BlockCode::WakeFailing;
@@ -144,9 +160,13 @@ fn is_kept(
     let is_woken =
         requests.iter().any(|it| matches!(it, Request::Wake { host, .. } if host == name));
     let goes_off = !is_on || requests.contains(&Request::PowerOff { host: name.clone() });
+    let is_refused =
+        view.holds.iter().any(|it| matches!(it.code, BlockCode::Evidence | BlockCode::Other(_)));
     let is_near = time <= now + TOLERANCE;
     let verdict = match claim {
         Claim::WakesAt => (is_near && (is_woken || is_on)).then_some(true),
+        // The safety check judges by fresh evidence, so its refusal cannot be known beforehand.
+        Claim::GoesOffAt | Claim::NotifiedOffAt if is_refused => Some(true),
         Claim::GoesOffAt | Claim::NotifiedOffAt => goes_off.then_some(is_near),
         Claim::StaysOffUntil => (is_near || is_woken).then_some(is_near),
         Claim::RetriesWakeAt => (is_woken || is_on).then_some(true),

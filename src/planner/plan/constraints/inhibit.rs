@@ -289,6 +289,19 @@ pub(in crate::plan) fn waits_for_next_run(
             && covers_guests_of(ctx, host, job))
 }
 
+/// The backup that a sleep `at` that later time would wait for.
+pub(in crate::plan) fn backup_soon_at(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    at: Timestamp,
+) -> Option<Blocker> {
+    ctx.policy.host(host).filter(|settings| !settings.uninhibited.contains(&Inhibitor::Backups))?;
+    let within = at.duration_since(ctx.now).unsigned_abs() + IMMINENT;
+    let theirs = |job: &BackupJob| covers_guests_of(ctx, host, job);
+    let (job, due) = next_run(ctx, &ctx.ledger.backups.jobs, within, &theirs)?;
+    Some(Blocker::Lasting(blocked!("backup_soon", host, job = job.id, at = format!("{due:.0}"))))
+}
+
 type Jobs<'a> = &'a dyn Fn(&BackupJob) -> bool;
 
 /// One of `these` jobs that is due, unless its backup has begun `on` that host.

@@ -281,7 +281,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// The last refusal stands until the next try.
-fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
+pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
     // The remedy of several refusals is a line of policy.
     let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
@@ -356,7 +356,7 @@ fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     Some(output)
 }
 
-fn may_go_off(
+pub(in crate::plan) fn may_go_off(
     ctx: &PlanContext<'_>,
     host: &HostName,
     settings: &Host,

@@ -5,12 +5,14 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::ReasonCode;
+use spot_messages::{BlockCode, ReasonCode};
 use spot_model::HostName;
 
 use crate::ledger::NOTICE_BEFORE_SLEEP;
-use crate::plan::constraints::inhibit::inhibitors;
+use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
+use crate::plan::hosts::power_off::{may_go_off, may_try_again};
+use crate::reasons::schedule::{openings, shortest_sleep};
 use crate::reasons::{Blocked, Blocker};
 
 /// The announcement waits this long for missing answers, because it must not be lost.
@@ -30,6 +32,8 @@ pub struct ComingSleep {
 pub enum SleepVerdict {
     Unread,
     Free,
+    /// Its next window opens too soon for a sleep.
+    NeededAgain,
     Inhibited(Blocked),
 }
 
@@ -45,15 +49,29 @@ fn of_host(
     host: &HostName,
     before: Option<&ComingSleep>,
 ) -> Option<ComingSleep> {
-    let end = announced_end(ctx, host)?;
+    let (end, desired) = (announced_end(ctx, host)?, ctx.desired_state(host)?);
+    let (settings, record) = (ctx.policy.host(host)?, ctx.ledger.host(host));
+    let is_paused = desired.paused().is_some_and(|pause| end < pause.end())
+        || desired.paused_by_signal.is_some();
+    let follows = |opens: Timestamp| {
+        (end..=end + shortest_sleep(record, settings).max(ctx.lead(host))).contains(&opens)
+            && record.booked_off_until(opens).is_none()
+    };
+    if !is_paused && openings(ctx, host).any(follows) {
+        return Some(ComingSleep { verdict: SleepVerdict::NeededAgain, next_read: ctx.now });
+    }
     let known = before
         .cloned()
         .unwrap_or(ComingSleep { verdict: SleepVerdict::Unread, next_read: ctx.now });
     if ctx.now < known.next_read {
         return Some(known);
     }
-    let found = inhibitors(ctx, host, ctx.policy.host(host)?, false);
-    let mut blocks = found.iter().filter_map(Blocker::blocked);
+    let mut found = inhibitors(ctx, host, settings, false);
+    found.extend(may_go_off(ctx, host, settings, desired).err());
+    found.extend(backup_soon_at(ctx, host, end));
+    found.extend(may_try_again(ctx, host).err());
+    let mut blocks =
+        found.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
     let (verdict, stands_for) = if let Some(block) =
         blocks.find(|block| block.until.is_none_or(|until| end < until))
     {
