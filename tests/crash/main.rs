@@ -109,7 +109,12 @@ fn setting(name: &str) -> Option<u64> {
 /// Plays a story without a stop, and judges it as the suite `stories` does.
 fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
     let (played, verdicts) = home::play_story(story, None);
-    let faults = [files::failed(&verdicts), played.unexpected_warnings.clone()].concat();
+    let faults = [
+        files::failed(&verdicts),
+        played.unexpected_warnings.clone(),
+        played.false_statements.clone(),
+    ]
+    .concat();
     if faults.is_empty() { Ok(played) } else { Err(faults.join("\n").into()) }
 }
 

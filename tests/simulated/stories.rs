@@ -70,11 +70,9 @@ fn with_other_doors(file: File) -> Option<Trial> {
 fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
     let statements = Rc::new(Statements::default());
     let (record, _) = block_on_local(record_beside(story, &statements));
-    for line in statements.failures(story) {
-        eprintln!("{}: {line}", file.name);
-    }
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
+    failed.extend(statements.failures(story));
     failed.extend(vacuous_expectations(story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),

@@ -29,6 +29,7 @@ use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use tokio::sync::Notify;
 
 use crate::log::{self, Line};
+use crate::statements::Statements;
 use crate::watch::{self, Watch};
 
 /// How long nothing may change at the end: many quiet turns, and longer than any observation is
@@ -173,6 +174,7 @@ pub struct Played {
     pub halted: bool,
     /// Of a story: the warnings that it sent and does not expect.
     pub unexpected_warnings: Vec<String>,
+    pub false_statements: Vec<String>,
 }
 
 impl Played {
@@ -264,11 +266,16 @@ pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
         PolicyUpdate::Refused { .. } => BTreeMap::new(),
     };
     let (name, turn_interval) = (story.name.clone(), Some(STRIDE));
-    let recorder = Recorder { name, policies, turn_interval, ..Recorder::new(halt) };
+    let statements = halt.is_none().then(Statements::default);
+    let recorder = Recorder { name, policies, turn_interval, statements, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
     let (record, stage) = block_on_local(record_beside(story, &recorder));
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
-    (Played { unexpected_warnings, ..recorder.result(&stage) }, judge(story, &record))
+    let false_statements = recorder.statements.iter().flat_map(|it| it.failures(story)).collect();
+    (
+        Played { unexpected_warnings, false_statements, ..recorder.result(&stage) },
+        judge(story, &record),
+    )
 }
 
 fn played(home: Home, recorder: Recorder) -> Played {
@@ -330,6 +337,8 @@ struct Recorder {
     stopping: Cell<bool>,
     stopped: Notify,
     watch: Watch,
+    /// Only for a story that is played without a stop.
+    statements: Option<Statements>,
     turns: RefCell<Turns>,
 }
 
@@ -363,6 +372,7 @@ impl Recorder {
             halt,
             calm_from: None,
             turn_interval: None,
+            statements: None,
             watch: Watch::new(&journal),
             journal,
             _folder: folder,
@@ -548,6 +558,7 @@ impl Recorder {
             found: self.watch.found(),
             halted: self.halted.get(),
             unexpected_warnings: Vec::new(),
+            false_statements: Vec::new(),
         }
     }
 }
@@ -586,6 +597,9 @@ impl Hooks for Recorder {
             return std::future::pending().await;
         }
         self.watch.leaves(request);
+        if let Some(statements) = &self.statements {
+            statements.note_request(request);
+        }
         let here = {
             let mut asked = self.asked.borrow_mut();
             let packets = matches!(request, Request::Wake { .. });
@@ -609,6 +623,12 @@ impl Hooks for Recorder {
         self.stopped.notified().await;
     }
 
+    fn happens(&self, stage: &Simulation, event: &play::ScenarioEvent) {
+        if let Some(statements) = &self.statements {
+            statements.happens(stage, event);
+        }
+    }
+
     fn begins(&self, stage: &Simulation, asks: &[Submission]) {
         self.turns.borrow_mut().calls = 0;
         asks.iter().for_each(|asking| self.watch.asked(&asking.command));
@@ -623,6 +643,9 @@ impl Hooks for Recorder {
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        if let Some(statements) = &self.statements {
+            statements.turned(stage, turn, lasts);
+        }
         let turns = &mut *self.turns.borrow_mut();
         let (now, report) = (turn.at, turn.report);
         let mut lasts = lasts;

@@ -310,8 +310,7 @@ impl Hooks for Run {
         }
         self.statements.turned(stage, turn, lasts);
         for (at, what) in self.statements.take_false() {
-            eprintln!("false statement, {at:?}: {what}");
-            self.log(at, format!("false statement: {what}"));
+            self.house().diary().promises_broken.push((at, format!("false statement: {what}")));
         }
         for stored in &turn.report.entries {
             let entry = entry_view(stored);

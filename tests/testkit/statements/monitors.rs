@@ -138,7 +138,15 @@ impl HostHistory {
         };
         let settings = published.policy.as_ref().and_then(|policy| policy.host(name));
         let is_down = matches!(world.phase(name), Some(Phase::Off | Phase::Dead));
-        if self.is_lost {
+        // No other host sees how a standalone host has left. Its shutdown may count as a loss, and
+        // its loss on battery counts as a shutdown.
+        let is_on_battery = view.holds.iter().any(|block| block.code == BlockCode::OffOnBattery);
+        if world.is_standalone()
+            && is_down
+            && (is_on_battery || (!self.is_lost && view.state == StateCode::Lost))
+        {
+            Health::Undecided
+        } else if self.is_lost {
             if is_down { Health::Lost } else { Health::Undecided }
         } else if let Some((since, settings)) = self.woken_since.zip(settings) {
             let ways = u32::try_from(settings.wake.by.len().max(1)).expect("a few ways");

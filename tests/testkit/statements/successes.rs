@@ -37,7 +37,10 @@ fn is_achieved(command: &CommandView, world: &World) -> bool {
             is_on && (is_machine || world.api_state(host) == ApiState::Answers)
         }
         (CommandWant::StopGuest, vmid) => running.all(|guest| Some(guest.vmid) != vmid),
-        (CommandWant::Down, _) => !is_on,
+        // Of a standalone host, nothing can be seen after its API has closed.
+        (CommandWant::Down, _) => {
+            !is_on || (world.is_standalone() && world.phase(host) == Some(Phase::Closing))
+        }
         (CommandWant::Drain, _) => running.next().is_none(),
         (CommandWant::TestWake, _) => is_on,
     }
