@@ -21,7 +21,24 @@ const RAN_BEFORE: Duration = Duration::from_mins(2);
 pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     let command = guest.record.pending_stop(facts.now);
     let command = command.map(|stop| format!("{} asked for it", stop.by));
-    command.or_else(|| rested(facts, guest)).or_else(|| closed(facts, guest))
+    command
+        .or_else(|| rested(facts, guest))
+        .or_else(|| rested_with_host(facts, guest))
+        .or_else(|| closed(facts, guest))
+}
+
+/// A guest that was stopped for the `rest_when` of a host that stayed on does not start before that
+/// host would have been woken. Otherwise unsteady mains would start and stop it again and again.
+fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+    let (stopped, _) = guest.record.stopped().filter(|_| !guest.status.may_run())?;
+    let host = facts.ledger.host(&guest.host);
+    let has_stayed_on = host.member && host.since <= Some(stopped.at);
+    facts.policy.rest_conditions(&guest.host).find_map(|(rule, rest)| {
+        let since = facts.ledger.conditions.counting(&rest.is)?.since;
+        let waits = has_stayed_on && since <= stopped.at && facts.has_ceased(&rest.is);
+        (waits && guest.may_sleep_with_host() && !asked(facts, guest))
+            .then(|| format!("{} (policy {})", rest.is, rule.name))
+    })
 }
 
 /// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,
