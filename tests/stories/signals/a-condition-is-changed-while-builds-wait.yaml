@@ -21,4 +21,4 @@ ends: Mon 22:00
 expect:
   - { from: "Mon 18:20", until: "Mon 20:25", on: [host3], running: { 180: host3 } }
   - { at: "Mon 21:15", off: [host3] }
-  - { warned: [goes_off], of: [host3] }
+  - { at_most: { notices: 0 } }

@@ -23,4 +23,3 @@ expect:
   - { from: "Tue 02:40", until: "Tue 06:45", off: [host1] }
   - { at: "Tue 07:05", running: [100, 101] }
   - { from: "Tue 01:20", at_most: { notices: 0 } }
-  - { warned: [goes_off], of: [host1] }
