@@ -1,5 +1,5 @@
-# host2 starts with its power when its window has long closed. Its guest is not started only to be stopped again.
-# The office VM is started, because it spends its nights on host1.
+# host2 starts with its power when its window has long closed. Both guests that ran are started again.
+# When host2 sleeps, one stops with it, and the office VM moves to host1.
 home: reference
 hosts:
   - { name: host1, starts_with_power: true }
@@ -27,6 +27,7 @@ events:
   - { at: "Mon 21:00", mains_back: host2 }
 ends: Tue 15:15
 expect:
-  - { from: "Mon 21:00", until: "Tue 14:45", stopped: [120] }
+  - { at: "Mon 21:15", running: [120, 130] }
+  - { from: "Mon 22:00", until: "Tue 14:45", stopped: [120] }
   - { at: "Mon 22:00", off: [host2], running: { 130: host1 } }
   - { at: "Tue 15:10", running: { 120: host2 } }
