@@ -26,6 +26,14 @@ const INHIBITED_FOR: Duration = Duration::from_mins(5);
 pub struct ComingSleep {
     pub verdict: SleepVerdict,
     next_read: Timestamp,
+    /// Set while answers are missing.
+    asked_at: Option<Timestamp>,
+}
+
+impl ComingSleep {
+    fn new(verdict: SleepVerdict, next_read: Timestamp) -> ComingSleep {
+        ComingSleep { verdict, next_read, asked_at: None }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -58,11 +66,9 @@ fn of_host(
             && record.booked_off_until(opens).is_none()
     };
     if !is_paused && openings(ctx, host).any(follows) {
-        return Some(ComingSleep { verdict: SleepVerdict::NeededAgain, next_read: ctx.now });
+        return Some(ComingSleep::new(SleepVerdict::NeededAgain, ctx.now));
     }
-    let known = before
-        .cloned()
-        .unwrap_or(ComingSleep { verdict: SleepVerdict::Unread, next_read: ctx.now });
+    let known = before.cloned().unwrap_or(ComingSleep::new(SleepVerdict::Unread, ctx.now));
     if ctx.now < known.next_read {
         return Some(known);
     }
@@ -72,17 +78,18 @@ fn of_host(
     found.extend(may_try_again(ctx, host).err());
     let mut blocks =
         found.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
-    let (verdict, stands_for) = if let Some(block) =
-        blocks.find(|block| block.until.is_none_or(|until| end < until))
-    {
-        (SleepVerdict::Inhibited(block.clone()), INHIBITED_FOR)
-    } else if found.contains(&Blocker::AwaitingData) && ctx.now < known.next_read + ANSWERS_WITHIN {
+    if let Some(block) = blocks.find(|block| block.until.is_none_or(|until| end < until)) {
+        return Some(ComingSleep::new(
+            SleepVerdict::Inhibited(block.clone()),
+            ctx.now + INHIBITED_FOR,
+        ));
+    }
+    let asked_at = known.asked_at.unwrap_or(ctx.now);
+    if found.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWERS_WITHIN {
         ctx.waits_until(ctx.now + LOOKS_AGAIN);
-        return Some(known);
-    } else {
-        (SleepVerdict::Free, NOTICE_BEFORE_SLEEP)
-    };
-    Some(ComingSleep { verdict, next_read: ctx.now + stands_for })
+        return Some(ComingSleep { asked_at: Some(asked_at), ..known });
+    }
+    Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
 }
 
 /// The end of a host's last reason, if it is near and of a kind that is announced.
