@@ -81,8 +81,8 @@ impl Monitors {
         for host in &status.hosts {
             let history = self.hosts.entry(host.name.clone()).or_default();
             history.follow(host, requests, world);
-            // While the cluster cannot be seen, every route says so.
-            if status.quorate.is_none() {
+            // Without a view of the cluster or a policy, the state of every host is unknown.
+            if status.quorate.is_none() || published.policy.is_none() {
                 history.api_dead_since = None;
                 continue;
             }
