@@ -162,6 +162,9 @@ fn reason_to_serve(
         let asked_for = reasons.iter().any(|reason| reason.guests == GuestScope::Only(guest.vmid));
         asked_for || (wanted_since.is_some() && timed::should_run(facts, *guest))
     })?;
+    // A request for the guest is new demand, however long its host has been on.
+    let requests = reasons.iter().filter(|reason| reason.guests == GuestScope::Only(guest.vmid));
+    let since = requests.map(|request| request.since).fold(since, Timestamp::max);
     let text =
         coded!(REASONS, "storage/guest", guest = guest.vmid, user = host, storage = storage.name);
     Some(Reason::new(source, text, since))
