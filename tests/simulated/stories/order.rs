@@ -10,7 +10,7 @@ use spot_testkit::files;
 const WISHES: [(&str, &str); 9] = [
     ("up", "up: host3, for: 1h"),
     ("booking", "up: host3, from: 'Mon 20:03', for: 1h"),
-    ("packet", "knock: host3"),
+    ("packet", "knock: 120"),
     ("quorum", "cut: host2"),
     ("door", "door: films"),
     ("guest", "up: 121, for: 1h"),
@@ -32,6 +32,7 @@ const INSTRUCTIONS: [(&str, &str, &str, usize); 6] = [
 
 const HOME: &str = "
 home: stock
+hosts: [{ name: host3, state: on }]
 settings: { signals: { builds: 0 }, doors: { films: { guest: 120, idle: 20m } } }
 storages: [{ name: tank, kind: iscsi, shared: true, served_by: host3, hosts: [host1] }]
 guests:
@@ -43,9 +44,9 @@ policy:
   hosts:
     host1: { tier: low }
     host2: { tier: low }
-    host3: { tier: high, mac: 'a8:a1:59:00:00:03', knock: true, min_off: 1m, serves: [{ storage: tank, busy_when: guests }] }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', min_off: 1m, serves: [{ storage: tank, busy_when: guests }] }
   guests:
-    - { match: { vmid: [120] }, otherwise: shutdown }
+    - { match: { vmid: [120] }, otherwise: shutdown, knock: true }
     - { match: { vmid: [121] }, needs: [120] }
   policies:
     - { name: builds, hosts: [host3], when: 'builds > 0' }
@@ -61,12 +62,13 @@ pub fn trials() -> Vec<Trial> {
                     "    - {{ name: day, hosts: [host3], run: [{{ from: '{hour}:55', for: 14h }}] }}\n"
                 );
             }
-            let before = if off.ends_with("shutdown") { "on" } else { "off" };
+            // For the commands, host3 is off beforehand, and nothing keeps it off.
+            let before = if off.ends_with("shutdown") { "up" } else { "down" };
             let after = if place < beaten_by { "on" } else { "off" };
             text += &format!(
-                "hosts: [{{ name: host3, state: {before} }}]\n\
-                 begins: Mon {hour}:45\n\
-                 events: [{{ at: 'Mon {hour}:48', {instruction} }}, {{ at: 'Mon 20:00', {wish} }}]\n\
+                "begins: Mon {hour}:40\n\
+                 events: [{{ at: 'Mon {hour}:42', {before}: host3, for: 5m, yes: true }}, \
+                 {{ at: 'Mon {hour}:48', {instruction} }}, {{ at: 'Mon 20:00', {wish} }}]\n\
                  ends: Mon 20:08\n\
                  expect: [{{ at: 'Mon 19:59', off: [host3] }}, {{ at: 'Mon 20:07', {after}: [host3] }}]\n"
             );
