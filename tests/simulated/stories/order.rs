@@ -66,8 +66,8 @@ pub fn trials() -> Vec<Trial> {
             let before = if off.ends_with("shutdown") { "up" } else { "down" };
             let after = if place < beaten_by { "on" } else { "off" };
             text += &format!(
-                "begins: Mon {hour}:40\n\
-                 events: [{{ at: 'Mon {hour}:42', {before}: host3, for: 5m, yes: true }}, \
+                "begins: Mon {hour}:30\n\
+                 events: [{{ at: 'Mon {hour}:32', {before}: host3, for: 15m, yes: true }}, \
                  {{ at: 'Mon {hour}:48', {instruction} }}, {{ at: 'Mon 20:00', {wish} }}]\n\
                  ends: Mon 20:08\n\
                  expect: [{{ at: 'Mon 19:59', off: [host3] }}, {{ at: 'Mon 20:07', {after}: [host3] }}]\n"
