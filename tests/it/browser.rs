@@ -455,7 +455,7 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.script(&later.replace("30 *", "31 *")).await;
         // The first press only shows what happens at that time.
         browser.click("button.primary").await;
-        browser.until("document.body.innerText.includes('host3 will be on from')").await;
+        browser.until("document.body.innerText.includes('host3 is booked to be on from')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
         let ends = "a[href^='/ask/cancel/host3']";
@@ -525,7 +525,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
 
         browser.click("#ahead a[href^='/ask/book-off/host3']").await;
-        says("host3 will be off").await;
+        says("host3 is booked to be off").await;
         enter("from", "2026-11-20T00:00").await;
         says("The beginning is in the past").await;
         enter("from", "2026-11-26T00:00").await;
@@ -799,9 +799,9 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
 
 /// Takes pictures on a desktop by day and on a phone by night, while something happens.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
-    // host3 still sleeps. A window of host2 is skipped, and host3 is booked for Saturday.
+    // One night of host3 is skipped, and it is booked for Saturday.
     for action in [
-        "off/host2?from=2026-11-26T08:00&until=2026-11-26T18:00",
+        "off/host3?from=2026-11-26T00:00&until=2026-11-27T00:00",
         "on/host3?from=2026-11-28T10:00&until=2026-11-28T22:00",
     ] {
         browser.goto(&format!("{url}ask/book-{action}")).await;
@@ -809,6 +809,7 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.until("location.pathname === '/week'").await;
     }
     browser.dressed(1400, "light").await;
+    browser.until("document.querySelector('.lane[data-state=resting]')").await;
     browser.picture(&place.join("week.png")).await;
     browser.goto(url).await;
     // This takes minutes of real time, but a wait is limited to one. So it waits by quarters of an

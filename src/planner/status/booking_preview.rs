@@ -9,7 +9,7 @@ use spot_policy::Serves;
 
 use super::Agenda;
 use super::backup_runs::later_runs;
-use crate::ledger::OffBooking;
+use crate::ledger::{OffBooking, OnKind};
 use crate::plan::{Ending, Plan};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
@@ -23,6 +23,7 @@ pub fn booking_effects(
     let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
     [
         preview.vote(),
+        preview.obstacle(),
         preview.leases(),
         preview.windows(),
         preview.doors(),
@@ -52,6 +53,14 @@ impl Preview<'_> {
                 from.max(*begins)
             )
         }))
+    }
+
+    fn obstacle(&self) -> Vec<String> {
+        let outlook = self.plan.vote_outlook.hosts.get(self.host);
+        let Some((OnKind::Guests, why)) = outlook.and_then(|it| it.obstacle.as_ref()) else {
+            return Vec::new();
+        };
+        vec![format!("once {} is on, it cannot go off as long as {why}", self.host)]
     }
 
     fn leases(&self) -> Vec<String> {

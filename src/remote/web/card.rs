@@ -69,16 +69,17 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     let by_schedule = by_schedule && first.is_none_or(|reason| reason.until.is_none());
     match (next(ctx, host, windows), first) {
         (Some(next), _) if by_schedule => next,
-        (_, Some(first)) => reason(ctx, first),
+        (_, Some(first)) => reason(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
     }
 }
 
-pub(super) fn reason(ctx: &PageContext<'_>, reason: &ReasonView) -> Markup {
+pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
+    let keeps_on = host.state == StateCode::On && !reason.keeps_off();
     html! {
         (ctx.words(&reason.sentence))
         @if let Some(until) = reason.until {
-            span.dim { " · " @if !reason.keeps_off() { "kept on " } "until " (ctx.when(until)) }
+            span.dim { " · " @if keeps_on { "kept on " } "until " (ctx.when(until)) }
         }
     }
 }

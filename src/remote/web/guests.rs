@@ -4,7 +4,8 @@ use maud::{Markup, html};
 use spot_messages::{advice, list, phrase};
 use spot_planner::ledger::StopCause;
 use spot_planner::status::{
-    CommandState, CommandView, CommandWant, GuestView, LeaseView, OtherwiseCode, RunCode, plain,
+    CommandState, CommandView, CommandWant, GuestView, LeaseView, OtherwiseCode, RunCode,
+    StateCode, plain,
 };
 
 use super::buttons::{release_guest, start_guest, stop_guest};
@@ -27,7 +28,7 @@ pub(super) fn shortcut(ctx: &PageContext<'_>) -> Markup {
 /// Guests with a button come first: the user's own, those that ran before, and then the others.
 pub(super) fn section(ctx: &PageContext<'_>) -> Markup {
     let (mut first, mut running): (Vec<_>, Vec<_>) = all(ctx).partition(|guest| {
-        can_start(guest) || guest.started_on_request || own_request(ctx, guest).is_some()
+        can_start(ctx, guest) || guest.started_on_request || own_request(ctx, guest).is_some()
     });
     first.sort_by_key(|guest| {
         (own_request(ctx, guest).is_none(), !guest.started_on_request, !has_run(guest))
@@ -79,10 +80,15 @@ fn has_run(guest: &GuestView) -> bool {
     guest.put_away.is_some() || guest.left_off.is_some()
 }
 
-fn can_start(guest: &GuestView) -> bool {
-    (has_run(guest) || guest.is_stopped())
-        && guest.status != RunCode::Running
-        && guest.asked.is_none()
+/// PVE reports no state for the guests of a host that is off.
+fn is_stopped(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
+    let mut hosts = ctx.status().hosts.iter();
+    let sleeps = hosts.any(|host| host.name == guest.host && host.state == StateCode::Off);
+    (has_run(guest) || guest.is_stopped() || sleeps) && guest.status != RunCode::Running
+}
+
+fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
+    is_stopped(ctx, guest) && guest.asked.is_none()
 }
 
 /// The longest lease that the user who is logged in has for this guest.
@@ -112,8 +118,8 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
 }
 
 fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
-    let start =
-        can_start(guest).then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
+    let start = can_start(ctx, guest)
+        .then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
     let is_stopping = stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended());
     let stop = (guest.started_on_request && !is_stopping).then(|| {
         let meaning = "The guest is shut down, so that its host can sleep.";
@@ -143,7 +149,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         _ if stop.is_some_and(|stop| !stop.has_ended()) => "stopping",
         _ if guest.asked.is_some() && guest.status != RunCode::Running => "waiting",
         Some(StopCause::Hibernated) => "hibernated",
-        _ if has_run(guest) && guest.status != RunCode::Running => "stopped",
+        _ if is_stopped(ctx, guest) => "stopped",
         _ => guest.status.as_str(),
     };
     html! {

@@ -115,7 +115,7 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         (listed(&wrong))
         div.why {
             @for one in &host.reasons {
-                p { (reason(ctx, one)) }
+                p { (reason(ctx, host, one)) }
                 @if adds(&one.remedy) { p.small { "→ " (ctx.text(&one.remedy)) } }
             }
         }

@@ -153,7 +153,7 @@ impl<'a> TimelineScale<'a> {
         let below = |(offset, height): (u32, u32)| (top + offset, height);
         let RowLayout { state: awake, rest, window, lease: leased, .. } = ROW;
         let track = past.tracks.get(&host.name).cloned().unwrap_or_default();
-        let own = windows.iter().filter(|one| one.host == host.name);
+        let own = windows.iter().filter(|one| one.host == host.name && !one.paused);
         html! {
             line.rule x1="0" x2="100%" y1=(top) y2=(top) {}
             @for (state, from, until) in self.stretches(host, &track) {

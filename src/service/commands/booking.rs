@@ -69,7 +69,7 @@ impl CommandContext<'_> {
             ));
         }
         alike.retain(|(known, _)| known.from == *from && known.key() == new.key());
-        let sentence = format!("{host} will be {state} from {from:.0} until {until:.0}");
+        let sentence = format!("{host} is booked to be {state} from {from:.0} until {until:.0}");
         Ok(Accepted {
             entries: alike.into_iter().map(|(_, ended)| ended).collect(),
             afterwards: vec![text!(

@@ -175,7 +175,7 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
             "it is always on (tier low)",
-            "policy office-hours · kept on until 18:00",
+            "policy office-hours · until 18:00",
             "starting for 60 s; usually ready after 90 s",
             "✓ 2 wake-up packets sent · API answers · ready",
             "3 of 7 guests moved or stopped",
