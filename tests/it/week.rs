@@ -216,3 +216,11 @@ fn no_window_and_no_wake_is_announced_for_a_host_that_is_kept_off() {
         assert!(published.status.hosts.iter().all(|host| host.ahead.is_none()), "{command}");
     }
 }
+
+#[test]
+fn the_hours_of_a_host_that_does_not_wake_are_open() {
+    let events = "events: [{ at: Mon 08:01, cut: host3 }, { at: Mon 08:02, up: host3 }]";
+    let week = week_after(&MORNINGS.replace("events: []", events).replace("08:05", "08:30"));
+    let planned = &host(&week, "host3").planned;
+    assert!(!planned.is_empty() && planned.iter().all(|period| period.open), "{planned:#?}");
+}

@@ -123,7 +123,8 @@ impl<'p> Outlook<'p> {
     /// The hours of a host with its present pauses, leases and guests.
     pub fn hours(&self, host: &HostView) -> HostHours {
         let [early, late] = [Ending::Early, Ending::Late].map(|ending| {
-            let Some(outlook) = self.hosts.get(&host.name) else { return Vec::new() };
+            let outlook = self.hosts.get(&host.name).filter(|it| !it.never_returns_if(ending));
+            let Some(outlook) = outlook else { return Vec::new() };
             let mut claims = self.own_claims(&host.name, outlook, ending);
             claims.extend(self.claims_of_users(outlook, ending));
             // A host that is in no policy stays as it is.

@@ -47,7 +47,9 @@ pub struct HostOutlook {
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
     pub pauses: Vec<Range<Timestamp>>,
-    /// Until when a signal or a defect may keep it off.
+    /// It is lost, or its last wake has failed.
+    pub may_be_broken: bool,
+    /// Until when a signal may keep it off.
     pub may_be_off_until: Option<Timestamp>,
     /// The hosts that need it for as long as they are on.
     pub users: Vec<HostName>,
@@ -116,7 +118,8 @@ impl HostOutlook {
         HostOutlook {
             obstacle: obstacle(ctx, host),
             stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
-            may_be_off_until: may_be_broken.then_some(Timestamp::MAX).or(signal_ends),
+            may_be_broken,
+            may_be_off_until: signal_ends,
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings),
             lead: ctx.lead(host),
@@ -128,6 +131,10 @@ impl HostOutlook {
     pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
         let possible = self.may_be_off_until.filter(|_| ending == Ending::Late);
         self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
+    }
+
+    pub fn never_returns_if(&self, ending: Ending) -> bool {
+        self.may_be_broken && ending == Ending::Late
     }
 
     pub fn is_paused_at(&self, at: Timestamp, ending: Ending) -> bool {

@@ -216,7 +216,7 @@ impl VoteOutlook {
             let (was_on, was_voter) = (before.on.contains(&host), before.voters.contains(&host));
             let then = HostThen { policy, host, outlook, at, ending, was_on, was_voter };
             edges.extend(then.edges());
-            if Some(at) < candidate.away_until {
+            if Some(at) < candidate.away_until || outlook.never_returns_if(ending) {
                 continue;
             }
             let mut ready = then.describe(cheaper_votes < self.open_votes);
