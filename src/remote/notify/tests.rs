@@ -255,12 +255,16 @@ fn a_failed_backup_whose_job_is_gone_is_not_declared_over() {
 fn a_restart_sends_again_only_what_has_not_arrived() {
     let folder = tempfile::tempdir().unwrap();
     let channel = way(Severity::Warning, &[], None);
-    for (arrives, notices) in [(false, 1), (true, 1), (true, 0)] {
+    for (arrives, to_send) in [(false, 1), (true, 1), (true, 0)] {
         let mut outbox = channel.outbox(TimeZone::UTC);
         let mut receipts = Receipts::resume(folder.path(), &channel, &mut outbox);
-        assert_eq!(describe(&mut outbox, after_one_failure("wake_failing", 2)).len(), notices);
-        receipts.all_arrived.set(arrives);
-        receipts.save(&outbox);
+        let backlog = Backlog::open(receipts.backlog_file(), "ntfy", TaskFaults::default());
+        for title in describe(&mut outbox, after_one_failure("wake_failing", 2)) {
+            backlog.add(&Notice { title, ..vanished() }, &TimeZone::UTC);
+        }
+        receipts.save(outbox.sent());
+        assert_eq!(backlog.waiting().len(), to_send);
+        backlog.waiting().iter().filter(|_| arrives).for_each(|notice| backlog.delivered(notice));
     }
 }
 
