@@ -78,7 +78,11 @@ impl Timekeeping {
         Timekeeping {
             record,
             last_check: now,
-            trusted_until: Moment { civil: doubted_since.unwrap_or(alive), ..system },
+            // The first observation may have begun before the service did.
+            trusted_until: Moment {
+                civil: doubted_since.unwrap_or(alive),
+                monotonic: Duration::ZERO,
+            },
             was_right: record.was_synchronised && doubted_since.is_none(),
             hosts_disagree: false,
             latest: store.last_alive(),

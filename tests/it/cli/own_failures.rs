@@ -130,5 +130,13 @@ fn the_quorum_returns_although_every_other_server_is_down() {
     service.says("first-policy");
     drop(service);
     configure("act");
-    start(": >hosts; rm -r policies").says("host2 is ready");
+    let service = start(": >hosts; rm -r policies");
+    // An idle service corrects its time every 30 seconds, because the simulated clocks run fast.
+    let lines = std::iter::from_fn(|| service.lines.recv_timeout(Duration::from_secs(25)).ok());
+    let mut log = String::new();
+    let is_back = lines.take(200).any(|line| {
+        log = format!("{log}{line}\n");
+        line.contains("host2 is ready")
+    });
+    assert!(is_back, "{log}");
 }
