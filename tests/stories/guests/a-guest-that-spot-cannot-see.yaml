@@ -24,5 +24,5 @@ ends: Mon 16:30
 expect:
   - { until: "Mon 13:59", on: [host3] }
   - { running: [666] }
-  - { at: "Mon 13:00", told: [host3] }
+  - { at: "Mon 13:00", shown: [no_hidden_guest], of: [host3] }
   - { at: "Mon 15:15", off: [host3] }

@@ -1,7 +1,7 @@
 # Two VMs live on host3 or nowhere, and are hibernated when it sleeps. PVE refuses that for the one with a graphics
 # card; its rule says to shut it down then.
 # On Monday the hibernation of the other one fails halfway. The VM runs on and loses nothing.
-# host3 sleeps after another try, or the owner is notified. On Tuesday it works.
+# host3 sleeps after another try. On Tuesday it works.
 home: reference
 hosts:
   - { name: host3, state: on }
@@ -24,7 +24,7 @@ events:
   - { at: "Mon 11:50", hibernation_fails: 203 }
 ends: Wed 09:30
 expect:
-  - { at: "Mon 13:00", off: [host3], or: told }
+  - { at: "Mon 13:00", off: [host3] }
   - { at: "Tue 08:30", running: [202, 203] }
   - { at: "Tue 12:45", off: [host3], stopped: [202], saved: [203] }
   - { at: "Wed 08:30", running: [202, 203] }

@@ -25,4 +25,5 @@ expect:
   # One or two attempts an evening are acceptable, one an hour is not.
   - { at_most: { shutdowns: 6 }, of: [130] }
   - { from: "Mon 21:00", running: [120, 140] }
-  - { at: "Tue 07:00", told: [host2] }
+  - { at: "Tue 07:00", shown: [guest_stays], of: [host2] }
+  - { warned: [stays_on], of: [host2] }

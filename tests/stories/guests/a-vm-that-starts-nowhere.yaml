@@ -24,4 +24,4 @@ expect:
   - { at: "Mon 19:00", told: [201] }
   - { at: "Tue 12:00", told: [201] }
   - { at_most: { moves: 4 }, of: [201] }
-  - { at: "Wed 07:00", off: [host2], or: told }
+  - { at: "Wed 07:00", off: [host2] }

@@ -21,5 +21,5 @@ events:
 ends: Mon 20:00
 expect:
   - { from: "Mon 18:25", until: "Mon 19:15", on: [host2], running: [141] }
-  - { at: "Mon 18:40", told: [host2] }
+  - { at: "Mon 19:05", shown: [rest_in_vain], of: [host2] }
   - { at: "Mon 19:30", off: [host2] }

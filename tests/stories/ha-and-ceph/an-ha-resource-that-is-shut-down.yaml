@@ -20,6 +20,6 @@ begins: Mon 07:30
 events: []
 ends: Tue 11:30
 expect:
-  - { at: "Mon 23:00", off: [host2], or: told }
+  - { at: "Mon 23:00", on: [host2], shown: [guest_stays], of: [host2] }
   - { at: "Tue 08:20", running: { 130: host2 } }
   - { warned: [stays_on], of: [host2] }

@@ -23,6 +23,6 @@ events:
 ends: Mon 23:30
 expect:
   - { from: "Mon 08:15", until: "Mon 20:59", on: [host2] }
-  - { at: "Mon 19:00", told: [host2] }
-  - { at: "Mon 20:45", told: [host2] }
+  - { at: "Mon 19:00", shown: [ceph], of: [host2] }
+  - { at: "Mon 20:45", shown: [ceph], of: [host2] }
   - { at: "Mon 22:30", off: [host2] }

@@ -30,5 +30,5 @@ ends: Mon 22:00
 expect:
   - { running: [120, 121, 122] }
   - { from: "Mon 18:00", until: "Mon 19:59", on: [host2], running: { 120: host2, 121: host2 } }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [guest_stays], of: [host2] }
   - { at: "Mon 21:30", off: [host2], running: { 120: host3, 121: host3 } }

@@ -1,7 +1,5 @@
 # host2 is drained at six, and the HA manager moves the mail VM back twice, as its rules say.
-# After the second time spot leaves the VM there.
-# host2 stays on for it, and the owner is notified.
-# At nine he tells the manager where the VM belongs and moves it himself. host2 sleeps.
+# spot moves it away again each time, and host2 sleeps once the VM has stayed on host1.
 home: reference
 guests:
   - { vmid: 120, kind: vm, name: mail, host: host2, memory_mib: 1024, ha: started, disks: [{ storage: nas }] }
@@ -19,9 +17,8 @@ begins: Mon 07:30
 events:
   - { at: "Mon 18:03", relocate: { guest: 120, to: host2 } }
   - { at: "Mon 18:10", relocate: { guest: 120, to: host2 } }
-  - { at: "Mon 21:00", move_guest: { guest: 120, to: host1 } }
 ends: Mon 23:30
 expect:
   - { running: [120], at_most: { moves: 3 }, of: [120] }
-  - { at: "Mon 20:00", off: [host2], or: told }
+  - { at: "Mon 20:00", off: [host2] }
   - { at: "Mon 22:45", off: [host2], running: { 120: host1 } }

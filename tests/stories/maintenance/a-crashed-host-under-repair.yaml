@@ -23,6 +23,6 @@ events:
   - { at: "Mon 19:00", press: host2 }
 ends: Tue 07:30
 expect:
-  - { at: "Mon 17:00", told: [host2] }
+  - { at: "Mon 17:00", shown: [host_missing, wake_failing], of: [host2] }
   - { from: "Mon 19:10", until: "Mon 22:55", on: [host2] }
   - { at: "Tue 00:15", off: [host2], running: [101, 102] }

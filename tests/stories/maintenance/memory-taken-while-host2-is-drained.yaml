@@ -1,5 +1,5 @@
 # host2's window closes, and all its guests fit on host1. While they move, the owner starts a large VM on host1.
-# The last of them no longer fit. They keep running on host2, and the owner is told how much memory is missing.
+# The last of them no longer fit. They keep running on host2, which stays on for them.
 # He deletes the large VM at eight, and host2 sleeps.
 home: reference
 guests:
@@ -24,5 +24,5 @@ ends: Mon 22:00
 expect:
   - { running: [101, 104] }
   - { from: "Mon 18:05", until: "Mon 19:59", on: [host2] }
-  - { at: "Mon 19:15", told: [host2] }
+  - { at: "Mon 19:15", running: { 102: host2, 104: host2 } }
   - { at: "Mon 21:30", off: [host2], running: { 101: host1, 104: host1 } }

@@ -22,7 +22,7 @@ events:
 ends: Tue 09:30
 expect:
   - { from: "Mon 17:55", until: "Mon 20:55", running: { 102: host2 }, at_most: { moves: 2 }, of: [102] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", on: [host2], shown: [guest_waits], of: [102] }
   - { at: "Mon 22:00", off: [host2] }
   - { at: "Tue 08:30", running: [101], stopped: [102] }
   - { warned: [guest_waits], of: [102] }

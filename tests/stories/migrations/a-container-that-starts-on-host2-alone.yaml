@@ -23,5 +23,5 @@ ends: Tue 09:30
 expect:
   - { from: "Mon 18:15", until: "Tue 07:55", at_most: { moves: 2 }, of: [102] }
   - { from: "Mon 18:15", running: { 102: host2 } }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", on: [host2], shown: [guest_waits], of: [102] }
   - { warned: [guest_waits], of: [102] }

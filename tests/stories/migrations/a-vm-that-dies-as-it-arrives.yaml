@@ -25,6 +25,6 @@ ends: Mon 21:30
 expect:
   - { running: [202, 203] }
   - { from: "Mon 18:30", until: "Mon 18:55", running: { 201: host1 }, on: [host2] }
-  - { at: "Mon 18:50", told: [host2] }
+  - { at: "Mon 18:50", shown: [guest_waits], of: [host2] }
   - { from: "Mon 18:05", until: "Mon 18:55", at_most: { moves: 0 }, of: [202, 203] }
   - { at: "Mon 20:30", off: [host2], running: { 201: host1, 202: host1, 203: host1 } }

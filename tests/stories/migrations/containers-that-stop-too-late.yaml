@@ -25,6 +25,6 @@ expect:
   - { from: "Mon 07:30", until: "Mon 17:55", at_most: { moves: 8 }, of: [102] }
   - { at: "Mon 09:00", running: [102] }
   - { from: "Mon 18:30", running: [103] }
-  - { at: "Tue 07:00", off: [host2], or: told }
+  - { at: "Tue 07:00", running: { 103: host2 }, shown: [guest_waits], of: [103] }
   - { warned: [guest_waits], of: [102] }
   - { warned: [guest_waits], of: [103] }

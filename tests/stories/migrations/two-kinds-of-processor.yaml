@@ -35,6 +35,6 @@ ends: Tue 09:30
 expect:
   - { running: { 304: host1 } }
   - { from: "Mon 18:00", until: "Mon 19:59", on: [host3], running: { 303: host3 } }
-  - { at: "Mon 19:00", told: [host3] }
+  - { at: "Mon 19:00", shown: [guest_stays], of: [host3] }
   - { at: "Mon 21:15", off: [host3], running: { 301: host1 } }
   - { at: "Tue 08:30", running: { 301: host3, 302: host3, 303: host3 } }

@@ -25,6 +25,6 @@ events:
 ends: Tue 07:00
 expect:
   - { from: "Mon 08:15", until: "Mon 20:55", on: [host2] }
-  - { at: "Mon 19:00", running: [130], told: [host2] }
-  - { at: "Mon 20:50", told: [host2] }
+  - { at: "Mon 19:00", running: [130], shown: [serves_guests, storage_mounted], of: [host2] }
+  - { at: "Mon 20:50", shown: [storage_mounted], of: [host2] }
   - { at: "Mon 22:15", off: [host2] }

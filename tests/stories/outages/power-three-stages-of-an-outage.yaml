@@ -31,8 +31,9 @@ expect:
   - { from: "Mon 10:15", until: "Mon 11:10", off: [host3] }
   - { from: "Mon 08:00", until: "Mon 10:39", on: [host2] }
   - { from: "Mon 10:50", until: "Mon 11:10", off: [host2] }
-  - { at: "Mon 10:55", told: [host2] }
+  - { at: "Mon 10:55", shown: [lease_suspended], of: [host2] }
   - { from: "Mon 11:25", until: "Mon 14:59", on: [host2] }
   - { at: "Mon 11:30", running: { 150: host3 } }
   - { from: "Mon 12:30", off: [host3] }
   - { from: "Mon 15:15", off: [host2] }
+  - { warned: [lease_suspended], of: [host2] }

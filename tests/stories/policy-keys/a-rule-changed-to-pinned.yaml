@@ -27,4 +27,4 @@ ends: Tue 21:30
 expect:
   - { from: "Mon 18:45", until: "Tue 07:45", off: [host2] }
   - { from: "Tue 08:15", running: [130] }
-  - { at: "Tue 19:00", on: [host2], told: [host2] }
+  - { at: "Tue 19:00", on: [host2], shown: [guest_stays], of: [host2] }

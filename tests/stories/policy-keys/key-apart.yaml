@@ -1,6 +1,6 @@
 # Two name servers stay on different hosts (`apart`): one runs on host2, the other on host3.
-# Both windows close at six, and only host1 is left. One of them moves there, and the other keeps its host on.
-# The owner is notified. At eight he shuts both down, and both hosts sleep.
+# Both windows close at six, and only host1 is left. One of them moves there, and the other keeps the cheaper host2 on.
+# At eight the owner shuts both down, and both hosts sleep.
 home: reference
 hosts:
   - { name: host3, state: on }
@@ -27,7 +27,5 @@ ends: Mon 22:00
 expect:
   - { from: "Mon 07:30", until: "Mon 19:59", running: [211, 212] }
   - { from: "Mon 08:15", until: "Mon 17:55", running: { 211: host2, 212: host3 } }
-  # Either host may stay on.
-  - { at: "Mon 19:15", off: [host2], or: told }
-  - { at: "Mon 19:15", off: [host3], or: told }
+  - { at: "Mon 19:15", on: [host2], off: [host3], running: { 211: host2, 212: host1 } }
   - { at: "Mon 21:30", off: [host2, host3] }

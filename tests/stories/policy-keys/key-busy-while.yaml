@@ -25,5 +25,5 @@ events:
 ends: Mon 22:00
 expect:
   - { from: "Mon 18:00", until: "Mon 19:59", on: [host2], running: { 101: host2 } }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [busy_while], of: [host2] }
   - { at: "Mon 21:15", off: [host2], running: { 101: host1 } }

@@ -27,4 +27,4 @@ ends: Tue 07:30
 expect:
   - { at: "Mon 18:45", off: [host3] }
   - { from: "Mon 18:00", on: [host2], running: [130] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [spot_stay, task_running], of: [host2] }

@@ -30,6 +30,6 @@ events:
 ends: Tue 09:30
 expect:
   - { from: "Mon 08:15", until: "Mon 19:59", on: [host2], running: [201, 202, 203, 204, 205] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [guest_stays], of: [host2] }
   - { from: "Mon 21:30", until: "Tue 07:40", off: [host2], running: { 201: host1 }, saved: [203], stopped: [202, 204] }
   - { at: "Tue 08:30", running: { 201: host2, 202: host2, 203: host2, 204: host2 }, stopped: [205] }

@@ -23,5 +23,5 @@ ends: Mon 22:00
 expect:
   - { from: "Mon 08:15", until: "Mon 19:59", running: { 101: host2, 130: host2 } }
   - { from: "Mon 17:55", until: "Mon 19:59", at_most: { moves: 0 } }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [guest_stays], of: [host2] }
   - { at: "Mon 21:15", off: [host2], running: { 101: host1 } }

@@ -21,5 +21,5 @@ events:
 ends: Mon 13:30
 expect:
   - { from: "Mon 07:30", until: "Mon 11:59", off: [host3] }
-  - { at: "Mon 10:30", told: [host2] }
+  - { at: "Mon 10:30", shown: [host_missing, rescue_told], of: [host2] }
   - { from: "Mon 12:15", on: [host3] }

@@ -30,6 +30,7 @@ events:
         - { name: office, hosts: [host2], run: [{ from: "0 8 * * Mon-Fri", for: 10h }] }
 ends: Tue 20:00
 expect:
-  - { at: "Tue 18:05", told: [host2] }
+  - { at: "Tue 18:05", shown: [notice], of: [host2] }
   - { from: "Tue 09:00", until: "Tue 18:25", running: { 130: host2 } }
   - { from: "Tue 18:50", off: [host2] }
+  - { warned: [goes_off], of: [host2] }

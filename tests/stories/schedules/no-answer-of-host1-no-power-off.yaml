@@ -23,6 +23,6 @@ events:
 ends: Mon 21:30
 expect:
   - { from: "Mon 18:00", until: "Mon 19:29", on: [host2] }
-  - { at: "Mon 19:00", told: [host2], running: [101, 102] }
+  - { at: "Mon 19:00", shown: [replication_running], of: [host2], running: [101, 102] }
   - { from: "Mon 18:00", at_most: { moves: 2 } }
   - { at: "Mon 21:00", off: [host2], running: { 101: host1, 102: host1 } }

@@ -23,6 +23,6 @@ events:
 ends: Tue 09:30
 expect:
   - { from: "Mon 08:15", until: "Mon 19:59", running: [130] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [expected_lowered], of: [host2] }
   - { at: "Mon 21:15", off: [host2] }
   - { at: "Tue 08:20", running: [130] }

@@ -20,7 +20,7 @@ events:
   - { at: "Tue 08:30", copy_config: host2 }
 ends: Tue 20:00
 expect:
-  - { at: "Tue 02:30", told: [host2] }
+  - { at: "Tue 02:30", shown: [config_rose], of: [host2] }
   - { from: "Mon 18:45", until: "Tue 08:29", running: { 101: host1, 102: host1 } }
   - { at: "Tue 09:15", running: { 101: host2, 102: host2 } }
   - { at: "Tue 18:45", off: [host2] }

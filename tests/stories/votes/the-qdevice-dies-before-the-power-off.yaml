@@ -28,7 +28,7 @@ expect:
   - { from: "Mon 18:00", until: "Mon 19:59", on: [host2] }
   - { from: "Tue 08:15", until: "Tue 19:59", on: [host2] }
   - { from: "Wed 08:15", until: "Wed 19:59", on: [host2] }
-  - { at: "Tue 19:00", told: [host2] }
+  - { at: "Tue 19:00", shown: [votes], of: [host2] }
   - { at: "Mon 21:15", off: [host2], running: { 101: host1 } }
   - { at: "Tue 21:15", off: [host2], running: { 101: host1 } }
   - { at: "Wed 21:15", off: [host2], running: { 101: host1 } }

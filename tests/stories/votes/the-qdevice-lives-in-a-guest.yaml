@@ -26,4 +26,5 @@ ends: Tue 07:00
 expect:
   - { running: { 105: host2 }, at_most: { seconds_without_quorum: 0 } }
   - { from: "Mon 08:15", on: [host2] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [guest_stays], of: [host2] }
+  - { warned: [stays_on], of: [host2] }

@@ -15,6 +15,6 @@ ends: Tue 01:00
 expect:
   - { at: "Mon 16:30", on: [host2], off: [host3] }
   - { from: "Mon 20:00", until: "Mon 23:59", on: [host3], off: [host2] }
-  - { at: "Mon 23:00", told: [host2] }
+  - { at: "Mon 23:00", shown: [starts_a_day], of: [host2] }
   - { from: "Tue 00:45", on: [host2], off: [host3] }
   - { at_most: { seconds_without_quorum: 0 } }

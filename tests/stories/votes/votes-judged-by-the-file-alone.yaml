@@ -24,5 +24,5 @@ expect:
   - { at_most: { seconds_without_quorum: 0 } }
   - { at: "Mon 18:45", off: [host3], on: [host2] }
   - { from: "Tue 08:15", until: "Tue 19:59", on: [host2, host3] }
-  - { at: "Tue 19:30", told: [host3] }
+  - { at: "Tue 19:30", shown: [evidence], of: [host3] }
   - { at: "Tue 21:30", off: [host2, host3] }

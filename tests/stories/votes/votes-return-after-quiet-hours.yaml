@@ -14,6 +14,6 @@ begins: Mon 08:30
 ends: Mon 15:00
 expect:
   - { from: "Mon 09:45", until: "Mon 13:59", on: [host3], off: [host2] }
-  - { at: "Mon 13:30", told: [host2] }
+  - { at: "Mon 13:30", shown: [quiet], of: [host2] }
   - { from: "Mon 14:45", on: [host2], off: [host3] }
   - { at_most: { seconds_without_quorum: 0 } }

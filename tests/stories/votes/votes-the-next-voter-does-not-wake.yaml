@@ -21,6 +21,6 @@ ends: Mon 16:30
 expect:
   - { at: "Mon 11:00", off: [host2] }
   - { from: "Mon 09:00", until: "Mon 15:02", on: [host3] }
-  - { at: "Mon 13:20", told: [host2] }
+  - { at: "Mon 13:20", shown: [wake_failing], of: [host2] }
   - { from: "Mon 16:00", on: [host2], off: [host3] }
   - { at_most: { seconds_without_quorum: 0 } }

@@ -21,4 +21,4 @@ ends: Tue 07:00
 expect:
   - { at: "Mon 13:00", on: [host2] }
   - { from: "Mon 18:00", on: [host2] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [unproven], of: [host2] }

@@ -17,6 +17,7 @@ events: []
 ends: Tue 07:00
 expect:
   - { from: "Mon 08:15", on: [host2] }
-  - { at: "Mon 19:00", told: [host2] }
+  - { at: "Mon 19:00", shown: [unproven], of: [host2] }
   - { from: "Mon 08:15", until: "Mon 17:55", on: [host3] }
   - { at: "Mon 18:45", off: [host3] }
+  - { warned: [unproven], of: [host2] }
