@@ -28,6 +28,9 @@ pub struct AdviceSummary {
     pub doors: Vec<ProposedDoor>,
     /// What keeps a host on when it should be off, each with the change that would help.
     pub obstacles: Vec<String>,
+    /// Several hosts are on for their votes in turn, and their hours are those of a later week.
+    #[serde(skip)]
+    pub voters_rotate: bool,
 }
 
 #[derive(Debug, Serialize)]
@@ -111,7 +114,9 @@ impl AdviceSummary {
             server: storage.server.clone(),
             guest: advice.dependencies.server_of(&storage.name),
         });
+        let voters = telling.hours.values().filter(|hours| hours.is_on_for_vote).count();
         AdviceSummary {
+            voters_rotate: voters + advice.votes.off_together > advice.votes.may_sleep.len(),
             hosts: hosts.map(|(host, _)| telling.host(host, &guests)).collect(),
             storages: storages.collect(),
             doors: advice.doors.clone(),

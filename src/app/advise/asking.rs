@@ -158,9 +158,8 @@ impl Interview<'_> {
         let (label, host) = (self.home.label(vmid), &guest.host);
         let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
         output::remark(&output::plain(&format!("{about} {}", group.usage)));
-        let items = Vec::from_iter(
-            group.choices.iter().map(|it| format!("{:<10} {}", it.kind.to_string(), it.sentence)),
-        );
+        let items =
+            Vec::from_iter(group.choices.iter().map(|it| format!("{}: {}", it.kind, it.sentence)));
         let present =
             group.choices.iter().position(|it| it.kind == guest.chosen).unwrap_or_default();
         let choice =

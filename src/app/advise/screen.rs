@@ -141,11 +141,13 @@ impl AdviceScreen {
 fn describe_zone(home: &Home) -> String {
     let zone = time_zone::name(&home.zone);
     match home.findings.zone.as_ref().map(time_zone::name) {
-        Some(of_hosts) if of_hosts == zone => format!("is {zone}, as on your hosts"),
+        Some(of_hosts) if of_hosts == zone => format!("It is {zone}, as on your hosts."),
         Some(of_hosts) => {
-            format!("is {zone}, as `timezone` in your policy says; your hosts are in {of_hosts}")
+            format!(
+                "It is {zone}, as `timezone` in your policy says; your hosts are in {of_hosts}."
+            )
         }
-        None => format!("is {zone}; the time zone of your hosts could not be read"),
+        None => format!("It is {zone}; the time zone of your hosts could not be read."),
     }
 }
 
@@ -153,6 +155,11 @@ fn describe_zone(home: &Home) -> String {
 fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let (advice, week) = (&review.advice, &review.savings.week);
     let mut remarks = review.summary.obstacles.clone();
+    remarks.extend(review.summary.voters_rotate.then(|| {
+        "Hosts take turns at staying on for the quorum. Until the first of their windows opens, \
+         another host than shown may have its turn."
+            .to_owned()
+    }));
     if advice.votes.may_sleep.is_empty() {
         remarks.extend(advice.votes.sentences.iter().cloned());
     }
