@@ -423,7 +423,9 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         let before = browser.script(&reasons).await;
         assert!(before.to_string().contains("(films) · kept on until"), "{before}");
         press("a.switch", "/ask/down/host2").await;
-        says(".state", "turning off").await;
+        // A pinned guest blocks the sleep, so the host is not said to be turning off.
+        says(".why", "anna switched it off").await;
+        says(".state", "on").await;
         says("a.switch", "Undo").await;
         press("a.switch", "/ask/undo/host2").await;
         says("a.switch", "Turn off").await;
