@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use spot_messages::text;
 use spot_model::{Answer, BackupJob, CLOCK_SKEW, HostName, ObservedTask, Question, TaskKind, Vmid};
 
-use super::missed_backups::{relies_on, sleeps_with_storage};
+use super::missed_backups::{BEGINS_WITHIN, relies_on, sleeps_with_storage};
 use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
 use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
@@ -67,7 +67,10 @@ impl<'a> Run<'a> {
         for (host, result) in &mut hosts {
             match result {
                 HostResult::Pending => {
-                    *result = self.result_on(host).unwrap_or(HostResult::Pending)
+                    *result = self
+                        .result_on(host)
+                        .filter(|result| self.is_final(result))
+                        .unwrap_or(HostResult::Pending)
                 }
                 HostResult::Lost(_) if self.was_repeated_on(host) => {
                     *result = HostResult::Succeeded
@@ -88,6 +91,19 @@ impl<'a> Run<'a> {
         let problem =
             earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
         JobResult { due, hosts, problem }
+    }
+
+    /// A loss waits until all hosts have begun, so that one warning names the gravest. That of a
+    /// host which the owner keeps off follows its forecast without a gap.
+    fn is_final(self, result: &HostResult) -> bool {
+        let after = match result {
+            HostResult::Succeeded => return true,
+            HostResult::Lost(LossKind::NeededHostOff(host)) if is_kept_off(self.ctx, host) => {
+                BEGINS_WITHIN
+            }
+            HostResult::Lost(_) | HostResult::Excused | HostResult::Pending => ALL_BEGUN_WITHIN,
+        };
+        !self.ctx.waits_until(self.due + after)
     }
 
     /// The hosts that take part, if `spot` switches one of them or a storage of the job.
@@ -131,9 +147,6 @@ impl<'a> Run<'a> {
         }
         if task.and_then(ObservedTask::succeeded) == Some(true) {
             return Some(HostResult::Succeeded);
-        }
-        if ctx.waits_until(due + ALL_BEGUN_WITHIN) {
-            return None;
         }
         if let Some(status) = task.and_then(|task| task.exit_status.clone()) {
             let servers = self.servers();

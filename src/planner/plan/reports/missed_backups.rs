@@ -22,7 +22,7 @@ use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, Guest, blocked, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
-const BEGINS_WITHIN: Duration = Duration::from_mins(1);
+pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
 /// Nobody knows how long a signal will keep a host off, so only a job this near is reported.
 const SIGNAL_LASTS: Duration = Duration::from_mins(30);
 
