@@ -17,7 +17,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, text};
 use spot_model::operation::InFlight;
 use spot_model::request::Move;
-use spot_model::{HostName, Observation, Question, RunState, Vmid};
+use spot_model::{HostName, Observation, Question, RunState, TaskKind, Vmid};
 use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
 use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
@@ -337,7 +337,14 @@ impl TurnSnapshot<'_> {
                 let there = self.seen.guests.get(&guest).filter(|seen| seen.host == *host)?;
                 let runs = there.status == RunState::Running && self.seen.is_member(host);
                 // It also seems to run during its backup, and while its start fails.
-                let has_started = self.ledger.guest(guest).runs().is_some();
+                let mut starts = self
+                    .seen
+                    .tasks
+                    .iter()
+                    .filter(|task| task.guest == Some(guest) && task.kind == TaskKind::Start);
+                let is_in_doubt =
+                    there.locked_by_backup() || starts.any(|task| task.succeeded() != Some(true));
+                let has_started = !is_in_doubt || self.ledger.guest(guest).runs().is_some();
                 let guest = format!("guest {guest}");
                 (runs && !placing && has_started)
                     .then(|| (format!("{guest} runs on {host}"), true))?

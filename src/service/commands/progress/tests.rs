@@ -449,3 +449,13 @@ fn without_a_plan_no_command_ends() {
     let before = home.judge(0, HostState::On);
     assert_eq!(blank(&mut home), Some(before));
 }
+
+/// The journal may take a minute to list the guests of a host that has just been found on.
+#[test]
+fn up_for_a_running_guest_does_not_wait_for_the_journal() {
+    let (guest, mut home) = (Vmid(201), Home::new(&[]));
+    home.desired().reasons = vec![Reason { guests: GuestScope::Only(guest), ..lease("anna", 0) }];
+    let running = spot_model::ObservedGuest::plain(GuestKind::Ct, host3(), RunState::Running);
+    home.seen.guests.insert(guest, running);
+    assert_eq!(home.one(1, HostState::On).state, CommandState::Done);
+}
