@@ -17,7 +17,7 @@ pub struct CommandTracker {
     follow: Vec<String>,
     /// As last told by the service.
     known: BTreeMap<String, CommandView>,
-    /// The line of the last entry; a command often ends with the same words.
+    /// The line of the last entry; a command often ends with its first words.
     last_entry: Option<String>,
 }
 
@@ -40,7 +40,7 @@ impl CommandTracker {
             let one = reported.or_else(|| before.cloned().map(|one| over(one, status.at)));
             let Some(one) = one else { continue };
             let news = before.is_none_or(|before| before.sentence != one.sentence)
-                && self.last_entry.as_ref() != Some(&one.sentence);
+                && self.last_entry.as_ref().is_none_or(|line| !line.starts_with(&one.sentence));
             let goes_on = matches!(one.state, CommandState::UnderWay | CommandState::Done);
             lines.extend((news && goes_on).then(|| advised(&one)));
             self.known.insert(id.clone(), one);
