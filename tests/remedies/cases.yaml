@@ -441,7 +441,7 @@ cases:
       begins: Mon 07:40
       guests: [*office]
       policy: &stops { guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: shutdown }] }
-      events: [{ at: "Mon 08:00:05", task: { host: host2, kind: imgcopy, for: 21m } }]
+      events: [{ at: "Mon 08:00:05", task: { host: host2, kind: aptupdate, for: 21m } }]
       ends: Mon 08:24:30
   blocked ha:
     at: Mon 08:05
