@@ -668,6 +668,16 @@ cases:
       guests: [{ vmid: 130, kind: ct, host: host2, disks: [{ storage: nas }] }]
       policy: { guests: [{ match: { vmid: [130] }, prefer: [host2, host1], restart: true }] }
       events: [{ at: Mon 07:58, migration_aborted: 130 }]
+  causes remedy/resume:
+    at: Mon 08:10
+    then: { running: [130] }
+    story:
+      begins: Mon 07:35
+      guests: [*office]
+      policy:
+        hosts: { host2: { enforce: false } }
+        guests: [{ match: { vmid: [130] }, prefer: [host2], otherwise: { hibernate: { else: keep-awake } } }]
+      events: [{ at: Mon 07:46, down: host2, yes: true }, { at: Mon 08:05, press: host2 }]
   causes remedy/up_guest:
     at: Mon 08:05
     then: { running: [160] }
