@@ -46,6 +46,9 @@ struct Case {
     at: String,
     /// What every remedy must have achieved at the end, as an expectation of a story.
     then: Map<String, Value>,
+    /// What a command that is offered for another purpose must achieve instead.
+    #[serde(default)]
+    except_after: BTreeMap<String, Map<String, Value>>,
     /// Other commands in the remedy, each with the event that it is.
     #[serde(default)]
     commands: BTreeMap<String, Value>,
@@ -197,6 +200,9 @@ impl Hooks for BlockLog {
 fn play(case: &Case, remedy: Option<Value>) -> Result<Outcome, Failed> {
     let (mut story, mut then) = (case.story.clone(), case.then.clone());
     if let Some(mut event) = remedy {
+        let own =
+            case.except_after.iter().find(|(command, _)| event.get(command.as_str()).is_some());
+        then = own.map_or(then, |(_, expected)| expected.clone());
         event["at"] = case.at.as_str().into();
         story["events"].as_array_mut().expect("the base has events").push(event);
     }
