@@ -48,11 +48,10 @@ impl Wish {
 
 /// Whether the wish to have a host `on` wins against the wish to keep it `off`.
 pub fn wins(on: Wish, off: Wish) -> bool {
-    match (on.rank, off.rank) {
-        // These two commands are meant to overrule what was there when the owner gave them.
-        (Rank::Request, Rank::Drain) | (Rank::Demand, Rank::Down) => on.since > off.since,
-        _ => on.rank <= off.rank,
-    }
+    // These two commands are meant to overrule what was there when the owner gave them.
+    let newer_wins =
+        matches!((on.rank, off.rank), (Rank::Request, Rank::Drain) | (Rank::Demand, Rank::Down));
+    if newer_wins { on.since > off.since } else { on.rank <= off.rank }
 }
 
 #[cfg(test)]
