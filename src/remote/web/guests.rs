@@ -153,7 +153,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         _ => guest.status.as_str(),
     };
     html! {
-        span.badge data-run=(word) { (plain(word)) } " on " (plain(guest.host.as_str()))
+        span.badge data-run=(plain(word)) { (plain(word)) } " on " (plain(guest.host.as_str()))
         @if guest.in_use.is_some() { ", in use" }
         @if let Some(asked) = &guest.asked { ", will run on " (plain(asked.host.as_str())) }
         @if let Some(until) = own_request(ctx, guest).and_then(|lease| lease.until) {

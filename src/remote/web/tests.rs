@@ -215,6 +215,7 @@ fn a_hostile_name_is_escaped_on_every_page() {
             "/".to_owned(),
             format!("/host/{host}"),
             format!("/host/{script}"),
+            "/week".into(),
             "/undertaking/7".into(),
             format!("/history?words={script}&host={script}&before={script}"),
             format!("/{script}"),
@@ -814,7 +815,14 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
         status.hosts[0].usage.cpu_percent = Some(7);
         fixture.publications.send_replace(listed(&mut ProblemList::default(), status));
         let page = fixture.get("/host/host3", "").await.body;
-        let parts = ["wake_failing", "its only reason", "min_off", "CPU 7 %", "unproven"];
+        let parts = [
+            "<p>wake_failing",
+            "accept: [{ problem: wake_failing, of: host3 }]",
+            "its only reason",
+            "min_off",
+            "CPU 7 %",
+            "<p>unproven",
+        ];
         for part in parts.iter().chain(&["href=\"/ask/up/host3\""]) {
             assert_eq!(page.matches(part).count(), 1, "{part}: {page}");
         }
