@@ -39,7 +39,10 @@ pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<B
             LossKind::NeededHostOff(host) if is_off_since(ctx, host, loss.due) => {
                 all.blocked.push(problem)
             }
-            _ => findings.push(problem),
+            LossKind::NeededHostOff(_)
+            | LossKind::Failed { .. }
+            | LossKind::Unfinished
+            | LossKind::Asleep => findings.push(problem),
         }
     }
 }
@@ -80,7 +83,7 @@ impl<'a> Run<'a> {
         }
         let losses = hosts.iter().filter_map(|(host, result)| match result {
             HostResult::Lost(kind) => Some(Loss { due, host: host.clone(), kind: kind.clone() }),
-            _ => None,
+            HostResult::Pending | HostResult::Succeeded | HostResult::Excused => None,
         });
         let earlier = known.and_then(|known| known.problem.clone());
         // With `repeat-missed`, another host may stay pending for weeks.
@@ -203,10 +206,10 @@ impl<'a> Run<'a> {
         }
         let question = Question::Tasks { host: host.clone(), guest: None, since: due - CLOCK_SKEW };
         ctx.ask_every(question.clone(), ALL_BEGUN_WITHIN);
-        match ctx.seen.answer(&question, ALL_BEGUN_WITHIN)? {
-            Answer::Tasks(tasks) => Some(tasks),
-            _ => None,
-        }
+        let Answer::Tasks(tasks) = ctx.seen.answer(&question, ALL_BEGUN_WITHIN)? else {
+            return None;
+        };
+        Some(tasks)
     }
 
     /// A task does not name its job. PVE starts the jobs that are due together in the order of
