@@ -166,7 +166,20 @@ impl BlockCode {
             | NotListening | RescueImpossible | RightMissing | VotesInDisorder | Other(_) => {
                 Subject::Varies
             }
-            _ => Subject::HostOrGuest,
+            AlwaysSends | BackupRunning | Busy | BusyWhile | Ceph | CertificateEnds
+            | ConfigRose | DrainedLong | Evidence | GuestCannotCome | GuestCopy | GuestInUse
+            | GuestLeftPaused | GuestLocked | GuestNeeded | GuestOff | GuestRunsOn | GuestStays
+            | GuestWaits | Ha | HookFailed | HostFenced | HostFrozen | HostLost | HostMissing
+            | HostNotReady | HoursLost | KnockUnread | LeaseSuspended | LowAbsent | Maintenance
+            | MinOff | MinOn | NeededNotReady | NeedsUnknown | NoMac | NoOff | NotReady
+            | NotSent | NotSilentYet | Obstacle | OffOnBattery | OffWhileEmptied | OutageHeld
+            | Outside | PoolExchange | PowerOffsAnHour | Quiet | RebootStuck
+            | ReplicationRunning | Rescue | RescueReported | RestInVain | RunsWithout
+            | ScrubOverdue | ServesGuests | ServesQnetd | ShutByHand | SignalAsleep
+            | SignalUnread | SleepUndone | SlowStop | PlugOff | SpotStay | StartsADay | StaysOn
+            | StaysOnDaily | StillNeeded | StopFailing | StorageMounted | TaskRunning
+            | TrafficUncounted | Unproven | Unread | Unwatched | VotesShort | WakeFailing
+            | WatchdogReset | WayUnknown | ZfsScan => Subject::HostOrGuest,
         }
     }
 
