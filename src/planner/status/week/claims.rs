@@ -9,7 +9,7 @@ use super::WeekPeriod;
 use crate::ledger::OnKind;
 
 /// A time in which something keeps a host on.
-pub(super) struct Claim {
+pub(super) struct OnClaim {
     pub times: Range<Timestamp>,
     pub kind: OnKind,
     pub sentence: String,
@@ -24,16 +24,16 @@ pub(super) enum Wakes {
     Always,
 }
 
-impl Claim {
-    pub fn new(times: Range<Timestamp>, kind: OnKind, sentence: &str, wakes: Wakes) -> Claim {
-        Claim { times, kind, sentence: sentence.to_owned(), wakes }
+impl OnClaim {
+    pub fn new(times: Range<Timestamp>, kind: OnKind, sentence: &str, wakes: Wakes) -> OnClaim {
+        OnClaim { times, kind, sentence: sentence.to_owned(), wakes }
     }
 }
 
 /// The periods `within` these times of a host that `is_on` at their beginning, or is not. Where
 /// claims overlap, the one whose kind comes first counts.
 pub(super) fn periods(
-    mut claims: Vec<Claim>,
+    mut claims: Vec<OnClaim>,
     within: &Range<Timestamp>,
     mut is_on: bool,
     quiet_until: impl Fn(Timestamp) -> Option<Timestamp>,

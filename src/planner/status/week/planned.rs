@@ -12,7 +12,7 @@ use spot_model::{BackupRun, HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{Policy, Rule, stretches};
 
-use super::claims::{self, Claim, Wakes};
+use super::claims::{self, OnClaim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
 use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
@@ -129,14 +129,19 @@ impl<'p> Outlook<'p> {
             claims.extend(self.claims_of_users(outlook, ending));
             // A host that is in no policy stays as it is.
             claims.extend(host.main_reason.iter().filter(|_| host.tier.is_none()).map(|reason| {
-                Claim::new(self.times.clone(), OnKind::LeftAlone, &reason.sentence, Wakes::Always)
+                OnClaim::new(self.times.clone(), OnKind::LeftAlone, &reason.sentence, Wakes::Always)
             }));
             self.periods(&host.name, outlook, claims)
         });
         HostHours { host: host.name.clone(), periods: claims::merged(&early, &late) }
     }
 
-    fn periods(&self, host: &HostName, outlook: &HostOutlook, all: Vec<Claim>) -> Vec<WeekPeriod> {
+    fn periods(
+        &self,
+        host: &HostName,
+        outlook: &HostOutlook,
+        all: Vec<OnClaim>,
+    ) -> Vec<WeekPeriod> {
         let quiet_until = |at| outlook.quiet_until(self.policy, host, at);
         let mut periods = claims::periods(all, &self.times, outlook.is_on, quiet_until);
         let min_on = self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default();
@@ -144,8 +149,8 @@ impl<'p> Outlook<'p> {
         periods
     }
 
-    fn own_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
-        let for_good = |kind, why: &str, wakes| Claim::new(self.times.clone(), kind, why, wakes);
+    fn own_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
+        let for_good = |kind, why: &str, wakes| OnClaim::new(self.times.clone(), kind, why, wakes);
         if self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low) {
             return vec![for_good(OnKind::AlwaysOn, &phrase!(REASONS, "always_on"), Wakes::Always)];
         } else if let Some(why) = &outlook.set_aside {
@@ -155,7 +160,7 @@ impl<'p> Outlook<'p> {
         claims.extend(self.vote_claims(host, outlook, ending));
         for stay in &outlook.stays {
             let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
-            let claim = Claim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
+            let claim = OnClaim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
             claims.extend(as_carried_out(&claim, outlook, ending));
         }
         claims
@@ -163,7 +168,12 @@ impl<'p> Outlook<'p> {
         claims
     }
 
-    fn window_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+    fn window_claims(
+        &self,
+        host: &HostName,
+        outlook: &HostOutlook,
+        ending: Ending,
+    ) -> Vec<OnClaim> {
         // With `idle:`, a window ends early if nobody uses the host.
         let idle =
             self.policy.host(host).and_then(|it| it.idle).filter(|_| ending == Ending::Early);
@@ -172,35 +182,35 @@ impl<'p> Outlook<'p> {
             let ends = window.closes.into_iter().chain(idle.map(|idle| window.opens + idle.lasts));
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
-            let claim = Claim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
+            let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
             claims.extend(as_carried_out(&claim, outlook, ending));
         }
         claims
     }
 
-    fn vote_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
+    fn vote_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
         let mut claims = Vec::new();
         for (.., times) in self.voters.iter().filter(|it| (it.0, &it.1) == (ending, host)) {
             let (vote, passed) = (cause::vote().sentence, phrase!(REASONS, "vote_passed"));
-            claims.push(Claim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
+            claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
             // A host that was told to go off does so without further notice.
             if !outlook.is_paused_at(times.end, ending) {
                 let notice = times.end..times.end + NOTICE_BEFORE_SLEEP;
-                claims.push(Claim::new(notice, OnKind::Switching, &passed, Wakes::Never));
+                claims.push(OnClaim::new(notice, OnKind::Switching, &passed, Wakes::Never));
             }
         }
         claims
     }
 
     /// A host is on whenever another one is that needs its storage or one of its guests.
-    fn claims_of_users(&self, server: &HostOutlook, ending: Ending) -> Vec<Claim> {
+    fn claims_of_users(&self, server: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
         let mut claims = Vec::new();
         for (user, outlook) in self.hosts.iter().filter(|(host, _)| server.users.contains(host)) {
             let sentence = format!("{user} needs its storage or one of its guests");
             for period in self.periods(user, outlook, self.own_claims(user, outlook, ending)) {
                 let is_kept_off = server.is_paused_at(period.from, ending);
                 let wakes = if is_kept_off { Wakes::Never } else { Wakes::Always };
-                claims.push(Claim::new(
+                claims.push(OnClaim::new(
                     period.from..period.until,
                     OnKind::Guests,
                     &sentence,
@@ -225,8 +235,8 @@ pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -
 }
 
 /// What the pauses leave of a claim, and the time before it in which the host is on already.
-fn as_carried_out(claim: &Claim, outlook: &HostOutlook, ending: Ending) -> Vec<Claim> {
-    let Claim { times, kind, sentence, wakes } = claim;
+fn as_carried_out(claim: &OnClaim, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
+    let OnClaim { times, kind, sentence, wakes } = claim;
     if times.is_empty() {
         return Vec::new();
     }
@@ -234,11 +244,11 @@ fn as_carried_out(claim: &Claim, outlook: &HostOutlook, ending: Ending) -> Vec<C
     let lead = Some(outlook.lead).filter(|lead| *lead > SHOWN_LEAD).unwrap_or_default();
     let left = claims::without(times.clone(), pauses().filter(|_| *wakes != Wakes::Always));
     let mut all =
-        Vec::from_iter(left.into_iter().map(|it| Claim::new(it, *kind, sentence, *wakes)));
+        Vec::from_iter(left.into_iter().map(|it| OnClaim::new(it, *kind, sentence, *wakes)));
     if all.first().is_some_and(|first| first.times.start == times.start) {
         for (before, wakes) in [(lead, *wakes), (outlook.shortest_sleep, Wakes::Never)] {
             let parts = claims::without(times.start - before..times.start, pauses());
-            let claim = |part| Claim::new(part, OnKind::Switching, "it is needed soon", wakes);
+            let claim = |part| OnClaim::new(part, OnKind::Switching, "it is needed soon", wakes);
             all.extend(parts.into_iter().map(claim));
         }
     }
