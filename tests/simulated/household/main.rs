@@ -1,4 +1,5 @@
-//! Plays ordinary life in drawn homes, and judges what the household gets (docs/contributing/testing.md).
+//! Plays ordinary life in drawn homes, and judges what the household gets
+//! (docs/contributing/testing.md).
 //!
 //! `tests/run household` passes its options on as `SPOT_HOUSEHOLD_FROM`, `_SEEDS`, `_DAYS` and
 //! `_SHRINK`. A home that goes wrong leaves its log and a story in `target/tmp/household`.

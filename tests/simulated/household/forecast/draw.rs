@@ -108,7 +108,8 @@ async fn instruct(house: &House, random: &mut Rng) -> Option<()> {
         2 => house.tell_spot(json!({ "down": host, "for": written(length), "yes": true })),
         3 | 4 => {
             let from = story_with(&house.home.story, &[]).times.shown(house.now() + length);
-            house.tell_spot(json!({ "up": host, "from": from, "for": "3h", "yes": true }));
+            let (command, lasts) = pick(random, &[("up", "3h"), ("down", "20h")]);
+            house.tell_spot(json!({ command: host, "from": from, "for": lasts, "yes": true }));
         }
         5 => house.tell_spot(json!({ "drain": host, "yes": true })),
         6 => house.tell_spot(json!({ "freeze": host })),
