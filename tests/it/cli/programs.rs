@@ -203,7 +203,7 @@ fn up_fails_for_a_host_whose_api_is_dead() {
     let script = "script: [{ after: 4m, api_down: { host: host2, for: 9h } }, { after: 4m, stop_guest: 201 }]";
     let home = Home::of(&format!("{WORLD}{script}"), POLICY);
     let mut service = home.service();
-    service.says("qmshutdown");
+    service.says("guest 201 stays off");
     let (code, out, err) = home.spot(&["up", "host2"]);
     assert!(code == 1 && format!("{out}{err}").contains("API does not answer"), "{out}{err}");
 }
