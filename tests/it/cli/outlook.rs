@@ -23,7 +23,7 @@ fn each_instruction_shows_its_end() {
         assert_eq!(code, 0, "{out}{err}");
     }
     let out = Vec::from_iter(home.spot(&["status"]).1.split_whitespace()).join(" ");
-    assert!(out.contains("froze it, until you run spot unfreeze host2"), "{out}");
+    assert!(out.contains("until you run spot --config spot.yaml unfreeze host2"), "{out}");
     assert!(out.contains("switched it off, until "), "{out}");
 }
 
