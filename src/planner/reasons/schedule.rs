@@ -102,7 +102,8 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     }
     let begun = facts.ledger.stopped_for_power_off(host).is_some();
     let sleep = if begun { off_and_on(record, settings) } else { shortest_sleep(record, settings) };
-    sleep.max(facts.lead(host))
+    let until_backups = off_and_on(record, settings) + backup_needs::time_for_starts(facts, host);
+    sleep.max(until_backups).max(facts.lead(host))
 }
 
 /// A host does not begin to go off for less than this time.
