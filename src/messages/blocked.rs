@@ -359,12 +359,12 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_lost/server",
-        "backup job {job}, which needs {host} for its storage, failed on {on} ({time}): {status}",
+        "backup job {job}, whose storage needs {host}, failed on {on} ({time}): {status}",
         "if {host} was not ready, let a policy with `for_backups` wake it, or raise its `before`; then repeat the backup in PVE",
     ),
     (
         "backup_lost/guest",
-        "backup job {job}, which needs guest {guest} for its storage, failed on {on} ({time}): {status}",
+        "backup job {job}, whose storage needs guest {guest}, failed on {on} ({time}): {status}",
         "start that guest if it is stopped, or raise `before` under `for_backups` if it was still booting; then repeat the backup in PVE",
     ),
     (
