@@ -45,6 +45,7 @@ cases:
   blocked shut_by_hand/lately:
     at: Mon 08:02
     then: { on: [host2] }
+    except_after: { drain: { off: [host2] } }
     story: &shut
       policy:
         hosts: { host2: { enforce: false } }
@@ -53,6 +54,7 @@ cases:
   blocked shut_by_hand:
     at: Mon 08:11
     then: { on: [host2] }
+    except_after: { drain: { off: [host2] } }
     story: *shut
   blocked off_while_emptied:
     at: Mon 08:05
