@@ -161,7 +161,7 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
         say(&line);
     }
     let config = connect::read_config(&places.config)?;
-    say(&"This is what spot doctor reports:\n".to_owned());
+    say("This is what spot doctor reports:\n");
     let exit = doctor::faults(&config).await?;
     if !found.has_qdevice().await {
         votes(&config, &draft, args, &mut ask).await?;
@@ -242,8 +242,7 @@ async fn offer_advice(config: &Config, file: &Path, ask: &mut Prompter) -> anyho
     if ask.is_interactive() && ask.decide("", &question, None)? == Some(true) {
         advise(config, file, &AdviseArgs::default(), false).await?;
     } else {
-        say(&"\n`spot advise` finds out when the hosts could sleep, and what that would save."
-            .to_owned());
+        say("\n`spot advise` finds out when the hosts could sleep, and what that would save.");
     }
     Ok(())
 }

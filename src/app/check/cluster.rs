@@ -268,7 +268,7 @@ impl ClusterComparison {
             let never = never_off(policy, votes, crate::now());
             faults.extend(never.iter().map(|one| {
                 let at = one.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
-                let why = format!("{why}", why = one.sentence());
+                let why = one.sentence();
                 let help = "spot keeps enough hosts on by itself; a QDevice would let more of \
                             them sleep"
                     .to_owned();

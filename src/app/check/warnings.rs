@@ -230,7 +230,7 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Policy
                         path = one.path,
                         what = one.what_for
                     ),
-                    format!("{grant}", grant = one.grant(&permissions.token)),
+                    one.grant(&permissions.token),
                 ),
             )
         })

@@ -501,7 +501,7 @@ pub fn plan(console: &Console, plan: &PlanView) -> String {
         out += &format!("{}\n\n", styled(console, Style::Yellow, &console.wrapped("", "", &text)));
     }
     match plan.moves.as_slice() {
-        [] => out += &"Nothing to do.\n".to_owned(),
+        [] => out += "Nothing to do.\n",
         moves => {
             for one in moves {
                 out += &planned(console, one);

@@ -79,7 +79,7 @@ pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFin
                     results.unknown(
                         "busy_while",
                         format!("the service could not try `{word}`: {why}"),
-                        format!("{remedy}", remedy = why.remedy()),
+                        why.remedy(),
                     );
                     continue;
                 }

@@ -212,11 +212,7 @@ fn votes(
                 format!("{why}, so spot keeps one of them on", why = one.sentence()),
             );
         } else {
-            results.warning(
-                "votes",
-                format!("{why}", why = one.sentence()),
-                "spot quorum --advise",
-            );
+            results.warning("votes", one.sentence(), "spot quorum --advise");
             results.covers(BlockCode::NeverTogether);
         }
     }

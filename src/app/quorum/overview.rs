@@ -108,7 +108,7 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
         return out + "\n" + &table(console, &rows);
     }
     if !document.hosts.is_empty() && (!document.forbidden.is_empty() || !document.sets.is_empty()) {
-        out += &"\nThese hosts may not be off together, even if all others are on:\n".to_owned();
+        out += "\nThese hosts may not be off together, even if all others are on:\n";
         for set in &document.forbidden {
             let names: Vec<&str> = set.iter().map(HostName::as_str).collect();
             out += &format!("  {}\n", plain(&names.join(", ")));

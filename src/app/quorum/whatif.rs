@@ -89,8 +89,7 @@ pub(super) fn what_if(file: &Path, json: bool) -> anyhow::Result<Exit> {
 fn draw(console: &Console, what_if: &WhatIf, answers: &[StepAnswer]) -> String {
     let mut out = String::new();
     if answers.is_empty() {
-        out +=
-            &"The `history` in the file has no steps, so there is nothing to compute.\n".to_owned();
+        out += "The `history` in the file has no steps, so there is nothing to compute.\n";
     }
     for (step, answer) in what_if.history.iter().zip(answers) {
         let title = format!("{}. {}", answer.step, step.sentence());

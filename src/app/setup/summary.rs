@@ -86,13 +86,11 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!("    systemctl disable --now {unit}; apt purge spot"))?
             }
             Some(unit) => say(&format!("    systemctl disable --now {unit}"))?,
-            None => {
-                say(&"    # end `spot run`, and delete the folder of its spot.yaml".to_owned())?
-            }
+            None => say("    # end `spot run`, and delete the folder of its spot.yaml")?,
         }
         if config.access.token.split('!').next() == Some(token::USER) {
             if self.system.pve()?.is_none() {
-                say(&"    # and as root on any host:".to_owned())?;
+                say("    # and as root on any host:")?;
             }
             say(&format!("    pveum user delete {}", token::USER))?;
             say("    for role in Audit Look Node Guest; do pveum role delete Spot$role; done")?;

@@ -14,9 +14,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         if commands.is_empty() {
             return Ok(());
         }
-        say(&"\nPVE needs the MAC address of a host, so that `pvenode wakeonlan` can wake it \
-              without spot."
-            .to_owned())?;
+        say("\nPVE needs the MAC address of a host, so that `pvenode wakeonlan` can wake it \
+              without spot.")?;
         if self.system.pve()?.is_none() {
             say(&phrase!(SETUP, "run_there"))?;
             return show(&commands);

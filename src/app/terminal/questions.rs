@@ -97,7 +97,7 @@ impl Prompter {
                 (answer, _) => answer.to_owned(),
             };
             if answer.is_empty() {
-                prompt(&"  An answer is needed here.\n".to_owned())?;
+                prompt("  An answer is needed here.\n")?;
                 continue;
             }
             match read(&answer) {
@@ -199,7 +199,7 @@ impl Prompter {
             let answer = line(&format!("{text} [{offer}] "))?;
             match answer.trim() {
                 "" if proposal.is_some() => return Ok(proposal),
-                "" => prompt(&"  An answer is needed here.\n".to_owned())?,
+                "" => prompt("  An answer is needed here.\n")?,
                 answer => match yes_or_no(answer) {
                     Ok(said) => return Ok(Some(said)),
                     Err(why) => prompt(&format!("  {why}\n"))?,

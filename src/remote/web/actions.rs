@@ -417,7 +417,7 @@ async fn ask(
             refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
         }
         Ok(CommandReply::Confirm { sentence }) => {
-            let why = format!("{question}", question = ctx.localise(&sentence));
+            let why = ctx.localise(&sentence);
             let so = "Use the command line for this.".to_owned();
             refusal(StatusCode::CONFLICT, &why, &so)
         }

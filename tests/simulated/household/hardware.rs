@@ -260,14 +260,14 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
     let _outage = house.trouble(Cause::Outage, Subject::Home);
     let length = seconds(pick(random, &[20, 180, 600, 3600]) + random.u64(..60));
     if !house.home.has_ups {
-        black_out(house, length).await;
+        black_out(house, length, random).await;
         return Some(());
     }
     house.tell_spot(json!({ "signal": { "mains": "battery" } }));
     house.wait(length.min(BATTERY_LASTS)).await;
     house.tell_spot(json!({ "signal": { "mains": "online" } }));
     if length > BATTERY_LASTS {
-        black_out(house, length - BATTERY_LASTS).await;
+        black_out(house, length - BATTERY_LASTS, random).await;
     }
     // Hosts that are off are woken only after a quarter of an hour on mains power.
     house.wait(minutes(15)).await;
@@ -275,7 +275,7 @@ pub async fn power_cut(house: &House, random: &mut Rng) -> Option<()> {
 }
 
 /// Everything is without power for this time.
-async fn black_out(house: &House, length: Duration) {
+async fn black_out(house: &House, length: Duration, random: &mut Rng) {
     if length > minutes(30) {
         house.excuse(AFTER_A_POWER_CUT, Subject::Home, house.next(length + hours(1)));
     }
