@@ -73,6 +73,8 @@ enum Rank {
     /// It is on, and is taken only if no other host can vote.
     Unsuitable,
     SentOff,
+    /// It is off, and is not woken only to replace a cheaper voter that was sent off.
+    LastResort,
 }
 
 impl VoteOutlook {
@@ -210,7 +212,7 @@ impl VoteOutlook {
         let on_for_vote = Vec::from_iter(&self.named);
         let mut stage = Stage { from: at, on_for_vote, ..Stage::default() };
         let (mut ranked, mut edges, mut cheaper_votes) = (Vec::new(), Vec::new(), 0);
-        let mut returned_votes = 0;
+        let (mut returned_votes, mut is_cheaper_voter_sent_off) = (0, false);
         for candidate in self.candidates.iter().filter(|_| self.open_votes > 0) {
             let (host, outlook) = (&candidate.host, &self.hosts[&candidate.host]);
             let (was_on, was_voter) = (before.on.contains(&host), before.voters.contains(&host));
@@ -228,7 +230,12 @@ impl VoteOutlook {
             }
             cheaper_votes += candidate.votes;
             stage.on.extend(ready.stay.has_own_reason().then_some(host));
-            let rank = then.rank(&ready, candidate.cost, self.turns_allowed);
+            let mut rank = then.rank(&ready, candidate.cost, self.turns_allowed);
+            let stays_off = !was_on && !ready.stay.has_own_reason() && !ready.is_usual_voter;
+            if is_cheaper_voter_sent_off && stays_off {
+                rank = rank.map(|_| Rank::LastResort);
+            }
+            is_cheaper_voter_sent_off |= rank == Some(Rank::SentOff);
             ranked.extend(rank.map(|rank| (rank, candidate, ready.stay)));
         }
         ranked.sort_by(|left, right| left.0.cmp(&right.0));
