@@ -21,4 +21,5 @@ events:
 ends: Mon 13:50
 expect:
   - { from: "Mon 12:12", until: "Mon 13:34", running: [130] }
-  - { at: "Mon 13:45", off: [host1] }
+  - { at: "Mon 13:40", stopped: [130] }
+  - { at: "Mon 13:50", off: [host1] }

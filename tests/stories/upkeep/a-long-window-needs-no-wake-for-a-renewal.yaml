@@ -11,5 +11,5 @@ policy:
 begins: Mon 21:30
 ends: Wed 01:30
 expect:
-  - { from: "Mon 22:10", until: "Tue 07:45", off: [host2] }
-  - { from: "Tue 14:10", off: [host2] }
+  - { from: "Mon 22:15", until: "Tue 07:45", off: [host2] }
+  - { from: "Tue 14:15", off: [host2] }

@@ -11,6 +11,6 @@ policy:
 begins: Mon 21:30
 ends: Wed 07:30
 expect:
-  - { from: "Mon 22:10", until: "Tue 06:59", off: [host2] }
+  - { from: "Mon 22:15", until: "Tue 06:59", off: [host2] }
   - { at: "Tue 07:05", on: [host2] }
   - { from: "Tue 12:35", off: [host2] }

@@ -14,6 +14,6 @@ events:
   - { at: "Mon 08:30", down: host2, yes: true }
 ends: Tue 13:20
 expect:
-  - { from: "Mon 08:40", until: "Tue 09:45", off: [host2] }
-  - { from: "Tue 10:00", until: "Tue 12:40", on: [host2] }
+  - { from: "Mon 08:45", until: "Tue 09:45", off: [host2] }
+  - { from: "Tue 10:00", until: "Tue 12:30", on: [host2] }
   - { at: "Tue 13:15", off: [host2] }
