@@ -25,6 +25,7 @@ pub use constraints::needs::fault_of_needs;
 use constraints::{copies, harm, rights, target};
 pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{needs, pacing, place, preempt, timed};
+pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use hosts::refusal_facts::fingerprint;
 pub use hosts::ways::{MEASURED_FOR, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
@@ -36,7 +37,6 @@ use placement::pool;
 pub(crate) use placement::pool::outlook::{Ending, ForeseenStay, HostOutlook, Trust};
 pub use placement::pool::{Carrier, NeedTimer, PoolState, TURN_LASTS, VoteOutlook, may_end_early};
 pub use recent_objections::RecentObjections;
-pub use reports::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use reports::forecast::Forecast;
 pub use reports::guest_use::GuestUse;
 pub use reports::missed_backups::{is_on_at, missed, sleeps_through};
@@ -211,7 +211,7 @@ pub fn plan(
     }
     reports::lost_backups::report(&ctx, &mut all, &mut plan.findings);
     plan.findings.extend(reports::watchdog::report(&ctx));
-    plan.coming_sleeps = reports::coming_sleeps::report(&ctx, &before.coming_sleeps);
+    plan.coming_sleeps = hosts::coming_sleeps::report(&ctx, &before.coming_sleeps);
     plan.ahead = ahead::estimates(&ctx);
     plan.in_use = reports::guest_use::guests_in_use(&ctx);
     plan.findings.extend(crate::reasons::sending::constant_senders(&ctx));

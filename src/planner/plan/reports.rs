@@ -1,7 +1,6 @@
 //! What the owner is told about the plan. Nothing here requests anything.
 
 pub mod checks;
-pub mod coming_sleeps;
 pub mod forecast;
 pub(super) mod guest_use;
 pub(super) mod lost_backups;
