@@ -19,4 +19,4 @@ events:
 ends: Mon 11:45
 expect:
   - { from: "Mon 09:00", until: "Mon 10:59", on: [host3], off: [host2], warned: [clock_unsure] }
-  - { at: "Mon 11:40", on: [host2], off: [host3] }
+  - { at: "Mon 11:45", on: [host2], off: [host3] }
