@@ -7,6 +7,7 @@ use std::net::Ipv4Addr;
 use std::str::FromStr;
 
 use jiff::civil::{Time, time};
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
 use spot_model::{HostName, Vmid};
@@ -37,7 +38,7 @@ pub struct Answers {
     pub tariff: Tariff,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum ChoiceKind {
     /// A VM migrates with its disks.

@@ -2,6 +2,7 @@
 
 use std::net::Ipv4Addr;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::door::{OwnAddress, PortRange};
 use spot_model::{Door, DoorTarget, Vmid};
@@ -13,7 +14,7 @@ use super::needs::HostNeeds;
 use super::roles::usual_port;
 
 /// A door that `spot.yaml` is to get.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct ProposedDoor {
     pub name: String,
     pub guest: Vmid,

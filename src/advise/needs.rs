@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::{HostName, Vmid};
@@ -24,7 +25,7 @@ const OFTEN: usize = 3;
 const HABITS_SHOW_AFTER: Duration = Duration::from_hours(14 * 24);
 
 /// The week of a host that may sleep.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct HostNeeds {
     pub name: HostName,
     /// How far the history of its guests reaches back.
@@ -58,7 +59,7 @@ impl HostNeeds {
     }
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct DayPicture {
     pub day: &'static str,
     pub half_hours: String,

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::{GuestKind, HostName, Vmid};
 use spot_policy::Policy;
@@ -19,7 +20,7 @@ const LINK_BYTES_PER_SECOND: u64 = 110_000_000;
 const RESTART_SECONDS: u64 = 30;
 
 /// Guests that are alike, and what each choice costs for all of them together.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct GuestGroup {
     pub host: HostName,
     pub guests: Vec<GroupMember>,
@@ -29,14 +30,14 @@ pub struct GuestGroup {
     pub chosen: ChoiceKind,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct GroupMember {
     pub vmid: Vmid,
     pub label: String,
     pub why: String,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct Choice {
     pub kind: ChoiceKind,
     /// What happens, and its price.

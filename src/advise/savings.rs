@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::{HostName, Tier};
 use spot_planner::status::Price;
@@ -23,7 +24,7 @@ pub struct Tariff {
 }
 
 /// What a year saves.
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
 pub struct YearlySaving {
     pub kwh: f64,
     pub money: f64,

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::{GuestKind, HostName, Vmid};
@@ -20,7 +21,7 @@ use super::usage::RunPattern;
 use super::whole::WholeAdvice;
 use super::{dependencies, hours, votes};
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct AdviceSummary {
     pub hosts: Vec<HostSummary>,
     pub guests: Vec<GuestSummary>,
@@ -33,7 +34,7 @@ pub struct AdviceSummary {
     pub voters_rotate: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct HostSummary {
     pub name: HostName,
     /// Its votes can be missed, and no guest keeps it on.
@@ -42,7 +43,7 @@ pub struct HostSummary {
     pub hours: String,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum GuestFate {
     /// Its host stays on for another reason.
@@ -55,7 +56,7 @@ pub enum GuestFate {
     OnDemand,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct GuestSummary {
     pub vmid: Vmid,
     pub label: String,
@@ -64,7 +65,7 @@ pub struct GuestSummary {
     pub sentence: String,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 pub struct StorageSummary {
     pub name: String,
     /// The address or name that PVE has for its server.

@@ -7,6 +7,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::Serialize;
 use serde_json::{Value, json};
 use spot_messages::{BlockCode, ReasonCode};
@@ -39,7 +40,7 @@ const VISITS_EVERY: Duration = Duration::from_mins(10);
 const A_START: Duration = Duration::from_secs(10);
 
 /// Why a host is on, with the first that applies.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum OnFor {
     Windows,
@@ -54,7 +55,7 @@ pub enum OnFor {
 }
 
 /// What happened in a week.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct PlayedWeek {
     pub from: Timestamp,
     pub until: Timestamp,
@@ -69,7 +70,7 @@ pub struct PlayedWeek {
     pub failed_backups: u32,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct PlayedHost {
     pub name: HostName,
     pub hours_off: f64,

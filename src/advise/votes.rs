@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::HostName;
@@ -14,7 +15,7 @@ use spot_policy::votes::Votes;
 
 use super::home::Home;
 
-#[derive(Clone, Debug, Default, Serialize)]
+#[derive(Clone, Debug, Default, Serialize, JsonSchema)]
 pub struct VoteAdvice {
     /// The hosts that may sleep, each at least while all others are on.
     pub may_sleep: Vec<HostName>,

@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::civil::Time;
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::hours::clock;
@@ -11,7 +12,7 @@ use super::week::{DAYS, HalfHours, WEEK, day_names};
 const MINUTES_A_DAY: usize = 24 * 60;
 
 /// A window as a policy writes it.
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 pub struct WindowText {
     pub from: String,
     #[serde(rename = "for")]

@@ -7,7 +7,7 @@ mod agreement;
 mod asking;
 mod drawing;
 mod options;
-mod report;
+pub(crate) mod report;
 mod review;
 mod saving;
 mod screen;

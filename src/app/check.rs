@@ -16,6 +16,7 @@ use anyhow::Context;
 use cluster::ClusterComparison;
 pub use cluster::why_no_answer;
 use jiff::tz::TimeZone;
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
 use spot_messages::phrase;
@@ -57,8 +58,8 @@ pub enum CheckFormat {
     Github,
 }
 
-#[derive(Serialize)]
-struct CheckReport<'a> {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct CheckReport<'a> {
     version: u32,
     files: Vec<&'a str>,
     faults: Vec<DiagnosticView<'a>>,
@@ -70,7 +71,7 @@ struct CheckReport<'a> {
     changes: Option<&'a [String]>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct DiagnosticView<'a> {
     severity: &'static str,
     file: &'a str,

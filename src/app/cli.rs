@@ -13,6 +13,7 @@ mod demo;
 mod job;
 mod manual;
 mod narrow;
+mod output_schema;
 mod query;
 mod reference;
 mod reload;
@@ -33,6 +34,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, FromArgMatches, Parser, Subcommand};
+pub use output_schema::output_schema;
 pub use reference::reference;
 use spot_model::HostName;
 use spot_service::{Command, GuestRef};

@@ -33,6 +33,7 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use problems::ProblemPattern;
+use schemars::JsonSchema;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
 pub use sleepers::hosts_kept_on;
@@ -63,7 +64,7 @@ const WAKE_CARD_CHECK: &str = "wake_card";
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 enum FindingState {
     Good,
@@ -75,7 +76,7 @@ enum FindingState {
     Unknown,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 struct DoctorFinding {
     code: &'static str,
     state: FindingState,
@@ -87,8 +88,8 @@ struct DoctorFinding {
     covers: Vec<ProblemPattern>,
 }
 
-#[derive(Serialize)]
-struct DoctorReport<'a> {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct DoctorReport<'a> {
     version: u32,
     checks: &'a [DoctorFinding],
 }

@@ -7,7 +7,7 @@
 //! the configured votes are shown and labelled as such, because they are weaker evidence. It only
 //! reads, and before a real power-off the gate checks many more clauses.
 
-mod advice;
+pub(crate) mod advice;
 mod overview;
 mod whatif;
 
@@ -16,6 +16,7 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use anyhow::Context;
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_backend::RealClock;
 use spot_gate::{Bounds, QuorumOutlook};
@@ -61,8 +62,8 @@ const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
 /// A report may take 45 s; after this time it counts as missing.
 const REPORTS_WITHIN: Duration = Duration::from_secs(50);
 
-#[derive(Serialize)]
-struct QuorumReport {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct QuorumReport {
     version: u32,
     cluster: Option<String>,
     at: jiff::Timestamp,
@@ -92,14 +93,14 @@ struct QuorumReport {
     gaps: Vec<String>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct DisorderView {
     code: &'static str,
     sentence: String,
     remedy: String,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct HostVotes {
     name: HostName,
     /// The votes counted now.
@@ -109,7 +110,7 @@ struct HostVotes {
 }
 
 /// The result if these hosts were powered off together.
-#[derive(Clone, Serialize)]
+#[derive(Clone, Serialize, JsonSchema)]
 struct PowerOffOutcome {
     hosts: Vec<HostName>,
     /// The remaining votes, those of the QDevice, and those needed; `null` if they cannot be

@@ -7,8 +7,10 @@
 macro_rules! codes {
     ($(#[$about:meta])* $name:ident { $($code:ident $text:literal)* }) => {
         $(#[$about])*
-        #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
+        #[derive(Clone, Debug, PartialEq, Eq)]
+        #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         #[serde(from = "String", into = "String")]
+        #[schemars(extend("examples" = [$($text),*]))]
         pub enum $name {
             $($code,)*
             /// In two boxes, so that it is no larger than the reference to a known code.

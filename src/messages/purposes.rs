@@ -1,5 +1,6 @@
 //! The purposes of operations, by the first word of their code in JSON.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{Row, codes, fill};
@@ -16,7 +17,7 @@ codes! {
 }
 
 /// A move as the JSON has it: its kind, then its host or guest, such as `wake host3`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub struct Purpose(pub String);
 

@@ -13,6 +13,7 @@ use std::fmt::{self, Display};
 use std::ops::Range;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 /// What can be asked for one host, on the command line and on the page.
@@ -84,8 +85,9 @@ pub enum UnitCommand {
     Log,
 }
 
-/// In a box, because a block that contains it is the error of many functions.
-#[derive(Clone, Default, Serialize, Deserialize)]
+/// A sentence for a person, which may suggest commands.
+// In a box, because a block that contains it is the error of many functions.
+#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(from = "String", into = "String")]
 pub struct Text(Box<TextParts>);
 

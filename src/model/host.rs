@@ -7,13 +7,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
 use super::CpuModel;
 
 /// The owner's name for a host. PVE's *node* name is the same unless a policy says otherwise.
-/// Copies share the text, because a plan for a thousand guests copies it a hundred thousand times.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+// Copies share the text, because a plan for a thousand guests copies it a hundred thousand times.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, JsonSchema)]
 pub struct HostName(Arc<str>);
 
 impl HostName {
@@ -51,7 +52,9 @@ impl<'de> Deserialize<'de> for HostName {
 }
 
 /// How expensive a host is to run.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "lowercase")]
 pub enum Tier {
     /// Always on; never powered off by `spot`.

@@ -51,6 +51,7 @@ pub use night::CarrierView;
 pub use plain::{needs_escape, plain};
 pub use problems::{AlertKind, Problem, Severity};
 pub use savings::{PeriodSavings, Price, Savings, Thousandths};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, ReasonCode, Text, codes, ends_by, text};
 pub use spot_messages::{EntryKind, ModeCode, Purpose, PurposeCode, StageCode, StateCode, about};
@@ -83,7 +84,7 @@ codes! {
 }
 
 /// The state after a turn.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Status {
     pub version: u32,
     pub cluster: Option<String>,
@@ -154,13 +155,13 @@ pub struct Status {
 }
 
 /// A fault of the service itself, and its remedy.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ServiceTrouble {
     pub sentence: String,
     pub remedy: String,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PolicyView {
     pub commit: Option<String>,
     /// Seconds since it came into force, if that was after the service started.
@@ -207,7 +208,7 @@ impl PolicyView {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReasonView {
     pub code: ReasonCode,
     pub sentence: String,
@@ -219,7 +220,7 @@ pub struct ReasonView {
     pub remedy: Text,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BlockView {
     pub code: BlockCode,
     pub host: Option<HostName>,
@@ -233,7 +234,8 @@ pub struct BlockView {
 }
 
 /// `spot plan`: the moves of the last turn, and what blocks the others.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Plan")]
 pub struct PlanView {
     pub version: u32,
     pub cluster: Option<String>,
@@ -251,7 +253,7 @@ pub struct PlanView {
     pub revisit_at: Option<Timestamp>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MoveView {
     pub purpose: Purpose,
     pub host: HostName,
@@ -261,7 +263,8 @@ pub struct MoveView {
 }
 
 /// `spot why HOST`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "Why")]
 pub struct WhyView {
     pub version: u32,
     pub cluster: Option<String>,

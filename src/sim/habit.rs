@@ -10,6 +10,7 @@ use fastrand::Rng;
 use jiff::civil::{Date, Time};
 use jiff::tz::TimeZone;
 use jiff::{SignedDuration, Timestamp, ToSpan};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
@@ -103,7 +104,7 @@ pub(crate) struct Routine {
 }
 
 /// A time in which somebody wanted to use a guest that was not running.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct MissedUse {
     pub guest: Vmid,
     pub from: Timestamp,

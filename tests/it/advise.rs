@@ -96,9 +96,8 @@ impl Home {
         let (code, out, err) = self.spot(&[&["advise", "--json"], args].concat());
         assert_eq!(code, 0, "{err}");
         let advice = serde_json::from_str(&out).expect("JSON");
-        let schema =
-            fs::read_to_string(root().join("tests/shapes/advise.schema.json")).expect("there");
-        let schema = jsonschema::validator_for(&serde_json::from_str(&schema).expect("JSON"));
+        let schema = spot::cli::output_schema("advise").expect("a known document");
+        let schema = jsonschema::validator_for(&schema);
         let faults =
             Vec::from_iter(schema.expect("a schema").iter_errors(&advice).map(|it| it.to_string()));
         assert_eq!(faults, [""; 0]);

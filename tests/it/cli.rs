@@ -67,13 +67,7 @@ struct Shape(jsonschema::Validator);
 
 impl Shape {
     fn named(name: &str) -> Shape {
-        // The schemas that the HTTP API serves are beside its code.
-        let text = ["src/remote/web/api/schemas", "tests/shapes"]
-            .iter()
-            .map(|folder| spot_testkit::root().join(format!("{folder}/{name}.schema.json")))
-            .find_map(|path| fs::read_to_string(path).ok())
-            .expect(name);
-        let schema: Value = serde_json::from_str(&text).expect("a schema is JSON");
+        let schema = spot::cli::output_schema(name).expect(name);
         Shape(jsonschema::validator_for(&schema).expect("a schema"))
     }
 

@@ -5,7 +5,6 @@ use std::fs;
 use std::io::ErrorKind;
 use std::net::TcpListener;
 use std::os::unix::fs::{PermissionsExt, chown};
-use std::path::Path;
 use std::process::Command;
 
 use serde_json::Value;
@@ -106,9 +105,7 @@ impl Home {
 }
 
 fn shape() -> jsonschema::Validator {
-    let shapes = Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/shapes");
-    let text = fs::read_to_string(shapes.join("doctor.schema.json")).expect("there");
-    let schema: Value = serde_json::from_str(&text).expect("a schema is JSON");
+    let schema = spot::cli::output_schema("doctor").expect("a known document");
     jsonschema::validator_for(&schema).expect("a schema")
 }
 

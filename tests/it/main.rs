@@ -23,6 +23,7 @@ mod policies;
 mod prices;
 mod recorded;
 mod reference;
+mod released_fields;
 mod secrets;
 mod sentences;
 mod serialized;

@@ -27,9 +27,12 @@ const LAYERS: &[(&str, &[&str])] = &[
 /// All that the crates which decide may depend on. They have no runtime, database or network.
 const DEPENDENCIES: &[(&str, &[&str])] = &[
     ("gate", &["jiff", "spot-messages", "spot-model"]),
-    ("planner", &["jiff", "serde", "serde_json", "spot-messages", "spot-model", "spot-policy"]),
-    ("model", &["jiff", "serde", "spot-messages", "spot-yaml", "thiserror"]),
-    ("messages", &["jiff", "serde"]),
+    (
+        "planner",
+        &["jiff", "schemars", "serde", "serde_json", "spot-messages", "spot-model", "spot-policy"],
+    ),
+    ("model", &["jiff", "schemars", "serde", "spot-messages", "spot-yaml", "thiserror"]),
+    ("messages", &["jiff", "schemars", "serde"]),
     ("yaml", &["jiff", "saphyr-parser", "strsim"]),
     (
         "policy",

@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_advise::Home;
 use spot_advise::answers::{ChoiceKind, Mover};
@@ -16,8 +17,8 @@ use spot_model::{HostName, Mode};
 
 use super::review::{Review, SavingsPart};
 
-#[derive(Serialize)]
-pub(super) struct Report {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct Report {
     pub version: u32,
     pub cluster: Option<String>,
     pub at: Timestamp,
@@ -34,8 +35,8 @@ pub(super) struct Report {
     pub gaps: Vec<String>,
 }
 
-#[derive(Serialize)]
-pub(super) struct PolicyPart {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct PolicyPart {
     pub text: String,
     pub notes: Vec<String>,
     pub written: Option<PathBuf>,
@@ -43,8 +44,8 @@ pub(super) struct PolicyPart {
     pub kept: Option<PathBuf>,
 }
 
-#[derive(Serialize)]
-pub(super) struct NextStep {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct NextStep {
     pub sentence: String,
     pub commands: Vec<String>,
 }

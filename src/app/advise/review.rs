@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_advise::answers::Answers;
 use spot_advise::prices::{self, GuestGroup};
@@ -27,7 +28,7 @@ pub struct Review {
     pub assumed: Vec<String>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 pub struct SavingsPart {
     pub week: PlayedWeek,
     pub a_year: YearlySaving,

@@ -10,6 +10,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_advise::{MOVE_TAG, STOP_TAG};
 use spot_backend::RealClock;
@@ -39,7 +40,7 @@ const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
 const GUESTS_AT_MOST: usize = 1_000;
 
 /// The result of the comparison with the cluster.
-#[derive(Debug, Default, Serialize)]
+#[derive(Debug, Default, Serialize, JsonSchema)]
 pub(super) struct ClusterComparison {
     /// The guests of every rule, in the order of the policies.
     rules: Vec<RuleMatch>,
@@ -67,20 +68,20 @@ pub(super) struct ClusterComparison {
     all_named: bool,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct RuleMatch {
     path: String,
     guests: Vec<MatchedGuest>,
 }
 
-#[derive(Clone, Debug, Serialize)]
+#[derive(Clone, Debug, Serialize, JsonSchema)]
 struct MatchedGuest {
     vmid: Vmid,
     name: Option<String>,
     host: HostName,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct StuckGuest {
     #[serde(flatten)]
     guest: MatchedGuest,

@@ -6,6 +6,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::rights::{ROLES, RightsScope};
@@ -41,7 +42,7 @@ impl PolicyWarning {
 }
 
 /// The addresses of one host, by the policy and by PVE.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct MacComparison {
     pub host: HostName,
     pub policy: Vec<String>,

@@ -1,6 +1,7 @@
 //! `spot why GUEST`: where a guest is, what its rule says, and what stands in its way.
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::list;
 use spot_model::{HostName, RunState};
@@ -15,8 +16,8 @@ use crate::terminal::output::{self, Console, plain};
 use crate::terminal::{Exit, OutputArgs};
 
 /// What the status says about one guest.
-#[derive(Serialize)]
-struct GuestReport<'s> {
+#[derive(Serialize, JsonSchema)]
+pub(super) struct GuestReport<'s> {
     version: u32,
     cluster: Option<&'s str>,
     at: Timestamp,

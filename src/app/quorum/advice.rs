@@ -7,6 +7,7 @@
 use std::collections::BTreeSet;
 use std::path::Path;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_messages::phrase;
 use spot_model::quorum::advise::{
@@ -25,8 +26,8 @@ use crate::config_path::ConfigPath;
 use crate::terminal::output::{Console, Style, plain, table};
 use crate::terminal::{Exit, output};
 
-#[derive(Serialize)]
-struct AdviceReport {
+#[derive(Serialize, JsonSchema)]
+pub(crate) struct AdviceReport {
     version: u32,
     cluster: Option<String>,
     hosts: Vec<AdvisedVotes>,
@@ -44,13 +45,13 @@ struct AdviceReport {
     warnings: Vec<AdviceWarningView>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct AdvisedVotes {
     name: HostName,
     votes: u32,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 enum AdviceKind {
     Nothing,
@@ -59,7 +60,7 @@ enum AdviceKind {
     Impossible,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct AdviceView {
     kind: AdviceKind,
     sentence: String,
@@ -71,7 +72,7 @@ struct AdviceView {
 }
 
 /// One change of corosync.conf.
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct AdviceStepView {
     sentence: String,
     /// PVE's command that changes the file; `null` if it must be edited.
@@ -80,13 +81,13 @@ struct AdviceStepView {
     diff: String,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct QdeviceView {
     algorithm: &'static str,
     votes: Option<u32>,
 }
 
-#[derive(Serialize)]
+#[derive(Serialize, JsonSchema)]
 struct AdviceWarningView {
     code: &'static str,
     sentence: String,

@@ -8,6 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use schemars::JsonSchema;
 use serde::Serialize;
 
 use super::conf::{Conf, NodeConf, NodeId, QuorumConf};
@@ -98,7 +99,7 @@ impl Step {
 }
 
 /// The state after one step.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 pub struct StepAnswer {
     /// Counted from 1.
     pub step: usize,

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv4Addr};
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize};
 use spot_messages::{BlockCode, ModeCode, Text};
 use spot_model::door::Caller;
@@ -26,7 +27,7 @@ use super::not_moved::NotMoved;
 use super::off_booking::OffBooking;
 
 /// What a lease or a pause asks for.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Wants {
     #[serde(rename = "awake")]
@@ -84,7 +85,7 @@ pub enum BootCause {
 }
 
 /// How a guest stopped that `spot` will start again.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum StopCause {
     Hibernated,

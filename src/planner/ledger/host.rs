@@ -7,6 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{CpuModel, Equipment, HookRun, HostName};
 
@@ -116,7 +117,7 @@ impl Lease {
 }
 
 /// A lease that another person or program ended, so that its holder can be notified.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndedLease {
     pub at: Timestamp,
     pub by: String,

@@ -1,12 +1,15 @@
 //! The one cause to which the hours of a host are attributed, when the owner asks where they went.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::Text;
 use spot_model::Vmid;
 
 /// The kinds of causes. If several hold, the first one counts: the hours that the owner has asked
 /// for are never blamed on something that they would change.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[derive(
+    Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema,
+)]
 #[serde(rename_all = "snake_case")]
 pub enum OnKind {
     AlwaysOn,

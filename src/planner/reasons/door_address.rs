@@ -6,6 +6,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::list;
 use spot_model::door::{OwnAddress, Sleeper};
@@ -23,7 +24,7 @@ const WAKES_IN_VAIN: u32 = 3;
 const IN_VAIN_SHOWN_FOR: Duration = Duration::from_hours(7 * 24);
 
 /// A door at the address of its guest or machine, as all interfaces show it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DoorAddressView {
     /// `null` until it is known.
     pub address: Option<Ipv4Addr>,

@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{about, list, phrase};
 use spot_model::{BackupRun, HostName, Hours, Tier};
@@ -28,7 +29,7 @@ const DAYS_WITH_HOURS: u32 = 31;
 const WINDOWS: usize = 100_000;
 
 /// `spot agenda`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Agenda {
     pub version: u32,
     pub cluster: Option<String>,
@@ -64,7 +65,7 @@ pub struct Agenda {
 }
 
 /// One such rule for one host.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OnDemandView {
     pub host: HostName,
     pub sentence: String,
@@ -135,7 +136,7 @@ impl OnDemandView {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WindowView {
     pub host: HostName,
     pub policy: String,

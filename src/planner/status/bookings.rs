@@ -2,13 +2,14 @@
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
 use crate::ledger::{Lease, Ledger, OffBooking, Wants};
 
 /// A time in which a person has booked a host to be on, or off.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BookingView {
     pub host: HostName,
     pub wants: Wants,

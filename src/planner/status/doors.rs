@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, about, list};
 use spot_model::{Door, DoorTarget, HostName, Observation, ObservedGuest, RunState, Vmid};
@@ -16,7 +17,7 @@ use crate::reasons::door_address::DoorAddressView;
 const BOOT_TAKES: u64 = 180;
 const START_TAKES: u64 = 10;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct DoorView {
     pub name: String,
     /// `open`: its host or guest is on, whether or not the service in `answers:` responds yet;
@@ -40,7 +41,7 @@ pub struct DoorView {
     pub own_address: Option<DoorAddressView>,
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "snake_case")]
 pub enum DoorState {
     Open,

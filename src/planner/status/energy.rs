@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
@@ -14,7 +15,7 @@ use crate::ledger::{EnergyUse, Ledger, MonthlyEnergy};
 const MEASURED_BUT: u64 = 100;
 
 /// One month of one host, or of all.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MonthView {
     /// `2026-01`, in the time zone of the policies.
     pub month: String,
@@ -32,7 +33,7 @@ pub struct MonthView {
 }
 
 /// The months in which any power was known, the newest first; in each, the hosts and then the sum.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EnergyView {
     pub months: Vec<MonthView>,
     /// The currency of `money`; `null` without a price.

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{codes, list};
 use spot_model::request::{Migration, Request};
@@ -30,7 +31,7 @@ codes! {
 }
 
 /// A guest that runs, or that `spot` stopped.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GuestView {
     pub vmid: Vmid,
     pub kind: GuestKind,
@@ -63,7 +64,7 @@ pub struct GuestView {
 }
 
 /// `spot up --guest`: where the guest should run, until when, and who asked.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GuestLeaseView {
     pub host: HostName,
     pub until: Timestamp,
@@ -71,7 +72,7 @@ pub struct GuestLeaseView {
 }
 
 /// The placement rule that matches a guest.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GuestRuleView {
     /// The guest runs on the first of these that is on, has a reason to be on, and is ready.
     pub prefer: Vec<HostName>,
@@ -105,7 +106,7 @@ impl From<&GuestRule> for GuestRuleView {
 }
 
 /// What `spot` did to a guest to power its host off; it is undone when the host is back.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct StoppedBySpotView {
     pub how: StopCause,
     pub since: Timestamp,
@@ -160,7 +161,7 @@ impl GuestLeaseView {
 }
 
 /// A guest that cannot migrate, and what will happen to it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ForecastView {
     pub guest: Vmid,
     pub host: HostName,

@@ -4,6 +4,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
@@ -14,7 +15,7 @@ use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::{MainReason, Plan};
 use crate::reasons::{Blocked, watts};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostView {
     pub name: HostName,
     /// The name of its PVE node; `null` for a machine beside the cluster.
@@ -73,7 +74,7 @@ pub struct HostView {
 }
 
 /// How early a host is woken for its next window, and why.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WakeAheadView {
     pub host: HostName,
     pub policy: String,
@@ -181,7 +182,7 @@ impl WakeAheadView {
 }
 
 /// The progress of a wake, as far as it can be known before the host appears.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WakeView {
     pub since: Timestamp,
     #[serde(rename = "volleys")]
@@ -194,7 +195,7 @@ pub struct WakeView {
     pub usual_seconds: Option<u64>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct LeaseView {
     pub wants: Wants,
     pub until: Option<Timestamp>,

@@ -1,5 +1,6 @@
 //! The hosts that stay on for guests when all windows and leases have ended.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{list, phrase};
 use spot_model::{HostName, Tier, Vmid};
@@ -9,7 +10,7 @@ use super::hosts::StatusInputs;
 use crate::plan::Carrier;
 use crate::reasons::{Blocked, CarriedGuests};
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CarrierView {
     pub host: HostName,
     /// The guests that have no other place.

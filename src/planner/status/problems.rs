@@ -1,6 +1,7 @@
 //! A problem as all interfaces show it. The service keeps the list of them.
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 pub use spot_messages::problems::{AlertKind, Severity};
 use spot_messages::{BlockCode, Text};
@@ -10,7 +11,7 @@ use spot_policy::AcceptedProblem;
 use super::Status;
 
 /// Something that is not as the policy says, until it is seen to work again.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Problem {
     pub code: BlockCode,
     pub host: Option<HostName>,

@@ -8,6 +8,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use spot_policy::Watts;
 
@@ -26,7 +27,8 @@ pub struct Price {
 }
 
 /// A decimal number with three places, exact; a plain number in JSON.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, JsonSchema)]
+#[schemars(with = "f64")]
 pub struct Thousandths(pub u64);
 
 impl Thousandths {
@@ -54,7 +56,7 @@ impl<'de> Deserialize<'de> for Thousandths {
 }
 
 /// The savings of one period.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct PeriodSavings {
     pub asleep_seconds: Option<u64>,
     pub kwh: Option<Thousandths>,
@@ -63,7 +65,7 @@ pub struct PeriodSavings {
 }
 
 /// The savings of one host, or of all hosts with known figures.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Savings {
     /// The start of `total`, and of the other periods if it is later.
     pub since: Option<Timestamp>,

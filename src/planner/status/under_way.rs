@@ -1,6 +1,7 @@
 //! What is in progress, and how far the migrations of guests have come.
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::Purpose;
 use spot_model::operation::{InFlight, Operation, OperationId};
@@ -12,7 +13,7 @@ use crate::ledger::Ledger;
 const MB: u64 = 1_000_000;
 const GB: u64 = 1_000_000_000;
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct OperationView {
     pub id: OperationId,
     pub purpose: Purpose,
@@ -26,7 +27,7 @@ pub struct OperationView {
 }
 
 /// The progress of one migration.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct MigrationProgressView {
     pub guest: Vmid,
     pub bytes: u64,

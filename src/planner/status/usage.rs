@@ -3,6 +3,7 @@
 //! The power draw is measured, or lies between `idle` and `busy` of the policy's `watts`, depending
 //! on the CPU load.
 
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Observation, ObservedHost, Question};
 use spot_policy::{Host, Watts};
@@ -12,7 +13,7 @@ use crate::plan::{HostState, MEASURED_FOR};
 use crate::reasons::watts::figures;
 
 /// Unknown values are `null`.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Usage {
     pub cpu_percent: Option<u64>,
     pub memory_used_bytes: Option<u64>,

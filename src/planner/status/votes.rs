@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::{ReasonCode, codes};
 use spot_model::{Answer, EvidenceKind, HostName, Observation, Question};
@@ -20,7 +21,7 @@ codes! {
     EvidenceCode { Runtime "runtime" Configured "configured" }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct VotesView {
     pub expected: Option<u32>,
     pub present: Option<u32>,
@@ -31,7 +32,7 @@ pub struct VotesView {
 }
 
 /// A host that is on for its vote, or is to take one over.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct VoterView {
     pub host: HostName,
     pub sentence: String,

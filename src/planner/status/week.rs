@@ -14,6 +14,7 @@ use past::OnTime;
 pub use past::OnTimes;
 pub(super) use planned::is_paused;
 pub use planned::{HostHours, Outlook};
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::Text;
 use spot_model::{HostName, Vmid};
@@ -31,7 +32,7 @@ pub const RESTATED_EVERY: Duration = Duration::from_hours(23);
 const WORTH_A_CHANGE_SECONDS: u64 = 3600;
 
 /// `spot history --week`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct Week {
     pub version: u32,
     pub cluster: Option<String>,
@@ -43,7 +44,7 @@ pub struct Week {
     pub saves_most: Option<BestChange>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostWeek {
     pub host: HostName,
     pub past: Vec<WeekPeriod>,
@@ -53,7 +54,7 @@ pub struct HostWeek {
 }
 
 /// A period in which a host is on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct WeekPeriod {
     pub from: Timestamp,
     pub until: Timestamp,
@@ -65,7 +66,7 @@ pub struct WeekPeriod {
     pub open: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct CauseTotal {
     pub kind: OnKind,
     pub code: String,
@@ -77,7 +78,7 @@ pub struct CauseTotal {
     pub watt_hours: Option<u64>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct BestChange {
     pub host: HostName,
     pub sentence: String,

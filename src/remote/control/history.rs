@@ -1,18 +1,20 @@
 //! The history as `spot history --json` and the API show it.
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::Serialize;
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{EntryView, History};
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
+#[schemars(rename = "History")]
 pub struct HistoryDocument {
     version: u32,
     cluster: Option<String>,
     entries: Vec<HistoryRow>,
 }
 
-#[derive(Debug, Serialize)]
+#[derive(Debug, Serialize, JsonSchema)]
 struct HistoryRow {
     seq: u64,
     at: Timestamp,

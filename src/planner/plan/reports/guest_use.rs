@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
@@ -12,7 +13,7 @@ use crate::reasons::in_use::limit_after_lease;
 use crate::reasons::load::UseState;
 
 /// The use of one guest.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct GuestUse {
     /// While it is quiet: when the use is over unless it goes on.
     pub over_at: Option<Timestamp>,

@@ -6,6 +6,7 @@ use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
+use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_messages::phrase;
 use spot_model::{BackupRun, HostName, Tier};
@@ -26,7 +27,7 @@ const SHORTEST_BACKUP: Duration = Duration::from_mins(1);
 const STAYS_AT_MOST: usize = 1_000;
 
 /// When one host will be on.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostHours {
     pub host: HostName,
     /// In order and without overlaps.
