@@ -2,12 +2,11 @@
 
 use std::fs;
 use std::io::Write;
-use std::process::{Command, Stdio};
 
 use serde_json::{Value, json};
 use spot_testkit::root;
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+
+use crate::fixture::{Home, Shape, exit_and_output, spot};
 
 /// The desktop is used on working days. host1 has the votes alone.
 const WORLD: &str = "
@@ -31,78 +30,21 @@ tokens:
     rights: { by: { /: [Sys.Audit, Datastore.Audit, Pool.Audit], /vms: [VM.Audit] } }
 ";
 
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
+const SPEED: u32 = 20;
+
+/// Runs `spot advise` at a terminal, at which these lines are typed.
+fn typed(home: &Home, lines: &[&str]) -> (i32, String, String) {
+    let terminal = nix::pty::openpty(None, None).expect("a terminal");
+    let mut keyboard = fs::File::from(terminal.master);
+    // Ctrl-D ends a question too many.
+    write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
+    exit_and_output(&home.command(&["advise"]).stdin(terminal.slave).output().expect("it runs"))
 }
 
-fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.env("NO_COLOR", "1").env("TZ", "UTC").env("COLUMNS", "1000").stdin(Stdio::null());
-    command
-}
-
-impl Home {
-    /// A cluster and its `spot.yaml`, without a policy.
-    fn of(world: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), world).expect("written");
-        let cluster = Simulator::start(
-            spot().current_dir(folder.path()),
-            &["--requests", "requests.jsonl", "--speed", "20"],
-        );
-        let config = cluster.config() + "\n";
-        fs::write(folder.path().join("spot.yaml"), config).expect("written");
-        Home { folder, _cluster: cluster }
-    }
-
-    fn read(&self, name: &str) -> String {
-        fs::read_to_string(self.folder.path().join(name)).unwrap_or_default()
-    }
-
-    /// The exit code, standard output and standard error.
-    fn spot(&self, args: &[&str]) -> (i32, String, String) {
-        self.spot_reading(args, Stdio::null())
-    }
-
-    /// The same for `spot advise` at a terminal, at which these lines are typed.
-    fn typed(&self, lines: &[&str]) -> (i32, String, String) {
-        let terminal = nix::pty::openpty(None, None).expect("a terminal");
-        let mut keyboard = fs::File::from(terminal.master);
-        // Ctrl-D ends a question too many.
-        write!(keyboard, "{}\n\x04", lines.join("\n")).expect("typed");
-        self.spot_reading(&["advise"], terminal.slave.into())
-    }
-
-    fn write_policy(&self, name: &str, text: &str) {
-        fs::create_dir_all(self.folder.path().join("policies")).expect("made");
-        fs::write(self.folder.path().join("policies").join(name), text).expect("written");
-    }
-
-    fn spot_reading(&self, args: &[&str], input: Stdio) -> (i32, String, String) {
-        let mut command = spot();
-        command
-            .stdin(input)
-            .current_dir(self.folder.path())
-            .args(["--config", "spot.yaml"])
-            .args(args);
-        let output = command.env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555").output();
-        let (output, text) =
-            (output.expect("it runs"), |bytes| String::from_utf8(bytes).expect("text"));
-        (output.status.code().unwrap_or(-1), text(output.stdout), text(output.stderr))
-    }
-
-    fn advice(&self, args: &[&str]) -> Value {
-        let (code, out, err) = self.spot(&[&["advise", "--json"], args].concat());
-        assert_eq!(code, 0, "{err}");
-        let advice = serde_json::from_str(&out).expect("JSON");
-        let schema = spot::cli::output_schema("advise").expect("a known document");
-        let schema = jsonschema::validator_for(&schema);
-        let faults =
-            Vec::from_iter(schema.expect("a schema").iter_errors(&advice).map(|it| it.to_string()));
-        assert_eq!(faults, [""; 0]);
-        advice
-    }
+fn advise(home: &Home, args: &[&str]) -> Value {
+    let advice = home.json(&[&["advise", "--json"], args].concat());
+    Shape::named("advise").holds(&advice);
+    advice
 }
 
 fn hours_off(advice: &Value) -> f64 {
@@ -123,8 +65,8 @@ fn without_gpu() -> String {
 
 #[test]
 fn unasked_it_only_reads_and_stops_no_guest() {
-    let home = Home::of(WORLD);
-    let advice = home.advice(&[]);
+    let home = Home::without_policy(WORLD, SPEED);
+    let advice = advise(&home, &[]);
     assert_eq!(advice["gaps"], json!([]));
     assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let offered = |vmid: u32| {
@@ -144,7 +86,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
     assert_eq!(hours_off(&advice), 0.0);
     assert!(!advice["policy"]["text"].as_str().expect("text").contains("vmid"), "{advice:#}");
     assert!(!advice["next_steps"].to_string().contains("mode: act"), "there is nothing to arm");
-    assert!(!home.folder.path().join("policies").exists());
+    assert!(!home.path("policies").exists());
     assert!(home.read("requests.jsonl").lines().all(|line| line.contains("\"GET\"")));
 
     let (code, _, err) = home.spot(&["advise", "--choose", "gpu=move"]);
@@ -153,7 +95,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
 
 #[test]
 fn the_written_policy_keeps_what_the_owner_said_and_saves_what_was_forecast() {
-    let home = Home::of(WORLD);
+    let home = Home::without_policy(WORLD, SPEED);
     let old = "timezone: UTC
 hosts:
   host1: { tier: low }
@@ -163,14 +105,13 @@ guests:
 policies:
   - { name: by-day, hosts: [host2], run: [{ from: '0 8 * * *', for: 14h }], except: [12-24] }
 ";
-    fs::create_dir(home.folder.path().join("policies")).expect("made");
-    fs::write(home.folder.path().join("policies/own.yaml"), old).expect("written");
+    home.write("policies/own.yaml", old);
     let (code, _, err) = home.spot(&["advise", "--write", "policies/second.yaml"]);
     assert!(code == 2 && err.contains("would be in the same folder as"), "{err}");
     let choices =
         ["--choose", "dns=move-once", "--choose", "desktop=replicate", "--choose", "stop"];
     let figures = ["--watts", "host2=50", "--price", "0,40 EUR", "--write"];
-    let advice = home.advice(&[&choices[..], &figures].concat());
+    let advice = advise(&home, &[&choices[..], &figures].concat());
 
     let new = home.read("policies/own.yaml");
     assert_eq!(
@@ -201,19 +142,19 @@ policies:
     assert_eq!(savings["week"]["missed"], json!([]));
     assert!(!advice["assumed"].to_string().contains("kWh"), "{advice:#}");
     assert!(home.read("spot.yaml").ends_with("\nprice: 0.40 EUR\n"));
-    let again = home.advice(&["--price", "0,355"]);
+    let again = advise(&home, &["--price", "0,355"]);
     assert!(again["next_steps"].to_string().contains("--price '0.355 EUR'"), "{again:#}");
 }
 
 #[test]
 fn a_policy_that_closes_too_early_is_shown_with_every_use_that_it_misses() {
-    let home = Home::of(WORLD);
+    let home = Home::without_policy(WORLD, SPEED);
     let early = "timezone: UTC
 hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { any: true }, otherwise: shutdown }]
 policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10h }, { from: 'Fri 08:00', for: 4h }] }]
 ";
-    fs::write(home.folder.path().join("early.yaml"), early).expect("written");
+    home.write("early.yaml", early);
     let (code, out, err) = home.spot(&["advise", "--policy", "early.yaml"]);
     assert_eq!(code, 0, "{err}");
     let missed = Vec::from_iter(out.lines().filter(|line| line.contains("desktop (103): ")));
@@ -224,24 +165,24 @@ policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10
 #[test]
 fn keeping_the_voter_on_is_not_priced_as_if_it_could_sleep() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03', memory_gib: 128 }\nstorages:";
-    let home = Home::of(&WORLD.replace("votes: 2, ", "").replace("storages:", third));
+    let home =
+        Home::without_policy(&WORLD.replace("votes: 2, ", "").replace("storages:", third), SPEED);
     let policy = "timezone: UTC
 hosts:
   host1: { tier: low }
   host2: { tier: medium, mac: 'a8:a1:59:00:00:02' }
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
 ";
-    fs::create_dir(home.folder.path().join("policies")).expect("made");
-    fs::write(home.folder.path().join("policies/own.yaml"), policy).expect("written");
-    let advice = home.advice(&["--price", "32 ct"]);
+    home.write("policies/own.yaml", policy);
+    let advice = advise(&home, &["--price", "32 ct"]);
     assert!(advice["guests"].to_string().contains("host2 is often on anyway"), "{advice:#}");
     assert!(advice["next_steps"].to_string().contains("--price '0.32'"), "{advice:#}");
 }
 
 #[test]
 fn too_little_history_gives_no_hours_and_no_shutdown() {
-    let home = Home::of(&format!("history_days: 3{WORLD}"));
-    let advice = home.advice(&["--choose", "stop"]);
+    let home = Home::without_policy(&format!("history_days: 3{WORLD}"), SPEED);
+    let advice = advise(&home, &["--choose", "stop"]);
     let (host, text) = (&advice["hosts"][0], advice["policy"]["text"].as_str().expect("text"));
     assert_eq!((&host["enough_history"], &host["windows"]), (&json!(false), &json!([])));
     assert!(host["notes"][0].as_str().expect("text").contains("3 days of history"), "{host}");
@@ -251,15 +192,14 @@ fn too_little_history_gives_no_hours_and_no_shutdown() {
 #[test]
 fn quiet_guests_are_not_stopped_for_good() {
     let quiet = WORLD.replace("    habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]\n", "");
-    let home = Home::of(&quiet);
+    let home = Home::without_policy(&quiet, SPEED);
     let old = "timezone: UTC
 hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { name: dns }, otherwise: shutdown }]
 policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
 ";
-    fs::create_dir(home.folder.path().join("policies")).expect("made");
-    fs::write(home.folder.path().join("policies/own.yaml"), old).expect("written");
-    let advice = home.advice(&["--choose", "stop"]);
+    home.write("policies/own.yaml", old);
+    let advice = advise(&home, &["--choose", "stop"]);
     let text = advice["policy"]["text"].as_str().expect("text");
     assert!(text.contains("name: by-day") && !text.contains("vmid"), "{text}");
 }
@@ -285,8 +225,8 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
 
 #[test]
 fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
-    let home = Home::of(&without_gpu());
-    let (code, out, err) = home.typed(&[""]);
+    let home = Home::without_policy(&without_gpu(), SPEED);
+    let (code, out, err) = typed(&home, &[""]);
     assert_eq!(code, 0, "{out}{err}");
     let screen = out.split("\nThe policy is written").next().expect("a screen");
     assert!(screen.lines().count() <= 24, "{screen}");
@@ -301,8 +241,8 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     }
 
     let edited = first.replace("\nhosts:\n", "\nhosts:\n  # In the cellar.\n");
-    home.write_policy("home.yaml", &edited);
-    let (code, out, err) = home.typed(&["9", "1", "1-7", "55", ""]);
+    home.write("policies/home.yaml", &edited);
+    let (code, out, err) = typed(&home, &["9", "1", "1-7", "55", ""]);
     assert!(code == 0 && err.contains("type a number from 1 to 4"), "{out}{err}");
     assert!(lines.iter().all(|line| out.contains(line)), "{out}");
     assert!(out.contains("shut down with host2: off from 01:00 to 07:00"), "{out}");
@@ -318,14 +258,14 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
         assert!(second.contains(part), "{part}: {second}");
     }
 
-    home.advice(&["--yes", "--write"]);
+    advise(&home, &["--yes", "--write"]);
     assert_eq!(home.read("policies/home.yaml"), second, "a third run changes nothing");
 }
 
 #[test]
 fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
-    let home = Home::of(&format!("history_days: 2{WORLD}"));
-    let (code, out, err) = home.typed(&["23:30-06:00", "3", "1", ""]);
+    let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
+    let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", ""]);
     assert!(code == 0 && err.contains("In which hours may host2 be off?"), "{out}{err}");
     let (before, after) = out.rsplit_once("WHAT WILL HAPPEN").expect("two screens");
     assert!(
@@ -345,18 +285,18 @@ fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
         .filter(|it| !it.contains("name: host1"))
         .map(|it| format!("{it}\n"))
         .collect();
-    let home = Home::of(&world);
-    home.write_policy(
-        "home.yaml",
+    let home = Home::without_policy(&world, SPEED);
+    home.write(
+        "policies/home.yaml",
         "timezone: UTC
 hosts: { host2: { tier: medium, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { any: true }, otherwise: shutdown }]
 ",
     );
-    let unasked = home.advice(&[]);
+    let unasked = advise(&home, &[]);
     let (dns, sentence) = fate(&unasked, 101);
     assert!(dns == "off" && sentence.contains("looks like a DNS server"), "{sentence}");
-    let proposed = home.advice(&["--yes", "--choose", "stop"]);
+    let proposed = advise(&home, &["--yes", "--choose", "stop"]);
     assert_eq!((fate(&proposed, 101).0, hours_off(&proposed)), ("keeps_host_on", 0.0));
     assert!(proposed["summary"]["obstacles"].to_string().contains("--choose 101=shutdown"));
     assert!(!proposed["next_steps"].to_string().contains("mode: act"), "{proposed:#}");
@@ -370,7 +310,8 @@ fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
     let jobs = "backups:
   - { schedule: '*-*-* 03:00', storage: local-zfs, vmid: '103' }
   - { schedule: monthly, vmid: '103' }";
-    let advice = Home::of(&format!("{world}{jobs}")).advice(&[]);
+    let home = Home::without_policy(&format!("{world}{jobs}"), SPEED);
+    let advice = advise(&home, &[]);
     assert_eq!(advice["hosts"][0]["windows"], json!([{ "from": "Mon-Fri 08:30", "for": "8h30m" }]));
     let block = advice["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
     assert!(block.contains("/tank/lists") && !advice.to_string().contains("/srv"), "{block}");
@@ -378,17 +319,17 @@ fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
 
 #[test]
 fn a_policy_that_would_mean_something_else_as_one_file_is_not_saved() {
-    let home = Home::of(&without_gpu());
-    home.write_policy("a.yaml", "timezone: UTC\nhosts: { host1: { tier: low } }\n");
-    home.write_policy(
-        "b.yaml",
+    let home = Home::without_policy(&without_gpu(), SPEED);
+    home.write("policies/a.yaml", "timezone: UTC\nhosts: { host1: { tier: low } }\n");
+    home.write(
+        "policies/b.yaml",
         "timezone: Asia/Tokyo
 hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00', to: '06:00' }] } }
 ",
     );
     let (code, _, err) = home.spot(&["advise", "--write", "merged.yaml"]);
     assert!(code == 2 && err.contains("would change their meaning"), "{err}");
-    assert_eq!(home.read("merged.yaml"), "");
+    assert!(!home.path("merged.yaml").exists());
 }
 
 #[test]
@@ -397,13 +338,13 @@ fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
   - { vmid: 112, kind: ct, name: film, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
 tokens:";
-    let home = Home::of(&without_gpu().replace("\ntokens:", guests));
+    let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
     let options = ["--yes", "--choose", "truenas=stop", "--needed-by", "truenas=film"];
-    let summary = home.advice(&options)["summary"].to_string();
+    let summary = advise(&home, &options)["summary"].to_string();
     assert!(!summary.contains("moved_once"), "{summary}");
     assert!(summary.contains("It could sleep with `--choose 112=shutdown`."), "{summary}");
 
-    let followed = home.advice(&[&options[..], &["--choose", "112=stop"]].concat());
+    let followed = advise(&home, &[&options[..], &["--choose", "112=stop"]].concat());
     assert!(hours_off(&followed) > 100.0, "{followed:#}");
 }
 
@@ -422,15 +363,14 @@ fn a_nas_a_player_and_a_recorder_get_their_rules_commands_and_door() {
     habits: [{ from: '13:00', for: 1h, varies: 11h, chance: 40%, cpu: 2%, network: 40 kB/s }]
 tokens:";
     let tank = "zfspool }, { name: tank, kind: nfs, shared: true, served_by_guest: 110 }]";
-    let home = Home::of(&without_gpu().replace("\ntokens:", guests).replace("zfspool }]", tank));
-    let advice = home.advice(&[
-        "--yes",
-        "--choose",
-        "truenas,frigate=stop",
-        "--needed-by",
-        "truenas=112",
-        "--write",
-    ]);
+    let home = Home::without_policy(
+        &without_gpu().replace("\ntokens:", guests).replace("zfspool }]", tank),
+        SPEED,
+    );
+    let advice = advise(
+        &home,
+        &["--yes", "--choose", "truenas,frigate=stop", "--needed-by", "truenas=112", "--write"],
+    );
     let policy = home.read("policies/home.yaml").split_whitespace().collect::<Vec<_>>().join(" ");
     for part in ["serves: tank", "in_use: ignore", "traffic: 20 kB/s }", "needs: [110]"] {
         assert!(policy.contains(part), "{part}: {policy}");
@@ -462,8 +402,11 @@ fn a_history_too_short_to_show_habits_gets_a_door() {
     habits: [{ from: '19:00', for: 3h }]
 tokens:";
     for (version, has_door) in [("9.2.11", false), ("8.4.21", true)] {
-        let home = Home::of(&without_gpu().replace("\ntokens:", player).replace("9.2.11", version));
-        let advice = home.advice(&["--yes", "--choose", "jellyfin=stop"]);
+        let home = Home::without_policy(
+            &without_gpu().replace("\ntokens:", player).replace("9.2.11", version),
+            SPEED,
+        );
+        let advice = advise(&home, &["--yes", "--choose", "jellyfin=stop"]);
         let doors = advice["summary"]["doors"].to_string();
         assert_eq!(doors.contains("192.168.1.60"), has_door, "{advice:#}");
     }
@@ -472,8 +415,11 @@ tokens:";
 #[test]
 fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
     let films = "{ from: '19:00', for: 3h }, { from: '21:30', for: 2h, chance: 10% }";
-    let home = Home::of(&without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", films));
-    let advice = home.advice(&["--yes"]);
+    let home = Home::without_policy(
+        &without_gpu().replace("{ days: Mon-Fri, from: '09:00', for: 8h }", films),
+        SPEED,
+    );
+    let advice = advise(&home, &["--yes"]);
     let host = &advice["hosts"][0];
     assert!(host["week"].to_string().contains("#+"), "no evening ran late: {host:#}");
     assert_eq!(host["windows"][0]["for"], "3h30m", "{host:#}");
@@ -487,8 +433,8 @@ fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once(
         .replace("always_on: true", "wakeonlan: '', always_on: true")
         .replace("00:02' }", "00:02', wakeonlan: '', bridges: [iot] }")
         .replace("gib: 2 }]", "gib: 2 }], config: { net1: 'name=eth1,bridge=iot' }");
-    let home = Home::of(&world);
-    let advice = home.advice(&["--yes"]);
+    let home = Home::without_policy(&world, SPEED);
+    let advice = advise(&home, &["--yes"]);
     assert_eq!((fate(&advice, 101).0, &advice["gaps"]), ("keeps_host_on", &json!([])));
     assert!(advice["policy"]["text"].to_string().contains("a8:a1:59:00:00:02"), "{advice:#}");
     let requests = home.read("requests.jsonl");
@@ -497,31 +443,31 @@ fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once(
     let (code, _, err) = home.spot(&["advise", "--choose", "dns=move-once"]);
     assert!(code == 2 && err.contains("choose one of shutdown, keep"), "{err}");
 
-    home.write_policy(
-        "moves.yaml",
+    home.write(
+        "policies/moves.yaml",
         "timezone: UTC
 hosts: { host1: { tier: low }, host2: { tier: high, mac: 'a8:a1:59:00:00:02' } }
 guests: [{ match: { any: true }, restart: true, local_disks: move }]
 ",
     );
-    let judged = home.advice(&["--policy", "policies/moves.yaml"]);
+    let judged = advise(&home, &["--policy", "policies/moves.yaml"]);
     let block = judged["savings"]["week"]["hosts"][0]["blocked_by"].to_string();
     assert!(hours_off(&judged) == 0.0 && block.contains("bridge iot"), "{judged:#}");
 }
 
 #[test]
 fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
-    let home = Home::of(&without_gpu());
+    let home = Home::without_policy(&without_gpu(), SPEED);
     let is_assumed = |advice: Value| advice["assumed"].to_string().contains("host2 draws");
-    assert!(is_assumed(home.advice(&["--yes", "--write"])));
+    assert!(is_assumed(advise(&home, &["--yes", "--write"])));
     let first = home.read("policies/home.yaml");
     assert!(first.contains("watts: 40    # This is assumed."), "{first}");
     assert_eq!(first.matches("watts").count(), 1, "{first}");
-    assert!(is_assumed(home.advice(&["--write"])));
+    assert!(is_assumed(advise(&home, &["--write"])));
     assert_eq!(home.read("policies/home.yaml"), first);
 
-    home.write_policy("home.yaml", &first.replace("watts: 40", "watts: 62"));
-    assert!(!is_assumed(home.advice(&["--write"])));
+    home.write("policies/home.yaml", &first.replace("watts: 40", "watts: 62"));
+    assert!(!is_assumed(advise(&home, &["--write"])));
     let corrected = home.read("policies/home.yaml");
     assert!(corrected.contains("watts: 62") && !corrected.contains("assumed"), "{corrected}");
 }
@@ -529,9 +475,9 @@ fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
 #[test]
 fn assumed_watts_do_not_make_the_host_of_the_higher_tier_the_cheaper_one() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
-    let home = Home::of(&WORLD.replace("storages:", third));
-    home.write_policy(
-        "home.yaml",
+    let home = Home::without_policy(&WORLD.replace("storages:", third), SPEED);
+    home.write(
+        "policies/home.yaml",
         "timezone: UTC
 hosts:
   host1: { tier: low }
@@ -539,7 +485,7 @@ hosts:
   host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
 ",
     );
-    let text = home.advice(&[])["policy"]["text"].to_string();
+    let text = advise(&home, &[])["policy"]["text"].to_string();
     assert_eq!(text.matches("watts").count(), 1, "{text}");
 }
 
@@ -555,8 +501,8 @@ fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
     disks: [{ storage: local-zfs }]
     habits: [{ from: '18:00', for: 3h, cpu: 2%, network: 40 kB/s }]
 tokens:";
-    let home = Home::of(&without_gpu().replace("\ntokens:", guests));
-    let advice = home.advice(&["--yes", "--write"]);
+    let home = Home::without_policy(&without_gpu().replace("\ntokens:", guests), SPEED);
+    let advice = advise(&home, &["--yes", "--write"]);
     let first = home.read("policies/home.yaml");
     let policy: Value = serde_yaml::from_str(&first).expect("YAML");
     let rules = policy["guests"].as_array().expect("a list");
@@ -568,7 +514,7 @@ tokens:";
     }
     let missed = advice["savings"]["week"]["missed"].to_string();
     assert!(first.contains("run:") && !missed.contains("112"), "{advice:#}");
-    home.advice(&["--yes", "--write"]);
+    advise(&home, &["--yes", "--write"]);
     assert_eq!(home.read("policies/home.yaml"), first, "a second run changes nothing");
 }
 
@@ -577,9 +523,9 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
     let games = "  - { vmid: 104, kind: vm, name: games, host: host3, disks: [{ storage: local-zfs }], habits: [{ from: '19:00', for: 3h }] }\ntokens:";
     let world = without_gpu().replace("votes: 2, ", "").replace("storages:", third);
-    let home = Home::of(&world.replace("tokens:", games));
+    let home = Home::without_policy(&world.replace("tokens:", games), SPEED);
     for (choice, voters) in [("games=stop", 2), ("games=keep", 0)] {
-        let advice = home.advice(&["--choose", "dns,desktop=stop", "--choose", choice]);
+        let advice = advise(&home, &["--choose", "dns,desktop=stop", "--choose", choice]);
         let hours = advice["summary"]["hosts"].to_string();
         assert_eq!(hours.matches("the quorum needs its vote").count(), voters, "{hours}");
         let is_cheap = advice["guests"].to_string().contains("host2 is often on anyway");
@@ -590,7 +536,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
 #[test]
 fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
     let wiki = "  - { vmid: 104, kind: ct, name: wiki, host: host2, state: stopped, onboot: true, disks: [{ storage: local-zfs }] }\ntokens:";
-    let home = Home::of(&without_gpu().replace("tokens:", wiki));
-    let advice = home.advice(&["--yes", "--choose", "wiki=stop"]);
+    let home = Home::without_policy(&without_gpu().replace("tokens:", wiki), SPEED);
+    let advice = advise(&home, &["--yes", "--choose", "wiki=stop"]);
     assert!(fate(&advice, 104).0 == "off" && hours_off(&advice) > 100.0, "{advice:#}");
 }

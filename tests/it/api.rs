@@ -1,14 +1,14 @@
 //! The HTTP API, and the command line that uses it from another machine: the built program with a
 //! simulated cluster on loopback. Every answer is compared with the description that it serves.
 
-mod home;
+mod client;
 mod tls;
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
-use home::{ANNA, CI, Home, PASSWORD, READER};
+use client::{ANNA, CI, Client, PASSWORD, READER};
 use serde_json::{Value, json};
 use spot_testkit::running::Running;
 
@@ -18,8 +18,8 @@ fn host<'s>(status: &'s Value, name: &str) -> &'s Value {
 }
 
 /// Who holds the leases of a host.
-fn holders(home: &Home, name: &str) -> Vec<String> {
-    let status = home.get("/api/v1/status", READER).json();
+fn holders(api: &Client, name: &str) -> Vec<String> {
+    let status = api.get("/api/v1/status", READER).json();
     let leases = host(&status, name)["leases"].as_array().expect("leases").iter();
     let leases = leases.filter(|lease| lease["wants"] == "awake");
     leases.map(|lease| lease["by"].as_str().expect("a name").to_owned()).collect()
@@ -40,8 +40,8 @@ fn routed(folder: &Path, found: &mut BTreeSet<String>) {
 
 #[test]
 fn every_route_is_described_and_answers_as_described() {
-    let home = Home::start();
-    let paths = home.description["paths"].as_object().expect("paths");
+    let api = Client::start();
+    let paths = api.description["paths"].as_object().expect("paths");
     let mut routes = BTreeSet::new();
     routed(&Path::new(env!("CARGO_MANIFEST_DIR")).join("src/remote"), &mut routes);
     assert!(routes.len() > 20, "{routes:?}");
@@ -56,8 +56,8 @@ fn every_route_is_described_and_answers_as_described() {
             let is_command = item[method]["tags"][0] == "commands" && !path.ends_with("control");
             let path = if is_command { format!("{filled}?preview") } else { filled.clone() };
             // `send` compares each answer with the description.
-            home.send(method, &path, "", "");
-            let answer = home.send(method, &path, ANNA, "");
+            api.send(method, &path, "", "");
+            let answer = api.send(method, &path, ANNA, "");
             let works = [200, 409].contains(&answer.status) || !is_command;
             assert!(works, "{path}: {}", answer.body);
             if item[method]["tags"][0] == "reading" {
@@ -65,16 +65,16 @@ fn every_route_is_described_and_answers_as_described() {
             }
         }
     }
-    assert_eq!(home.commands(), 0, "previews change nothing");
+    assert_eq!(api.commands(), 0, "previews change nothing");
     // The page is private; monitors have its password or a token.
     for path in ["/metrics", "/ok", "/ok/host3", "/summary"] {
-        assert_eq!([PASSWORD, READER, ""].map(|it| home.get(path, it).status), [200, 200, 401]);
+        assert_eq!([PASSWORD, READER, ""].map(|it| api.get(path, it).status), [200, 200, 401]);
     }
 }
 
 #[test]
 fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
-    let home = Home::start();
+    let api = Client::start();
     let up = "/api/v1/hosts/host3/up";
     let ask = r#"{"v":1,"ask":{"want":"up","hosts":["host3"]}}"#;
     let large = "x".repeat(64 * 1024 + 1);
@@ -99,27 +99,27 @@ fn a_wrong_token_or_option_is_refused_and_changes_nothing() {
         ("/api/v1/hosts/host9/up", ANNA, "", 409, "no policy names a host host9"),
         ("/api/v1/hosts/host1/down", ANNA, "", 409, "always on"),
     ] {
-        let answer = home.send("post", path, token, body);
+        let answer = api.send("post", path, token, body);
         assert_eq!(answer.status, status, "{path} {body}: {}", answer.body);
         assert!(answer.body.contains(why), "{path} {body}: {}", answer.body);
     }
     for (method, path, status) in [("get", up, 405), ("post", "/api/v1/hosts/host3/fence", 404)] {
-        let answer = home.send_undescribed(method, path, ANNA, "");
+        let answer = api.send_undescribed(method, path, ANNA, "");
         assert!(answer.status == status && answer.json()["error"].is_object(), "{}", answer.body);
     }
     for _ in 0..10 {
-        assert_eq!(home.get("/api/v1/status", "an-old-token-of-a-script").status, 401);
+        assert_eq!(api.get("/api/v1/status", "an-old-token-of-a-script").status, 401);
     }
-    assert_eq!(home.commands(), 0, "and the right token still reads this");
+    assert_eq!(api.commands(), 0, "and the right token still reads this");
 }
 
 #[test]
 fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
-    let home = Home::start();
+    let api = Client::start();
     let control = |token, what: Value| {
         let mut request = json!({ "v": 1 });
         request.as_object_mut().expect("an object").extend(what.as_object().expect("one").clone());
-        home.send("post", "/api/v1/control", token, &request.to_string())
+        api.send("post", "/api/v1/control", token, &request.to_string())
     };
     for time in ["9999-12-30T00:00:00Z", "9999-12-30T22:00:00Z", "-009999-01-02T02:00:00Z"] {
         let agenda =
@@ -135,47 +135,47 @@ fn no_time_at_the_edge_of_the_calendar_ends_the_service() {
     let last = json!({ "at": "agenda", "days": u32::MAX, "from": "8999-12-31T00:00:00Z" });
     assert_eq!(control(READER, json!({ "look": last })).json()["seen"]["days"], 400);
     for options in ["from=9999-12-30T21:59:00Z&until=18:00", "from=9999-12-30T21:59:00Z&for=1h"] {
-        let answer = home.send("post", "/api/v1/hosts/host3/up", ANNA, options);
+        let answer = api.send("post", "/api/v1/hosts/host3/up", ANNA, options);
         assert!([400, 409].contains(&answer.status), "{options}: {}", answer.body);
     }
-    assert_eq!(home.commands(), 0, "and it still answers");
+    assert_eq!(api.commands(), 0, "and it still answers");
 }
 
 #[test]
 fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
-    let home = Home::start();
-    let post = |path: &str, token, body| home.send("post", &format!("/api/v1/{path}"), token, body);
+    let api = Client::start();
+    let post = |path: &str, token, body| api.send("post", &format!("/api/v1/{path}"), token, body);
     let woken = post("hosts/host3/up?wait=2m", CI, r#"{"for":"4h","because":"builds"}"#);
     assert_eq!((woken.status, &woken.json()["commands"][0]["state"]), (200, &json!("done")));
-    assert_eq!(host(&home.get("/api/v1/status", CI).json(), "host3")["state"], "awake");
+    assert_eq!(host(&api.get("/api/v1/status", CI).json(), "host3")["state"], "awake");
     assert_eq!(post("hosts/host3/up?for=4h", CI, "").status, 200);
-    assert_eq!(holders(&home, "host3"), ["ci"]);
+    assert_eq!(holders(&api, "host3"), ["ci"]);
 
     // Another's lease ends only with a confirmation, and comes back with `undo`.
     assert_eq!(post("hosts/host2/up?for=4h", CI, "").status, 200);
     let shown = post("hosts/host2/down?preview", ANNA, "").json();
     assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("ci's lease")), "{shown}");
     assert_eq!(post("hosts/host2/down", ANNA, "").status, 428);
-    assert_eq!(holders(&home, "host2"), ["ci"]);
+    assert_eq!(holders(&api, "host2"), ["ci"]);
     // A guest that cannot leave keeps host2 on, whoever asks.
     assert_eq!(post("hosts/host2/down?yes&wait=1s", ANNA, "").json()["said"], "taken");
-    assert_eq!(holders(&home, "host2"), [""; 0]);
-    assert_eq!(home.laptop(ANNA, &["undo", "host2"]).0, 0);
-    assert_eq!(holders(&home, "host2"), ["ci"]);
+    assert_eq!(holders(&api, "host2"), [""; 0]);
+    assert_eq!(api.laptop(ANNA, &["undo", "host2"]).0, 0);
+    assert_eq!(holders(&api, "host2"), ["ci"]);
 
     assert_eq!(post("hosts/host3/up", CI, "from=2026-11-25+09:00&until=11:00").status, 200);
     for _ in 0..2 {
         assert_eq!(post("hosts/host3/release", CI, "").status, 200);
     }
-    assert_eq!(holders(&home, "host3"), [""; 0]);
-    let booked = &home.get("/api/v1/status", CI).json()["booked"][0];
+    assert_eq!(holders(&api, "host3"), [""; 0]);
+    let booked = &api.get("/api/v1/status", CI).json()["booked"][0];
     assert_eq!(booked["closes"], "2026-11-25T10:00:00Z", "it stands, in the policy's zone");
     // The page warns of the sentences in `others`.
     let shown = post("hosts/host3/release?preview", ANNA, "").json();
     assert!(shown["others"][0].as_str().is_some_and(|it| it.contains("booking by ci")), "{shown}");
 
     // A guest that was never seen running is not in the status.
-    let (code, said) = home.laptop(READER, &["why", "games"]);
+    let (code, said) = api.laptop(READER, &["why", "games"]);
     assert!(code == 0 && said.contains("games is stopped on host2"), "{said}");
     assert!(said.contains("up --guest 203"), "{said}");
     let started = post("guests/games/up?wait=2m", ANNA, "");
@@ -185,9 +185,9 @@ fn tokens_hold_leases_and_a_repeated_request_does_no_harm() {
 
 #[test]
 fn a_token_books_a_holiday_and_stops_a_guest() {
-    let home = Home::start();
-    let post = |path: &str, token| home.send("post", &format!("/api/v1/{path}"), token, "");
-    let bookings = || home.get("/api/v1/status", READER).json()["bookings"].clone();
+    let api = Client::start();
+    let post = |path: &str, token| api.send("post", &format!("/api/v1/{path}"), token, "");
+    let bookings = || api.get("/api/v1/status", READER).json()["bookings"].clone();
     let holiday = "hosts/host3/down?from=2026-12-24&until=2027-01-04";
     assert_eq!(post(&format!("{holiday}&preview"), ANNA).json()["said"], "shown");
     assert_eq!(post("hosts/host3/down?from=2026-01-01&for=1h", ANNA).status, 400);
@@ -209,17 +209,17 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     assert_eq!(post("guests/202/down?yes", ANNA).status, 409);
     let stopped = post("guests/games/down?wait=2m", ANNA);
     assert_eq!(stopped.json()["commands"][0]["state"], "done", "{}", stopped.body);
-    assert_eq!(holders(&home, "host2"), [""; 0]);
+    assert_eq!(holders(&api, "host2"), [""; 0]);
 }
 
 #[test]
 fn a_token_releases_only_what_it_began() {
-    let home = Home::start();
+    let api = Client::start();
     let post = |command: &str, token| {
-        let answer = home.send("post", &format!("/api/v1/hosts/host2/{command}"), token, "");
+        let answer = api.send("post", &format!("/api/v1/hosts/host2/{command}"), token, "");
         assert_eq!(answer.status, 200, "{command}: {}", answer.body);
     };
-    let shown = || host(&home.get("/api/v1/status", READER).json(), "host2").clone();
+    let shown = || host(&api.get("/api/v1/status", READER).json(), "host2").clone();
     let paused = || shown()["leases"].to_string().contains("\"rest\"");
     let drained = || shown()["emptying"] == true;
     let testing = || shown()["proving"] == true;
@@ -228,7 +228,7 @@ fn a_token_releases_only_what_it_began() {
     for (command, stands) in cases {
         post(command, ANNA);
         post("release", CI);
-        let (code, said) = home.laptop(CI, &["release", "host2"]);
+        let (code, said) = api.laptop(CI, &["release", "host2"]);
         assert!(code == 1 && said.contains("--yes") && stands(), "{command}: {said}");
         post("release", ANNA);
         assert!(!stands(), "{command}");
@@ -236,21 +236,21 @@ fn a_token_releases_only_what_it_began() {
     post("drain", ANNA);
     post("up", CI);
     post("release", CI);
-    assert!(drained() && !holders(&home, "host2").contains(&"ci".to_owned()));
+    assert!(drained() && !holders(&api, "host2").contains(&"ci".to_owned()));
     post("release?yes", CI);
     assert!(!drained());
 }
 
 #[test]
 fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
-    let home = Home::start();
-    let (code, said) = home.laptop(ANNA, &["up", "host3", "--for", "4h"]);
+    let api = Client::start();
+    let (code, said) = api.laptop(ANNA, &["up", "host3", "--for", "4h"]);
     assert!(
         code == 0 && said.contains("waking host3") && said.contains("is on and ready"),
         "{said}"
     );
     assert!(!said.contains("unencrypted"), "loopback needs no warning: {said}");
-    assert_eq!(holders(&home, "host3"), ["anna"]);
+    assert_eq!(holders(&api, "host3"), ["anna"]);
     for arguments in [
         &["down", "host1"][..],
         &["undo", "host2"],
@@ -258,39 +258,39 @@ fn a_laptop_without_spot_yaml_gets_what_the_socket_gives() {
         &["unfreeze", "host3"],
         &["agenda", "--from", "2026-12-01", "--days", "2"],
     ] {
-        assert_eq!(home.laptop(ANNA, arguments), home.at_socket(arguments), "{arguments:?}");
+        assert_eq!(api.laptop(ANNA, arguments), api.at_socket(arguments), "{arguments:?}");
     }
-    let (code, said) = home.laptop(READER, &["history", "--json"]);
+    let (code, said) = api.laptop(READER, &["history", "--json"]);
     assert!(code == 0 && said.contains("anna"), "{said}");
     for (token, arguments, why) in [
         (READER, &["down", "host3"][..], "may only read"),
         ("0123456789abcdef", &["status"], "not listed in spot.yaml"),
         ("", &["status"], "SPOT_API_TOKEN"),
     ] {
-        let (code, said) = home.laptop(token, arguments);
+        let (code, said) = api.laptop(token, arguments);
         assert!(code == 2 && said.contains(why), "{arguments:?}: {said}");
     }
-    let (code, said) = home.laptop(ANNA, &["up", "--guest", "games"]);
+    let (code, said) = api.laptop(ANNA, &["up", "--guest", "games"]);
     assert!(code == 0 && said.matches("runs on host2").count() == 1, "{said}");
 }
 
 #[test]
 fn a_program_runs_on_the_machine_of_a_caller_who_may_act() {
-    let home = Home::start();
-    let (code, said) = home.laptop(CI, &["up", "host3", "--", "sh", "-c", "ls; exit 3"]);
+    let api = Client::start();
+    let (code, said) = api.laptop(CI, &["up", "host3", "--", "sh", "-c", "ls; exit 3"]);
     assert!(code == 3 && said.starts_with("home.yaml\n"), "{code}: {said}");
-    assert_eq!(holders(&home, "host3"), [""; 0]);
-    let (code, said) = home.laptop(READER, &["up", "host3", "--", "ls"]);
+    assert_eq!(holders(&api, "host3"), [""; 0]);
+    let (code, said) = api.laptop(READER, &["up", "host3", "--", "ls"]);
     assert!(code == 2 && !said.contains("home.yaml"), "{code}: {said}");
 }
 
 #[test]
 fn thirty_jobs_from_one_machine_leave_no_lease_behind() {
-    let home = Home::start();
-    let start = |_| Running::start(home.remote(CI).args(["up", "host3", "--", "true"]));
+    let api = Client::start();
+    let start = |_| Running::start(api.remote(CI).args(["up", "host3", "--", "true"]));
     for job in Vec::from_iter((0..30).map(start)) {
         let (code, said) = job.ends();
         assert_eq!(code, 0, "{said}");
     }
-    assert_eq!(holders(&home, "host3"), [""; 0]);
+    assert_eq!(holders(&api, "host3"), [""; 0]);
 }

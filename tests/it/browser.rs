@@ -16,11 +16,11 @@ use fantoccini::wd::{Capabilities, WebDriverCompatibleCommand};
 use fantoccini::{Client, ClientBuilder, Locator};
 use hyper_util::client::legacy::connect::HttpConnector;
 use serde_json::{Value, json};
-use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 use url::{ParseError, Url};
+
+use crate::fixture::{Home, spot};
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
@@ -59,58 +59,15 @@ policies:
   - { name: evenings, hosts: [host3], run: [{ from: '0 18 * * *', for: 4h }] }
 ";
 
-/// A simulated cluster, and the service with its page.
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
-    service: Option<Running>,
-    address: String,
-}
-
-impl Home {
-    fn new() -> Home {
-        Home::of(WORLD, POLICY)
-    }
-
-    fn of(world: &str, policy: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        let write = |name: &str, text: &str| {
-            fs::write(folder.path().join(name), text).expect("written");
-        };
-        write("world.yaml", world);
-        fs::create_dir(folder.path().join("policies")).expect("made");
-        write("policies/home.yaml", policy);
-        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
-        let yaml = cluster.config();
-        // The page must have the same address after a restart, so its port is chosen once.
-        let address = free_address().to_string();
-        let page = format!("page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}");
-        write("spot.yaml", &format!("{}\n{page}\n", yaml));
-        let mut home = Home { folder, _cluster: cluster, service: None, address };
-        home.start(START);
-        home
-    }
-
-    fn start(&mut self, at: &str) {
-        let mut service = Running::start(
-            spot(self.folder.path())
-                .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
-                .env("PAGE_PASSWORD", PASSWORD)
-                .args(["--config", "spot.yaml", "run", "--clock", &format!("{at}@{SPEED}")]),
-        );
-        service.says("the page is at");
-        self.service = Some(service);
-    }
-
-    fn url(&self, path: &str) -> String {
-        format!("http://{}{path}", self.address)
-    }
-}
-
-fn spot(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.current_dir(folder).env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
-    command
+/// A home whose service runs with its web UI.
+fn served(world: &str, policy: &str) -> Home {
+    let mut home = Home::at_speed(world, policy, SPEED).with_env("PAGE_PASSWORD", PASSWORD);
+    let address = home.web_address();
+    home.add_config(&format!(
+        "page: {{ listen: '{address}', password: {{ env: PAGE_PASSWORD }} }}\n"
+    ));
+    home.serve(START);
+    home
 }
 
 /// One browser, and its driver.
@@ -286,7 +243,7 @@ impl Browser {
 /// Runs a test with a home and a browser.
 fn play(story: impl AsyncFnOnce(&mut Home, &Browser)) {
     browsed(async |browser| {
-        let mut home = Home::new();
+        let mut home = served(WORLD, POLICY);
         story(&mut home, browser).await;
     });
 }
@@ -313,7 +270,7 @@ fn host(name: &str) -> String {
 fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
     browsed(async |browser| {
         // The boot must outlast the loading of two pages, also on a busy machine.
-        let home = &mut Home::of(&WORLD.replace("boot_seconds: 30", "boot_seconds: 300"), POLICY);
+        let home = &mut served(&WORLD.replace("boot_seconds: 30", "boot_seconds: 300"), POLICY);
         let host3 = host("host3");
         browser.goto(&home.url("/")).await;
         let resting = format!("document.querySelector(\"{host3}\").dataset.state === 'resting'");
@@ -354,11 +311,11 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
         browser.goto(&home.url("/")).await;
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
         browser.script("window.sameAsBefore = true").await;
-        let service = home.service.take().expect("it runs");
+        let service = home.running.take().expect("it runs");
         drop(service);
         browser.until("document.getElementById('live').textContent === 'not live'").await;
         let renewed = browser.script("return document.documentElement.dataset.renewed").await;
-        home.start("2026-11-23T07:30:00Z");
+        home.serve("2026-11-23T07:30:00Z");
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
         browser
             .until(&format!(
@@ -375,11 +332,9 @@ fn a_button_wakes_a_host_blocks_are_shown_and_a_restart_is_survived() {
 #[ignore = "needs chromium; tests/run installs it"]
 fn an_open_private_page_shows_the_login_once_its_session_has_ended() {
     play(async |home, browser| {
-        drop(home.service.take());
-        let path = home.folder.path().join("spot.yaml");
-        let yaml = fs::read_to_string(&path).expect("it was written");
-        fs::write(&path, yaml.replace("page: {", "page: { private: true,")).expect("written");
-        home.start("2026-11-23T07:30:00Z");
+        drop(home.running.take());
+        home.configure(|config| config.replace("page: {", "page: { private: true,"));
+        home.serve("2026-11-23T07:30:00Z");
         browser.log_in(home).await;
         browser.until("document.getElementById('live').dataset.state === 'on'").await;
         // Logs out like another tab of the same browser, without touching this page.
@@ -548,7 +503,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
 #[ignore = "needs chromium; tests/run installs it"]
 fn turning_off_takes_a_date_and_warns_of_a_needed_vote() {
     browsed(async |browser| {
-        let home = Home::of(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
+        let home = served(&WORLD.replace("votes: 3", "votes: 1"), POLICY);
         browser.log_in(&home).await;
         browser.until("document.body.innerText.includes('2 of 3 votes')").await;
         browser.goto(&home.url("/ask/down/host2?hours=4")).await;
@@ -571,7 +526,7 @@ fn another_hour_is_confirmed_with_its_end() {
         "policies:\n  - { name: early, hosts: [host2], run: [{ from: '06:00', for: 80m }] }";
     let policy = POLICY.replace("policies:", early).replace("wake:", "enforce: true, wake:");
     browsed(async |browser| {
-        let home = Home::of(WORLD, &policy);
+        let home = served(WORLD, &policy);
         browser.log_in(&home).await;
         browser.dressed(PHONE, "light").await;
         browser.until("document.querySelector('form.hour')").await;
@@ -595,7 +550,7 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
     let more = "  host4: { tier: high, mac: 'a8:a1:59:00:00:04' }
   host5: { tier: high, mac: 'a8:a1:59:00:00:55', boot_within: 1m }\nguests:";
     browsed(async |browser| {
-        let home = Home::of(&world, &POLICY.replace("guests:", more));
+        let home = served(&world, &POLICY.replace("guests:", more));
         browser.log_in(&home).await;
         browser.dressed(PHONE, "light").await;
         browser.until("document.querySelectorAll('[data-state=resting].host').length === 3").await;
@@ -750,7 +705,8 @@ fn the_page_is_readable_on_phone_and_desktop_in_light_and_dark() {
 fn a_demo_can_be_watched_live_and_accepts_commands() {
     browsed(async |browser| {
         let folder = tempfile::tempdir().expect("a folder");
-        let mut demo = spot(folder.path());
+        let mut demo = spot();
+        demo.current_dir(folder.path());
         demo.env("TMPDIR", folder.path()).args(["demo", "--page", "127.0.0.1:0"]);
         let mut demo = Running::start(&mut demo);
         let line = demo.says("The page is at ");
@@ -774,7 +730,8 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
         );
 
         let password = line.split('`').nth(1).expect("the password is printed");
-        let mut week = spot(folder.path());
+        let mut week = spot();
+        week.current_dir(folder.path());
         week.env("SPOT_URL", url).env("SPOT_API_TOKEN", password).args(["history", "--week"]);
         let week = week.output().expect("it runs");
         assert!(String::from_utf8_lossy(&week.stdout).contains("it is always on"), "{week:?}");

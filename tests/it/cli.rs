@@ -17,16 +17,14 @@ mod reload;
 mod voters;
 
 use std::fs;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::path::Path;
+use std::process::Stdio;
 
 use serde_json::Value;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
-const SPEED: u32 = 40;
-const START: &str = "2026-11-23T05:00:00Z";
+use crate::fixture::{Home, SPEED, START, Shape, exit_and_output, spot};
 
 const WORLD: &str = "
 cluster: homelab
@@ -62,105 +60,11 @@ policies:
     run: [{ from: '0 20 * * *', for: 1h }]
 ";
 
-/// The promised JSON schema of one command.
-struct Shape(jsonschema::Validator);
-
-impl Shape {
-    fn named(name: &str) -> Shape {
-        let schema = spot::cli::output_schema(name).expect(name);
-        Shape(jsonschema::validator_for(&schema).expect("a schema"))
-    }
-
-    fn holds(&self, document: &Value) {
-        let faults: Vec<String> = self
-            .0
-            .iter_errors(document)
-            .map(|fault| format!("{}: {fault}", fault.instance_path()))
-            .collect();
-        assert!(faults.is_empty(), "{}\n{document:#}", faults.join("\n"));
-    }
-}
-
-fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command
-        .env_remove("JOURNAL_STREAM")
-        .env("NO_COLOR", "1")
-        .env("TZ", "UTC")
-        .env("COLUMNS", "1000");
-    command
-}
-
-/// A folder with `spot.yaml`, policies and state, beside a simulated cluster.
-struct Home {
-    folder: TempDir,
-    cluster: Simulator,
-    config: String,
-}
-
 impl Home {
-    /// Starts the cluster and uses the `spot.yaml` that it prints.
+    /// The home of most tests of the command line.
     fn new() -> Home {
         Home::of(WORLD, POLICY)
     }
-
-    fn of(world: &str, policy: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), world).expect("written");
-        fs::create_dir(folder.path().join("policies")).expect("made");
-        fs::write(folder.path().join("policies/home.yaml"), policy).expect("written");
-        let cluster = Simulator::start(
-            spot().current_dir(folder.path()),
-            &["--requests", "requests.jsonl", "--speed", &SPEED.to_string()],
-        );
-        let config = cluster.config();
-        let home = Home { config: config + "\n", folder, cluster };
-        home.configure(|config| config.to_owned());
-        home
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
-    /// Writes `spot.yaml` after `change` has edited it.
-    fn configure(&self, change: impl Fn(&str) -> String) {
-        fs::write(self.path("spot.yaml"), change(&self.config)).expect("written");
-    }
-
-    fn command(&self, args: &[&str]) -> Command {
-        let mut command = spot();
-        command
-            .current_dir(self.folder.path())
-            .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
-            .args(["--config", "spot.yaml"])
-            .args(args);
-        command
-    }
-
-    /// Runs a command to its end; returns its exit code and both outputs.
-    fn spot(&self, args: &[&str]) -> (i32, String, String) {
-        exit_and_output(&self.command(args).stdin(Stdio::null()).output().expect("it runs"))
-    }
-
-    /// Starts the service and waits until its socket answers.
-    fn service(&self) -> Running {
-        let clock = format!("{START}@{SPEED}");
-        let mut service = Running::start(&mut self.command(&["run", "--clock", &clock]));
-        service.says("host1 is ready");
-        service
-    }
-
-    fn json(&self, args: &[&str]) -> Value {
-        let (code, out, err) = self.spot(args);
-        assert_eq!(code, 0, "{args:?}: {out}{err}");
-        serde_json::from_str(&out).unwrap_or_else(|why| panic!("{args:?}: {why}\n{out}"))
-    }
-}
-
-fn exit_and_output(output: &Output) -> (i32, String, String) {
-    let text = |bytes: &[u8]| String::from_utf8(bytes.to_vec()).expect("UTF-8");
-    (output.status.code().unwrap_or(-1), text(&output.stdout), text(&output.stderr))
 }
 
 #[test]
@@ -191,7 +95,7 @@ fn every_read_command_prints_the_documented_json() {
 fn what_if_needs_only_a_file() {
     let folder = tempfile::tempdir().expect("a folder");
     let spot = |args: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+        let mut command = spot();
         command.current_dir(folder.path()).args(["--config", "/nowhere/spot.yaml", "quorum"]);
         exit_and_output(&command.args(args).output().expect("spot starts"))
     };
@@ -275,7 +179,7 @@ fn a_host_is_woken_and_powered_off_by_commands() {
     assert!(out.contains("host3 can go off from ") && out.ends_with("host3 is off\n"), "{out}");
     let (_, at_removal, _) = home.spot(&["hosts-off"]);
     assert!(at_removal.contains("host3 is off") && !at_removal.contains("host1"), "{at_removal}");
-    let requests = fs::read_to_string(home.path("requests.jsonl")).expect("written");
+    let requests = home.read("requests.jsonl");
     assert!(requests.contains("\"command\":\"shutdown\""), "a power-off was asked for");
     assert!(!requests.contains("11111111-2222"), "the secret is never written");
 }
@@ -802,10 +706,9 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     assert!(said.contains("lacks VM.Audit VM.Migrate VM.PowerMgmt on /vms"), "{said}");
     assert!(said.contains("pveum acl modify /vms --roles SpotGuest --users"), "{said}");
 
-    let shown = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
-    let shown = shown.and_then(|line| line.split_whitespace().nth(2)).expect("a fingerprint");
+    let shown = home.cluster.fingerprint("host1");
     let wrong = "AB".to_owned() + &":AB".repeat(31);
-    let (code, said) = doctor(&home, right, |config| config.replace(shown, &wrong));
+    let (code, said) = doctor(&home, right, |config| config.replace(&shown, &wrong));
     assert_eq!(code, 1, "{said}");
     let other = said.contains("shows a certificate that is not pinned in spot.yaml");
     assert!(other && said.contains(&format!("- \"{shown}\"")), "the pin to add: {said}");
@@ -834,8 +737,7 @@ fn problems_of_an_installation_are_reported_with_a_remedy() {
     };
     let (code, said) = doctor(&home, right, two);
     assert!(code == 1 && said.contains("host3 has no address"), "{said}");
-    let pin = home.cluster.process.seen.iter().find(|line| line.starts_with("host3  https"));
-    let pin = pin.and_then(|line| line.split_whitespace().nth(2)).expect("a fingerprint");
+    let pin = home.cluster.fingerprint("host3");
     assert!(said.contains(&format!("pins: [\"{pin}\"]")), "the lines to add: {said}");
 
     // Policy and cluster use different names.

@@ -2,11 +2,11 @@
 //! shells complete the command line, as with TAB.
 
 use std::fs;
-use std::os::unix::fs::PermissionsExt;
-use std::path::Path;
-use std::process::{Command, Stdio};
 
-use tempfile::TempDir;
+use crate::fixture::{Home, PROGRAM, run};
+
+/// Only the policy names the other two hosts.
+const WORLD: &str = "hosts: [{ name: host1, mac: 'a8:a1:59:00:00:01' }]";
 
 const POLICY: &str = "
 timezone: UTC
@@ -17,66 +17,27 @@ hosts:
 policies: []
 ";
 
-/// A home whose `spot` finds three host names in its files, without a service.
-struct Home(TempDir);
-
-impl Home {
-    fn new() -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        let path = folder.path();
-        fs::create_dir(path.join("policies")).expect("a folder");
-        fs::write(path.join("policies/home.yaml"), POLICY).expect("written");
-        fs::write(path.join("token"), "11111111-2222-3333-4444-555555555555").expect("written");
-        mode(&path.join("token"), 0o600);
-        let pin = ["AB"; 32].join(":");
-        let config = format!(
-            "hosts:\n  host1: {{ url: \"https://127.0.0.1:1\", pins: [\"{pin}\"] }}\n\
-             token: {{ id: \"spot@pve!spot\", file: token }}\n\
-             policies: policies\nstate: state\nsocket: spot.sock\n"
-        );
-        fs::write(path.join("spot.yaml"), config).expect("written");
-        let program = env!("CARGO_BIN_EXE_spot");
-        let shown = path.display();
-        let script = format!("#!/bin/sh\nexec {program} --config {shown}/spot.yaml \"$@\"\n");
-        fs::create_dir(path.join("bin")).expect("a folder");
-        fs::write(path.join("bin/spot"), script).expect("written");
-        mode(&path.join("bin/spot"), 0o755);
-        Home(folder)
-    }
-
-    fn path(&self) -> &Path {
-        self.0.path()
-    }
-
-    /// Installs the completion script where a shell finds it.
-    fn completions(&self, shell: &str, name: &str) {
-        let output = Command::new(env!("CARGO_BIN_EXE_spot"))
-            .args(["completions", shell])
-            .output()
-            .expect("it runs");
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-        fs::write(self.path().join(name), output.stdout).expect("written");
-    }
-
-    /// The output of a shell.
-    fn shell(&self, program: &str, arguments: &[&str]) -> String {
-        #[expect(clippy::disallowed_methods, reason = "the shell finds its own programs by it")]
-        let path = std::env::var("PATH").expect("a path");
-        let mut command = Command::new(program);
-        command
-            .args(arguments)
-            .current_dir(self.path())
-            .env("PATH", format!("{}:{path}", self.path().join("bin").display()))
-            .env("HOME", self.path())
-            .env("TERM", "xterm")
-            .stdin(Stdio::null());
-        let output = command.output().unwrap_or_else(|why| panic!("{program}: {why}"));
-        String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned()
-    }
+/// A home with the completion script for `shell` in `file`. Neither a service nor a host answers.
+fn installed(shell: &str, file: &str) -> Home {
+    let home = Home::of(WORLD, POLICY);
+    home.configure(|config| config.replace(&home.cluster.url("host1"), "https://127.0.0.1:1"));
+    let config = home.path("spot.yaml");
+    let wrapper = format!("#!/bin/sh\nexec {PROGRAM} --config {} \"$@\"\n", config.display());
+    home.write_with_mode("bin/spot", &wrapper, 0o755);
+    let (code, script, err) = home.spot(&["completions", shell]);
+    assert_eq!(code, 0, "{err}");
+    home.write(file, &script);
+    home
 }
 
-fn mode(path: &Path, mode: u32) {
-    fs::set_permissions(path, fs::Permissions::from_mode(mode)).expect("closed");
+/// The output of a shell.
+fn shell(home: &Home, program: &str, arguments: &[&str]) -> String {
+    #[expect(clippy::disallowed_methods, reason = "the shell finds its own programs by it")]
+    let path = std::env::var("PATH").expect("a path");
+    let mut command = home.program(program);
+    command.env("PATH", format!("{}:{path}", home.path("bin").display()));
+    command.env("HOME", home.folder.path()).env("TERM", "xterm");
+    run(command.args(arguments)).1
 }
 
 /// Command lines that need a host name at the end.
@@ -91,8 +52,7 @@ const HOSTS_BELONG: [&[&str]; 6] = [
 
 #[test]
 fn bash_completes_host_names() {
-    let home = Home::new();
-    home.completions("bash", "spot.bash");
+    let home = installed("bash", "spot.bash");
     let complete = |words: &[&str]| {
         let list: Vec<String> = words.iter().map(|word| format!("'{word}'")).collect();
         let (last, before) = (words.len(), words.len() - 1);
@@ -102,49 +62,47 @@ fn bash_completes_host_names() {
              printf '%s\\n' \"${{COMPREPLY[@]}}\"",
             list.join(" ")
         );
-        home.shell("bash", &["--norc", "--noprofile", "-c", &script])
+        shell(&home, "bash", &["--norc", "--noprofile", "-c", &script])
     };
     for words in HOSTS_BELONG {
-        let told = complete(words);
+        let offered = complete(words);
         for host in ["host1", "host2", "host3"] {
-            assert!(told.lines().any(|line| line == host), "{words:?}: {told}");
+            assert!(offered.lines().any(|line| line == host), "{words:?}: {offered}");
         }
     }
     for words in [&["plan", ""][..], &["check", ""]] {
-        let told = complete(words);
-        assert!(!told.contains("host1"), "{words:?}: {told}");
+        let offered = complete(words);
+        assert!(!offered.contains("host1"), "{words:?}: {offered}");
     }
     let commands = complete(&[""]);
     assert!(commands.contains("freeze") && !commands.contains("host-names"), "{commands}");
     // Without any file there are no completions and no errors.
-    fs::remove_file(home.path().join("spot.yaml")).expect("removed");
-    let told = complete(&["up", "hos"]);
-    assert_eq!(told.trim(), "");
+    fs::remove_file(home.path("spot.yaml")).expect("removed");
+    let offered = complete(&["up", "hos"]);
+    assert_eq!(offered.trim(), "");
 }
 
 #[test]
 #[ignore = "needs fish; tests/run installs it"]
 fn fish_completes_host_names() {
-    let home = Home::new();
-    home.completions("fish", "spot.fish");
+    let home = installed("fish", "spot.fish");
     for words in HOSTS_BELONG {
         let line = format!("spot {}", words.join(" "));
         let script = format!("source ./spot.fish; complete -C '{line}'");
-        let told = home.shell("fish", &["--no-config", "-c", &script]);
+        let offered = shell(&home, "fish", &["--no-config", "-c", &script]);
         for host in ["host2", "host3"] {
-            assert!(told.lines().any(|line| line.starts_with(host)), "{line}: {told}");
+            assert!(offered.lines().any(|line| line.starts_with(host)), "{line}: {offered}");
         }
     }
     let script = "source ./spot.fish; complete -C 'spot plan '";
-    let told = home.shell("fish", &["--no-config", "-c", script]);
-    assert!(!told.contains("host1"), "{told}");
+    let offered = shell(&home, "fish", &["--no-config", "-c", script]);
+    assert!(!offered.contains("host1"), "{offered}");
 }
 
 #[test]
 #[ignore = "needs zsh; tests/run installs it"]
 fn zsh_completes_host_names() {
-    let home = Home::new();
-    home.completions("zsh", "_spot");
+    let home = installed("zsh", "_spot");
     // Completion in zsh works only at a prompt, so it gets a terminal of its own.
     let script = r#"
         zmodload zsh/zpty
@@ -159,7 +117,7 @@ fn zsh_completes_host_names() {
     "#;
     for line in ["up ", "status ", "why ", "history --host ", "quorum --off "] {
         let script = script.replace("LINE", line);
-        let told = home.shell("timeout", &["30", "zsh", "-f", "-c", &script]);
-        assert!(told.contains("host2") && told.contains("host3"), "{line}: {told:?}");
+        let offered = shell(&home, "timeout", &["30", "zsh", "-f", "-c", &script]);
+        assert!(offered.contains("host2") && offered.contains("host3"), "{line}: {offered:?}");
     }
 }

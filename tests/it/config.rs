@@ -2,13 +2,14 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::process::Command;
 
 use serde_json::{Value, json};
 use spot::config::Config;
 use spot::config::keys::{FILE, Form, Key, REQUIRED, Section};
 use spot::config::schema::schema;
 use tempfile::TempDir;
+
+use crate::fixture::spot;
 
 const EVERY_MAPPING: &str = include_str!("config/every-mapping.yaml");
 /// A word that is similar to no other, so that a reader answers with all words that it knows.
@@ -157,7 +158,7 @@ fn spot_check_judges_the_file_without_its_secrets() {
     let write =
         |name: &str, text: &str| fs::write(folder.path().join(name), text).expect("written");
     let check = |args: &[&str]| {
-        let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+        let mut command = spot();
         let output = command.current_dir(folder.path()).arg("check").args(args).output();
         let output = output.expect("it runs");
         let said = String::from_utf8([output.stdout, output.stderr].concat()).expect("UTF-8");
@@ -200,7 +201,7 @@ fn a_unit_that_got_no_credentials_is_told_why() {
     fs::write(folder.path().join("spot.yaml"), text).expect("written");
     // Not even root can look into this.
     fs::write(folder.path().join("credentials"), "").expect("written");
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
+    let mut command = spot();
     command.current_dir(folder.path()).args(["--config", "spot.yaml", "run"]);
     let output = command.env("INVOCATION_ID", "1").env_remove("CREDENTIALS_DIRECTORY").output();
     let said = String::from_utf8(output.expect("it runs").stderr).expect("UTF-8");

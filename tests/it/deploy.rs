@@ -7,7 +7,6 @@
 use std::fs;
 use std::io::{BufRead, BufReader, PipeWriter, Read, Write};
 use std::net::TcpListener;
-use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixDatagram;
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
@@ -15,10 +14,10 @@ use std::sync::mpsc::channel;
 use std::time::Duration;
 
 use nix::fcntl::{FcntlArg, OFlag, fcntl};
-use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
+
+use crate::fixture::{Home, PROGRAM, SECRET, run, spot};
 
 const LIMIT: Duration = Duration::from_secs(40);
 
@@ -27,6 +26,8 @@ cluster: homelab
 hosts:
   - { name: host1, votes: 3, mac: 'a8:a1:59:00:00:01', always_on: true }
   - { name: host2, votes: 1, mac: 'a8:a1:59:00:00:02', state: off }
+tokens:
+  - { id: 'root@pam!full', secret: '11111111-2222-3333-4444-555555555555' }
 ";
 const POLICY: &str = "
 timezone: UTC
@@ -39,39 +40,9 @@ fn deploy(name: &str) -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("deploy").join(name)
 }
 
-fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
-    command
-}
-
-/// A folder with all files of the service, and a simulated cluster.
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
-}
-
-impl Home {
-    fn new(more: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        let at = |name: &str| folder.path().join(name);
-        fs::write(at("world.yaml"), WORLD).expect("written");
-        fs::create_dir(at("policies")).expect("made");
-        fs::write(at("policies/home.yaml"), POLICY).expect("written");
-        let cluster = Simulator::start(spot().current_dir(folder.path()), &[]);
-        let config = cluster.config();
-        fs::write(at("spot.yaml"), config + "\n" + more).expect("written");
-        Home { folder, _cluster: cluster }
-    }
-
-    fn run(&self) -> Command {
-        let mut command = spot();
-        command
-            .current_dir(self.folder.path())
-            .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
-            .args(["--config", "spot.yaml", "run"]);
-        command
-    }
+/// The service of these tests runs by the real clock, as it does under systemd.
+fn in_real_time() -> Home {
+    Home::at_speed(WORLD, POLICY, 1)
 }
 
 /// Reads `sd_notify` messages until one begins with `wanted`.
@@ -94,11 +65,11 @@ fn notified(socket: &UnixDatagram, wanted: &str) -> String {
 
 #[test]
 fn systemd_gets_ready_watchdog_and_stopping_notifications() {
-    let home = Home::new("");
-    let place = home.folder.path().join("notify");
+    let home = in_real_time();
+    let place = home.path("notify");
     let socket = UnixDatagram::bind(&place).expect("a socket");
     socket.set_read_timeout(Some(LIMIT)).expect("set");
-    let mut service = Running::start(home.run().env("NOTIFY_SOCKET", &place));
+    let mut service = Running::start(home.command(&["run"]).env("NOTIFY_SOCKET", &place));
     notified(&socket, "READY=1");
     notified(&socket, "WATCHDOG=1");
     let status = notified(&socket, "STATUS=act: ");
@@ -107,12 +78,10 @@ fn systemd_gets_ready_watchdog_and_stopping_notifications() {
     // SIGHUP reloads the policies, and spot.yaml.
     service.signal("HUP");
     service.says("the policies are read again");
-    let config = home.folder.path().join("spot.yaml");
-    let text = fs::read_to_string(&config).expect("there");
-    fs::write(&config, text.replace("mode: act", "mode: rehearse")).expect("written");
+    home.configure(|config| config.replace("mode: act", "mode: rehearse"));
     service.signal("HUP");
     service.says("spot.yaml was reloaded; it changes: mode (now dry-run)");
-    fs::write(&config, text.replace("mode: act", "mode: often")).expect("written");
+    home.configure(|config| config.replace("mode: act", "mode: often"));
     service.signal("HUP");
     service.says("mode: `…` is not known here");
 
@@ -132,37 +101,30 @@ fn fill(pipe: &mut PipeWriter) {
 /// Ctrl-S in the terminal of `spot run` blocks it like this pipe.
 #[test]
 fn a_log_that_nobody_reads_stops_neither_the_service_nor_its_commands() {
-    let home = Home::new("");
-    let place = home.folder.path().join("notify");
+    let home = in_real_time();
+    let place = home.path("notify");
     let socket = UnixDatagram::bind(&place).expect("a socket");
     socket.set_read_timeout(Some(LIMIT)).expect("set");
     let (reader, mut writer) = std::io::pipe().expect("a pipe");
     fill(&mut writer);
     let log = writer.try_clone().expect("another end");
-    let mut service = home.run();
+    let mut service = home.command(&["run"]);
     service.env("NOTIFY_SOCKET", &place).stdout(Stdio::null()).stderr(log);
     let child = service.spawn().expect("it starts");
     let mut service = Running { child, lines: channel().1, seen: Vec::new() };
     notified(&socket, "WATCHDOG=1");
     // At each SIGHUP the service reports 200 errors in its spot.yaml.
-    let config = home.folder.path().join("spot.yaml");
-    let good = fs::read_to_string(&config).expect("there");
-    fs::write(home.folder.path().join("good.yaml"), &good).expect("written");
+    home.write("good.yaml", &home.config);
     let wrong: String = (0..300).map(|n| format!("wrong{n}: 1\n")).collect();
-    fs::write(&config, format!("{good}\n{wrong}")).expect("written");
+    home.configure(|config| format!("{config}{wrong}"));
     for _ in 0..12 {
         // systemd reads what it is told; a full socket would stop the service as well.
         socket.set_nonblocking(true).expect("set");
         while socket.recv(&mut [0; 4_096]).is_ok() {}
         socket.set_nonblocking(false).expect("set");
         service.signal("HUP");
-        let asked = spot()
-            .current_dir(home.folder.path())
-            .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
-            .args(["--config", "good.yaml", "status"])
-            .output();
-        let asked = asked.expect("it runs");
-        assert_eq!(asked.status.code(), Some(0), "{}", String::from_utf8_lossy(&asked.stderr));
+        let (code, said) = run(home.program(PROGRAM).args(["--config", "good.yaml", "status"]));
+        assert_eq!(code, 0, "{said}");
     }
     let mut lines = BufReader::new(reader).lines().map_while(Result::ok);
     assert!(lines.any(|line| line.contains("lines are missing here")), "it says what is missing");
@@ -175,22 +137,17 @@ fn a_log_that_nobody_reads_stops_neither_the_service_nor_its_commands() {
 /// systemd provides the folder of credentials, with the names from the unit.
 #[test]
 fn the_unit_reads_the_token_from_the_credentials_folder() {
-    let home = Home::new("");
-    let config = home.folder.path().join("spot.yaml");
-    let text = fs::read_to_string(&config).expect("there");
-    assert!(text.contains("env: SPOT_TOKEN"), "{text}");
-    let text = text.replace("env: SPOT_TOKEN", "credential: pve-token");
-    fs::write(&config, text).expect("written");
-    let handed = home.folder.path().join("handed");
-    fs::create_dir(&handed).expect("made");
+    let home = in_real_time();
+    assert!(home.config.contains("env: SPOT_TOKEN"), "{}", home.config);
+    home.configure(|config| config.replace("env: SPOT_TOKEN", "credential: pve-token"));
+    let handed = home.path("handed");
     let unit = fs::read_to_string(deploy("spot.service")).expect("there");
     let folder = unit.lines().find_map(|line| line.strip_prefix("LoadCredential="));
     let folder = folder.and_then(|folder| folder.split(':').next()).expect("a folder");
-    let token = handed.join(format!("{folder}_pve-token"));
-    fs::write(&token, "00000000-0000-0000-0000-000000000000").expect("written");
-    fs::set_permissions(&token, fs::Permissions::from_mode(0o400)).expect("set");
-    let mut service =
-        Running::start(home.run().env_remove("SPOT_TOKEN").env("CREDENTIALS_DIRECTORY", &handed));
+    home.write_with_mode(&format!("handed/{folder}_pve-token"), SECRET, 0o400);
+    let mut service = Running::start(
+        home.command(&["run"]).env_remove("SPOT_TOKEN").env("CREDENTIALS_DIRECTORY", &handed),
+    );
     service.says("host1 is ready");
 }
 
@@ -208,8 +165,9 @@ fn a_ping_that_the_monitor_missed_is_repeated_soon() {
 fn misses_one_ping(every: &str, next: usize) {
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port");
     let url = format!("http://{}/ping/secret-name", listener.local_addr().expect("bound"));
-    let home = Home::new(&format!("dead_man: {{ url: \"{url}\"{every} }}\n"));
-    let mut service = Running::start(&mut home.run());
+    let mut home = in_real_time();
+    home.add_config(&format!("dead_man: {{ url: \"{url}\"{every} }}\n"));
+    let mut service = Running::start(&mut home.command(&["run"]));
 
     // The first call gets no answer, and the turns continue.
     let (mut silent, _) = listener.accept().expect("it calls");
@@ -272,18 +230,12 @@ fn systemd_rates_the_exposure_of_the_unit_at_most_1_5() {
 #[ignore = "needs root"]
 fn files_created_by_root_are_handed_to_the_services_user() {
     use std::os::unix::fs::{MetadataExt, chown};
-    let home = Home::new("");
-    let state = home.folder.path().join("state");
+    let home = in_real_time();
+    let state = home.path("state");
     fs::create_dir(&state).expect("made");
     let (user, group) = (65_534, 65_534);
     chown(&state, Some(user), Some(group)).expect("root may give a folder away");
-    let done = spot()
-        .current_dir(home.folder.path())
-        .env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000")
-        .args(["--config", "spot.yaml", "--yes", "up", "host1", "--for", "10m"])
-        .output()
-        .expect("it runs");
-    let said = String::from_utf8_lossy(&done.stderr).into_owned();
+    let (_, _, said) = home.spot(&["--yes", "up", "host1", "--for", "10m"]);
     assert!(said.contains("No service runs"), "{said}");
     let mut left: Vec<String> = Vec::new();
     for entry in fs::read_dir(&state).expect("there").flatten() {
@@ -413,7 +365,7 @@ impl Repository {
 
     /// A command in this repository, with `spot` on its path.
     fn command(&self, program: &str) -> Command {
-        let ours = Path::new(env!("CARGO_BIN_EXE_spot")).parent().expect("a folder");
+        let ours = Path::new(PROGRAM).parent().expect("a folder");
         let path = std::env::var_os("PATH").unwrap_or_default();
         let folders = std::iter::once(ours.to_owned()).chain(std::env::split_paths(&path));
         let mut command = Command::new(program);
@@ -530,18 +482,16 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
     let repository = Repository::new();
     repository.git(&["add", "policies"]);
     assert!(repository.commit("as it was").0);
-    let home = Home::new("");
-    let config = home.folder.path().join("spot.yaml");
-    let page = free_address();
-    let text = fs::read_to_string(&config).expect("there");
+    let home = in_real_time().with_env("HOOK_SECRET", "0123456789abcdef");
+    let page = home.web_address();
     let git = format!(
         "policies:\n  git: {}\n  every: 1h\n  hook: {{ env: HOOK_SECRET }}\n\
          page: {{ listen: \"{page}\" }}\n",
         repository.0.path().display()
     );
-    assert!(text.contains("policies: policies\n"), "{text}");
-    fs::write(&config, text.replace("policies: policies\n", &git)).expect("written");
-    let mut service = Running::start(home.run().env("HOOK_SECRET", "0123456789abcdef"));
+    assert!(home.config.contains("policies: policies\n"), "{}", home.config);
+    home.configure(|config| config.replace("policies: policies\n", &git));
+    let mut service = Running::start(&mut home.command(&["run"]));
     let line = service.says("is in force");
     assert!(line.contains("(\"as it was\" by Ada)"), "{line}");
     service.says("host1 is ready");
@@ -580,16 +530,10 @@ fn the_service_follows_a_repository_and_accepts_webhooks() {
 
     // The repository no longer exists, but the last valid policy is still used.
     fs::remove_dir_all(repository.0.path()).expect("removed");
-    let mut service = Running::start(home.run().env("HOOK_SECRET", "0123456789abcdef"));
+    let mut service = Running::start(&mut home.command(&["run"]));
     service.says("the last valid policies from before this start are in force for now");
     service.says("cannot be followed");
-    let status = || {
-        let mut status = spot();
-        status.current_dir(home.folder.path()).args(["--config", "spot.yaml", "status"]);
-        status.env("SPOT_TOKEN", "00000000-0000-0000-0000-000000000000");
-        let shown = status.env("HOOK_SECRET", "0123456789abcdef").output().expect("it runs");
-        String::from_utf8_lossy(&shown.stdout).split_whitespace().collect::<Vec<_>>().join(" ")
-    };
+    let status = || home.spot(&["status"]).1.split_whitespace().collect::<Vec<_>>().join(" ");
     // The message appears after the next turn, which begins at once.
     let shown = (0..200).map(|_| status()).find(|shown| shown.contains("cannot be followed"));
     let shown = shown.expect("it is shown in the end");

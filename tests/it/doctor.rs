@@ -8,8 +8,8 @@ use std::os::unix::fs::{PermissionsExt, chown};
 use std::process::Command;
 
 use serde_json::Value;
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+
+use crate::fixture::{Home, Shape, exit_and_output, run};
 
 /// Faults: a storage on a host that sleeps, HA that stops its guests, a backup while its host is
 /// off, votes that keep every host on, an old version, an invalid MAC address.
@@ -50,72 +50,24 @@ guests:
     otherwise: { hibernate: { else: keep-awake } }
 ";
 
-fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.env("NO_COLOR", "1").env("TZ", "UTC").env("COLUMNS", "1000");
-    command
-}
-
-/// The simulated cluster and a `spot.yaml` for it.
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
-    config: String,
-}
-
-impl Home {
-    fn new() -> Home {
-        Home::of(WORLD)
-    }
-
-    fn of(world: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), world).expect("written");
-        fs::create_dir(folder.path().join("policies")).expect("made");
-        fs::write(folder.path().join("policies/home.yaml"), POLICY).expect("written");
-        let cluster = Simulator::start(spot().current_dir(folder.path()), &[]);
-        // The printed configuration contains the first token; this home uses that of `spot`.
-        let config = cluster.config().replace("ada@pve!spot", "spot@pve!spot")
-            + "\nchecks:\n  users: { run: [/bin/sh, -c, exit 1] }\n  sessions: { run: [/bin/false-y] }\n";
-        let home = Home { folder, _cluster: cluster, config };
-        home.configure(&home.config);
-        home
-    }
-
-    fn configure(&self, config: &str) {
-        fs::write(self.folder.path().join("spot.yaml"), config).expect("written");
-    }
-
-    fn doctor(&self, args: &[&str]) -> (i32, String) {
-        self.doctor_with(args, &[])
-    }
-
-    fn doctor_with(&self, args: &[&str], environment: &[(&str, &str)]) -> (i32, String) {
-        let output = spot()
-            .current_dir(self.folder.path())
-            .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
-            .envs(environment.iter().copied())
-            .args(["--config", "spot.yaml", "doctor"])
-            .args(args)
-            .output()
-            .expect("it runs");
-        let said = String::from_utf8_lossy(&output.stdout).into_owned();
-        (output.status.code().unwrap_or(-1), said)
-    }
-}
-
-fn shape() -> jsonschema::Validator {
-    let schema = spot::cli::output_schema("doctor").expect("a known document");
-    jsonschema::validator_for(&schema).expect("a schema")
+/// A home with the policy above and its two checks, of which one cannot run.
+fn faulty_home(world: &str) -> Home {
+    let mut home = Home::at_speed(world, POLICY, 1);
+    // The printed configuration contains the first token; this home uses that of `spot`.
+    home.config = home.config.replace("ada@pve!spot", "spot@pve!spot");
+    home.add_config(
+        "checks:\n  users: { run: [/bin/sh, -c, exit 1] }\n  sessions: { run: [/bin/false-y] }\n",
+    );
+    home
 }
 
 #[test]
 fn every_problem_is_reported_with_evidence_and_remedy() {
-    let home = Home::new();
-    let (code, out) = home.doctor(&["--json"]);
+    let home = faulty_home(WORLD);
+    let (code, out, _) = home.spot(&["doctor", "--json"]);
     assert_eq!(code, 1, "{out}");
     let document: Value = serde_json::from_str(&out).expect("JSON");
-    assert!(shape().is_valid(&document), "{document:#}");
+    Shape::named("doctor").holds(&document);
     let checks = document["checks"].as_array().expect("checks");
     let users = checks.iter().find(|one| one["sentence"] == "`users` reports host2 as idle");
     assert!(users.is_some_and(|one| one["state"] == "good"), "{document:#}");
@@ -163,11 +115,12 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
     config: { net0: 'virtio,bridge=vmbr1', hookscript: 'local:snippets/b.sh' }
 ";
     let equipped = "bridges: [vmbr1], snippets: ['local:snippets/b.sh']";
-    let home = Home::of(&WORLD.replace("guests:\n", guests).replace("version: '8.1.4'", equipped));
+    let home =
+        faulty_home(&WORLD.replace("guests:\n", guests).replace("version: '8.1.4'", equipped));
     let policy = POLICY.replace("prefer: [host2]", "prefer: [host2]\n    restart: true")
         + "\nmigrations: { bandwidth: 50 MiB/s }\n";
-    fs::write(home.folder.path().join("policies/home.yaml"), policy).expect("written");
-    let (_, out) = home.doctor(&[]);
+    home.write("policies/home.yaml", &policy);
+    let (_, out, _) = home.spot(&["doctor"]);
     for expected in [
         "needs the bridge vmbr1, which host2 does not have",
         "cannot see which hosts have local:snippets/b.sh",
@@ -182,11 +135,11 @@ fn what_a_guest_would_miss_on_another_host_is_reported() {
 
 #[test]
 fn a_host_missing_in_the_cluster_is_reported() {
-    let home = Home::new();
+    let home = faulty_home(WORLD);
     let host1 = home.config.lines().find(|line| line.starts_with("  host1:")).expect("there");
     let host9 = host1.replace("host1:", "host9:").replace("127.0.0.1:", "127.0.0.2:");
-    home.configure(&home.config.replace(host1, &format!("{host1}\n{host9}")));
-    let (code, said) = home.doctor(&[]);
+    home.configure(|config| config.replace(host1, &format!("{host1}\n{host9}")));
+    let (code, said, _) = home.spot(&["doctor"]);
     assert!(code == 1 && said.contains("spot.yaml names host9, which is not a node"), "{said}");
     assert!(said.contains("take host9 out of `hosts:`"), "{said}");
 }
@@ -195,15 +148,11 @@ fn a_host_missing_in_the_cluster_is_reported() {
 /// knows the new one.
 #[test]
 fn a_renewed_certificate_is_reported_with_the_line_to_add() {
-    let home = Home::new();
-    let pin = |host: &str| {
-        let line = home.config.lines().find(|line| line.starts_with(host)).expect("there");
-        line.split('"').nth(3).expect("a pin").to_owned()
-    };
-    let (first, second) = (pin("  host1:"), pin("  host2:"));
+    let home = faulty_home(WORLD);
+    let [first, second] = ["host1", "host2"].map(|host| home.cluster.fingerprint(host));
     let old = ["AB"; 32].join(":");
-    home.configure(&home.config.replace(&second, &old));
-    let (code, said) = home.doctor(&[]);
+    home.configure(|config| config.replace(&second, &old));
+    let (code, said, _) = home.spot(&["doctor"]);
     assert_eq!(code, 1, "{said}");
     assert!(said.contains("host2 at https://127.0.0.1"), "{said}");
     assert!(said.contains("has a new certificate, which the cluster knows"), "{said}");
@@ -211,34 +160,35 @@ fn a_renewed_certificate_is_reported_with_the_line_to_add() {
     assert!(said.lines().any(|line| line.trim() == format!("- \"{second}\"")), "{said}");
 
     // No trusted host is left to confirm the certificate, so a person must compare it.
-    home.configure(&home.config.replace(&second, &old).replace(&first, &old));
-    let (code, said) = home.doctor(&[]);
+    home.configure(|config| config.replace(&second, &old).replace(&first, &old));
+    let (code, said, _) = home.spot(&["doctor"]);
     assert!(code == 1 && said.contains("`pvenode cert info` on host1"), "{said}");
     assert!(said.lines().any(|line| line.trim() == format!("- \"{first}\"")), "{said}");
 }
 
 #[test]
 fn a_refused_token_is_reported_once_for_all_hosts() {
-    let home = Home::new();
+    let home = faulty_home(WORLD);
     let wrong = [("SPOT_TOKEN", "11111111-2222-3333-4444-000000000000")];
-    let (_, out) = home.doctor_with(&["--json"], &wrong);
+    let output = home.command(&["doctor", "--json"]).envs(wrong).output();
+    let (_, out, _) = exit_and_output(&output.expect("it runs"));
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
-    let told = |one: &&Value| {
+    let is_refusal = |one: &&Value| {
         let sentence = one["sentence"].as_str().unwrap_or_default();
         sentence.contains("does not accept the token")
     };
-    assert_eq!(checks.iter().filter(told).count(), 1, "{document:#}");
+    assert_eq!(checks.iter().filter(is_refusal).count(), 1, "{document:#}");
 }
 
 /// An entry on a path replaces the inherited ones, so the lines must include every right needed
 /// there. They must not change an account that can do more than `spot`.
 #[test]
 fn the_commands_that_grant_rights_fit_the_existing_roles() {
-    let home = Home::new();
+    let home = faulty_home(WORLD);
     let on_guests = |token: &str| -> (String, String) {
-        home.configure(&home.config.replace("spot@pve!spot", token));
-        let (_, out) = home.doctor(&["--json"]);
+        home.configure(|config| config.replace("spot@pve!spot", token));
+        let (_, out, _) = home.spot(&["doctor", "--json"]);
         let document: Value = serde_json::from_str(&out).expect("JSON");
         let checks = document["checks"].as_array().expect("checks").clone();
         let text = |one: &Value, key: &str| one[key].as_str().unwrap_or_default().to_owned();
@@ -272,13 +222,13 @@ fn the_commands_that_grant_rights_fit_the_existing_roles() {
 /// that are right beside `spot`.
 #[test]
 fn proxy_variables_are_ignored() {
-    let home = Home::new();
+    let home = faulty_home(WORLD);
     let proxy = TcpListener::bind("127.0.0.1:0").expect("a port");
     let place = format!("http://{}", proxy.local_addr().expect("bound"));
     let names =
         ["HTTPS_PROXY", "https_proxy", "ALL_PROXY", "all_proxy", "HTTP_PROXY", "http_proxy"];
     let environment: Vec<(&str, &str)> = names.iter().map(|name| (*name, place.as_str())).collect();
-    let (_, said) = home.doctor_with(&["-v"], &environment);
+    let (_, said) = run(home.command(&["doctor", "-v"]).envs(environment));
     assert!(said.contains("host1 answers at https://127.0.0.1"), "{said}");
     proxy.set_nonblocking(true).expect("set");
     let called = proxy.accept().map(|_| ()).map_err(|why| why.kind());
@@ -287,26 +237,26 @@ fn proxy_variables_are_ignored() {
 
 /// The output about the policies' repository: every line with that code, its sentence and its
 /// remedy.
-fn told_of_repository(home: &Home, policies: &str) -> String {
-    home.configure(
-        &home.config.replace("policies: policies\n", &format!("policies: {policies}\n")),
-    );
-    let (_, out) = home.doctor(&["--json"]);
+fn repository_checks(home: &Home, policies: &str) -> String {
+    home.configure(|config| {
+        config.replace("policies: policies\n", &format!("policies: {policies}\n"))
+    });
+    let (_, out, _) = home.spot(&["doctor", "--json"]);
     let document: Value = serde_json::from_str(&out).expect("JSON");
     let checks = document["checks"].as_array().expect("checks");
-    let told = checks.iter().filter(|one| one["code"] == "repository").map(|one| {
+    let found = checks.iter().filter(|one| one["code"] == "repository").map(|one| {
         let text = |key: &str| one[key].as_str().unwrap_or("nothing").to_owned();
         assert!(text("how").starts_with("git ls-remote"), "{one:#}");
         format!("{}: {} → {}", text("state"), text("sentence"), text("remedy"))
     });
-    told.collect::<Vec<String>>().join("\n")
+    found.collect::<Vec<String>>().join("\n")
 }
 
 #[test]
 fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
-    let home = Home::new();
+    let home = faulty_home(WORLD);
     assert!(home.config.contains("policies: policies\n"), "{}", home.config);
-    let place = home.folder.path().join("home.git");
+    let place = home.path("home.git");
     let git = |arguments: &[&str]| {
         let mut git = Command::new("git");
         git.env("GIT_CONFIG_GLOBAL", "/dev/null").env_remove("GIT_DIR").current_dir(&place);
@@ -319,35 +269,34 @@ fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
     git(&["commit", "--quiet", "--allow-empty", "-m", "empty"]);
     let place = place.display();
 
-    let told = told_of_repository(&home, &format!("{{ git: \"{place}\" }}"));
-    assert_eq!(told, format!("good: branch main of {place}, policies can be reached → nothing"));
-    let told = told_of_repository(&home, &format!("{{ git: \"{place}\", branch: trunk }}"));
-    assert!(told.starts_with("fault: ") && told.contains("no branch `trunk`"), "{told}");
-    assert!(told.ends_with("→ look at `branch` in spot.yaml, or push it"), "{told}");
+    let found = repository_checks(&home, &format!("{{ git: \"{place}\" }}"));
+    assert_eq!(found, format!("good: branch main of {place}, policies can be reached → nothing"));
+    let found = repository_checks(&home, &format!("{{ git: \"{place}\", branch: trunk }}"));
+    assert!(found.starts_with("fault: ") && found.contains("no branch `trunk`"), "{found}");
+    assert!(found.ends_with("→ look at `branch` in spot.yaml, or push it"), "{found}");
     // No process listens there, and HTTP can be read and changed on the way.
-    let told = told_of_repository(&home, "{ git: \"http://127.0.0.1:1/home.git\" }");
+    let found = repository_checks(&home, "{ git: \"http://127.0.0.1:1/home.git\" }");
     assert!(
-        told.contains("fault: branch main of http://127.0.0.1:1/home.git, policies cannot be"),
-        "{told}"
+        found.contains("fault: branch main of http://127.0.0.1:1/home.git, policies cannot be"),
+        "{found}"
     );
     assert!(
-        told.contains("warning: policies come over a connection that others can tamper with"),
-        "{told}"
+        found.contains("warning: policies come over a connection that others can tamper with"),
+        "{found}"
     );
-    let told =
-        told_of_repository(&home, "{ git: \"ssh://git@127.0.0.1:1/home.git\", key: deploy-key }");
-    assert!(told.contains("deploy-key is not there → ssh-keygen -t ed25519"), "{told}");
+    let found =
+        repository_checks(&home, "{ git: \"ssh://git@127.0.0.1:1/home.git\", key: deploy-key }");
+    assert!(found.contains("deploy-key is not there → ssh-keygen -t ed25519"), "{found}");
 }
 
 #[test]
 fn a_qdevice_whose_server_may_be_any_guest_is_reported_until_a_policy_names_its_place() {
-    let home = Home::of(&format!("{WORLD}qdevice: {{ algorithm: ffsplit, votes: 1 }}"));
+    let home = faulty_home(&format!("{WORLD}qdevice: {{ algorithm: ffsplit, votes: 1 }}"));
     let line = "quorum: { qnetd: outside }";
-    let (_, said) = home.doctor(&[]);
+    let (_, said, _) = home.spot(&["doctor"]);
     assert!(said.contains(line), "{said}");
-    fs::write(home.folder.path().join("policies/home.yaml"), format!("{POLICY}{line}"))
-        .expect("written");
-    let (_, said) = home.doctor(&[]);
+    home.write("policies/home.yaml", &format!("{POLICY}{line}"));
+    let (_, said, _) = home.spot(&["doctor"]);
     assert!(!said.contains(line), "{said}");
 }
 
@@ -363,8 +312,8 @@ esac
 
 #[test]
 fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
-    let (home, port) = (Home::new(), TcpListener::bind("127.0.0.1:0").expect("a port"));
-    let (ssh, state) = (home.folder.path().join("ssh"), home.folder.path().join("state"));
+    let (home, port) = (faulty_home(WORLD), TcpListener::bind("127.0.0.1:0").expect("a port"));
+    let (ssh, state) = (home.path("ssh"), home.path("state"));
     fs::write(&ssh, SSH).expect("written");
     fs::create_dir(&state).expect("made");
     for path in [home.folder.path(), &ssh] {
@@ -379,13 +328,16 @@ fn the_ssh_login_of_a_machine_is_tried_as_the_user_of_the_service() {
     let machine =
         |login| format!("{{ tcp: '{address}', off: {{ run: [{ssh}, {login}, poweroff] }} }}");
     let lines = home.config.lines().filter(|line| !line.starts_with("state:"));
-    home.configure(&format!(
-        "{}\nstate: state\nmachines: {{ nas: {}, pc: {} }}\n",
-        Vec::from_iter(lines).join("\n"),
-        machine("owner"),
-        machine("stranger")
-    ));
-    let (_, said) = home.doctor(&["-v"]);
+    home.write(
+        "spot.yaml",
+        &format!(
+            "{}\nstate: state\nmachines: {{ nas: {}, pc: {} }}\n",
+            Vec::from_iter(lines).join("\n"),
+            machine("owner"),
+            machine("stranger")
+        ),
+    );
+    let (_, said, _) = home.spot(&["doctor", "-v"]);
     assert!(said.contains("can log in to nas by ssh"), "{said}");
     let refused = format!("{ssh} ended with 255: uid {user}: Host key verification failed");
     assert!(said.contains(&format!("cannot log in to pc by ssh: {refused}")), "{said}");
@@ -400,13 +352,13 @@ fn guests_that_need_each_other_get_the_commands_that_make_pve_fit() {
   - { vmid: 141, kind: ct, name: photos, host: host2, onboot: true, disks: [{ storage: nas }] }
 backups:",
     );
-    let home = Home::of(&world);
+    let home = faulty_home(&world);
     let rules = "guests:
   - { match: { name: truenas }, otherwise: shutdown, serves: [nas, tnak] }
   - { match: { name: photos }, needs: databse }";
     let policy = POLICY.replace("guests:", rules);
-    fs::write(home.folder.path().join("policies/home.yaml"), policy).expect("written");
-    let (_, out) = home.doctor(&[]);
+    home.write("policies/home.yaml", &policy);
+    let (_, out, _) = home.spot(&["doctor"]);
     for expected in [
         "qm set 140 --onboot 1 --startup order=1,up=60",
         "pvesm set nas --nodes host2",
@@ -419,16 +371,13 @@ backups:",
 
 #[test]
 fn doctor_and_quorum_say_that_two_node_lets_no_host_sleep() {
-    let home = Home::of(&format!("two_node: true{WORLD}"));
-    let mut quorum = spot();
-    quorum.current_dir(home.folder.path()).args(["--config", "spot.yaml", "quorum"]);
-    let quorum = quorum.env("SPOT_TOKEN", crate::init::SECRET).output().expect("it runs");
-    let quorum = String::from_utf8_lossy(&quorum.stdout).into_owned();
+    let home = faulty_home(&format!("two_node: true{WORLD}"));
+    let (_, quorum, _) = home.spot(&["quorum"]);
     assert!(
         quorum.contains("2 needed by spot") && !quorum.contains("any single failure"),
         "{quorum}"
     );
-    for said in [quorum, home.doctor(&["-v"]).1] {
+    for said in [quorum, home.spot(&["doctor", "-v"]).1] {
         assert!(
             said.contains("does not rely on two_node") && said.contains("split brain"),
             "{said}"

@@ -26,8 +26,8 @@ use spot_story::play::{CompletedTurn, Hooks, Simulation, play};
 use spot_story::{Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+
+use crate::fixture::Home;
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(120);
@@ -66,79 +66,38 @@ guests:
   - { match: { any: true }, pinned: true, otherwise: shutdown }
 ";
 
-/// A simulated cluster, and the service with a door.
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
-    service: Running,
-    spot: SocketAddr,
+const LLM_DOOR: &str = "llm: { guest: 200, idle: 20m, token: { env: DOOR_TOKEN } }";
+
+/// A home whose service runs with these doors.
+fn with_doors(doors: &str) -> Home {
+    in_mode("act", doors)
 }
 
-impl Home {
-    fn new() -> Home {
-        Home::with("llm: { guest: 200, idle: 20m, token: { env: DOOR_TOKEN } }")
-    }
-
-    fn with(doors: &str) -> Home {
-        Home::in_mode("act", doors)
-    }
-
-    fn in_mode(mode: &str, doors: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        let write = |name: &str, text: &str| {
-            fs::write(folder.path().join(name), text).expect("written");
-        };
-        write("world.yaml", WORLD);
-        fs::create_dir(folder.path().join("policies")).expect("made");
-        write("policies/home.yaml", POLICY);
-        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
-        let yaml = cluster.config();
-        let spot_at = free_address();
-        let more = format!(
-            "page: {{ listen: '{spot_at}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}"
-        );
-        let yaml = yaml.replace("mode: act", &format!("mode: {mode}"));
-        write("spot.yaml", &format!("{yaml}\n{more}\n"));
-        let mut service = Running::start(
-            spot(folder.path())
-                .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
-                .env("DOOR_TOKEN", TOKEN)
-                .args(["--config", "spot.yaml", "run", "--clock", &format!("{START}@{SPEED}")]),
-        );
-        service.says("the page is at");
-        Home { folder, _cluster: cluster, service, spot: spot_at }
-    }
-
-    /// The output of a read-only command as JSON.
-    fn look(&self, arguments: &[&str]) -> Value {
-        let mut command = spot(self.folder.path());
-        command.env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555").env("DOOR_TOKEN", TOKEN);
-        let said = command.args(["--config", "spot.yaml"]).args(arguments).arg("--json").output();
-        let said = said.expect("the program runs").stdout;
-        serde_json::from_slice(&said).expect("it is JSON")
-    }
-
-    /// Waits for the turn after which the status is as `wanted`.
-    fn until(&self, wanted: impl Fn(&Value) -> bool) -> Value {
-        let mut events = TcpStream::connect(self.spot).expect("it listens");
-        events.set_read_timeout(Some(LIMIT)).expect("a limit");
-        events.write_all(b"GET /events HTTP/1.1\r\nHost: spot\r\n\r\n").expect("sent");
-        let lines = BufReader::new(events).lines().map_while(Result::ok);
-        let turns = lines.filter(|line| line.starts_with("event:")).take(300);
-        turns.map(|_| self.look(&["status"])).find(wanted).expect("it comes to that")
-    }
-
-    fn count(&self, kind: &str) -> usize {
-        let history = self.look(&["history", "--last", "500"]);
-        let entries = history["entries"].as_array().expect("entries").iter();
-        entries.filter(|one| one["kind"] == kind).count()
-    }
+fn in_mode(mode: &str, doors: &str) -> Home {
+    let mut home = Home::at_speed(WORLD, POLICY, SPEED).with_env("DOOR_TOKEN", TOKEN);
+    let address = home.web_address();
+    home.add_config(&format!(
+        "page: {{ listen: '{address}', password: {{ env: DOOR_TOKEN }} }}\ndoors: {{ {doors} }}\n"
+    ));
+    home.configure(|config| config.replace("mode: act", &format!("mode: {mode}")));
+    home.serve(START);
+    home
 }
 
-fn spot(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.current_dir(folder).env_remove("JOURNAL_STREAM").env("NO_COLOR", "1").env("TZ", "UTC");
-    command
+/// Waits for the turn after which the status is as `wanted`.
+fn until(home: &Home, wanted: impl Fn(&Value) -> bool) -> Value {
+    let mut events = TcpStream::connect(home.web_address()).expect("it listens");
+    events.set_read_timeout(Some(LIMIT)).expect("a limit");
+    events.write_all(b"GET /events HTTP/1.1\r\nHost: spot\r\n\r\n").expect("sent");
+    let lines = BufReader::new(events).lines().map_while(Result::ok);
+    let turns = lines.filter(|line| line.starts_with("event:")).take(300);
+    turns.map(|_| home.json(&["status", "--json"])).find(wanted).expect("it comes to that")
+}
+
+fn count(home: &Home, kind: &str) -> usize {
+    let history = home.json(&["history", "--last", "500", "--json"]);
+    let entries = history["entries"].as_array().expect("entries").iter();
+    entries.filter(|one| one["kind"] == kind).count()
 }
 
 /// The service in the guest.
@@ -267,7 +226,7 @@ fn lines(kind: &str, proxy: SocketAddr, home: &Home, model: SocketAddr) -> Strin
         &format!("http://:{} {{\n    bind 127.0.0.1", proxy.port()),
     );
     let block = block.replace("192.168.1.60:8080", &model.to_string());
-    block.replace("127.0.0.1:8010", &home.spot.to_string()).replace("TOKEN", TOKEN)
+    block.replace("127.0.0.1:8010", &home.web_address().to_string()).replace("TOKEN", TOKEN)
 }
 
 fn nginx(home: &Home, model: SocketAddr) -> (Running, SocketAddr) {
@@ -325,7 +284,7 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
         assert_eq!(answer.status, 503, "{}", answer.head);
         assert!(began.elapsed() < LIMIT, "it never answered: {}", answer.body);
     }
-    let door = &home.look(&["status"])["doors"][0];
+    let door = &home.json(&["status", "--json"])["doors"][0];
     assert_eq!((door["state"].as_str(), door["host"].as_str()), (Some("open"), Some("host3")));
     // The visitor's headers reach the service, but the token of the door does not.
     let heard = model.heard();
@@ -335,7 +294,7 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     for _ in 0..100 {
         assert_eq!(get(at, "/", "").status, 200);
     }
-    assert_eq!(home.count("lease_granted"), 1);
+    assert_eq!(count(home, "lease_granted"), 1);
     what_a_model_needs(at, &model.next);
 }
 
@@ -443,7 +402,7 @@ fn the_first_response_comes_three_seconds_after_boot_and_start() {
 #[test]
 #[ignore = "needs nginx; tests/run installs it"]
 fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (Home::with(IGNORING), Model::start());
+    let (home, model) = (with_doors(IGNORING), Model::start());
     let (proxy, at) = nginx(&home, model.at);
     monitors_beside_a_visit(&home, &proxy, at, &model);
 }
@@ -451,7 +410,7 @@ fn the_first_request_through_nginx_wakes_the_model_and_the_page_waits() {
 #[test]
 #[ignore = "needs caddy; tests/run installs it"]
 fn the_first_request_through_caddy_wakes_the_model_and_the_page_waits() {
-    let (home, model) = (Home::with(IGNORING), Model::start());
+    let (home, model) = (with_doors(IGNORING), Model::start());
     let (proxy, at) = caddy(&home, model.at);
     monitors_beside_a_visit(&home, &proxy, at, &model);
 }
@@ -467,8 +426,8 @@ fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: 
         [by_agent, get(at, "/health?full=1", "")].map(|answer| answer.status)
     };
     assert_eq!(monitors(), [503; 2]);
-    let first_turn = home.until(|_| true)["at"].clone();
-    let later = home.until(|status| status["at"] != first_turn);
+    let first_turn = until(home, |_| true)["at"].clone();
+    let later = until(home, |status| status["at"] != first_turn);
     assert_eq!(later["doors"][0]["asked"], Value::Null, "{later}");
     a_visit(home, at, model);
     assert_eq!(monitors(), [200; 2]);
@@ -477,34 +436,35 @@ fn monitors_beside_a_visit(home: &Home, proxy: &Running, at: SocketAddr, model: 
 #[test]
 fn an_ignored_client_wakes_nothing_and_passes_while_the_guest_runs() {
     let (listen, model) = (free_address(), Model::start());
-    let home = Home::with(&format!(
+    let home = with_doors(&format!(
         "llm: {{ guest: 200, token: {{ env: DOOR_TOKEN }}, ignore: 192.0.2.0/29 }}, \
          raw: {{ guest: 200, listen: '{listen}', to: '{}', ignore: 127.0.0.1 }}",
         model.at
     ));
     let path = format!("/door/llm?token={TOKEN}&wait=5m");
-    let from = |clients: &str| get(home.spot, &path, &format!("X-Forwarded-For: {clients}\r\n"));
+    let from =
+        |clients: &str| get(home.web_address(), &path, &format!("X-Forwarded-For: {clients}\r\n"));
     let ignored = from("192.0.2.5");
     assert!(ignored.status == 503 && ignored.body.contains("ignores"), "{}", ignored.body);
-    home.until(|status| status["doors"][1]["name"] == "raw");
+    until(&home, |status| status["doors"][1]["name"] == "raw");
     let mut closed = TcpStream::connect(listen).expect("it listens");
     closed.set_read_timeout(Some(LIMIT)).expect("a limit");
     assert_eq!(closed.read(&mut [0]).expect("it is closed"), 0);
     // Only the last entry is the proxy's own word.
     assert_eq!(from("192.0.2.5, 192.0.2.40").status, 200);
     assert_eq!((from("192.0.2.5").status, get(listen, "/", "").status), (200, 200));
-    let first_turn = home.until(|_| true)["at"].clone();
-    let later = home.until(|status| status["at"] != first_turn);
+    let first_turn = until(&home, |_| true)["at"].clone();
+    let later = until(&home, |status| status["at"] != first_turn);
     assert_eq!(later["doors"][1]["asked"], Value::Null, "{later}");
-    let why = home.look(&["why", "host3"]).to_string();
+    let why = home.json(&["why", "host3", "--json"]).to_string();
     assert!(why.contains("192.0.2.40 used door llm"), "{why}");
 }
 
 /// All come from one address, like the visitors behind a proxy that `spot.yaml` does not name.
 #[test]
 fn visitors_who_wait_at_a_door_keep_nobody_else_out() {
-    let home = Home::new();
-    let (at, path) = (home.spot, format!("/door/llm?token={TOKEN}&wait=5m"));
+    let home = with_doors(LLM_DOOR);
+    let (at, path) = (home.web_address(), format!("/door/llm?token={TOKEN}&wait=5m"));
     let (answered, answers) = channel();
     for _ in 0..48 {
         let (path, answered) = (path.clone(), answered.clone());
@@ -518,7 +478,7 @@ fn visitors_who_wait_at_a_door_keep_nobody_else_out() {
 
 #[test]
 fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
-    let home = Home::new();
+    let home = with_doors(LLM_DOOR);
     let bearer = |token: &str| format!("Authorization: Bearer {token}\r\n");
     for (path, token) in [
         ("/door/llm", bearer("b51c7a90d2e84f64")),
@@ -528,17 +488,17 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
         ("/door/other", bearer(TOKEN)),
         ("/door/llm%2F..", bearer(TOKEN)),
     ] {
-        let answer = get(home.spot, path, &token);
+        let answer = get(home.web_address(), path, &token);
         assert!([403, 404].contains(&answer.status), "{path} {token}: {}", answer.head);
     }
-    assert_eq!(home.until(|status| status["quorate"] == true)["doors"][0]["state"], "closed");
-    assert_eq!(home.count("lease_granted"), 0);
-    let odd = get(home.spot, &format!("/door/llm?token={TOKEN}&wait=soon"), "");
-    assert_eq!((odd.status, home.count("lease_granted")), (400, 0), "{}", odd.body);
+    assert_eq!(until(&home, |status| status["quorate"] == true)["doors"][0]["state"], "closed");
+    assert_eq!(count(&home, "lease_granted"), 0);
+    let odd = get(home.web_address(), &format!("/door/llm?token={TOKEN}&wait=soon"), "");
+    assert_eq!((odd.status, count(&home, "lease_granted")), (400, 0), "{}", odd.body);
     // A waiting request is answered as soon as the guest runs.
-    let waited = get(home.spot, &format!("/door/llm?token={TOKEN}&wait=5m"), "");
+    let waited = get(home.web_address(), &format!("/door/llm?token={TOKEN}&wait=5m"), "");
     assert_eq!(waited.status, 200, "{}", waited.body);
-    let why = home.look(&["why", "host3"]);
+    let why = home.json(&["why", "host3", "--json"]);
     let reason = &why["host"]["reasons"][0];
     assert_eq!(reason["code"], "door", "{why}");
 }
@@ -547,8 +507,8 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
 fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     let (listen, to) = (free_address(), free_address());
     let home =
-        Home::with(&format!("ssh: {{ host: host3, listen: '{listen}', to: '{to}', idle: 1m }}"));
-    assert_eq!(get(home.spot, "/door/ssh?token=", "").status, 403, "it has no route");
+        with_doors(&format!("ssh: {{ host: host3, listen: '{listen}', to: '{to}', idle: 1m }}"));
+    assert_eq!(get(home.web_address(), "/door/ssh?token=", "").status, 403, "it has no route");
     let connect = || {
         let stream = TcpStream::connect(listen).expect("it listens");
         stream.set_read_timeout(Some(LIMIT)).expect("a limit");
@@ -558,7 +518,7 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
     let mut early = connect();
     early.write_all(b"GET / HTTP/1.1\r\n\r\n").expect("sent");
     early.shutdown(std::net::Shutdown::Write).expect("closed");
-    home.until(|status| status["doors"][0]["state"] == "open");
+    until(&home, |status| status["doors"][0]["state"] == "open");
     // The service starts later than its host.
     let model = Model::at(to);
     let mut answer = String::new();
@@ -568,13 +528,14 @@ fn a_connection_wakes_the_host_is_held_and_keeps_it_on_while_it_is_open() {
 
     let time = |value: &Value| value.as_str().and_then(|at| at.parse::<jiff::Timestamp>().ok());
     let silent = connect();
-    let long_idle = time(&home.look(&["status"])["at"]).expect("a time") + Duration::from_secs(150);
-    let status = home.until(|status| time(&status["at"]) > Some(long_idle));
+    let long_idle =
+        time(&home.json(&["status", "--json"])["at"]).expect("a time") + Duration::from_secs(150);
+    let status = until(&home, |status| time(&status["at"]) > Some(long_idle));
     assert!(time(&status["doors"][0]["until"]) > Some(long_idle), "{status}");
-    assert_eq!((home.count("lease_granted"), home.count("door_quiet")), (1, 0));
+    assert_eq!((count(&home, "lease_granted"), count(&home, "door_quiet")), (1, 0));
     drop(silent);
-    home.until(|status| status["doors"][0]["until"].is_null());
-    assert_eq!(home.count("door_quiet"), 1);
+    until(&home, |status| status["doors"][0]["until"].is_null());
+    assert_eq!(count(&home, "door_quiet"), 1);
 }
 
 #[test]
@@ -584,8 +545,8 @@ fn a_door_whose_service_is_down_closes_no_other() {
     let door =
         |name, listen, to| format!("{name}: {{ host: host1, listen: '{listen}', to: '{to}' }}");
     let mut home =
-        Home::with(&[door("dead", dead, nobody), door("fine", healthy, model.at)].join(", "));
-    home.until(|status| status["quorate"] == true);
+        with_doors(&[door("dead", dead, nobody), door("fine", healthy, model.at)].join(", "));
+    until(&home, |status| status["quorate"] == true);
     let visit = |_| {
         let mut stream = TcpStream::connect(dead).expect("it listens");
         stream.write_all(b"GET / HTTP/1.1\r\n\r\n").expect("sent");
@@ -593,13 +554,13 @@ fn a_door_whose_service_is_down_closes_no_other() {
     };
     // Its own 64 places, the shared 128, and one more.
     let waiting: Vec<TcpStream> = (0..193).map(visit).collect();
-    home.service.says("door dead refuses connections");
+    home.running.as_mut().expect("it runs").says("door dead refuses connections");
     assert_eq!(get(healthy, "/", "").body, HELLO);
     // Clients that have gone give way to one that is there.
     drop(waiting);
-    home.until(|status| status["quorate"] == true);
+    until(&home, |status| status["quorate"] == true);
     let mut patient = visit(0);
-    home.service.says("the client had closed its side");
+    home.running.as_mut().expect("it runs").says("the client had closed its side");
     let late = Model::at(nobody);
     let mut answer = String::new();
     patient.set_read_timeout(Some(LIMIT)).expect("a limit");
@@ -612,21 +573,22 @@ fn a_door_whose_service_is_down_closes_no_other() {
 fn a_door_names_its_guest_by_name() {
     let token = "token: { env: DOOR_TOKEN }";
     let home =
-        Home::with(&format!("a: {{ guest: router, {token} }}, b: {{ guest: ruter, {token} }}"));
-    home.until(|status| status["doors"][0]["guest"] == 100);
-    let ask = |name: &str| get(home.spot, &format!("/door/{name}?token={TOKEN}&wait=5m"), "");
+        with_doors(&format!("a: {{ guest: router, {token} }}, b: {{ guest: ruter, {token} }}"));
+    until(&home, |status| status["doors"][0]["guest"] == 100);
+    let ask =
+        |name: &str| get(home.web_address(), &format!("/door/{name}?token={TOKEN}&wait=5m"), "");
     assert_eq!(ask("a").status, 200);
-    home.until(|status| !status["doors"][0]["until"].is_null());
+    until(&home, |status| !status["doors"][0]["until"].is_null());
     let misspelt = ask("b");
     assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
 }
 
 #[test]
 fn in_a_dry_run_a_door_promises_no_start() {
-    let home = Home::in_mode("dry-run", "llm: { guest: 200, token: { env: DOOR_TOKEN } }");
-    let ask = || get(home.spot, &format!("/door/llm?token={TOKEN}"), "");
+    let home = in_mode("dry-run", "llm: { guest: 200, token: { env: DOOR_TOKEN } }");
+    let ask = || get(home.web_address(), &format!("/door/llm?token={TOKEN}"), "");
     ask();
-    home.until(|status| status["doors"][0]["state"] == "opening");
+    until(&home, |status| status["doors"][0]["state"] == "opening");
     let answer = ask();
     assert!(answer.status == 503 && answer.body.contains("dry run"), "{}", answer.body);
 }
@@ -639,11 +601,12 @@ fn a_door_waits_until_its_service_answers() {
     };
     let doors =
         [door("url", format!("http://{service}/health")), door("port", service.to_string())];
-    let home = Home::with(&doors.join(", "));
-    let ask =
-        |name: &str, wait: &str| get(home.spot, &format!("/door/{name}?token={TOKEN}{wait}"), "");
+    let home = with_doors(&doors.join(", "));
+    let ask = |name: &str, wait: &str| {
+        get(home.web_address(), &format!("/door/{name}?token={TOKEN}{wait}"), "")
+    };
     assert_eq!(ask("url", "").status, 503);
-    home.until(|status| status["doors"][0]["state"] == "open");
+    until(&home, |status| status["doors"][0]["state"] == "open");
     for name in ["url", "port"] {
         let answer = ask(name, "");
         assert!(answer.status == 503 && answer.body.contains("waiting for"), "{}", answer.body);
@@ -657,41 +620,37 @@ fn a_door_waits_until_its_service_answers() {
 
 #[test]
 fn a_refused_door_is_started_anyway_by_whoever_knows_the_password() {
-    let home = Home::new();
-    home.until(|status| status["quorate"] == true);
-    let mut down = spot(home.folder.path());
-    down.args(["--config", "spot.yaml", "down", "host3", "--for", "5h", "--yes", "--no-wait"]);
-    assert!(down.output().expect("it runs").status.success());
+    let home = with_doors(LLM_DOOR);
+    until(&home, |status| status["quorate"] == true);
+    assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
     let path = format!("/door/llm?token={TOKEN}&wait=5m");
-    let refused = get(home.spot, &path, "");
+    let refused = get(home.web_address(), &path, "");
     assert_eq!(refused.status, 503);
     let quoted = |text: &str, after: &str| {
         let (_, rest) = text.split_once(after).unwrap_or_else(|| panic!("{after} in {text}"));
         rest.split('"').next().unwrap_or_default().to_owned()
     };
     let button = quoted(&refused.body, "<a href=\"");
-    assert_eq!(get(home.spot, &button, "").status, 401);
-    let login = post(home.spot, "/login", "", &format!("name=anna&password={TOKEN}"));
+    assert_eq!(get(home.web_address(), &button, "").status, 401);
+    let login = post(home.web_address(), "/login", "", &format!("name=anna&password={TOKEN}"));
     let cookie = login.header("set-cookie").and_then(|all| all.split(';').next());
     let cookie = format!("Cookie: {}\r\n", cookie.expect("a session"));
-    let shown = get(home.spot, &button, &cookie).body;
+    let shown = get(home.web_address(), &button, &cookie).body;
     let field = |name: &str| format!("{name}={}", quoted(&shown, &format!("\"{name}\" value=\"")));
     let form = [field("form"), field("door")].join("&");
-    assert_eq!(post(home.spot, &button, &cookie, &form).status, 303);
-    home.until(|status| status["doors"][0]["state"] != "refused");
-    assert_eq!(get(home.spot, &path, "").status, 200, "it waits for the boot");
+    assert_eq!(post(home.web_address(), &button, &cookie, &form).status, 303);
+    until(&home, |status| status["doors"][0]["state"] != "refused");
+    assert_eq!(get(home.web_address(), &path, "").status, 200, "it waits for the boot");
 }
 
 #[test]
 fn the_refusal_of_one_door_closes_no_other() {
     let token = "idle: 20m, token: { env: DOOR_TOKEN }";
     let home =
-        Home::with(&format!("llm: {{ guest: 200, {token} }}, ssh: {{ host: host3, {token} }}"));
-    home.until(|status| status["quorate"] == true);
-    let mut down = spot(home.folder.path());
-    down.args(["--config", "spot.yaml", "down", "host3", "--for", "5h", "--yes", "--no-wait"]);
-    assert!(down.output().expect("it runs").status.success());
-    assert_eq!(get(home.spot, &format!("/door/ssh?token={TOKEN}"), "").status, 503);
-    let status = home.until(|status| status["doors"][1]["state"] == "refused");
+        with_doors(&format!("llm: {{ guest: 200, {token} }}, ssh: {{ host: host3, {token} }}"));
+    until(&home, |status| status["quorate"] == true);
+    assert_eq!(home.run(&["down", "host3", "--for", "5h", "--yes", "--no-wait"]).0, 0);
+    assert_eq!(get(home.web_address(), &format!("/door/ssh?token={TOKEN}"), "").status, 503);
+    let status = until(&home, |status| status["doors"][1]["state"] == "refused");
     assert_eq!(status["doors"][0]["state"], "closed");
 }

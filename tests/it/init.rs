@@ -7,16 +7,13 @@
 use std::fs;
 use std::io::{Read, Write};
 use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
-use std::process::{Child, Command, Output, Stdio};
+use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{Receiver, channel};
 use std::time::Duration;
 
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+use crate::fixture::{Home, PROGRAM, SECRET};
 
 const LIMIT: Duration = Duration::from_secs(120);
-pub const SECRET: &str = "11111111-2222-3333-4444-555555555555";
 
 /// host3 is off, so only its owner knows its MAC address.
 const WORLD: &str = "
@@ -31,16 +28,6 @@ guests:
 tokens:
   - { id: 'spot@pve!spot', secret: '11111111-2222-3333-4444-555555555555' }
 ";
-
-pub fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command
-        .env_remove("JOURNAL_STREAM")
-        .env("NO_COLOR", "1")
-        .env("TZ", "UTC")
-        .env("COLUMNS", "1000");
-    command
-}
 
 /// An interactive process, killed when dropped.
 pub struct Talking {
@@ -114,151 +101,106 @@ impl Drop for Talking {
     }
 }
 
-/// A simulated cluster and an empty folder.
-struct Home {
-    folder: TempDir,
-    _cluster: Simulator,
-    urls: Vec<String>,
-    pin: String,
-    magic: String,
+fn empty_home(world: &str) -> Home {
+    Home::before_setup(world, 20, "here/spot.yaml")
 }
 
-impl Home {
-    fn new() -> Home {
-        Home::of(WORLD)
-    }
-
-    fn of(world: &str) -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), world).expect("written");
-        let cluster = Simulator::start(spot().current_dir(folder.path()), &["--speed", "20"]);
-        let word = |line: &str, nth: usize| cluster.word(line, nth);
-        let hosts = ["host1", "host2", "host3"].into_iter();
-        let hosts = hosts.filter(|host| world.contains(&format!("name: {host}")));
-        let urls = hosts.map(|host| word(&format!("{host} "), 1)).collect();
-        let (pin, magic) = (word("host1 ", 2), word("magic packets", 3));
-        Home { folder, urls, pin, magic, _cluster: cluster }
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
-    fn command(&self, args: &[&str]) -> Command {
-        let mut command = spot();
-        command.current_dir(self.folder.path()).args(["--config", "here/spot.yaml"]).args(args);
-        command
-    }
-
-    fn spot(&self, args: &[&str]) -> (i32, String) {
-        exit_and_output(&self.command(args).stdin(Stdio::null()).output().expect("it runs"))
-    }
-
-    /// Every answer as a flag.
-    fn flags(&self) -> Vec<String> {
-        let Home { urls, pin, magic, .. } = self;
-        fs::write(self.path("secret"), SECRET).expect("written");
-        fs::set_permissions(self.path("secret"), fs::Permissions::from_mode(0o600)).expect("set");
-        [
-            format!("--url={}", urls[0]),
-            format!("--fingerprint={pin}"),
-            "--token-id=spot@pve!spot".into(),
-            "--token-file=secret".into(),
-            format!("--host=host2={}", urls[1]),
-            format!("--host=host3={}", urls[2]),
-            "--tier=host1=low".into(),
-            "--tier=host2=medium".into(),
-            "--tier=host3=high".into(),
-            "--mac=host2=a8:a1:59:00:00:02".into(),
-            "--mac=host3=a8:a1:59:00:00:03".into(),
-            "--here=outside".into(),
-            "--rest-now=yes".into(),
-            format!("--wake-only={magic}"),
-        ]
-        .to_vec()
-    }
-
-    fn init(&self, flags: &[String]) -> (i32, String) {
-        let mut args = vec!["init"];
-        args.extend(flags.iter().map(String::as_str));
-        self.spot(&args)
-    }
-
-    /// Checks the written files with `spot check` and `spot doctor`.
-    fn is_sound(&self) {
-        let (code, said) = self.spot(&["check", "here/policies"]);
-        assert_eq!(code, 0, "{said}");
-        let (code, said) = self.spot(&["doctor"]);
-        assert!(code == 0 && said.contains("No faults"), "{said}");
-        let secret = self.path("here/credentials/pve-token");
-        assert_eq!(fs::read_to_string(&secret).expect("there").trim(), SECRET);
-        let mode = fs::metadata(&secret).expect("there").permissions().mode();
-        assert_eq!(mode & 0o777, 0o600, "only its owner reads the secret");
-        for file in ["here/spot.yaml", "here/policies/home.yaml"] {
-            let text = fs::read_to_string(self.path(file)).expect("there");
-            assert!(!text.contains(SECRET), "{file} holds the secret");
-        }
-    }
+/// Every answer as a flag.
+fn all_flags(home: &Home) -> Vec<String> {
+    home.write_with_mode("secret", SECRET, 0o600);
+    [
+        format!("--url={}", home.cluster.url("host1")),
+        format!("--fingerprint={}", home.cluster.fingerprint("host1")),
+        "--token-id=spot@pve!spot".into(),
+        "--token-file=secret".into(),
+        format!("--host=host2={}", home.cluster.url("host2")),
+        format!("--host=host3={}", home.cluster.url("host3")),
+        "--tier=host1=low".into(),
+        "--tier=host2=medium".into(),
+        "--tier=host3=high".into(),
+        "--mac=host2=a8:a1:59:00:00:02".into(),
+        "--mac=host3=a8:a1:59:00:00:03".into(),
+        "--here=outside".into(),
+        "--rest-now=yes".into(),
+        format!("--wake-only={}", home.cluster.wake_address()),
+    ]
+    .to_vec()
 }
 
-pub fn exit_and_output(output: &Output) -> (i32, String) {
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    (output.status.code().unwrap_or(-1), text(&output.stdout) + &text(&output.stderr))
+fn init(home: &Home, flags: &[String]) -> (i32, String) {
+    let mut args = vec!["init"];
+    args.extend(flags.iter().map(String::as_str));
+    home.run(&args)
+}
+
+/// Checks the written files with `spot check` and `spot doctor`.
+fn assert_sound(home: &Home) {
+    let (code, said) = home.run(&["check", "here/policies"]);
+    assert_eq!(code, 0, "{said}");
+    let (code, said) = home.run(&["doctor"]);
+    assert!(code == 0 && said.contains("No faults"), "{said}");
+    let secret = home.path("here/credentials/pve-token");
+    assert_eq!(fs::read_to_string(&secret).expect("there").trim(), SECRET);
+    let mode = fs::metadata(&secret).expect("there").permissions().mode();
+    assert_eq!(mode & 0o777, 0o600, "only its owner reads the secret");
+    for file in ["here/spot.yaml", "here/policies/home.yaml"] {
+        let text = home.read(file);
+        assert!(!text.contains(SECRET), "{file} holds the secret");
+    }
 }
 
 #[test]
 fn a_script_answers_every_question_with_options() {
-    let home = Home::new();
-    let flags = home.flags();
-    let (code, said) = home.init(&flags);
+    let home = empty_home(WORLD);
+    let flags = all_flags(&home);
+    let (code, said) = init(&home, &flags);
     assert_eq!(code, 0, "{said}");
     assert!(said.contains("doctor reports") && !said.contains(SECRET), "{said}");
     assert!(said.lines().count() < 25, "its next step is not buried: {said}");
-    let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
+    let config = home.read("here/spot.yaml");
     assert!(config.contains("mode: dry-run") && config.contains("here: outside"), "{config}");
     // The cluster's own CA stays valid when certificates are renewed. host3 is off, so it could not
     // confirm its certificate.
     assert!(config.contains("\nca: pve-root-ca.pem\n"), "{config}");
-    let authority = fs::read_to_string(home.path("here/pve-root-ca.pem")).expect("written");
+    let authority = home.read("here/pve-root-ca.pem");
     assert!(authority.starts_with("-----BEGIN CERTIFICATE-----"), "{authority}");
     let pinned: Vec<&str> = config.split("\n  host").filter(|one| one.contains("pins:")).collect();
     assert!(matches!(pinned[..], [one] if one.starts_with('3')), "{config}");
-    let policy = fs::read_to_string(home.path("here/policies/home.yaml")).expect("written");
+    let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("enforce: true") && policy.contains("hosts: [host2]"), "{policy}");
-    home.is_sound();
+    assert_sound(&home);
 
     // No file is overwritten without a question, and the owner's policies are always kept. `--yes`
     // does not confirm that.
     let edited = config + "# edited\n";
-    fs::write(home.path("here/spot.yaml"), &edited).expect("written");
+    home.write("here/spot.yaml", &edited);
     for more in [None, Some("--yes".to_owned())] {
-        let (code, said) = home.init(&flags.iter().cloned().chain(more).collect::<Vec<_>>());
+        let (code, said) = init(&home, &flags.iter().cloned().chain(more).collect::<Vec<_>>());
         assert!(code == 2 && said.contains("--overwrite"), "{code}: {said}");
-        assert_eq!(fs::read_to_string(home.path("here/spot.yaml")).expect("there"), edited);
+        assert_eq!(home.read("here/spot.yaml"), edited);
     }
-    fs::write(home.path("here/policies/own.yaml"), "timezone: UTC\n").expect("written");
-    let before = fs::read_to_string(home.path("here/policies/home.yaml")).expect("there");
-    let (_, said) = home.init(&[flags.clone(), vec!["--overwrite".into()]].concat());
+    home.write("here/policies/own.yaml", "timezone: UTC\n");
+    let before = home.read("here/policies/home.yaml");
+    let (_, said) = init(&home, &[flags.clone(), vec!["--overwrite".into()]].concat());
     assert!(said.contains("no starter policy is written"), "{said}");
     assert!(said.contains("kept the old here/spot.yaml as here/spot.yaml.old"), "{said}");
-    assert_eq!(fs::read_to_string(home.path("here/spot.yaml.old")).expect("kept"), edited);
-    assert_eq!(fs::read_to_string(home.path("here/policies/home.yaml")).expect("there"), before);
+    assert_eq!(home.read("here/spot.yaml.old"), edited);
+    assert_eq!(home.read("here/policies/home.yaml"), before);
 }
 
 /// One host that shows no cluster, with `more` keys, and the flags that `init` needs for it.
 fn standalone(more: &str) -> (Home, Vec<String>) {
-    let home = Home::of(&format!(
+    let home = empty_home(&format!(
         "standalone: true\n{more}\nhosts: [{{ name: host1, mac: 'a8:a1:59:00:00:01' }}]\n\
          storages: [{{ name: local-lvm, kind: lvmthin }}]\n\
          guests: [{{ vmid: 100, kind: ct, host: host1, disks: [{{ storage: local-lvm }}] }}]\n\
          tokens: [{{ id: 'spot@pve!spot', secret: '{SECRET}' }}]\n"
     ));
-    fs::write(home.path("secret"), SECRET).expect("written");
-    fs::set_permissions(home.path("secret"), fs::Permissions::from_mode(0o600)).expect("set");
+    home.write_with_mode("secret", SECRET, 0o600);
     let flags = vec![
-        format!("--url={}", home.urls[0]),
-        format!("--fingerprint={}", home.pin),
-        format!("--wake-only={}", home.magic),
+        format!("--url={}", home.cluster.url("host1")),
+        format!("--fingerprint={}", home.cluster.fingerprint("host1")),
+        format!("--wake-only={}", home.cluster.wake_address()),
         "--token-file=secret".into(),
         "--yes".into(),
     ];
@@ -269,34 +211,34 @@ fn standalone(more: &str) -> (Home, Vec<String>) {
 fn a_standalone_host_is_set_up_and_powered_off() {
     let (home, flags) = standalone("");
     let inside = [flags.clone(), vec!["--here=host1".into(), "--tier=host1=high".into()]].concat();
-    let (code, said) = home.init(&inside);
+    let (code, said) = init(&home, &inside);
     assert!(code == 2 && said.contains("run it on another machine"), "{code}: {said}");
-    let (code, said) = home.init(&flags);
+    let (code, said) = init(&home, &flags);
     assert_eq!(code, 0, "{said}");
-    let (_, said) = home.spot(&["doctor", "-v"]);
+    let (_, said) = home.run(&["doctor", "-v"]);
     assert!(said.contains("it has no quorum to keep"), "{said}");
-    home.is_sound();
-    let (code, said) = home.spot(&["down", "host1", "--yes"]);
+    assert_sound(&home);
+    let (code, said) = home.run(&["down", "host1", "--yes"]);
     assert!(code == 0 && said.contains("host1 is off"), "{code}: {said}");
     // That it does not answer now is no fault.
-    home.is_sound();
+    assert_sound(&home);
 }
 
 #[test]
 fn a_member_whose_corosync_never_started_is_not_taken_for_standalone() {
     let (home, flags) = standalone("unseen_nodes: [pve2, pve3]");
-    let (code, said) = home.init(&flags);
+    let (code, said) = init(&home, &flags);
     assert!(code == 2 && said.contains("also names pve2 and pve3"), "{code}: {said}");
     assert!(!home.path("here/spot.yaml").exists());
 }
 
 #[test]
 fn without_a_terminal_a_missing_answer_names_its_option() {
-    let home = Home::new();
-    let flags = home.flags();
+    let home = empty_home(WORLD);
+    let flags = all_flags(&home);
     for flag in &flags {
         let rest: Vec<String> = flags.iter().filter(|one| *one != flag).cloned().collect();
-        let (code, said) = home.init(&rest);
+        let (code, said) = init(&home, &rest);
         let name = flag.split('=').next().expect("a name");
         // If host2 is on, its port differs here from the default, so `init` asks for it too.
         assert_eq!(code, 2, "{flag}: {said}");
@@ -308,18 +250,18 @@ fn without_a_terminal_a_missing_answer_names_its_option() {
         let kept = flags.iter().filter(|flag| !names.iter().any(|name| flag.starts_with(name)));
         kept.cloned().chain(["--yes".into()]).collect()
     };
-    let (code, said) = home.init(&without(&["--fingerprint"]));
+    let (code, said) = init(&home, &without(&["--fingerprint"]));
     assert!(code == 2 && said.contains("--fingerprint"), "{code}: {said}");
     let (code, said) =
-        home.init(&without(&["--tier", "--here", "--rest-now", "--token-id", "--mac=host2"]));
+        init(&home, &without(&["--tier", "--here", "--rest-now", "--token-id", "--mac=host2"]));
     assert_eq!(code, 0, "{said}");
-    home.is_sound();
+    assert_sound(&home);
 }
 
 #[test]
 fn a_wrong_answer_is_refused_before_the_token_is_sent() {
-    let home = Home::new();
-    let flags = home.flags();
+    let home = empty_home(WORLD);
+    let flags = all_flags(&home);
     let with = |old: &str, new: &str| -> Vec<String> {
         let change = |flag: &String| if flag.starts_with(old) { new.into() } else { flag.clone() };
         flags.iter().map(change).collect()
@@ -336,48 +278,46 @@ fn a_wrong_answer_is_refused_before_the_token_is_sent() {
         (with("--tier=host3", "--tier=host9=high"), "the cluster has host1, host2, host3"),
         (with("--mac=host3", "--mac=host3=ff:ff:ff:ff:ff:ff"), "group (multicast)"),
         (with("--here", "--here=moon"), "is not a host"),
-        (with("--host=host2", &format!("--host=host2={}", home.urls[0])), "is not host2"),
+        (
+            with("--host=host2", &format!("--host=host2={}", home.cluster.url("host1"))),
+            "is not host2",
+        ),
     ] {
-        let (code, said) = home.init(&flags);
+        let (code, said) = init(&home, &flags);
         assert!(code == 2 && said.contains(expected), "{expected}: {code}: {said}");
         assert!(!home.path("here/spot.yaml").exists(), "{expected}: nothing is written");
         assert!(!said.contains(SECRET), "{said}");
     }
-    fs::write(home.path("secret"), "another").expect("written");
-    let (code, said) = home.init(&flags);
+    home.write("secret", "another");
+    let (code, said) = init(&home, &flags);
     assert!(code == 2 && said.contains("refuses this token"), "{code}: {said}");
     fs::set_permissions(home.path("secret"), fs::Permissions::from_mode(0o644)).expect("set");
-    let (code, said) = home.init(&flags);
+    let (code, said) = init(&home, &flags);
     // Other users could read the secret now.
     assert!(code == 2 && said.contains("chmod 600"), "{code}: {said}");
 }
 
 #[test]
 fn a_person_answers_at_a_terminal() {
-    let home = Home::new();
-    let program = env!("CARGO_BIN_EXE_spot");
-    let line = format!("'{program}' --config here/spot.yaml init");
-    let mut talk = Talking::start(
-        Command::new("script")
-            .current_dir(home.folder.path())
-            .env("NO_COLOR", "1")
-            .env("TZ", "UTC")
-            .env("COLUMNS", "1000")
-            .env("TERM", "xterm")
-            .args(["-qefc", &line, "/dev/null"]),
-    );
+    let home = empty_home(WORLD);
+    let line = format!("'{PROGRAM}' --config here/spot.yaml init");
+    let mut talk = Talking::start(home.program("script").env("TERM", "xterm").args([
+        "-qefc",
+        &line,
+        "/dev/null",
+    ]));
     for (question, answer) in [
         ("host's API, such as", "https://127.0.0.1:1"),
-        ("cannot be reached … host's API, such as", home.urls[0].as_str()),
+        ("cannot be reached … host's API, such as", home.cluster.url("host1").as_str()),
         ("the same fingerprint? [y/n]", ""),
         ("An answer is needed … the same fingerprint? [y/n]", "y"),
         ("The token's name [spot@pve!spot]", ""),
         ("The token's secret (not shown):", "another"),
         ("refuses this token … The token's name", ""),
         ("The token's secret (not shown):", SECRET),
-        ("The address of host2's API", &home.urls[0]),
-        ("is not host2 … The address of host2's API", &home.urls[1]),
-        ("The address of host3's API", &home.urls[2]),
+        ("The address of host2's API", &home.cluster.url("host1")),
+        ("is not host2 … The address of host2's API", &home.cluster.url("host2")),
+        ("The address of host3's API", &home.cluster.url("host3")),
         ("Where does spot itself run", ""),
         ("Tier of host1 (it is quorate alone)", ""),
         ("Tier of host2 (it is on now)", ""),
@@ -389,7 +329,7 @@ fn a_person_answers_at_a_terminal() {
         ),
         ("host3 for Wake-on-LAN (it is off, and", "a8:a1:59:00:00:03"),
         ("whenever it is outside its schedule", "n"),
-        ("Where does it receive magic packets", &home.magic),
+        ("Where does it receive magic packets", &home.cluster.wake_address()),
         ("what that would save? [y/N]", "y"),
         ("Enter saves this as", "1"),
         ("When is host2 off?", ""),
@@ -405,12 +345,12 @@ fn a_person_answers_at_a_terminal() {
     let (code, said) = talk.ends();
     assert_eq!(code, 0, "{said}");
     assert!(said.contains("No faults"), "{said}");
-    assert!(said.contains(&home.pin), "the fingerprint was shown: {said}");
+    assert!(said.contains(&home.cluster.fingerprint("host1")), "the fingerprint was shown: {said}");
     assert!(!said.contains(SECRET), "the secret was not: {said}");
-    let policy = fs::read_to_string(home.path("here/policies/home.yaml")).expect("written");
+    let policy = home.read("here/policies/home.yaml");
     assert!(!policy.contains("enforce") && policy.contains("watts: 35"), "{policy}");
     assert!(said.contains("CHF") && home.path("here/policies/home.yaml.old").exists(), "{said}");
-    home.is_sound();
+    assert_sound(&home);
 }
 
 /// The MAC address of a network card of this machine, in the notation of PVE's guests.
@@ -436,36 +376,37 @@ fn missing_settings_are_found_on_the_cluster() {
                  config: {{ net0: 'virtio={card},bridge=vmbr0' }} }}\ntokens:"
             ),
         );
-    let home = Home::of(&world);
+    let home = empty_home(&world);
     let asked = ["--here", "--tier", "--rest-now", "--token-id", "--mac=host2"];
-    let flags = home.flags();
+    let flags = all_flags(&home);
     let given = flags.iter().filter(|flag| !asked.iter().any(|name| flag.starts_with(name)));
-    let (code, said) = home.init(&given.cloned().chain(["--yes".into()]).collect::<Vec<_>>());
+    let (code, said) = init(&home, &given.cloned().chain(["--yes".into()]).collect::<Vec<_>>());
     assert_eq!(code, 0, "{said}");
     assert!(
         said.contains("host1 (3 votes), host2 (1 vote), host3 (1 vote, not a member"),
         "{said}"
     );
-    let policy = fs::read_to_string(home.path("here/policies/home.yaml")).expect("written");
+    let policy = home.read("here/policies/home.yaml");
     assert!(policy.contains("mac: \"a8:a1:59:00:00:02\""), "of the report: {policy}");
     assert!(policy.contains("serves: [{ storage: shared, busy_when: guests }]"), "{policy}");
     if own.is_some() {
-        let config = fs::read_to_string(home.path("here/spot.yaml")).expect("written");
+        let config = home.read("here/spot.yaml");
         assert!(config.contains("here: { vmid: 105 }"), "{config}");
-        let (_, said) = home.spot(&["doctor", "-v"]);
+        let (_, said) = home.run(&["doctor", "-v"]);
         assert!(said.contains("spot runs in guest 105, as its network shows"), "{said}");
         // A wrong value is reported.
         let wrong = config.replace("here: { vmid: 105 }", "here: outside");
         fs::write(home.path("here/spot.yaml"), wrong).expect("written");
-        let (code, said) = home.spot(&["doctor"]);
+        let (code, said) = home.run(&["doctor"]);
         assert!(code == 1 && said.contains("write `here: { vmid: 105 }` into spot.yaml"), "{said}");
     }
 }
 
 #[test]
 fn with_a_qdevice_nothing_is_said_about_the_limit_of_default_votes() {
-    let home = Home::of(&(WORLD.replace("votes: 3", "votes: 1") + "qdevice: { algorithm: lms }\n"));
-    let (code, said) = home.init(&home.flags());
+    let home =
+        empty_home(&(WORLD.replace("votes: 3", "votes: 1") + "qdevice: { algorithm: lms }\n"));
+    let (code, said) = init(&home, &all_flags(&home));
     assert!(code == 0 && !said.contains("gives each host one vote"), "{code}: {said}");
 }
 
@@ -476,10 +417,10 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let token = format!(
         "tokens: [{{ id: 'spot@pve!spot', secret: '{SECRET}', rights: {{ by: {looks} }} }}]"
     );
-    let home = Home::of(&(world.replace("votes: 3", "votes: 1") + &token));
-    let (code, said) = home.init(&[home.flags(), vec!["--advise".into()]].concat());
+    let home = empty_home(&(world.replace("votes: 3", "votes: 1") + &token));
+    let (code, said) = init(&home, &[all_flags(&home), vec!["--advise".into()]].concat());
     assert!(!said.contains("warning  "), "only faults are listed: {said}");
-    let said = said + &home.spot(&["doctor", "-v"]).1;
+    let said = said + &home.run(&["doctor", "-v"]).1;
     let said = said.split_whitespace().collect::<Vec<_>>().join(" ");
     assert_eq!(code, 0, "{said}");
     for part in
@@ -491,16 +432,16 @@ fn a_first_dry_run_has_a_read_only_token_and_default_votes() {
     let armed =
         fs::read_to_string(&path).expect("written").replace("\nmode: dry-run", "\nmode: act");
     fs::write(&path, armed).expect("written");
-    let (code, said) = home.spot(&["doctor"]);
+    let (code, said) = home.run(&["doctor"]);
     assert!(code == 1 && said.contains("Sys.PowerMgmt"), "{said}");
 }
 
 #[test]
 fn uneven_votes_are_advised_only_with_their_risk() {
     let world = WORLD.replace("votes: 3", "votes: 1");
-    let home = Home::of(&world.replace("shared: true, kind: nfs", "shared: false, kind: dir"));
-    let (code, said) = home.init(&home.flags());
+    let home = empty_home(&world.replace("shared: true, kind: nfs", "shared: false, kind: dir"));
+    let (code, said) = init(&home, &all_flags(&home));
     assert_eq!(code, 0, "{said}");
-    let (_, said) = home.spot(&["quorum", "--advise"]);
+    let (_, said) = home.run(&["quorum", "--advise"]);
     assert!(said.contains("The risk: if host1 fails"), "{said}");
 }

@@ -30,6 +30,8 @@ use spot_story::{STRIDE, Story, block_on_local, no_bundles};
 use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 
+use crate::fixture::spot;
+
 const DAY: Duration = Duration::from_secs(24 * 3600);
 const PASSWORD: &str = "open-sesame";
 
@@ -597,7 +599,7 @@ fn check_warns_of_a_way_that_spot_yaml_does_not_have() {
     let policy = "timezone: UTC\nhosts:\n  host1: { tier: low }\n  \
                   host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { by: [Packet, kvm] } }\n  \
                   host3: { tier: high, wake: { by: 'packet, kvm' } }\n";
-    let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+    let output = spot()
         .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "check"])
         .arg(write(&folder, "home.yaml", policy, 0o600))
         .output()
@@ -722,7 +724,7 @@ fn a_service_that_cannot_start_gives_mains_power_back() {
              state: state\nsocket: control.sock\nways: {{ plug: {{ tasmota: '{url}' }} }}\n"
         );
         write(&folder, "token", "11111111-2222-3333-4444-555555555555", 0o600);
-        let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+        let output = spot()
             .args(["--config", &write(&folder, "spot.yaml", &config, 0o600), "run"])
             .output()
             .expect("it runs");

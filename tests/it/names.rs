@@ -4,20 +4,16 @@
 //!
 //! This tests the whole program with every command that displays names; unit tests cover each part.
 
-use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::path::Path;
-use std::process::Command;
 use std::time::Duration;
 
-use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
+
+use crate::fixture::Home;
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
-const SPEED: u32 = 40;
 const START: &str = "2026-11-23T07:30:00Z";
 
 /// Clears the screen in two encodings, rings, reverses the text, ends the line, and contains
@@ -57,17 +53,6 @@ policies:
   - { name: morning, hosts: [host2], run: [{ from: '0 7 * * *', for: 31m }] }
 ";
 
-fn spot(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command
-        .current_dir(folder)
-        .env_remove("JOURNAL_STREAM")
-        .env("NO_COLOR", "1")
-        .env("TZ", "UTC")
-        .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555");
-    command
-}
-
 /// The first character that controls a terminal or reverses the text direction.
 fn obeyed(text: &str) -> Option<char> {
     text.chars()
@@ -92,25 +77,10 @@ fn page(address: &str, path: &str) -> String {
 
 #[test]
 fn names_are_escaped_in_terminal_page_log_and_metrics() {
-    let folder = tempfile::tempdir().expect("a folder");
-    let write = |name: &str, text: &str| {
-        fs::write(folder.path().join(name), text).expect("written");
-    };
-    write("world.yaml", &WORLD.replace("EVIL", EVIL).replace("WORDS", WORDS));
-    fs::create_dir(folder.path().join("policies")).expect("made");
-    write("policies/home.yaml", POLICY);
-    let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
-    let yaml = cluster.config();
-    let address = free_address().to_string();
-    write("spot.yaml", &format!("{}\npage: {{ listen: '{address}' }}\n", yaml));
-    let clock = format!("{START}@{SPEED}");
-    let mut service = Running::start(spot(folder.path()).args([
-        "--config",
-        "spot.yaml",
-        "run",
-        "--clock",
-        &clock,
-    ]));
+    let mut home = Home::of(&WORLD.replace("EVIL", EVIL).replace("WORDS", WORDS), POLICY);
+    let address = home.web_address().to_string();
+    home.add_config(&format!("page: {{ listen: '{address}' }}\n"));
+    let mut service = Running::start(&mut home.service_command(START));
     service.says("host2 answered: no");
 
     let mut shown = 0;
@@ -137,14 +107,9 @@ fn names_are_escaped_in_terminal_page_log_and_metrics() {
         &["quorum", "--json"],
         &["history", "--bundle", "bundle.json"],
     ] {
-        let mut command = spot(folder.path());
-        let output = command.args(["--config", "spot.yaml"]).args(arguments).output();
-        let output = output.expect("it runs");
-        for stream in [output.stdout, output.stderr] {
-            check(&arguments.join(" "), &String::from_utf8(stream).expect("UTF-8"));
-        }
+        check(&arguments.join(" "), &home.run(arguments).1);
     }
-    let bundle = fs::read_to_string(folder.path().join("bundle.json")).expect("a bundle");
+    let bundle = home.read("bundle.json");
     check("the bundle", &bundle);
     assert!(bundle.contains("guest-1") && !bundle.contains("onload"), "{bundle}");
     for path in ["/", "/host/host2", "/history", "/metrics"] {

@@ -13,6 +13,8 @@ use std::process::{Child, Command, Stdio};
 use spot_testkit::ports::free_address;
 use tempfile::TempDir;
 
+use crate::fixture::spot;
+
 /// Debian's own program, whichever `python3` is first on the path.
 const SERVER: &str = "/usr/bin/aiosmtpd";
 
@@ -71,7 +73,7 @@ fn notify_by(folder: &Path, channel: &str, trusted: &str) -> String {
          socket: spot.sock\nwake_only: [\"127.0.0.1:9\"]\nnotices:\n  - {channel}\n"
     );
     fs::write(folder.join("spot.yaml"), config).expect("written");
-    let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+    let output = spot()
         .current_dir(folder)
         .env("SSL_CERT_FILE", trusted)
         .env_remove("SSL_CERT_DIR")

@@ -3,12 +3,13 @@
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::process::Command;
 
 use spot_io::policy_source::read_folder;
 use spot_model::HostName;
 use spot_policy::schema::schema;
 use spot_policy::votes::{Votes, never_off};
+
+use crate::fixture::spot;
 
 /// The policies, and the simulated cluster for each.
 const HOMES: [(&str, &str); 9] = [
@@ -62,7 +63,7 @@ fn every_example_policy_matches_and_references_the_schema() {
 /// `SPOT_BLESS=1 cargo test --test policies` updates it.
 #[test]
 fn the_published_schema_is_up_to_date() {
-    let output = Command::new(env!("CARGO_BIN_EXE_spot")).arg("schema").output();
+    let output = spot().arg("schema").output();
     let printed = String::from_utf8(output.expect("it runs").stdout).expect("it is text");
     let place = below_root("policies/schema.json");
     if std::env::var_os("SPOT_BLESS").is_some() {
@@ -111,7 +112,7 @@ fn the_demo_names_the_rules_that_match_none_of_its_guests() {
                   - { match: { name: router }, pinned: true }\n\
                   - { match: { name: jellyfin }, otherwise: shutdown }\n";
     std::fs::write(folder.path().join("home.yaml"), policy).expect("written");
-    let mut demo = Command::new(env!("CARGO_BIN_EXE_spot"));
+    let mut demo = spot();
     demo.env("TMPDIR", folder.path()).args(["demo", "--policies"]).arg(folder.path());
     let line = spot_testkit::running::Running::start(&mut demo).says("No guest");
     assert!(line.contains("matches guests[1] of"), "{line}");
@@ -120,7 +121,7 @@ fn the_demo_names_the_rules_that_match_none_of_its_guests() {
 #[test]
 fn every_example_runs_in_the_demo_without_a_violation() {
     for (policies, world) in HOMES {
-        let output = Command::new(env!("CARGO_BIN_EXE_spot"))
+        let output = spot()
             .args(["demo", "--json", "--days", "1"])
             .args(["--policies".as_ref(), below_root(policies).as_os_str()])
             .args(["--world".as_ref(), below_root(world).as_os_str()])

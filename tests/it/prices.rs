@@ -5,13 +5,14 @@ use std::fs;
 use std::io::{BufRead, BufReader, Read, Write};
 use std::net::{SocketAddr, TcpListener};
 use std::os::unix::fs::PermissionsExt;
-use std::process::Command;
 
 use jiff::{Timestamp, ToSpan};
 use serde_json::{Value, json};
 use spot::config::Config;
 use spot_model::SignalValues;
 use tempfile::TempDir;
+
+use crate::fixture::spot;
 
 const MANUAL: &str = include_str!("../../docs/prices.md");
 const NOW: &str = "2027-01-04T22:40:00Z";
@@ -242,7 +243,7 @@ fn doctor_shows_a_list_and_reports_one_that_is_over() {
         let entry = |(index, total): (i64, f64)| json!({"startsAt": now + (first_hour + 2 * index).hours(), "total": total});
         let body = tibber((0..).zip([0.3, 0.1, 0.4]).map(entry).collect(), json!([]));
         let home = home(&lines("Tibber", stand_in(move |_| (200, body.clone()))));
-        let mut doctor = Command::new(env!("CARGO_BIN_EXE_spot"));
+        let mut doctor = spot();
         doctor.current_dir(home.path()).args(["--config", "spot.yaml", "doctor", "--json"]);
         let found: Value =
             serde_json::from_slice(&doctor.output().expect("it runs").stdout).expect("JSON");

@@ -10,22 +10,19 @@
 use std::fs;
 use std::io::{Read, Write};
 use std::net::TcpStream;
-use std::os::unix::fs::PermissionsExt;
 use std::os::unix::net::UnixDatagram;
-use std::path::{Path, PathBuf};
-use std::process::{Command, Output, Stdio};
+use std::path::Path;
+use std::process::Command;
 use std::sync::mpsc::channel;
 use std::time::Duration;
 
 use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+
+use crate::fixture::{Home, PROGRAM, SPEED, START, run};
 
 /// Longer than any step takes, even on a busy machine.
 const LIMIT: Duration = Duration::from_secs(60);
-const SPEED: u32 = 40;
-const START: &str = "2026-11-23T05:00:00Z";
 /// Shorter matches may be coincidence.
 const TELLING: usize = 10;
 
@@ -98,111 +95,67 @@ guests:
     prefer: [host3, host1]
 ";
 
-fn spot() -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command
-        .env_remove("JOURNAL_STREAM")
-        .env("RUST_BACKTRACE", "full")
-        .env("NO_COLOR", "1")
-        .env("TZ", "UTC")
-        .env("COLUMNS", "1000");
-    command
+/// A home with every kind of secret.
+fn home_with_secrets() -> Home {
+    let mut home = Home::before_setup(WORLD, SPEED, "spot.yaml")
+        .with_env("RUST_BACKTRACE", "full")
+        .with_env("PAGE_PASSWORD", PASSWORD);
+    fs::remove_file(home.path("world.yaml")).expect("it is read");
+    home.write_with_mode("token", TOKEN, 0o600);
+    home.write_with_mode("hook-secret", HOOK, 0o600);
+    home.write_with_mode("credentials/wol-host3", SECURE_ON, 0o600);
+    home.write_with_mode("credentials/mqtt", BROKER, 0o600);
+    home.write_with_mode("credentials/door-llm", DOOR, 0o600);
+    home.write_with_mode("notice-token", NOTICE, 0o600);
+    home.write_with_mode("mail-password", MAIL, 0o600);
+    home.write_with_mode("repository/policies/home.yaml", POLICY, 0o644);
+    for arguments in [
+        &["init", "--quiet", "--initial-branch=main"][..],
+        &["add", "policies"],
+        &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
+    ] {
+        let mut git = Command::new("git");
+        git.current_dir(home.path("repository")).args(arguments);
+        assert!(git.status().expect("git runs").success(), "{arguments:?}");
+    }
+    let unused = free_address();
+    let git = format!(
+        "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
+        home.path("repository").display()
+    );
+    let config = home.config.replace("env: SPOT_TOKEN", "file: token");
+    home.config = config.replace("policies: policies", &git);
+    let more = format!(
+        "page: {{ listen: \"127.0.0.1:0\", password: {{ env: PAGE_PASSWORD }} }}\n\
+         doors: {{ llm: {{ guest: 201, token: {{ credential: door-llm }} }} }}\n\
+         dead_man: {{ url: \"http://{unused}/ping/{DEAD_MAN}\" }}\n\
+         home_assistant:\n  broker: \"{unused}\"\n  user: spot\n\
+         \x20 password: {{ credential: mqtt }}\n\
+         notices:\n\
+         \x20 - {{ webhook: \"http://{unused}/{WEBHOOK}\", token: {{ file: notice-token }}, \
+         severity: remark }}\n\
+         \x20 - {{ gotify: \"http://{unused}\", token: {{ file: notice-token }} }}\n\
+         \x20 - mail: {{ server: \"{unused}\", tls: wrapped, from: spot@example.org, \
+         to: [me@example.org] }}\n\
+         \x20   user: spot\n\x20   password: {{ file: mail-password }}\n\
+         checks:\n  ssh-sessions: {{ run: [/bin/sh, -c, \"env > {}; exit 1\"] }}\n",
+        home.path("environment").display()
+    );
+    home.add_config(&more);
+    home
 }
 
-/// A folder with a `spot.yaml` full of secrets, and a simulated cluster.
-struct Home {
-    folder: TempDir,
-    cluster: Simulator,
-    /// All output, with its names in a fault.
+/// Everything that the program has written in a home.
+struct Transcript<'a> {
+    home: &'a Home,
+    /// Each output, with the name by which a failure calls it.
     written: Vec<(String, Vec<u8>)>,
 }
 
-impl Home {
-    fn new() -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        fs::write(folder.path().join("world.yaml"), WORLD).expect("written");
-        let cluster = Simulator::start(
-            spot().current_dir(folder.path()),
-            &["--requests", "requests.jsonl", "--speed", &SPEED.to_string()],
-        );
-        fs::remove_file(folder.path().join("world.yaml")).expect("it is read");
-        let home = Home { folder, cluster, written: Vec::new() };
-        home.write("token", TOKEN, 0o600);
-        home.write("hook-secret", HOOK, 0o600);
-        fs::create_dir(home.path("credentials")).expect("made");
-        home.write("credentials/wol-host3", SECURE_ON, 0o600);
-        home.write("credentials/mqtt", BROKER, 0o600);
-        home.write("credentials/door-llm", DOOR, 0o600);
-        home.write("notice-token", NOTICE, 0o600);
-        home.write("mail-password", MAIL, 0o600);
-        fs::create_dir_all(home.path("repository/policies")).expect("made");
-        home.write("repository/policies/home.yaml", POLICY, 0o644);
-        for arguments in [
-            &["init", "--quiet", "--initial-branch=main"][..],
-            &["add", "policies"],
-            &["-c", "user.name=Ada", "-c", "user.email=ada@example.org", "commit", "-qm", "first"],
-        ] {
-            let mut git = Command::new("git");
-            git.current_dir(home.path("repository")).args(arguments);
-            assert!(git.status().expect("git runs").success(), "{arguments:?}");
-        }
-        home.configure(|config| config);
-        home
-    }
-
-    fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
-    fn write(&self, name: &str, text: &str, mode: u32) {
-        fs::write(self.path(name), text).expect("written");
-        let mode = fs::Permissions::from_mode(mode);
-        fs::set_permissions(self.path(name), mode).expect("set");
-    }
-
-    /// Writes a `spot.yaml` with every kind of secret, edited by `change`.
-    fn configure(&self, change: impl Fn(String) -> String) {
-        let lines = self.cluster.config();
-        let unused = free_address();
-        let git = format!(
-            "policies: {{ git: {}, hook: {{ file: hook-secret }} }}",
-            self.path("repository").display()
-        );
-        let config = lines.replace("env: SPOT_TOKEN", "file: token");
-        let config = config.replace("policies: policies", &git)
-            + &format!(
-                "\npage: {{ listen: \"127.0.0.1:0\", password: {{ env: PAGE_PASSWORD }} }}\n\
-                 doors: {{ llm: {{ guest: 201, token: {{ credential: door-llm }} }} }}\n\
-                 dead_man: {{ url: \"http://{unused}/ping/{DEAD_MAN}\" }}\n\
-                 home_assistant:\n  broker: \"{unused}\"\n  user: spot\n\
-                 \x20 password: {{ credential: mqtt }}\n\
-                 notices:\n\
-                 \x20 - {{ webhook: \"http://{unused}/{WEBHOOK}\", token: {{ file: notice-token }}, \
-                 severity: remark }}\n\
-                 \x20 - {{ gotify: \"http://{unused}\", token: {{ file: notice-token }} }}\n\
-                 \x20 - mail: {{ server: \"{unused}\", tls: wrapped, from: spot@example.org, \
-                 to: [me@example.org] }}\n\
-                 \x20   user: spot\n\x20   password: {{ file: mail-password }}\n\
-                 checks:\n  ssh-sessions: {{ run: [/bin/sh, -c, \"env > {}; exit 1\"] }}\n",
-                self.path("environment").display()
-            );
-        self.write("spot.yaml", &change(config), 0o644);
-    }
-
-    fn command(&self, args: &[&str]) -> Command {
-        let mut command = spot();
-        command
-            .current_dir(self.folder.path())
-            .env("PAGE_PASSWORD", PASSWORD)
-            .args(["--config", "spot.yaml"])
-            .args(args);
-        command
-    }
-
+impl Transcript<'_> {
     /// Runs a command to its end and stores its output.
     fn spot(&mut self, args: &[&str]) -> (i32, String) {
-        let output = self.command(args).stdin(Stdio::null()).output().expect("it runs");
-        let (code, said) = exit_and_output(&output);
+        let (code, said) = self.home.run(args);
         self.written.push((format!("spot {}", args.join(" ")), said.clone().into_bytes()));
         (code, said)
     }
@@ -236,11 +189,11 @@ impl Home {
 
     /// Stores every file except those that may contain secrets.
     fn files(&mut self) {
-        let mut folders = vec![self.folder.path().to_owned()];
+        let mut folders = vec![self.home.folder.path().to_owned()];
         while let Some(folder) = folders.pop() {
             for entry in fs::read_dir(folder).expect("a folder").flatten() {
                 let (path, kind) = (entry.path(), entry.file_type().expect("a kind"));
-                let name = path.strip_prefix(self.folder.path()).expect("in it");
+                let name = path.strip_prefix(self.home.folder.path()).expect("in it");
                 if kind.is_dir() {
                     folders.push(path);
                 } else if kind.is_file() && !OWNERS.iter().any(|own| name == Path::new(own)) {
@@ -252,7 +205,7 @@ impl Home {
     }
 
     /// Fails with every place that contains a secret.
-    fn is_silent(&self) {
+    fn assert_no_secret(&self) {
         let mut found: Vec<String> = Vec::new();
         for (place, bytes) in &self.written {
             let bytes = bytes.to_ascii_lowercase();
@@ -270,14 +223,10 @@ fn tells(bytes: &[u8], secret: &str) -> bool {
     bytes.windows(TELLING).any(|here| parts.contains(&here))
 }
 
-fn exit_and_output(output: &Output) -> (i32, String) {
-    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
-    (output.status.code().unwrap_or(-1), text(&output.stdout) + &text(&output.stderr))
-}
-
 #[test]
 fn no_output_of_the_program_contains_a_secret() {
-    let mut home = Home::new();
+    let home = home_with_secrets();
+    let mut transcript = Transcript { home: &home, written: Vec::new() };
     let systemd = UnixDatagram::bind(home.path("notify")).expect("a socket");
     let (sender, notices) = channel();
     std::thread::spawn(move || {
@@ -288,18 +237,16 @@ fn no_output_of_the_program_contains_a_secret() {
             }
         }
     });
-    let clock = format!("{START}@{SPEED}");
-    let mut service = Running::start(
-        home.command(&["run", "--clock", &clock]).env("NOTIFY_SOCKET", home.path("notify")),
-    );
+    let mut service =
+        Running::start(home.service_command(START).env("NOTIFY_SOCKET", home.path("notify")));
     let page = service.says("the page is at http://");
     let page = page.split("http://").nth(1).expect("an address").trim_end_matches('/').to_owned();
     service.says("host1 is ready");
 
     // Commands that act, and some that are refused.
-    let (code, said) = home.spot(&["up", "host3", "--for", "1h", "--because", "a test"]);
+    let (code, said) = transcript.spot(&["up", "host3", "--for", "1h", "--because", "a test"]);
     assert_eq!(code, 0, "{said}");
-    home.arguments();
+    transcript.arguments();
     for args in [
         &["up", "host1"][..],
         &["freeze", "host2"],
@@ -308,7 +255,7 @@ fn no_output_of_the_program_contains_a_secret() {
         &["empty", "host3"],
         &["release", "host3"],
     ] {
-        home.spot(args);
+        transcript.spot(args);
     }
     for args in [
         &["status"][..],
@@ -320,21 +267,21 @@ fn no_output_of_the_program_contains_a_secret() {
         &["quorum", "--advise"],
         &["doctor"],
     ] {
-        assert!(home.spot(args).0 <= 1, "{args:?}");
-        assert!(home.spot(&[args, &["--json"]].concat()).0 <= 1, "{args:?}");
+        assert!(transcript.spot(args).0 <= 1, "{args:?}");
+        assert!(transcript.spot(&[args, &["--json"]].concat()).0 <= 1, "{args:?}");
     }
     // No server receives the notices, and every channel reports that.
-    let (code, said) = home.spot(&["notify"]);
+    let (code, said) = transcript.spot(&["notify"]);
     assert_eq!((code, said.matches("not sent").count()), (1, 3), "{said}");
-    let (code, said) = home.spot(&["history", "--bundle", "bundle.json"]);
+    let (code, said) = transcript.spot(&["history", "--bundle", "bundle.json"]);
     assert_eq!(code, 0, "{said}");
-    home.spot(&["check", "--live"]);
-    home.spot(&["check", "--live", "--format", "json"]);
+    transcript.spot(&["check", "--live"]);
+    transcript.spot(&["check", "--live", "--format", "json"]);
 
     // The page before and after the login, a wrong password, and both kinds of pushes.
-    home.page(&page, "POST", "/login", &[], "name=ada&password=wrong");
+    transcript.page(&page, "POST", "/login", &[], "name=ada&password=wrong");
     let body = format!("name=ada&password={}", PASSWORD.replace(' ', "+"));
-    let entered = home.page(&page, "POST", "/login", &[], &body);
+    let entered = transcript.page(&page, "POST", "/login", &[], &body);
     let cookie = entered.lines().find_map(|line| line.strip_prefix("set-cookie: "));
     let cookie = cookie.and_then(|line| line.split(';').next()).expect("logged in");
     let cookie = format!("cookie: {cookie}");
@@ -349,24 +296,24 @@ fn no_output_of_the_program_contains_a_secret() {
         "/nowhere",
         "/live.js",
     ] {
-        home.page(&page, "GET", path, &[], "");
-        home.page(&page, "GET", path, &[&cookie], "");
+        transcript.page(&page, "GET", path, &[], "");
+        transcript.page(&page, "GET", path, &[&cookie], "");
     }
-    let guess = home.page(&page, "POST", "/hooks/policies", &["x-gitlab-token: guess"], "{}");
+    let guess = transcript.page(&page, "POST", "/hooks/policies", &["x-gitlab-token: guess"], "{}");
     assert!(guess.starts_with("HTTP/1.1 403"), "{guess}");
     let signed = format!("x-gitlab-token: {HOOK}");
-    let pushed = home.page(&page, "POST", "/hooks/policies", &[&signed], "{}");
+    let pushed = transcript.page(&page, "POST", "/hooks/policies", &[&signed], "{}");
     assert!(pushed.starts_with("HTTP/1.1 202"), "{pushed}");
 
     // The owner's own program runs before the host is powered off.
-    let (code, said) = home.spot(&["down", "host3"]);
+    let (code, said) = transcript.spot(&["down", "host3"]);
     assert_eq!(code, 0, "{said}");
-    let environment = fs::read_to_string(home.path("environment")).expect("the check ran");
+    let environment = home.read("environment");
     assert!(environment.contains("SPOT_HOST=host3"), "{environment}");
 
     // An invalid SecureOn password fails the wake; a changed file and a bad policy are reported.
-    home.write("credentials/wol-host3", &format!("{SECURE_ON} {SECURE_ON}"), 0o600);
-    home.spot(&["up", "host3", "--no-wait"]);
+    home.write_with_mode("credentials/wol-host3", &format!("{SECURE_ON} {SECURE_ON}"), 0o600);
+    transcript.spot(&["up", "host3", "--no-wait"]);
     service.says("is not a SecureOn password");
     home.configure(|config| config.replace("mode: act", "mode: rehearse"));
     service.signal("HUP");
@@ -374,14 +321,13 @@ fn no_output_of_the_program_contains_a_secret() {
     service.signal("TERM");
     let (_, log) = service.ends();
     assert!(log.contains("the URL of the dead man's switch cannot be reached"), "{log}");
-    home.written.push(("the service's log".into(), log.into_bytes()));
-    home.written.extend(notices.try_iter().map(|text| ("sd_notify".to_owned(), text)));
+    transcript.written.push(("the service's log".into(), log.into_bytes()));
+    transcript.written.extend(notices.try_iter().map(|text| ("sd_notify".to_owned(), text)));
 
     // Without the service, and with mistakes in the configuration.
-    home.spot(&["status"]);
-    home.spot(&["history", "--json"]);
-    let pin = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
-    let pin = pin.and_then(|line| line.split_whitespace().nth(2)).expect("a pin").to_owned();
+    transcript.spot(&["status"]);
+    transcript.spot(&["history", "--json"]);
+    let pin = home.cluster.fingerprint("host1");
     let other_pin = "AB".to_owned() + &":AB".repeat(31);
     let mistakes: [(&str, &str); 7] = [
         (&pin, &other_pin),
@@ -390,46 +336,43 @@ fn no_output_of_the_program_contains_a_secret() {
         ("file: token", &format!("file: {TOKEN}")),
         ("file: token", &format!("env: {TOKEN}")),
         ("file: hook-secret", "file: nowhere"),
-        ("https://127.0.0.1", "https://192.0.2.1:1/"),
+        ("https://127.0.0.1", "https://127.0.0.1:1/"),
     ];
     for (place, instead) in mistakes {
         home.configure(|config| config.replace(place, instead));
         for args in [&["doctor"][..], &["doctor", "--json"], &["status"], &["run"]] {
             // If a certificate or token is refused, the service keeps trying.
             if args != ["run"] || !instead.contains("other") && *instead != *other_pin {
-                let (code, said) = home.spot(args);
+                let (code, said) = transcript.spot(args);
                 // Read-only commands use the journal if the cluster does not answer.
                 assert!(code != 0 || args == ["status"], "{instead} {args:?}: {said}");
             }
         }
     }
-    home.configure(|config| config);
-    home.write("token", TOKEN, 0o644);
+    home.configure(str::to_owned);
+    home.write_with_mode("token", TOKEN, 0o644);
     // (`status` only asks the service, and reads no secret.)
-    let (code, said) = home.spot(&["doctor"]);
+    let (code, said) = transcript.spot(&["doctor"]);
     assert!(code == 2 && said.contains("chmod 600"), "{code}: {said}");
-    home.write("token", &format!("{TOKEN} {TOKEN}"), 0o600);
-    let (code, said) = home.spot(&["doctor"]);
+    home.write_with_mode("token", &format!("{TOKEN} {TOKEN}"), 0o600);
+    let (code, said) = transcript.spot(&["doctor"]);
     assert!(code == 2 && said.contains("more than one word"), "{code}: {said}");
 
     // `init`, from the address to its written files.
-    home.write("token", TOKEN, 0o600);
-    let url = home.cluster.process.seen.iter().find(|line| line.starts_with("host1  https"));
-    let url = url.and_then(|line| line.split_whitespace().nth(1)).expect("a URL").to_owned();
+    home.write_with_mode("token", TOKEN, 0o600);
+    let url = home.cluster.url("host1");
     let (url, pin) = (format!("--url={url}"), format!("--fingerprint={pin}"));
     let init = ["--config", "made/spot.yaml", "init", "--yes", &url, &pin];
     let given = ["--token-id=spot@pve!spot", "--token-file=token", "--here=outside"];
-    let mut command = spot();
-    command.current_dir(home.folder.path()).args(init).args(given).stdin(Stdio::null());
-    let (_, said) = exit_and_output(&command.output().expect("it runs"));
-    home.written.push(("spot init".into(), said.into_bytes()));
+    let (_, said) = run(home.program(PROGRAM).args(init).args(given));
+    transcript.written.push(("spot init".into(), said.into_bytes()));
 
-    home.files();
-    let names: Vec<&str> = home.written.iter().map(|(name, _)| name.as_str()).collect();
+    transcript.files();
+    let names: Vec<&str> = transcript.written.iter().map(|(name, _)| name.as_str()).collect();
     for file in ["state/journal.db", "requests.jsonl", "environment", "bundle.json"] {
         assert!(names.contains(&file), "{file} is not among {names:?}");
     }
-    home.is_silent();
+    transcript.assert_no_secret();
 }
 
 #[test]

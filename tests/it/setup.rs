@@ -4,21 +4,19 @@
 use std::fs;
 use std::io::{BufRead, BufReader, Write};
 use std::net::{SocketAddr, TcpListener};
-use std::os::unix::fs::PermissionsExt;
-use std::path::PathBuf;
-use std::process::{Command, Stdio};
+use std::process::Command;
 
 use base64::Engine as _;
-use spot_testkit::simulator::Simulator;
 use tempfile::TempDir;
 
-use super::init::{SECRET, Talking, exit_and_output, spot};
+use super::init::Talking;
+use crate::fixture::{Home, PROGRAM, SECRET, run};
 
 const ARROW_DOWN: &str = "\x1b[B";
 
 /// The demo on a terminal that can be redrawn, with its files in `folder`.
 fn demo(folder: &TempDir) -> Talking {
-    let line = format!("exec '{}' demo --setup", env!("CARGO_BIN_EXE_spot"));
+    let line = format!("exec '{PROGRAM}' demo --setup");
     Talking::start(
         Command::new("script")
             .envs([("NO_COLOR", "1"), ("TZ", "UTC"), ("COLUMNS", "1000"), ("TERM", "xterm")])
@@ -148,11 +146,10 @@ echo $! > pid
 
 /// A PVE host of a simulated cluster, with nothing of `spot` on it.
 struct Host {
-    folder: TempDir,
+    home: Home,
     options: Vec<String>,
     /// The option that confirms the certificate of host1.
     fingerprint: String,
-    _cluster: Simulator,
 }
 
 impl Host {
@@ -161,61 +158,40 @@ impl Host {
     }
 
     fn of(world: &str) -> Host {
-        let folder = tempfile::tempdir().expect("a folder");
-        let write = |name: &str, text: &str, mode: u32| {
-            let path = folder.path().join(name);
-            fs::create_dir_all(path.parent().expect("a folder")).expect("made");
-            fs::write(&path, text).expect("written");
-            fs::set_permissions(&path, fs::Permissions::from_mode(mode)).expect("set");
-        };
-        write("world.yaml", &format!("start: {:.0}{world}", now()), 0o644);
-        let cluster = Simulator::start(spot().current_dir(folder.path()), &["--speed", "20"]);
-        let first = cluster.word("host1 ", 1);
-        write("pve/local/pve-ssl.pem", &certificate_of(&first), 0o640);
-        write("pve/.members", MEMBERS, 0o640);
-        write("secret", SECRET, 0o600);
-        write("bin/pveum", PVEUM, 0o755);
-        write("bin/pvesh", "#!/bin/sh\necho \"pvesh $*\" >> ran\n", 0o755);
-        write("bin/systemctl", SYSTEMCTL, 0o755);
-        std::os::unix::fs::symlink(env!("CARGO_BIN_EXE_spot"), folder.path().join("spot"))
-            .expect("linked");
+        let home = Home::before_setup(&format!("start: {:.0}{world}", now()), 20, "etc/spot.yaml");
+        let first = home.cluster.url("host1");
+        home.write_with_mode("pve/local/pve-ssl.pem", &certificate_of(&first), 0o640);
+        home.write_with_mode("pve/.members", MEMBERS, 0o640);
+        home.write_with_mode("secret", SECRET, 0o600);
+        home.write_with_mode("bin/pveum", PVEUM, 0o755);
+        home.write_with_mode("bin/pvesh", "#!/bin/sh\necho \"pvesh $*\" >> ran\n", 0o755);
+        home.write_with_mode("bin/systemctl", SYSTEMCTL, 0o755);
+        std::os::unix::fs::symlink(PROGRAM, home.path("spot")).expect("linked");
         let mut options = vec![
             "--clock=trust".into(),
             format!("--url={first}"),
-            format!("--wake-only={}", cluster.word("magic packets", 3)),
+            format!("--wake-only={}", home.cluster.wake_address()),
         ];
         for host in ["host2", "host3"].into_iter().filter(|host| world.contains(host)) {
-            options.push(format!("--host={host}={}", cluster.word(&format!("{host} "), 1)));
+            options.push(format!("--host={host}={}", home.cluster.url(host)));
         }
-        let fingerprint = format!("--fingerprint={}", cluster.word("host1 ", 2));
-        Host { folder, options, fingerprint, _cluster: cluster }
+        let fingerprint = format!("--fingerprint={}", home.cluster.fingerprint("host1"));
+        Host { home, options, fingerprint }
     }
 
-    fn path(&self, name: &str) -> PathBuf {
-        self.folder.path().join(name)
-    }
-
+    /// A file that may not exist yet.
     fn text(&self, name: &str) -> String {
-        fs::read_to_string(self.path(name)).unwrap_or_default()
-    }
-
-    /// The exit code and the output of another command.
-    fn spot(&self, args: &[&str]) -> (i32, String) {
-        let mut command = spot();
-        command.current_dir(self.folder.path()).stdin(Stdio::null()).arg("--config=etc/spot.yaml");
-        exit_and_output(&command.args(args).output().expect("it runs"))
+        fs::read_to_string(self.home.path(name)).unwrap_or_default()
     }
 
     /// The exit code, the output, and the commands that were run.
     fn setup(&self, answers: &[&str]) -> (i32, String, String) {
-        fs::write(self.path("ran"), "").expect("written");
-        let mut command = spot();
-        command.current_dir(self.folder.path()).stdin(Stdio::null());
-        command.env("PATH", format!("{}:/usr/bin:/bin", self.path("bin").display()));
-        command.args(["--config=etc/spot.yaml", "setup", "--pve-folder=pve", "--unit=spot"]);
+        self.home.write("ran", "");
+        let mut command = self.home.command(&["setup", "--pve-folder=pve", "--unit=spot"]);
+        command.env("PATH", format!("{}:/usr/bin:/bin", self.home.path("bin").display()));
         command.arg("--units-folder=units");
-        let output = command.args(&self.options).args(answers).output().expect("it runs");
-        let ((code, said), ran) = (exit_and_output(&output), self.text("ran"));
+        let (code, said) = run(command.args(&self.options).args(answers));
+        let ran = self.text("ran");
         let shown = said.replace('\'', "");
         assert!(ran.lines().all(|line| shown.contains(line)), "{ran}was not all shown:\n{said}");
         assert!(!said.contains(SECRET), "{said}");
@@ -253,22 +229,22 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     let host = Host::new();
     let (code, said, ran) = host.setup(&[]);
     assert!(code == 2 && said.contains("--connect yes"), "{code}: {said}");
-    assert!(ran.is_empty() && !host.path("etc").exists(), "{ran}");
+    assert!(ran.is_empty() && !host.home.path("etc").exists(), "{ran}");
 
-    fs::write(host.path("broken"), "").expect("written");
+    host.home.write("broken", "");
     let (code, said, _) = host.setup(&["--connect=yes"]);
     assert!(code == 2 && said.contains("failed: cfs-lock"), "{code}: {said}");
-    assert!(!host.path("etc/spot.yaml").exists());
+    assert!(!host.home.path("etc/spot.yaml").exists());
 
-    fs::remove_file(host.path("broken")).expect("removed");
+    fs::remove_file(host.home.path("broken")).expect("removed");
     let (code, said, ran) = host.setup(&["--connect=yes"]);
     assert!(code == 2 && said.contains("--accept yes"), "{code}: {said}");
     assert!(!ran.contains(" add ") && !ran.contains("SpotNode"), "the token is used: {ran}");
     assert!(ran.ends_with("systemctl enable --now spot\n"), "{ran}");
     let own = host.text("etc/spot.yaml") + "# my own comment\n";
     assert!(own.contains("\nmode: dry-run\n") && own.contains("\nhere: host1\n"), "{own}");
-    fs::write(host.path("etc/spot.yaml"), &own).expect("written");
-    let (_, said) = host.spot(&["status"]);
+    host.home.write("etc/spot.yaml", &own);
+    let (_, said) = host.home.run(&["status"]);
     assert!(said.contains("no policy is in force") && !said.contains("last valid"), "{said}");
 
     let (code, said, ran) = host.setup(&["--yes"]);
@@ -303,7 +279,7 @@ fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
         assert!(said.contains("powers off and wakes host3.") && !said.contains("FAULT"), "{said}");
         assert!(said.contains("Reading the history of the guests, 2 in all"), "progress: {said}");
     }
-    let (_, said) = host.spot(&["doctor", "-v"]);
+    let (_, said) = host.home.run(&["doctor", "-v"]);
     assert!(said.contains("may not power off host2") && !said.contains("token lacks"), "{said}");
 
     // Now the router may be stopped, and the desktop may not.
@@ -314,8 +290,8 @@ hosts:
   host3: { tier: medium, mac: 'a8:a1:59:00:00:03' }
 guests: [{ match: { name: router }, otherwise: shutdown }]
 ";
-    fs::write(host.path("etc/policies/home.yaml"), policy).expect("written");
-    let (_, said) = host.spot(&["doctor"]);
+    fs::write(host.home.path("etc/policies/home.yaml"), policy).expect("written");
+    let (_, said) = host.home.run(&["doctor"]);
     assert!(said.contains("lacks Sys.PowerMgmt on /nodes/host2"), "{said}");
     let (_, said, ran) = host.setup(&["--grant=yes"]);
     assert!(ran.contains("modify /nodes/host2") && ran.contains("delete /nodes/host3"), "{said}");
@@ -344,13 +320,15 @@ fn the_question_about_a_test_wake_names_an_outage() {
     assert!(code == 0 && !said.contains("battery") && !said.contains("woken once"), "{said}");
 
     let signal = format!("signals: {{ mains: {{ url: 'http://{}/' }} }}\n", ups_on_battery());
-    fs::write(host.path("etc/spot.yaml"), host.text("etc/spot.yaml") + &signal).expect("written");
+    fs::write(host.home.path("etc/spot.yaml"), host.text("etc/spot.yaml") + &signal)
+        .expect("written");
     let rest = "rest_when: { is: 'mains = battery', for: 1s }";
     let policy = format!("policies: [{{ name: ups, hosts: [host3], {rest} }}]");
-    fs::write(host.path("etc/policies/ups.yaml"), policy).expect("written");
-    let mut systemctl = Command::new(host.path("bin/systemctl"));
-    systemctl.current_dir(host.path("")).arg("restart").status().expect("it runs");
-    let mut log = Talking::start(Command::new("tail").args(["-fn", "+1"]).arg(host.path("log")));
+    fs::write(host.home.path("etc/policies/ups.yaml"), policy).expect("written");
+    let mut systemctl = Command::new(host.home.path("bin/systemctl"));
+    systemctl.current_dir(host.home.path("")).arg("restart").status().expect("it runs");
+    let mut log =
+        Talking::start(Command::new("tail").args(["-fn", "+1"]).arg(host.home.path("log")));
     log.says("mains is battery");
     let (_, said, _) = host.setup(&answers);
     assert!(said.contains("(policy ups), and host3 will use the battery"), "{said}");
@@ -361,7 +339,7 @@ fn the_policy_of_init_is_not_armed_without_the_advice() {
     let host = Host::of(WORLD_WITH_GUESTS);
     let mut init = vec!["init", "--yes", "--token-file=secret", "--here=host1", &host.fingerprint];
     init.extend(host.options.iter().map(String::as_str));
-    let (_, said) = host.spot(&init);
+    let (_, said) = host.home.run(&init);
     assert!(host.text("etc/policies/home.yaml").contains("by-day"), "{said}");
 
     let answers = ["--connect=yes", "--grant=yes", "--test-wake=no", "--arm=yes"];
@@ -385,12 +363,12 @@ fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
     assert!(code == 2 && said.contains("--raw-frames yes"), "{code}: {said}");
     assert!(said.contains("    AmbientCapabilities=CAP_NET_RAW\n"), "{said}");
     let (code, said, ran) = setup(&["--raw-frames=no"]);
-    assert!(code == 0 && ran.is_empty() && !host.path("units").exists(), "{code}: {said}");
+    assert!(code == 0 && ran.is_empty() && !host.home.path("units").exists(), "{code}: {said}");
 
-    fs::write(host.path("broken"), "").expect("written");
+    host.home.write("broken", "");
     let (code, said, _) = setup(&["--raw-frames=yes"]);
-    assert!(code == 2 && !host.path(DROP_IN).exists(), "{code}: {said}");
-    fs::remove_file(host.path("broken")).expect("removed");
+    assert!(code == 2 && !host.home.path(DROP_IN).exists(), "{code}: {said}");
+    fs::remove_file(host.home.path("broken")).expect("removed");
 
     let (code, said, ran) = setup(&["--raw-frames=yes"]);
     assert_eq!((code, ran.as_str()), (0, "systemctl daemon-reload\nsystemctl restart spot\n"));
@@ -403,18 +381,17 @@ fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
 #[test]
 fn on_a_standalone_host_nothing_is_changed() {
     let host = Host::new();
-    fs::write(host.path("pve/.members"), r#"{ "nodename": "pve", "version": 0 }"#)
-        .expect("written");
+    host.home.write("pve/.members", r#"{ "nodename": "pve", "version": 0 }"#);
     let (code, said, ran) = host.setup(&["--yes"]);
     assert!(code == 1 && said.contains("Install spot on another machine"), "{code}: {said}");
-    assert!(ran.is_empty() && !host.path("etc").exists(), "{ran}");
+    assert!(ran.is_empty() && !host.home.path("etc").exists(), "{ran}");
 }
 
 #[test]
 fn on_another_machine_the_commands_are_only_printed() {
     let host = Host::new();
     let fingerprint = host.fingerprint.clone();
-    fs::remove_dir_all(host.path("pve")).expect("removed");
+    fs::remove_dir_all(host.home.path("pve")).expect("removed");
     let (code, said, ran) = host.setup(&["--yes", &fingerprint]);
     assert!(code == 2 && said.contains("--token-file") && ran.is_empty(), "{code}: {said}");
     assert!(said.contains("    pveum user token add spot@pve spot --privsep 1"), "{said}");
@@ -430,7 +407,7 @@ fn in_a_guest_the_risk_of_a_power_cut_is_shown_before_the_question_about_arming(
     let guest = "guests:\n  - { vmid: 100, kind: ct, name: spot, host: host1 }";
     let host =
         Host::of(&WORLD_WITH_GUESTS.replace("votes: 3", "votes: 1").replace("guests:", guest));
-    fs::remove_dir_all(host.path("pve")).expect("removed");
+    fs::remove_dir_all(host.home.path("pve")).expect("removed");
     let access = [&host.fingerprint, "--token-file=secret", "--here=100", "--connect=yes"];
     let (code, said, _) = host.setup(&[&access[..], &["--accept=yes", "--test-wake=no"]].concat());
     assert!(code == 2 && said.contains("--arm yes"), "{code}: {said}");
@@ -447,18 +424,19 @@ fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
     let host = Host::of(&format!("\n{ZONE}{WORLD}"));
     let mut init = vec!["init", "--yes", "--token-file=secret", "--here=host1", &host.fingerprint];
     init.extend(host.options.iter().map(String::as_str));
-    let (_, said) = host.spot(&init);
+    let (_, said) = host.home.run(&init);
     assert!(host.text(POLICY_FILE).contains(ZONE) && said.contains("Los_Angeles"), "{said}");
 
-    fs::remove_file(host.path(POLICY_FILE)).expect("removed");
+    fs::remove_file(host.home.path(POLICY_FILE)).expect("removed");
     let (_, said, _) = host.setup(&["--yes", "--off=01:00-07:00", "--test-wake=no", "--arm=no"]);
     assert!(said.contains("is America/Los_Angeles, as on your hosts"), "{said}");
     let policy = host.text(POLICY_FILE);
     assert!(policy.contains(ZONE) && policy.contains("07:00"), "{policy}");
-    assert!(!host.spot(&["doctor"]).1.contains(ZONE));
+    assert!(!host.home.run(&["doctor"]).1.contains(ZONE));
 
-    fs::write(host.path(POLICY_FILE), policy.replace(ZONE, "timezone: Etc/UTC")).expect("written");
-    let (_, said) = host.spot(&["doctor"]);
+    fs::write(host.home.path(POLICY_FILE), policy.replace(ZONE, "timezone: Etc/UTC"))
+        .expect("written");
+    let (_, said) = host.home.run(&["doctor"]);
     assert!(said.contains("the policy are in UTC") && said.contains(ZONE), "{said}");
 }
 
@@ -470,7 +448,7 @@ fn a_host_that_has_joined_is_added_and_one_that_has_left_is_named() {
     let config = host.text("etc/spot.yaml").replace("  host3:", "  old:");
     let url = host.options.last().and_then(|option| option.rsplit('=').next()).expect("of host3");
     let gone = TcpListener::bind("127.0.0.1:0").and_then(|port| port.local_addr()).expect("a port");
-    fs::write(host.path("etc/spot.yaml"), config.replace(url, &format!("https://{gone}")))
+    fs::write(host.home.path("etc/spot.yaml"), config.replace(url, &format!("https://{gone}")))
         .expect("written");
     let policy = r#"timezone: UTC
 hosts:
@@ -481,7 +459,7 @@ policies:
   # Mine.
   - { name: mine, hosts: [host2, old], run: [{ from: "06:15", for: 3h }] }
 "#;
-    fs::write(host.path(POLICY_FILE), policy).expect("written");
+    fs::write(host.home.path(POLICY_FILE), policy).expect("written");
     let (code, said, _) = host.setup(&UNTESTED);
     assert!(code == 0 && said.contains("host3 has joined"), "{code}: {said}");
     for part in
@@ -509,18 +487,21 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     assert!(said.contains("saves power only once it has passed its test wake"), "{said}");
     assert!(host.text("etc/spot.yaml").contains("\nprice: 0.30 EUR"));
     assert!(ran.contains("pvesh set /nodes/host2/config --wakeonlan a8:a1:59:00:00:02"), "{ran}");
-    assert!(host.spot(&["doctor"]).1.contains("pvenode config set --wakeonlan a8:a1:59:00:00:02"));
-    let (code, said) = host.spot(&["check", "--live"]);
+    assert!(
+        host.home.run(&["doctor"]).1.contains("pvenode config set --wakeonlan a8:a1:59:00:00:02")
+    );
+    let (code, said) = host.home.run(&["check", "--live"]);
     assert!(code == 0 && !said.contains("warning"), "{said}");
 
-    assert_eq!(host.spot(&["up", "host2", "--no-wait"]).0, 0);
+    assert_eq!(host.home.run(&["up", "host2", "--no-wait"]).0, 0);
     let (_, said, _) = host.setup(&UNTESTED);
     assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
     let (_, said, _) = host.setup(&["--yes", "--test-in-use", "--test-wake=no"]);
     assert!(said.contains("wakes host2."), "{said}");
 
-    fs::write(host.path(POLICY_FILE), host.text(POLICY_FILE) + "doors: {}\n").expect("written");
-    assert!(host.spot(&["check"]).1.contains("`doors` belongs in spot.yaml"));
+    fs::write(host.home.path(POLICY_FILE), host.text(POLICY_FILE) + "doors: {}\n")
+        .expect("written");
+    assert!(host.home.run(&["check"]).1.contains("`doors` belongs in spot.yaml"));
 }
 
 #[test]
@@ -535,7 +516,7 @@ fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
 
     let awake = Host::new();
     awake.setup(&["--connect=yes", "--accept=no"]);
-    fs::copy(host.path(POLICY_FILE), awake.path(POLICY_FILE)).expect("copied");
+    fs::copy(host.home.path(POLICY_FILE), awake.home.path(POLICY_FILE)).expect("copied");
     let (code, said, _) = awake.setup(&UNTESTED);
     assert!(code == 0 && awake.text(POLICY_FILE).contains("a8:a1:59:00:00:02"), "{code}: {said}");
 }
@@ -550,7 +531,7 @@ fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk(
         code == 1 && said.contains("HA resets") && said.contains("--spare 0"),
         "{code}: {said}"
     );
-    let proposal = || host.spot(&["advise", "--yes", "--json"]).1;
+    let proposal = || host.home.run(&["advise", "--yes", "--json"]).1;
     assert!(proposal().contains("spare: 1"));
     let (code, said, _) = host.setup(&["--yes", "--test-wake=no", "--spare=0"]);
     assert!(code == 0 && said.contains("up --all` before every reboot"), "{code}: {said}");

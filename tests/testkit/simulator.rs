@@ -31,6 +31,21 @@ impl Simulator {
         config
     }
 
+    /// The address of the API of a host.
+    pub fn url(&self, host: &str) -> String {
+        self.word(&format!("{host} "), 1)
+    }
+
+    /// The fingerprint of the certificate of a host.
+    pub fn fingerprint(&self, host: &str) -> String {
+        self.word(&format!("{host} "), 2)
+    }
+
+    /// Where it receives magic packets.
+    pub fn wake_address(&self) -> String {
+        self.word("magic packets", 3)
+    }
+
     /// A word of the line that it has printed with this beginning, counted from 0.
     pub fn word(&self, beginning: &str, nth: usize) -> String {
         let line = self.process.seen.iter().find(|line| line.starts_with(beginning));

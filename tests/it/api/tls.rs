@@ -9,7 +9,8 @@ use std::sync::mpsc::{Sender, channel};
 use rustls::pki_types::PrivateKeyDer;
 use rustls::{ServerConfig, ServerConnection, StreamOwned};
 
-use super::home::{ANNA, Home, run, spot};
+use super::client::{ANNA, Client};
+use crate::fixture::{run, spot};
 
 /// Passes one request on to `page`, and reports its head.
 fn pass_on(client: impl Read + Write, page: SocketAddr, heard: &Sender<String>) -> io::Result<()> {
@@ -28,7 +29,7 @@ fn pass_on(client: impl Read + Write, page: SocketAddr, heard: &Sender<String>) 
 
 #[test]
 fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
-    let (home, folder) = (Home::start(), tempfile::tempdir().expect("a folder"));
+    let (api, folder) = (Client::start(), tempfile::tempdir().expect("a folder"));
     let [own, _] = ["own.pem", "other.pem"].map(|file| {
         let made = rcgen::generate_simple_self_signed(["localhost".to_owned()]).expect("made");
         fs::write(folder.path().join(file), made.cert.pem()).expect("written");
@@ -41,7 +42,7 @@ fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
     let tls = Arc::new(tls.with_single_cert(vec![own.cert.der().clone()], key).expect("a pair"));
     let listener = TcpListener::bind("127.0.0.1:0").expect("a port is free");
     let port = listener.local_addr().expect("it is bound").port();
-    let ((heard, requests), page) = (channel(), home.address);
+    let ((heard, requests), page) = (channel(), api.home.web_address());
     std::thread::spawn(move || {
         for client in listener.incoming().map_while(Result::ok) {
             let connection = ServerConnection::new(tls.clone()).expect("a connection");
@@ -50,7 +51,8 @@ fn the_token_goes_only_to_a_certificate_that_is_trusted_for_the_name() {
         }
     });
     let status = |name: &str, trusted: &str| {
-        run(spot(folder.path())
+        run(spot()
+            .current_dir(folder.path())
             .env("SPOT_URL", format!("https://{name}:{port}"))
             .envs([("SPOT_API_TOKEN", ANNA), ("SSL_CERT_FILE", trusted)])
             .env_remove("SSL_CERT_DIR")

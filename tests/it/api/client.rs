@@ -1,17 +1,14 @@
 //! A service with API tokens, and a client that holds each answer against the served description.
 
-use std::fs;
 use std::io::{Read, Write};
-use std::net::{SocketAddr, TcpStream};
-use std::path::Path;
+use std::net::TcpStream;
 use std::process::Command;
 use std::time::Duration;
 
 use serde_json::{Value, json};
-use spot_testkit::ports::free_address;
 use spot_testkit::running::Running;
-use spot_testkit::simulator::Simulator;
-use tempfile::TempDir;
+
+use crate::fixture::{Home, run, spot};
 
 pub const ANNA: &str = "5b0c1de7a4f2496e";
 pub const CI: &str = "77e3a90c51bd4c08";
@@ -48,10 +45,8 @@ policies:
   - { name: evenings, hosts: [host3], run: [{ from: '0 18 * * *', for: 4h }] }
 ";
 
-pub struct Home {
-    folder: TempDir,
-    _programs: [Running; 2],
-    pub address: SocketAddr,
+pub struct Client {
+    pub home: Home,
     pub description: Value,
 }
 
@@ -67,40 +62,26 @@ impl Answer {
     }
 }
 
-impl Home {
-    /// Returns once the service has seen the cluster.
-    pub fn start() -> Home {
-        let folder = tempfile::tempdir().expect("a folder");
-        let write = |name: &str, text: &str| {
-            fs::write(folder.path().join(name), text).expect("written");
-        };
-        write("world.yaml", WORLD);
-        fs::create_dir(folder.path().join("policies")).expect("made");
-        write("policies/home.yaml", POLICY);
-        let cluster = Simulator::start(&mut spot(folder.path()), &["--speed", &SPEED.to_string()]);
-        let yaml = cluster.config();
-        let address = free_address();
-        let page = format!(
+impl Client {
+    /// Starts a service, and returns once that has seen the cluster.
+    pub fn start() -> Client {
+        let mut home = Home::at_speed(WORLD, POLICY, SPEED)
+            .with_env("PAGE_PASSWORD", PASSWORD)
+            .with_env("OF_ANNA", ANNA)
+            .with_env("OF_CI", CI)
+            .with_env("OF_READER", READER);
+        let address = home.web_address();
+        home.add_config(&format!(
             "page:\n  listen: '{address}'\n  password: {{ env: PAGE_PASSWORD }}\n  private: true\n  \
              tokens:\n    anna: {{ env: OF_ANNA }}\n    ci: {{ env: OF_CI }}\n    \
              dashboard: {{ env: OF_READER, read_only: true }}\n"
-        );
-        write("spot.yaml", &format!("{yaml}\n{page}"));
-        let mut service = Running::start(
-            spot(folder.path())
-                .env("SPOT_TOKEN", "11111111-2222-3333-4444-555555555555")
-                .envs([("OF_ANNA", ANNA), ("OF_CI", CI), ("OF_READER", READER)])
-                .env("PAGE_PASSWORD", PASSWORD)
-                .args(["--config", "spot.yaml", "run", "--clock"])
-                .arg(format!("2026-11-23T06:30:00Z@{SPEED}")),
-        );
-        service.says("the page is at");
-        let _programs = [service, cluster.process];
-        let mut home = Home { folder, _programs, address, description: Value::Null };
-        home.description = home.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
-        let mut watch = home.remote(READER);
+        ));
+        home.serve("2026-11-23T06:30:00Z");
+        let mut api = Client { home, description: Value::Null };
+        api.description = api.send_undescribed("get", "/api/v1/openapi.json", "", "").json();
+        let mut watch = api.remote(READER);
         Running::start(watch.args(["status", "--watch", "--json"])).says("\"quorate\":true");
-        home
+        api
     }
 
     pub fn get(&self, path: &str, token: &str) -> Answer {
@@ -139,7 +120,7 @@ impl Home {
 
     /// Sends a request as `curl` does.
     pub fn send_undescribed(&self, method: &str, path: &str, token: &str, body: &str) -> Answer {
-        let mut stream = TcpStream::connect(self.address).expect("it listens");
+        let mut stream = TcpStream::connect(self.home.web_address()).expect("it listens");
         stream.set_read_timeout(Some(LIMIT)).expect("a limit");
         let bearer = Some(token).filter(|token| !token.is_empty());
         let bearer = bearer.map(|token| format!("Authorization: Bearer {token}\r\n"));
@@ -167,8 +148,9 @@ impl Home {
 
     /// The command line in a folder without `spot.yaml`.
     pub fn remote(&self, token: &str) -> Command {
-        let mut command = spot(&self.folder.path().join("policies"));
-        command.env("SPOT_URL", format!("http://{}", self.address)).env("SPOT_API_TOKEN", token);
+        let mut command = spot();
+        command.current_dir(self.home.path("policies"));
+        command.env("SPOT_URL", self.home.url("")).env("SPOT_API_TOKEN", token);
         command
     }
 
@@ -178,21 +160,7 @@ impl Home {
 
     /// The same beside the service, without the line that names the `spot.yaml` it has found.
     pub fn at_socket(&self, arguments: &[&str]) -> (i32, String) {
-        let (code, said) = run(spot(self.folder.path()).args(arguments));
+        let (code, said) = run(spot().current_dir(self.home.folder.path()).args(arguments));
         (code, said.replace("Using ./spot.yaml\n", ""))
     }
-}
-
-pub fn spot(folder: &Path) -> Command {
-    let mut command = Command::new(env!("CARGO_BIN_EXE_spot"));
-    command.current_dir(folder).env_remove("JOURNAL_STREAM").env_remove("SPOT_URL");
-    command.env("NO_COLOR", "1").env("TZ", "UTC");
-    command
-}
-
-/// The exit code, and both outputs.
-pub fn run(command: &mut Command) -> (i32, String) {
-    let output = command.output().expect("it runs");
-    let said = String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned();
-    (output.status.code().unwrap_or(-1), said)
 }
