@@ -4,7 +4,7 @@
 mod changes;
 mod cluster;
 mod config_file;
-mod hooks;
+pub mod hooks;
 pub mod signals;
 pub mod warnings;
 mod ways;

@@ -16,6 +16,7 @@ mod policies;
 mod reload;
 mod trials;
 
+use std::fmt::Display;
 use std::net::IpAddr;
 use std::path::Path;
 use std::sync::Arc;
@@ -86,18 +87,17 @@ pub async fn run(place: &Path, config: &Config, args: &RunArgs) -> anyhow::Resul
 
 /// On a real cluster, a clock other than the real one would do harm.
 fn only_loopback(config: &Config) -> anyhow::Result<()> {
-    for (host, door) in &config.access.addresses {
-        anyhow::ensure!(
-            is_loopback(&door.url),
-            "--clock is for simulated clusters only, and {host} is at {}, which is not on loopback",
-            door.url
-        );
+    let refusal = |name: &dyn Display, address: &dyn Display| {
+        format!(
+            "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
+        )
+    };
+    for (host, endpoint) in &config.access.addresses {
+        anyhow::ensure!(is_loopback(&endpoint.url), refusal(host, &endpoint.url));
     }
     for (name, address) in config.machines.addresses() {
-        anyhow::ensure!(
-            address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback()),
-            "--clock is for simulated clusters only, and {name} is at {address}, which is not on loopback"
-        );
+        let is_local = address.parse::<IpAddr>().is_ok_and(|address| address.is_loopback());
+        anyhow::ensure!(is_local, refusal(&name, &address));
     }
     Ok(())
 }

@@ -61,6 +61,8 @@ pub struct DoctorArgs {
 
 /// The code of the check of a network card.
 const WAKE_CARD_CHECK: &str = "wake_card";
+/// The remedy for a check that an earlier fault has made impossible.
+const FIX_EARLIER_PROBLEM: &str = "fix the problem above first";
 /// A host that has not answered within this time counts as unreachable.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
 

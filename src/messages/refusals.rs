@@ -58,8 +58,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "not_here/unknown",
-        "spot does not know where it runs itself, so it powers nothing off",
-        "write `here:` into spot.yaml: a host's name, {vmid: N}, or outside",
+        "spot does not know where it runs, so it powers nothing off",
+        "write `here: HOST`, `here: { vmid: N }` or `here: outside` into spot.yaml",
     ),
     (
         "may_rest",

@@ -1,5 +1,6 @@
 //! Compares the hooks that the policies name with those of `spot.yaml`; none is run.
 
+use spot_model::HostName;
 use spot_policy::Policy;
 use spot_policy::text::{Diagnostic, SourceMarks};
 
@@ -11,12 +12,17 @@ pub fn warnings_of(policy: &Policy, marks: &SourceMarks, config: &Config) -> Vec
     for (host, settings) in policy.hosts() {
         let named = settings.before_off.iter().chain(&settings.after_on);
         for hook in named.filter(|hook| !config.host_hooks.contains_key(*hook)) {
-            let sentence = format!(
-                "the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook"
-            );
-            let help = format!("add `{hook}` under `hooks:` in spot.yaml");
+            let (sentence, help) = undefined_hook(host, hook);
             warnings.extend(marks.hosts.get(host).map(|mark| mark.warning(sentence, help)));
         }
     }
     warnings
+}
+
+/// The sentence and the remedy for a hook that only the policy names.
+pub fn undefined_hook(host: &HostName, hook: &str) -> (String, String) {
+    (
+        format!("the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook"),
+        format!("add `{hook}` under `hooks:` in spot.yaml"),
+    )
 }

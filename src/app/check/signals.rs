@@ -50,16 +50,13 @@ pub fn mismatch(
 ) -> Option<(String, String)> {
     let name = &condition.signal;
     let Some(source) = signals.get(name) else {
-        return Some(match nearest(name, signals.keys().map(String::as_str)) {
-            Some(near) => (
-                format!("spot.yaml names no signal `{name}`, so `{condition}` is never true"),
-                format!("did you mean `{near}`?"),
-            ),
-            None => (
-                format!("spot.yaml names no signal `{name}`, so `{condition}` is never true"),
-                format!("add `{name}` under `signals:` in spot.yaml"),
-            ),
-        });
+        let remedy = match nearest(name, signals.keys().map(String::as_str)) {
+            Some(near) => format!("did you mean `{near}`?"),
+            None => format!("add `{name}` under `signals:` in spot.yaml"),
+        };
+        let sentence =
+            format!("spot.yaml names no signal `{name}`, so `{condition}` is never true");
+        return Some((sentence, remedy));
     };
     let values = source.values()?;
     let never = !values.iter().any(|value| condition.holds(value) == Some(true));

@@ -117,7 +117,7 @@ impl<'a> Job<'a> {
         match self.submit(step, true).await? {
             CommandReply::Accepted { follow, .. } => Ok(follow),
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
-            other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
+            other => Err(unexpected(&other)),
         }
     }
 
@@ -191,4 +191,8 @@ async fn retry<T>(limit: Duration, call: impl AsyncFn() -> anyhow::Result<T>) ->
 #[expect(clippy::disallowed_methods, reason = "a real program runs, whatever a site's clock says")]
 async fn pause(length: Duration) {
     tokio::time::sleep(length).await;
+}
+
+fn unexpected(reply: &CommandReply) -> anyhow::Error {
+    anyhow::anyhow!("the service gave an unexpected answer: {reply:?}")
 }

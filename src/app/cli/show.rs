@@ -103,9 +103,7 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         out += &format!("{}\n", console.wrapped("  → ", "    ", &remedy));
     }
     if status.here.is_none() {
-        let why = "spot does not know where it runs, so it powers nothing off".to_owned();
-        let remedy =
-            "write `here: HOST`, `here: { vmid: N }` or `here: outside` into spot.yaml".to_owned();
+        let (why, remedy) = spot_messages::advice!(REFUSALS, "not_here/unknown");
         out += &format!("{}\n", console.wrapped("! ", "  ", &format!("{why}; {remedy}")));
     }
     out

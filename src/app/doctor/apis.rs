@@ -9,7 +9,9 @@ use spot_model::{HostName, Question};
 use spot_planner::reasons::blocked;
 use spot_pve::Trust;
 
-use super::{CodedMessage, DoctorContext, DoctorFindings, FindingState, answer};
+use super::{
+    CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer,
+};
 
 /// PVE renews its own certificates 14 days before their end.
 const RENEWED_DAYS_BEFORE: i64 = 14;
@@ -79,7 +81,7 @@ async fn door(
             return results.unknown(
                 "endpoint",
                 format!("{host} does not accept the API token either, like {first}"),
-                "fix the problem above first",
+                FIX_EARLIER_PROBLEM,
             );
         }
         *refused = Some(host.clone());
@@ -120,11 +122,7 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
                 "the certificate of {host} expired on {date}, so spot cannot connect to it",
                 date = ended.strftime("%F")
             ),
-            format!(
-                "renew it, as root on {host}:\n    pvecm updatecerts --force && systemctl restart \
-                 pveproxy\n\
-                 For a certificate from ACME, run `pvenode acme cert renew` instead."
-            ),
+            how_to_renew(host),
         ));
     }
     Some(match (known, shown.public_name(node), &door.trust) {
@@ -219,11 +217,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
         return results.warning(
             "certificate",
             format!("the certificate of {host} expired on {date}; it is {pinned}"),
-            format!(
-                "renew it, as root on {host}:\n    pvecm updatecerts --force && systemctl restart \
-                 pveproxy\n\
-                 For a certificate from ACME, run `pvenode acme cert renew` instead."
-            ),
+            how_to_renew(host),
         );
     }
     if let Trust::Pins(pins) | Trust::Either(pins, _) = &door.trust
@@ -350,17 +344,24 @@ fn middle(before: Timestamp, after: Timestamp) -> i64 {
     before.as_second() + (after.as_second() - before.as_second()) / 2
 }
 
+fn how_to_renew(host: &HostName) -> String {
+    format!(
+        "renew it, as root on {host}:\n    pvecm updatecerts --force && systemctl restart pveproxy\n\
+         For a certificate from ACME, run `pvenode acme cert renew` instead."
+    )
+}
+
 /// Compares the names of hosts in the policies, spot.yaml and the cluster.
 pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let seen = &visit.seen;
+    let mut results =
+        checks.start("names", "comparing policies and spot.yaml with GET /cluster/status");
     if seen.quorate.is_none() {
-        return checks
-            .start("names", "comparing policies and spot.yaml with GET /cluster/status")
-            .unknown(
-                "names",
-                "the cluster's hosts could not be seen",
-                "fix the problem above first",
-            );
+        return results.unknown(
+            "names",
+            "the cluster's hosts could not be seen",
+            FIX_EARLIER_PROBLEM,
+        );
     }
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
     let there: Vec<&HostName> = seen.hosts.keys().filter(|host| listed(host)).collect();
@@ -370,8 +371,6 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
         Some(host) => visit.survey.cluster(host).await.map(|found| found.nodes).unwrap_or_default(),
         None => Vec::new(),
     };
-    let mut results =
-        checks.start("names", "comparing policies and spot.yaml with GET /cluster/status");
     let mut agree = true;
     for name in visit.policy.into_iter().flat_map(|policy| policy.hosts().keys()) {
         if !seen.knows(name) {

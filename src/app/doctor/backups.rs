@@ -7,6 +7,8 @@ use spot_model::{Answer, Question};
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
 use crate::check::warnings;
 
+pub(super) const JOBS_NOT_LISTED: &str = "no host listed PVE's backup jobs in time";
+
 pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let Some(policy) = visit.policy else { return };
     let waits = policy.rules().iter().any(|rule| rule.for_backups.is_some());
@@ -36,8 +38,6 @@ pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             format!("PVE's backup jobs cannot be read, so hosts with `for_backups` stay on: {why}"),
             "remove that cause, and try again",
         ),
-        Some(Ok(_)) | None => {
-            results.unknown("backup_jobs", "no host listed PVE's backup jobs in time", "try again")
-        }
+        Some(Ok(_)) | None => results.unknown("backup_jobs", JOBS_NOT_LISTED, "try again"),
     }
 }

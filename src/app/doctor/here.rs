@@ -1,9 +1,10 @@
 //! Whether `spot` runs where spot.yaml says, judged by the addresses and network cards of this
 //! machine, of the hosts and of their guests.
 
+use spot_messages::advice;
 use spot_model::{Here, Vmid};
 
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
 use crate::local_machine::LocalMachine;
 
 pub(super) fn here(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -31,11 +32,7 @@ pub(super) fn here(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
         Here::Host(host) => results.good("here", format!("spot runs on {host}{seen}")),
         Here::Guest(guest) => results.good("here", format!("spot runs in guest {guest}{seen}")),
         Here::Outside => results.good("here", "spot runs outside the cluster"),
-        Here::Unknown => results.fault(
-            "here",
-            "spot does not know where it runs, so it powers nothing off",
-            "write `here: HOST`, `here: { vmid: N }` or `here: outside` into spot.yaml",
-        ),
+        Here::Unknown => results.add(FindingState::Fault, advice!(REFUSALS, "not_here/unknown")),
     }
 }
 

@@ -3,7 +3,8 @@
 use spot_policy::Policy;
 use spot_remote::control::Admin;
 
-use super::{DoctorContext, DoctorFindings};
+use super::{DoctorContext, DoctorFindings, FindingState};
+use crate::check::hooks::undefined_hook;
 
 pub(super) async fn hooks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     for (host, settings) in visit.policy.into_iter().flat_map(Policy::hosts) {
@@ -11,13 +12,7 @@ pub(super) async fn hooks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
             let mut results =
                 checks.start("hook", format!("hook `{hook}` of spot.yaml, without running it"));
             let Some(defined) = visit.config.host_hooks.get(hook) else {
-                results.fault(
-                    "hook",
-                    format!(
-                        "the policy gives {host} the hook `{hook}`, but spot.yaml has no such hook"
-                    ),
-                    format!("add `{hook}` under `hooks:` in spot.yaml"),
-                );
+                results.add(FindingState::Fault, undefined_hook(host, hook));
                 continue;
             };
             if let Some(program) = defined.missing_program(host) {

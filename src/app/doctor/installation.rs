@@ -9,7 +9,7 @@ use spot_policy::{Policy, zones};
 use spot_remote::control::{ControlClient, ControlError, Query};
 use spot_service::journal::Journal;
 
-use super::{CheckRecorder, DoctorFindings, FindingState};
+use super::{CheckRecorder, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::config::Config;
 use crate::terminal::output::plain;
 use crate::{check, client, connect};
@@ -285,7 +285,7 @@ pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings
         results.unknown(
             "service",
             "the service does not see the cluster either, and does nothing until it does",
-            "fix the problem above first",
+            FIX_EARLIER_PROBLEM,
         )
     }
 }

@@ -14,6 +14,8 @@ use spot_planner::plan::{
 };
 use spot_policy::{Policy, Serves};
 
+use super::backups::JOBS_NOT_LISTED;
+use super::quorum::HOW_VOTES_ARE_READ;
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
 
 pub(super) async fn jobs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -38,15 +40,13 @@ fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut Docto
         && evidence.any(|one| one.conf.device.is_some())
         && rules.any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty())
     {
-        checks
-            .start("quorum", "pvecm status and corosync.conf in every member's own report")
-            .warning(
-                "qdevice",
-                "no policy says where the QDevice runs, so no guest is stopped while its vote is \
+        checks.start("quorum", HOW_VOTES_ARE_READ).warning(
+            "qdevice",
+            "no policy says where the QDevice runs, so no guest is stopped while its vote is \
                  needed",
-                "write `quorum: { qnetd: outside }` in a policy, or the VMID of the guest that \
+            "write `quorum: { qnetd: outside }` in a policy, or the VMID of the guest that \
                  runs corosync-qnetd",
-            );
+        );
     }
 }
 
@@ -204,11 +204,7 @@ fn backups(
             );
         }
         Some(Ok(_)) | None => {
-            return results.unknown(
-                "backup_jobs",
-                "no host listed PVE's backup jobs in time",
-                "try again",
-            );
+            return results.unknown("backup_jobs", JOBS_NOT_LISTED, "try again");
         }
     };
     let storages = match answer(&visit.seen, &Question::Storages) {

@@ -24,27 +24,20 @@ pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
 pub(super) fn needs(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let policy = visit.policy.filter(|policy| are_declared(policy) && visit.seen.is_complete());
     let Some(policy) = policy else { return };
+    let how = "the guests' configurations, against `needs` and `serves` of their rules";
     let findings_before = checks.0.len();
     plan_without_journal(policy, &visit.seen, |ctx| {
-        let mut results = checks.start(
-            "needs",
-            "the guests' configurations, against `needs` and `serves` of their rules",
-        );
+        let mut results = checks.start("needs", how);
         report_faults(ctx, &mut results);
         for finding in mismatched_needs(ctx) {
             results.add_block(FindingState::Warning, finding);
         }
     });
     if checks.0.len() == findings_before {
-        checks
-            .start(
-                "needs",
-                "the guests' configurations, against `needs` and `serves` of their rules",
-            )
-            .good(
-                "needs",
-                "PVE's start order and storages agree with `needs` and `serves` in the guest rules",
-            );
+        checks.start("needs", how).good(
+            "needs",
+            "PVE's start order and storages agree with `needs` and `serves` in the guest rules",
+        );
     }
 }
 

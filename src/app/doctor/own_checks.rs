@@ -8,7 +8,7 @@ use spot_io::machines::{ProbeResult, RealLink, probe_machine};
 use spot_model::HostName;
 use spot_remote::control::{Admin, ControlError};
 
-use super::{DoctorContext, DoctorFindings, FindingState};
+use super::{DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::terminal::hints;
 
 pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -44,7 +44,7 @@ pub(super) async fn own_checks(visit: &DoctorContext<'_>, checks: &mut DoctorFin
                         (
                             "busy_while",
                             format!("{name} could not be asked, so `{word}` was not run for it"),
-                            "fix the problem above first".to_owned(),
+                            FIX_EARLIER_PROBLEM.to_owned(),
                         )
                     },
                 );

@@ -54,17 +54,17 @@ impl From<&Blocked> for ProblemPattern {
 /// They count as warnings, because the exit code speaks of the installation as it is now.
 pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     let Some(mut problems) = listed(config).await else { return };
+    let how = "the service's list of problems, or its journal if it does not run";
     if problems.is_empty() {
         return checks
-            .start("problems", "the service's list of problems, or its journal if it does not run")
+            .start("problems", how)
             .good("problems", "the service knows of no open problem");
     }
     // A check has read more than the service, so it can print the exact lines that help.
     let reported = || checks.0.iter().flat_map(|finding| &finding.covers);
     problems.retain(|problem| !reported().any(|pattern| pattern.matches(problem)));
     let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
-    let mut results = checks
-        .start("problems", "the service's list of problems, or its journal if it does not run");
+    let mut results = checks.start("problems", how);
     for problem in problems {
         let (since, sentence) = (clock.when(problem.since), clock.localised(&problem.sentence));
         if problem.accepted {

@@ -3,7 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use spot_messages::{BlockCode, list};
+use spot_messages::{BlockCode, advice, list};
 use spot_model::quorum::disorder::{OpenQuestion, recognise, written_device_votes};
 use spot_model::quorum::not_taken_over;
 use spot_model::{Answer, Evidence, Here, HostName, Question};
@@ -11,6 +11,9 @@ use spot_policy::votes::{Votes, never_off};
 
 use super::{DoctorContext, DoctorFindings, FindingState, answer};
 use crate::quorum::two_node_remark;
+
+pub(super) const HOW_VOTES_ARE_READ: &str =
+    "pvecm status and corosync.conf in every member's own report";
 
 pub(super) fn quorum(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     if let Some(only) = &visit.seen.standalone {
@@ -59,30 +62,19 @@ fn standalone(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFin
                 format!("{host} is in no cluster, so it has no quorum to keep"),
             );
         }
-        Some(Ok(Answer::OtherNodes(others))) => {
+        Some(Ok(Answer::OtherNodes(others))) => results.add(
+            FindingState::Fault,
+            advice!(REFUSALS, "in_no_cluster", host, others = list(others)),
+        ),
+        unanswered => {
+            let why =
+                unanswered.and_then(Result::err).unwrap_or_else(|| "no answer in time".into());
             results.fault(
                 "standalone",
-                format!(
-                    "{host} is standalone according to spot.yaml, but is in a cluster with \
-                     {others}",
-                    others = list(others)
-                ),
-                "remove `standalone: true` from spot.yaml, and name every host of the cluster \
-                 there",
+                format!("it is not known whether {host} is in a cluster, so it stays on: {why}"),
+                format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),
             );
         }
-        Some(Err(why)) => results.fault(
-            "standalone",
-            format!("it is not known whether {host} is in a cluster, so it stays on: {why}"),
-            format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),
-        ),
-        Some(Ok(_)) | None => results.fault(
-            "standalone",
-            format!(
-                "it is not known whether {host} is in a cluster, so it stays on: no answer in time"
-            ),
-            format!("`pvesh get /cluster/config/join` on {host} shows what PVE answers"),
-        ),
     }
 }
 
@@ -98,8 +90,7 @@ fn members(
         visit.seen.hosts.get(host).map_or(host.to_string(), |look| look.node.clone())
     };
     let found = recognise(&views, &node);
-    let mut results =
-        checks.start("quorum", "pvecm status and corosync.conf in every member's own report");
+    let mut results = checks.start("quorum", HOW_VOTES_ARE_READ);
     for one in &found {
         results.code = one.code();
         let state = match one.about() {

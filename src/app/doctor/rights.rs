@@ -11,35 +11,24 @@ use spot_messages::{BlockCode, list, row};
 use spot_model::rights::{MissingPrivilege, ROLES, RightsScope, Role, is_read_only};
 use spot_model::{Answer, HostName, Mode, Permissions, Question, Tier};
 
-use super::{DoctorContext, DoctorFindings, FindingState, answer, hosts_kept_on};
+use super::{
+    DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer, hosts_kept_on,
+};
+
+const HOW: &str = "GET /access/permissions, against what the policies need";
 
 pub(super) async fn rights(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    match answer(&visit.seen, &Question::Permissions) {
+    let why = match answer(&visit.seen, &Question::Permissions) {
         Some(Ok(Answer::Permissions(permissions))) => {
             let account = Account::of(visit).await;
             missing(visit, permissions, &account, checks).await;
-            too_many(visit, permissions, &account, checks);
+            return too_many(visit, permissions, &account, checks);
         }
-        Some(Err(why)) => {
-            checks
-                .start("rights", "GET /access/permissions, against what the policies need")
-                .unknown(
-                    "rights",
-                    format!(
-                        "the rights of the API token are not known{why}",
-                        why = visit.because(&why)
-                    ),
-                    "fix the problem above first",
-                );
-        }
-        Some(Ok(_)) | None => checks
-            .start("rights", "GET /access/permissions, against what the policies need")
-            .unknown(
-                "rights",
-                "the rights of the API token are not known",
-                "fix the problem above first",
-            ),
-    }
+        Some(Err(why)) => visit.because(&why),
+        Some(Ok(_)) | None => String::new(),
+    };
+    let sentence = format!("the rights of the API token are not known{why}");
+    checks.start("rights", HOW).unknown("rights", sentence, FIX_EARLIER_PROBLEM);
 }
 
 /// The token and its user.
@@ -130,8 +119,7 @@ async fn missing(
         let hidden = MissingPrivilege { path: path.clone(), privilege, what_for, role };
         by_path.entry(path).or_insert_with(|| vec![hidden]);
     }
-    let mut results =
-        checks.start("rights", "GET /access/permissions, against what the policies need");
+    let mut results = checks.start("rights", HOW);
     if looks {
         results.record(
             FindingState::Good,

@@ -13,7 +13,7 @@ use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
-use super::{DoctorContext, DoctorFindings, FindingState};
+use super::{DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::connect;
 
 pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -128,7 +128,7 @@ async fn address(
                     format!(
                         "{name} could not be asked, so its MAC address {macs} cannot be checked"
                     ),
-                    "fix the problem above first".to_owned(),
+                    FIX_EARLIER_PROBLEM.to_owned(),
                 )
             },
         );
@@ -381,6 +381,14 @@ fn proof(
             Some(print) => *print == host.wake_fingerprint(),
             None => !revoked,
         };
+    let test = format!("spot test-wake {name}");
+    let enable_and_test = format!(
+        "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
+         ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
+         In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
+         /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the line \
+         `auto {interface}`. The firmware must allow waking by network, too."
+    );
     match (proven, record) {
         // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
         // is shown.
@@ -394,36 +402,19 @@ fn proof(
         (Some(_), _) => results.warning(
             "wake_proven",
             format!("{name} has woken by packet, but `mac:` or `wake:` has changed since"),
-            format!("spot test-wake {name}"),
+            test,
         ),
         (None, Some(HostRecord { unproven_because: Some(why), .. })) => {
             results.warning(
                 "wake_proven",
                 format!("{name} may no longer wake by packet: {why}"),
-                format!(
-                    "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
-                     ssh root@{name} ethtool -s {interface} wol g\n    spot test-wake {name}\n\
-                     In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
-                     /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the \
-                     line `auto {interface}`. The firmware must allow waking by network, too."
-                ),
+                enable_and_test,
             );
         }
-        (None, _) if is_card_known => results.warning(
+        (None, _) => results.warning(
             "wake_proven",
             format!("{name} has not passed a test wake, so spot does not power it off by itself"),
-            format!("spot test-wake {name}"),
-        ),
-        (None, Some(_) | None) => results.warning(
-            "wake_proven",
-            format!("{name} has not passed a test wake, so spot does not power it off by itself"),
-            format!(
-                "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    ssh \
-                 root@{name} ethtool -s {interface} wol g\n    spot test-wake {name}\n\
-                 In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
-                 /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the \
-                 line `auto {interface}`. The firmware must allow waking by network, too."
-            ),
+            if is_card_known { test } else { enable_and_test },
         ),
     }
 }

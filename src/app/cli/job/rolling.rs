@@ -15,7 +15,7 @@ use spot_planner::status::{HostView, ModeCode, StateCode, Status};
 use spot_remote::control::Query;
 use spot_service::{Command, CommandReply, JobStep};
 
-use super::{Job, Program, Signals, pause, retry};
+use super::{Job, Program, Signals, pause, retry, unexpected};
 use crate::cli::{Cli, DrainArgs};
 use crate::client::target::Target;
 use crate::client::{self, command};
@@ -41,7 +41,7 @@ struct RollingDrain<'a> {
 pub async fn drain(cli: &Cli, service: Target<'_>, args: &DrainArgs) -> anyhow::Result<Exit> {
     anyhow::ensure!(
         !args.no_wait,
-        "this command runs the program itself, so it has to wait; leave out --no-wait".to_owned()
+        "this command runs the program itself, so it has to wait; leave out --no-wait"
     );
     let mut named = BTreeSet::new();
     let hosts = Vec::from_iter(args.hosts.iter().filter(|host| named.insert(*host)).cloned());
@@ -127,16 +127,16 @@ impl RollingDrain<'_> {
         next: Option<&HostName>,
         signals: &mut Signals,
     ) -> anyhow::Result<()> {
-        let interrupted = "you interrupted the command".to_owned();
+        let interrupted = "you interrupted the command";
         if let Some(previous) = previous {
             let guests_are_back = self.wait_for_guests(previous, host);
-            signals.unless_interrupted(guests_are_back).await.context(interrupted.clone())??;
+            signals.unless_interrupted(guests_are_back).await.context(interrupted)??;
         }
-        signals.unless_interrupted(self.prepare(host)).await.context(interrupted.clone())??;
+        signals.unless_interrupted(self.prepare(host)).await.context(interrupted)??;
         output::remark(&format!("Running {program}", program = self.program.line(Some(host))));
         let (code, program) =
             (self.program.run(Some(host), signals).await?.code(), self.program.name());
-        anyhow::ensure!(code == 0, format!("{program} ended with exit code {code}"));
+        anyhow::ensure!(code == 0, "{program} ended with exit code {code}");
         signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
         if let Some(next) = next {
             // Without a lease, one of the two would go off now and be woken again at once. If the
@@ -157,11 +157,11 @@ impl RollingDrain<'_> {
         // The owner has confirmed a dry run, but no update during a power outage.
         let is_dry_run = self.status().await?.mode == ModeCode::DryRun;
         let woken = self.submit(self.lease_of(vec![host.clone()]), is_dry_run).await?;
-        anyhow::ensure!(self.follow(woken).await?, "the host could not be woken".to_owned());
+        anyhow::ensure!(self.follow(woken).await?, "the host could not be woken");
         let drained = command::submit(self.job.service, drain_of(host), true).await?;
         // Another host may still bring the missing votes, and the safety check waits for that.
         let goes_on = self.follow(drained).await? || waits_for_votes(&self.status().await?, host);
-        anyhow::ensure!(goes_on, "the drain did not finish".to_owned());
+        anyhow::ensure!(goes_on, "the drain did not finish");
         self.wait_until_safe(host).await?;
         self.job.take_step(JobStep::ExpectReboot(host.clone())).await.map(drop)
     }
@@ -191,7 +191,7 @@ impl RollingDrain<'_> {
         match self.submit(check, false).await? {
             CommandReply::Accepted { .. } => Ok(None),
             CommandReply::Refused { sentence, .. } => Ok(Some(sentence)),
-            other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
+            other => Err(unexpected(&other)),
         }
     }
 
@@ -211,7 +211,7 @@ impl RollingDrain<'_> {
                 match self.submit(JobStep::CheckReboot(host.clone()), false).await? {
                     CommandReply::Accepted { .. } => return Ok(()),
                     CommandReply::Refused { sentence, remedy } => (sentence, remedy),
-                    other => anyhow::bail!("the service gave an unexpected answer: {other:?}"),
+                    other => return Err(unexpected(&other)),
                 };
             if !remedy.is_empty() && objection.as_ref() != Some(&sentence) {
                 let (why, at) = (format!("{sentence}; {remedy}"), format!("{limit:.0}"));
@@ -252,10 +252,7 @@ impl RollingDrain<'_> {
                 Err(_) => stretch = ReadyStretch::default(),
             }
         }
-        anyhow::bail!(format!(
-            "{host} was not ready again within {limit}",
-            limit = about(BACK_WITHIN)
-        ))
+        anyhow::bail!("{host} was not ready again within {}", about(BACK_WITHIN))
     }
 
     /// `open` begins with the host at which the command has stopped.

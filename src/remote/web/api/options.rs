@@ -37,17 +37,15 @@ impl Options {
         given.extend(if body.starts_with(b"{") { object(body)? } else { form(body) });
         let mut options = BTreeMap::new();
         for (name, value) in given {
-            if known.is_empty() {
-                return Err(ApiError::bad((
-                    format!("`{name}` is not an option of this request"),
-                    "it has none; leave it out".to_owned(),
-                )));
-            }
             if !known.contains(&name.as_str()) {
-                let known = known.join(", ");
+                let remedy = if known.is_empty() {
+                    "it has none; leave it out".to_owned()
+                } else {
+                    format!("its options are: {}", known.join(", "))
+                };
                 return Err(ApiError::bad((
                     format!("`{name}` is not an option of this request"),
-                    format!("its options are: {known}"),
+                    remedy,
                 )));
             }
             if options.insert(name.clone(), value).is_some() {

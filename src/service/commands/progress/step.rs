@@ -34,15 +34,16 @@ impl TurnSnapshot<'_> {
         let usual = self.ledger.host(host).boot_seconds().map_or(String::new(), |seconds| {
             format!("; it usually takes {}", about(Duration::from_secs(seconds)))
         });
+        let not_ready = format!("{host} is on, and not ready yet");
         let step = match self.plan.state(host) {
             HostState::On | HostState::Waking(WakeStage::Settling)
                 if one.want == CommandWant::Up =>
             {
                 phrase!(COMMANDS, "step/guests", host)
             }
-            HostState::Waking(WakeStage::Settling) => format!("{host} is on, and not ready yet"),
+            HostState::Waking(WakeStage::Settling) => not_ready,
             HostState::On if one.want == CommandWant::TestWake && self.has_booted_since(one) => {
-                format!("{host} is on, and not ready yet")
+                not_ready
             }
             HostState::On | HostState::ShuttingDown(PowerOffStage::Confirming)
                 if one.want == CommandWant::Drain && !self.runs_guests(host) =>
@@ -66,7 +67,7 @@ impl TurnSnapshot<'_> {
                 return self.of_wake(host, format!("waking {host}{usual}"));
             }
             HostState::Waking(WakeStage::Booting) => {
-                return self.of_wake(host, format!("{host} is on, and not ready yet"));
+                return self.of_wake(host, not_ready);
             }
             HostState::Lost => return phrase!(COMMANDS, "missing", host),
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
