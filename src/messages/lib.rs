@@ -29,6 +29,7 @@ mod service;
 mod setup;
 mod states;
 pub mod text;
+pub mod web_user;
 mod week;
 
 use std::fmt::Display;

@@ -251,7 +251,11 @@ fn guests(console: &Console, status: &Status) -> String {
         let (away, using): (Vec<&GuestView>, _) = here.partition(|one| one.put_away.is_some());
         let with_wish = |text: String, one: &GuestView| match &one.asked {
             None if one.in_use.is_some() => format!("{text} (in use)"),
-            Some(asked) => format!("{text} (needed on {} by {})", asked.host, plain(&asked.by)),
+            Some(asked) => format!(
+                "{text} (needed on {} by {})",
+                asked.host,
+                console.localised(&plain(&asked.by))
+            ),
             None if one.needed_by.is_empty() => text,
             None => format!("{text} (needed by {})", spot_messages::list(&one.needed_by)),
         };

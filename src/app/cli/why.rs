@@ -173,7 +173,7 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
         for lease in host.leases.iter().filter(|lease| lease.guest == Some(one.vmid)) {
             let until =
                 lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-            let (by, host) = (plain(&lease.by), plain(host.name.as_str()));
+            let (by, host) = (console.localised(&plain(&lease.by)), plain(host.name.as_str()));
             lines.push(format!("{by} has a lease for it on {host}{until}."));
         }
     }

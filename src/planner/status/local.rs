@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, Zoned};
-use spot_messages::{Span, Text};
+use spot_messages::{Span, Text, web_user};
 use spot_model::Vmid;
 
 use super::{Status, plain};
@@ -66,7 +66,7 @@ impl LocalClock {
         self.at(at).strftime("%Y-%m-%d %H:%M:%S").to_string()
     }
 
-    /// `text` with local times, and with the names of its guests.
+    /// `text` with local times, and with the names of its guests and users as people read them.
     pub fn with_names(&self, text: &Text, names: &GuestNames) -> Text {
         let mut named: Option<&String> = None;
         text.reworded(|words, span| match (span, named.take()) {
@@ -77,9 +77,10 @@ impl LocalClock {
             }
             // `guest 201 (desktop)` already has the name, which is shown once.
             (Span::Words, Some(name)) => {
-                words.strip_prefix(&format!(" ({name})")).unwrap_or(words).to_owned()
+                web_user::reworded(words.strip_prefix(&format!(" ({name})")).unwrap_or(words))
             }
-            (Span::Words | Span::Program | Span::Unit(_), _) => words.to_owned(),
+            (Span::Words, None) => web_user::reworded(words),
+            (Span::Program | Span::Unit(_), _) => words.to_owned(),
         })
     }
 
@@ -105,6 +106,9 @@ mod tests {
             ("guest 202 and guest 204 run", "guest 202 and guest 204 run"),
             ("spot up --guest 101; qm unlock 101", "spot up --guest 101; qm unlock 101"),
             ("started guest 101 (nas) there", "started guest nas there"),
+            ("anna (at the page) wants guest 101", "anna (web) wants guest nas"),
+            ("guest 101 runs for page user", "guest nas runs for a web user"),
+            ("homepage users wait", "homepage users wait"),
             ("started guest 101 (web) there", "started guest nas (web) there"),
         ] {
             assert_eq!(clock.with_names(&text.into(), &names), shown);

@@ -283,17 +283,11 @@ fn random() -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// What follows the name of a user of the web UI. The pages themselves leave it out.
-pub(super) const WEB_USER: &str = " (at the page)";
-
 /// All users share one password, so a name given at the login is marked as such.
 fn called(name: &str) -> String {
     let clean = name.chars().filter(|c| !spot_planner::status::needs_escape(*c));
     let clean: String = clean.take(NAME_CHARACTERS).collect();
-    match clean.trim() {
-        "" => "page user".into(),
-        name => format!("{name}{WEB_USER}"),
-    }
+    spot_messages::web_user::recorded(clean.trim())
 }
 
 /// The owner of one IPv6 address controls its whole /64.

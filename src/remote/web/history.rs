@@ -9,7 +9,6 @@ use spot_model::HostName;
 use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
 use spot_service::{HistorySearch, SearchResults};
 
-use super::auth::WEB_USER;
 use super::page::{PageContext, encoded, host_path};
 use super::{Web, login, under_way};
 
@@ -206,7 +205,7 @@ fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
             }
             span.what {
                 // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.words(&one.sentence.replace(WEB_USER, " (web)")))
+                (ctx.words(&spot_messages::web_user::reworded(&one.sentence)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if let Some(id) = one.operation {
                     " " a.number href={ "/undertaking/" (id) }

@@ -7,14 +7,14 @@ use axum::response::{Html, IntoResponse, Response};
 use jiff::Timestamp;
 use maud::{DOCTYPE, Markup, html};
 use spot_io::address::Address;
-use spot_messages::{BlockCode, Text};
+use spot_messages::{BlockCode, Text, web_user};
 use spot_model::{HostName, Vmid};
 use spot_planner::status::{
     BlockView, GuestNames, HostView, LocalClock, Problem, Published, Purpose, Status, guest_names,
     plain,
 };
 
-use super::auth::{Session, WEB_USER};
+use super::auth::Session;
 pub(super) use super::buttons::encoded;
 use super::{Web, buttons};
 
@@ -89,7 +89,7 @@ impl<'a> PageContext<'a> {
 
     /// Replaces guest numbers by names, and times by local times.
     pub(super) fn localise(&self, sentence: &str) -> String {
-        plain(&self.local.with_names(&sentence.into(), &self.names)).replace(WEB_USER, "")
+        plain(&self.local.with_names(&web_user::unmarked(sentence).into(), &self.names))
     }
 
     /// The description of an operation.
@@ -100,14 +100,15 @@ impl<'a> PageContext<'a> {
     /// A sentence with buttons in place of the commands that it offers.
     pub(super) fn text(&self, text: &Text) -> Markup {
         let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
-        let text = self.local.with_names(text, &self.names);
+        let text = text.reworded(|words, _| web_user::unmarked(words));
+        let text = self.local.with_names(&text, &self.names);
         html! {
             @for (piece, offer) in text.pieces() {
                 @if let Some(offer) = offer
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
                     @if offer.until { "until you " }
                     a.offer href=(address) { (plain(&label)) }
-                } @else { (with_code(&plain(piece).replace(WEB_USER, ""))) }
+                } @else { (with_code(&plain(piece))) }
             }
         }
     }
