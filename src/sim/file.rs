@@ -176,6 +176,8 @@ pub enum CardSetting {
     Firmware,
     /// Its driver shows no Wake-on-LAN at all, but the firmware wakes the host.
     Unshown,
+    /// It is armed, and shows that any packet to its address would wake the host too.
+    Unicast,
 }
 
 /// A machine beside the cluster.

@@ -13,7 +13,7 @@ use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
-use super::{DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
 use crate::connect;
 
 pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
@@ -52,19 +52,8 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let sleepers = visit.may_power_off();
     let all_are_named = !sleepers.is_empty() && sleepers.into_iter().all(names_interface);
     match wol::interfaces() {
-        // Frames need no address. The named interfaces are checked below.
-        Ok(names) if names.is_empty() && all_are_named => {}
-        Ok(names) if names.is_empty() => results.fault(
-            "wake_interface",
-            "no network interface is up and has an IPv4 address, so no wake-up packet can be sent",
-            "run spot in the same network segment as the hosts (in a container: host networking); \
-             with IPv6 only, name the interface in each host's `wake.interface`",
-        ),
-        Ok(names) => results.good(
-            "wake_interface",
-            format!("wake-up packets are sent through {interfaces}", interfaces = list(names)),
-        ),
-        Err(why) => results.unknown("wake_interface", why.to_string(), "ip address"),
+        Ok(names) => report_senders(&mut results, &names, all_are_named),
+        Err(why) => results.unknown("wake_interface", why, "ip address"),
     }
     for name in visit.may_power_off() {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
@@ -89,6 +78,21 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
                 ),
             );
         }
+    }
+}
+
+/// `names` are the interfaces with an IPv4 address. Hosts that name their interface need none of
+/// them, because raw frames can wake these.
+fn report_senders(results: &mut CheckRecorder<'_>, names: &[String], all_are_named: bool) {
+    if !names.is_empty() {
+        results.good("wake_interface", format!("wake-up packets are sent through {}", list(names)));
+    } else if !all_are_named {
+        results.fault(
+            "wake_interface",
+            "no network interface is up and has an IPv4 address, so no wake-up packet can be sent",
+            "run spot in the same network segment as the hosts (in a container: host networking); \
+             with IPv6 only, name the interface in each host's `wake.interface`",
+        );
     }
 }
 
@@ -416,5 +420,23 @@ fn proof(
             format!("{name} has not passed a test wake, so spot does not power it off by itself"),
             if is_card_known { test } else { enable_and_test },
         ),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_machine_without_ipv4_is_at_fault_only_until_each_host_names_its_interface() {
+        let findings = |all_are_named| {
+            let mut checks = DoctorFindings::default();
+            report_senders(&mut checks.start("wake_interface", ""), &[], all_are_named);
+            checks.0
+        };
+        let finding = findings(false).remove(0);
+        assert_eq!(finding.state, FindingState::Fault);
+        assert!(finding.remedy.unwrap().contains("`wake.interface`"));
+        assert!(findings(true).is_empty());
     }
 }

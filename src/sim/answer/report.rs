@@ -188,6 +188,7 @@ fn addresses(world: &World, at: &HostName) -> String {
 fn ethtool(wol: CardSetting) -> String {
     let (supported, set) = match wol {
         CardSetting::Armed => ("pumbg", "g"),
+        CardSetting::Unicast => ("pumbg", "ug"),
         CardSetting::Disarmed | CardSetting::Firmware => ("pumbg", "d"),
         CardSetting::Unsupported => ("d", "d"),
         CardSetting::Unshown => return "Settings for eno1:\n\tLink detected: yes\n".into(),

@@ -2,7 +2,7 @@
 
 use serde_json::Value;
 
-use super::{Home, POLICY};
+use super::{Home, POLICY, WORLD};
 
 /// The codes of the checks whose sentence contains `words`.
 fn checks_that_say(home: &Home, words: &str) -> Vec<String> {
@@ -40,4 +40,11 @@ fn doctor_reports_a_listed_fault_only_once() {
     let _service = home.service();
     assert_eq!(home.json(&["status", "--json"])["problems"][0]["code"], "no_url");
     assert_eq!(checks_that_say(&home, "so nothing is powered off"), ["names"]);
+}
+
+#[test]
+fn doctor_warns_of_a_card_that_any_packet_wakes() {
+    let world = WORLD.replace("02', state: off", "02', version: 9.2.11, wol: unicast");
+    let (_, out, _) = Home::of(&world, POLICY).spot(&["doctor"]);
+    assert!(out.contains("also wakes host2") && out.contains("ethtool -s eno1 wol g"), "{out}");
 }
