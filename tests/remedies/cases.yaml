@@ -705,7 +705,7 @@ cases:
       ends: Mon 08:20
 
 not_played:
-  blocked reboot_stuck: it needs a drain with a program, which no story can run
+  blocked reboot_stuck: no story can run a program; src/service/tests/jobs.rs carries it out
   blocked storage_undeclared: it is no block; the story a-host-serves-a-storage-that-its-policy-omits carries it out
   causes remedy/stuck_on_voter: it is part of a warning, and of no block
   blocked ha_no_spare_vote: the warning outlasts a lease on purpose; tests/it/sentences.rs tries the spare vote

@@ -56,14 +56,18 @@ impl Try {
     async fn with_job() -> Try {
         let mut home = Try::begun(Mode::Act).await;
         home.ask(job(lease_of_host3())).await;
-        home.service.backend.members.borrow_mut().insert("host3", true);
-        home.later(60).await;
-        let (host, booted) = (HostName::from("host3"), start().civil);
-        home.happened(&[
+        home.host3_boots(start().civil).await;
+        home
+    }
+
+    async fn host3_boots(&mut self, booted: jiff::Timestamp) {
+        self.service.backend.members.borrow_mut().insert("host3", true);
+        self.later(60).await;
+        let host = HostName::from("host3");
+        self.happened(&[
             Entry::HostUp { host: host.clone(), booted, how: BootCause::Woken, until: None },
             Entry::HostReady { host, boot_seconds: None },
         ]);
-        home
     }
 
     fn host3_shuts_down(&mut self) {
@@ -142,4 +146,22 @@ async fn a_second_attempt_ends_the_lease_of_a_job_that_a_restart_has_killed() {
         let reply = said(home.ask(check).await.0);
         assert_eq!(reply.contains("anna (job 7) is using host3"), is_alive, "{reply}");
     }
+}
+
+#[tokio::test]
+async fn up_wakes_a_drained_host_that_has_powered_off_instead_of_rebooting() {
+    let mut home = Try::with_job().await;
+    home.ask_as(drain("host3"), true).await;
+    home.ask(job(JobStep::ExpectReboot("host3".into()))).await;
+    home.host3_shuts_down();
+    home.service.backend.asked.take();
+    assert_eq!(home.notifications().await, ["reboot_stuck"]);
+    assert!(home.service.backend.asked.take().is_empty());
+
+    home.ask(up("host3")).await;
+    let sent = home.service.backend.asked.take();
+    assert!(matches!(&sent[..], [Request::Wake { host, .. }] if host.as_str() == "host3"));
+    home.host3_boots(home.service.backend.now().civil).await;
+    home.later(600).await;
+    assert!(!home.notifications().await.contains(&"reboot_stuck".to_owned()));
 }

@@ -174,17 +174,39 @@ fn a_test_wake_and_up_return_only_when_the_guests_of_the_host_run_again() {
     }
 }
 
-#[test]
-fn a_rolling_drain_waits_until_the_guests_of_the_last_host_have_run_for_two_minutes() {
+/// host2 and host3 are on, each with one member of an etcd cluster. `more` extends their rule.
+fn etcd_home(more: &str, speed: u32) -> Home {
     let world = WORLD.replace(", state: off", "").replace(
         "guests:",
         "guests:
   - { vmid: 302, kind: vm, name: etcd2, host: host2 }
   - { vmid: 303, kind: vm, name: etcd3, host: host3 }",
     );
-    let rules = "guests: [{ match: { vmid: [302, 303] }, pinned: true, otherwise: shutdown }]
-policies: [{ name: day, hosts: [host2, host3], run: [{ from: '0 4 * * *', for: 16h }] }]";
-    let home = Home::of(&world, &format!("{POLICY}{rules}"));
+    let rules =
+        "policies: [{ name: day, hosts: [host2, host3], run: [{ from: '04:00', for: 16h }] }]
+guests:
+  - match: { vmid: [302, 303] }
+    pinned: true
+    otherwise: shutdown
+    ";
+    Home::at_speed(&world, &format!("{POLICY}{rules}{more}"), speed)
+}
+
+#[test]
+fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
+    let home = etcd_home("ready_when: etcd = open", 120);
+    let closed = spot_testkit::ports::free_address();
+    home.configure(|config| format!("{config}signals: {{ etcd: {{ port: '{closed}' }} }}\n"));
+    let _service = home.service();
+    let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "touch", "{host}"]);
+    assert!(code == 1 && err.contains("within 30 min: guest 302 is not ready"), "{code}: {err}");
+    assert_eq!(["host2", "host3"].map(|name| home.path(name).exists()), [true, false]);
+    assert!(!home.read("requests.jsonl").contains("303/status/shutdown"));
+}
+
+#[test]
+fn a_rolling_drain_waits_until_the_guests_of_the_last_host_have_run_for_two_minutes() {
+    let home = etcd_home("", super::SPEED);
     let _service = home.service();
     let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "true"]);
     assert!(code == 0 && err.contains("Waiting before host3 is drained"), "{code}: {err}");
