@@ -140,3 +140,22 @@ fn the_quorum_returns_although_every_other_server_is_down() {
     });
     assert!(is_back, "{log}");
 }
+
+#[test]
+fn the_monitor_is_no_longer_called_after_three_crashes() {
+    let home = Home::new();
+    let run_and_kill = || {
+        let monitor = TcpListener::bind("127.0.0.1:0").expect("a port");
+        monitor.set_nonblocking(true).expect("it is open");
+        let address = monitor.local_addr().expect("it is bound");
+        home.configure(|config| format!("{config}dead_man: {{ url: 'http://{address}/' }}\n"));
+        let _service = start_again(&home);
+        (0..5).any(|_| {
+            // A command is answered after the next turn.
+            home.spot(&["unfreeze", "host3"]);
+            monitor.accept().is_ok()
+        })
+    };
+    let was_called = Vec::from_iter(std::iter::repeat_with(run_and_kill).take(4));
+    assert_eq!(was_called, [true, true, true, false]);
+}
