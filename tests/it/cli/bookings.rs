@@ -59,3 +59,23 @@ fn a_requested_guest_is_stopped_and_the_router_is_not() {
     let (code, _, err) = home.spot(&["down", "--guest", "router", "--yes"]);
     assert!(code == 1 && err.contains("did not start it on request"), "{err}");
 }
+
+#[test]
+fn yes_does_not_stop_the_guest_of_spot_of_the_qdevice_or_of_a_storage() {
+    let more = "guests:
+  - { vmid: 104, kind: ct, name: spot, host: host1 }
+  - { vmid: 105, kind: ct, name: qnetd, host: host1 }
+  - { vmid: 106, kind: vm, name: nas, host: host1 }";
+    let rules = "quorum: { qnetd: 105 }\nguests:\n  - { match: { name: nas }, serves: shared }";
+    let home = Home::of(&WORLD.replace("guests:", more), &POLICY.replace("guests:", rules));
+    home.configure(|config| config.replace("here: outside", "here: { vmid: 104 }"));
+    let _service = home.service();
+    for (guest, why) in [
+        ("spot", "spot itself runs in it"),
+        ("qnetd", "the server of the QDevice runs in it"),
+        ("nas", "it serves the storage shared"),
+    ] {
+        let (code, _, err) = home.spot(&["down", "--guest", guest, "--yes"]);
+        assert!(code == 1 && err.contains(why), "{code}: {err}");
+    }
+}
