@@ -10,7 +10,7 @@ macro_rules! codes {
         #[derive(Clone, Debug, PartialEq, Eq)]
         #[derive(serde::Serialize, serde::Deserialize, schemars::JsonSchema)]
         #[serde(from = "String", into = "String")]
-        #[schemars(extend("examples" = [$($text),*]))]
+        #[schemars(extend("examples" = $name::KNOWN))]
         pub enum $name {
             $($code,)*
             /// In two boxes, so that it is no larger than the reference to a known code.
