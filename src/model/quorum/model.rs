@@ -58,7 +58,7 @@ struct Host {
 }
 
 /// The values that one member reports.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, serde::Serialize, schemars::JsonSchema)]
 pub struct MemberReport {
     pub expected: u32,
     pub total: u32,
