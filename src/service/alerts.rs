@@ -18,8 +18,8 @@ use spot_planner::detect::LOST_AFTER;
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::ledger::{BY_HAND, StopCause, Wants};
 use spot_planner::plan::SleepVerdict;
-use spot_planner::reasons::load::SPIKES_DELAY_AT_MOST;
-use spot_planner::reasons::{Blocked, in_use};
+use spot_planner::plan::hosts::coming_sleeps::{has_use_ceased, is_end_announced};
+use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, Problem,
@@ -191,14 +191,8 @@ impl AlertTopic {
 
 /// A new service has found every reason of a host after this time.
 const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
-/// The power-off after a use is announced this far ahead …
-const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
-/// … unless the use goes on within this time.
+/// The end of a use is not announced if the use goes on within this time.
 const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
-/// The end of a shorter lease is announced when half of it is over …
-const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
-/// … and one that is shorter than this ends without a notice.
-const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// Older events were sent before the restart.
 const NEWS_FOR: Duration = Duration::from_mins(10);
 
@@ -458,28 +452,15 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && (is_sent_off || !has_bad_card)
         && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
         && !host.draining;
-    let soon =
-        |end: &Timestamp| end.duration_since(status.at).unsigned_abs() <= NOTICE_BEFORE_SLEEP;
-    let end = host.reasons_end().filter(|end| goes_off && soon(end))?;
+    let end = host.reasons_end().filter(|_| goes_off)?;
     // The limit of a use has a warning of its own.
     let mut guests = status.guests.iter().filter(|guest| guest.host == host.name);
     if guests.any(|guest| use_limit_alert(guest, status).is_some()) {
         return None;
     }
-    // Use ends when it has ceased for a while, or at its limit although it goes on.
-    let ceased = |reason: &ReasonView| {
-        reason.code == ReasonCode::AtWork && reason.since != Some(end - in_use::LONGEST)
-    };
+    let ceased = |reason: &ReasonView| has_use_ceased(&reason.code, reason.since, end);
     let reason = host.reasons.iter().find(|reason| {
-        let announced = if ceased(reason) {
-            // Every pause in the use would be announced otherwise.
-            let is_spike = reason.since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
-            end <= status.at + END_OF_USE_ANNOUNCED && !is_spike
-        } else {
-            matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
-                || is_lease_to_announce(reason, end, status.at)
-        };
-        reason.until == Some(end) && announced
+        reason.until == Some(end) && is_end_announced(&reason.code, reason.since, end, status.at)
     })?;
     let guests = || status.guests.iter().filter(|guest| guest.host == host.name);
     // The guest for which it is on was shut down, so its user has finished.
@@ -573,16 +554,6 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
 fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
     host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
         && guest.rule.as_ref().is_none_or(|rule| !rule.has_in_use)
-}
-
-/// Whether the end of a lease is due to be announced. One of less than an hour is announced when
-/// half of it is over, if a command or the power button began it.
-fn is_lease_to_announce(reason: &ReasonView, end: Timestamp, now: Timestamp) -> bool {
-    let Some(since) = reason.since.filter(|_| reason.code.by_person()) else { return false };
-    let is_half_over = now.duration_since(since) >= end.duration_since(now);
-    let is_deliberate = matches!(reason.code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
-    since + SHORTEST_WITH_FULL_NOTICE <= end
-        || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
 }
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.

@@ -8,18 +8,26 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_model::HostName;
 
+use super::hourly_limit::below_hourly_limit;
+use super::power_off::{may_go_off, may_try_again};
+use super::undone::may_evict_again;
 use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
-use crate::plan::hosts::power_off::{may_go_off, may_try_again};
-use crate::reasons::schedule::{openings, shortest_sleep};
-use crate::reasons::{Blocked, Blocker};
+use crate::reasons::load::SPIKES_DELAY_AT_MOST;
+use crate::reasons::{Blocked, Blocker, Facts, May, ReasonSource, desires, in_use};
 
+/// The power-off after a use is announced this far ahead.
+const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
+/// The end of a shorter lease is announced when half of it is over.
+const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
+/// A shorter lease ends without a notice.
+const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// The announcement waits this long for missing answers, because it must not be lost.
 const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
 const LOOKS_AGAIN: Duration = Duration::from_secs(2);
-/// An inhibitor may end in time, so it is read again.
-const INHIBITED_FOR: Duration = Duration::from_mins(5);
+/// What stands against a sleep may come and go, so older answers are read again.
+const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
 
 /// A power-off that is due within the next half hour.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -40,7 +48,7 @@ impl ComingSleep {
 pub enum SleepVerdict {
     Unread,
     Free,
-    /// Its next window opens too soon for a sleep.
+    /// Its next window, booking or upkeep comes too soon for a sleep.
     NeededAgain,
     Inhibited(Blocked),
 }
@@ -58,14 +66,8 @@ fn of_host(
     before: Option<&ComingSleep>,
 ) -> Option<ComingSleep> {
     let (end, desired) = (announced_end(ctx, host)?, ctx.desired_state(host)?);
-    let (settings, record) = (ctx.policy.host(host)?, ctx.ledger.host(host));
-    let is_paused = desired.paused().is_some_and(|pause| end < pause.end())
-        || desired.paused_by_signal.is_some();
-    let follows = |opens: Timestamp| {
-        (end..=end + shortest_sleep(record, settings).max(ctx.lead(host))).contains(&opens)
-            && record.booked_off_until(opens).is_none()
-    };
-    if !is_paused && openings(ctx, host).any(follows) {
+    let settings = ctx.policy.host(host)?;
+    if is_scheduled_at(ctx, host, end) {
         return Some(ComingSleep::new(SleepVerdict::NeededAgain, ctx.now));
     }
     let known = before.cloned().unwrap_or(ComingSleep::new(SleepVerdict::Unread, ctx.now));
@@ -76,12 +78,15 @@ fn of_host(
     found.extend(may_go_off(ctx, host, settings, desired).err());
     found.extend(backup_soon_at(ctx, host, end));
     found.extend(may_try_again(ctx, host).err());
+    found.extend(may_evict_again(ctx, host).err());
+    found.extend(below_hourly_limit(ctx, host).err());
+    found.extend(wake_card_is_read(ctx, host).err());
     let mut blocks =
         found.iter().filter_map(Blocker::blocked).filter(|block| block.code != BlockCode::Busy);
     if let Some(block) = blocks.find(|block| block.until.is_none_or(|until| end < until)) {
         return Some(ComingSleep::new(
             SleepVerdict::Inhibited(block.clone()),
-            ctx.now + INHIBITED_FOR,
+            ctx.now + READ_AGAIN_AFTER,
         ));
     }
     let asked_at = known.asked_at.unwrap_or(ctx.now);
@@ -92,14 +97,66 @@ fn of_host(
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
 }
 
-/// The end of a host's last reason, if it is near and of a kind that is announced.
+/// Whether a window, a booking or upkeep will keep `host` on `at` that time, as things stand.
+fn is_scheduled_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let mut then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
+    then.leads.clone_from(&ctx.leads);
+    let (desired, ..) = desires(&then, &ctx.ends);
+    desired.get(host).into_iter().flat_map(|state| &state.reasons).any(|reason| {
+        reason.code == ReasonCode::Ahead
+            || matches!(
+                reason.source,
+                ReasonSource::Window | ReasonSource::Upkeep | ReasonSource::Signal { holds: true }
+            )
+    })
+}
+
+/// Only the report of a host shows that its network card can no longer wake it.
+fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
+    let report = ctx.seen.report_question(host);
+    let is_read = ctx.seen.age(&report).is_some_and(|age| age < READ_AGAIN_AFTER);
+    if is_read || ctx.seen.is_machine(host) {
+        return Ok(());
+    }
+    ctx.ask(report);
+    Err(Blocker::AwaitingData)
+}
+
+/// The end of a host's last reason, once that is due to be announced.
 fn announced_end(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let end =
-        ctx.desired_state(host)?.until().filter(|end| *end <= ctx.now + NOTICE_BEFORE_SLEEP)?;
+    let end = ctx.desired_state(host)?.until()?;
     let mut last = ctx.reasons(host).iter().filter(|reason| reason.until == Some(end));
-    let is_announced = last.any(|reason| {
-        reason.code.by_person() || matches!(reason.code, ReasonCode::Notice | ReasonCode::AtWork)
-    });
+    let is_due =
+        last.any(|reason| is_end_announced(&reason.code, Some(reason.since), end, ctx.now));
     let is_ready = ctx.seen.is_member(host) && ctx.ledger.host(host).ready.is_some();
-    (is_announced && is_ready && !ctx.seen.is_dry_run && !ctx.left_alone(host)).then_some(end)
+    (is_due && is_ready && !ctx.seen.is_dry_run && !ctx.left_alone(host)).then_some(end)
+}
+
+/// Whether the owner is told by `now` that the last reason of a host ends. The end of a window is
+/// never announced, and that of a short lease only if a command or the power button began it.
+pub fn is_end_announced(
+    code: &ReasonCode,
+    since: Option<Timestamp>,
+    end: Timestamp,
+    now: Timestamp,
+) -> bool {
+    if now + NOTICE_BEFORE_SLEEP < end {
+        false
+    } else if has_use_ceased(code, since, end) {
+        // Every pause in the use would be announced otherwise.
+        let is_spike = since.is_some_and(|since| end <= since + SPIKES_DELAY_AT_MOST);
+        end <= now + END_OF_USE_ANNOUNCED && !is_spike
+    } else if let Some(since) = since.filter(|_| code.by_person()) {
+        let is_half_over = now.duration_since(since) >= end.duration_since(now);
+        let is_deliberate = matches!(code, ReasonCode::LeaseAwake | ReasonCode::ByHand);
+        since + SHORTEST_WITH_FULL_NOTICE <= end
+            || (is_deliberate && since + SHORTEST_ANNOUNCED <= end && is_half_over)
+    } else {
+        matches!(code, ReasonCode::Notice | ReasonCode::AtWork)
+    }
+}
+
+/// Whether a reason ends because a use has ceased, and not at the limit of a use that goes on.
+pub fn has_use_ceased(code: &ReasonCode, since: Option<Timestamp>, end: Timestamp) -> bool {
+    *code == ReasonCode::AtWork && since != Some(end - in_use::LONGEST)
 }
