@@ -12,6 +12,7 @@ use spot_policy::Policy;
 
 use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowView, drawing};
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
+use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
 use crate::reasons::{Blocked, watts};
 
@@ -149,16 +150,20 @@ impl HostView {
 }
 
 impl WakeAheadView {
-    fn of(host: &HostName, estimate: &crate::plan::hosts::ahead::WakeEstimate) -> WakeAheadView {
+    fn of(host: &HostName, estimate: &WakeEstimate) -> WakeAheadView {
         let (wakes_at, serves_at) = (estimate.wakes_at(), estimate.opens);
         let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
         if estimate.late_seconds > 0 {
             let late = estimate.late_seconds;
             takes = format!("{takes}, plus {late} s because an earlier wake finished late");
         }
-        let (wakes, ready) = (wakes_at, serves_at);
-        let sentence = match (estimate.quiet_until, estimate.begun) {
-            (Some(until), _) => format!(
+        let (wakes, ready) = (estimate.due_at(), serves_at);
+        let sentence = match (estimate.delay, estimate.begun) {
+            (Some((WakeDelay::MinOff, until)), _) => format!(
+                "would wake at {wakes} to be ready by {ready}, but its `min_off` keeps it off \
+                 until {until} ({takes})"
+            ),
+            (Some((WakeDelay::QuietHours, until)), _) => format!(
                 "would wake at {wakes} to be ready by {ready}, but has quiet hours until {until} \
                  ({takes})"
             ),
@@ -170,7 +175,7 @@ impl WakeAheadView {
         WakeAheadView {
             host: host.clone(),
             policy: estimate.policy.clone(),
-            wakes_at: estimate.quiet_until.unwrap_or(wakes_at),
+            wakes_at,
             serves_at,
             boot_seconds: estimate.boot_seconds,
             guests: estimate.guests,
@@ -266,7 +271,7 @@ impl StatusInputs<'_> {
             reasons: desired
                 .iter()
                 .flat_map(|desired| desired.texts())
-                .map(|text| self.with_upkeep(name, ReasonView::of(name, text)))
+                .map(|text| self.explain_pause(name, ReasonView::of(name, text)))
                 .collect(),
             holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
             lease: leases.first().cloned(),
@@ -294,8 +299,11 @@ impl StatusInputs<'_> {
         }
     }
 
-    /// Adds to a pause that the host will be woken for upkeep before it ends.
-    fn with_upkeep(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
+    /// Adds to a pause that a drain's program has caused it, or that upkeep will interrupt it.
+    fn explain_pause(&self, host: &HostName, mut reason: ReasonView) -> ReasonView {
+        if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
+            reason.sentence = "it shut down for the program of `spot drain`".to_owned();
+        }
         let Some(end) = reason.until.filter(|_| reason.keeps_off()) else { return reason };
         let mut windows = self.plan.upkeep.iter().map(WindowView::from);
         let within = self.seen.at.civil..end;

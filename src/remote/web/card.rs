@@ -3,7 +3,9 @@
 use maud::{Markup, html};
 use spot_messages::BlockCode;
 use spot_planner::ledger::Wants;
-use spot_planner::status::{BlockView, HostView, ReasonView, StateCode, WindowView, plain};
+use spot_planner::status::{
+    BlockView, HostView, ModeCode, ReasonView, StateCode, WindowView, plain,
+};
 
 use super::page::{PageContext, host_path};
 use super::{actions, another_hour, buttons};
@@ -84,7 +86,8 @@ pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView
     }
 }
 
-/// The next window, if the host is not already meant to be on.
+/// The next window, if the host is not already meant to be on. A wake is promised only if one is
+/// planned, because quiet hours, a signal or a dry run may keep the host off.
 fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Option<Markup> {
     let now = ctx.status().at;
     if host.desired == Some(Wants::On) {
@@ -92,10 +95,19 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     }
     let next =
         windows.iter().find(|one| one.host == host.name && one.opens > now && !one.paused)?;
-    if ctx.published.upkeep.contains(next) {
-        return Some(html! { "turns on at " (ctx.when(next.opens)) " for " (next.policy) });
-    }
-    let wakes = host.ahead.as_ref().map_or(next.opens, |ahead| ahead.wakes_at.max(now));
-    let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
-    Some(html! { "turns on at " (ctx.when(wakes)) " for " (kind) (ctx.localise(&next.named())) })
+    let (wakes, kind) = if ctx.published.upkeep.contains(next) {
+        (Some(next.opens), "")
+    } else {
+        let ahead = host.ahead.as_ref().filter(|ahead| ahead.serves_at == next.opens);
+        let kind = if host.booked == Some(next.opens) { "the " } else { "policy " };
+        (ahead.map(|ahead| ahead.wakes_at.max(now)), kind)
+    };
+    Some(html! {
+        @if let Some(wakes) = wakes.filter(|_| ctx.status().mode == ModeCode::Act) {
+            "turns on at " (ctx.when(wakes))
+        } @else {
+            "next window at " (ctx.when(next.opens))
+        }
+        " for " (kind) (ctx.localise(&next.named()))
+    })
 }

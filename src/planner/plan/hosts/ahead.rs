@@ -16,6 +16,7 @@ use spot_model::request::{Move, Request};
 use spot_model::{GuestKind, HostName, RunState, Tier};
 use spot_policy::{Host, ScheduledWindow, WakeAhead};
 
+use super::wake::end_of_min_off;
 use crate::ledger::{Entry, ExpectedWake, HostRecord};
 use crate::plan::context::{IncomingGuests, PlanContext, PlannedMove};
 use crate::plan::guests::pacing::{bandwidth, link, overhead};
@@ -53,12 +54,23 @@ pub struct WakeEstimate {
     pub late_seconds: u64,
     /// When the wake began, if it has.
     pub begun: Option<Timestamp>,
-    /// The end of the quiet hours in force at that time.
-    pub quiet_until: Option<Timestamp>,
+    /// What makes the wake late, and until when.
+    pub delay: Option<(WakeDelay, Timestamp)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum WakeDelay {
+    MinOff,
+    QuietHours,
 }
 
 impl WakeEstimate {
     pub fn wakes_at(&self) -> Timestamp {
+        self.delay.map_or_else(|| self.due_at(), |(_, until)| until)
+    }
+
+    /// When the wake must begin for the host to be ready in time.
+    pub fn due_at(&self) -> Timestamp {
         self.begun.or_else(|| self.opens.checked_sub(self.lead()).ok()).unwrap_or(self.opens)
     }
 
@@ -134,14 +146,17 @@ pub fn estimates(ctx: &PlanContext<'_>) -> BTreeMap<HostName, WakeEstimate> {
 }
 
 /// The estimate, unless it is known by now that this wake will not happen.
-fn announced(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
+pub(super) fn announced(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+) -> Option<WakeEstimate> {
     let estimate = estimate(ctx, host, settings).filter(|_| settings.can_wake())?;
     let record = ctx.ledger.host(host);
     if estimate.begun.is_some() {
         return Some(estimate);
     } else if record.bookings.iter().any(|booked| booked.since == estimate.opens) {
-        return (!outage::keeps_off(ctx, host))
-            .then_some(WakeEstimate { quiet_until: None, ..estimate });
+        return (!outage::keeps_off(ctx, host)).then_some(WakeEstimate { delay: None, ..estimate });
     }
     let is_paused = ctx.pausing_signal(host).is_some()
         || outage::against_use(ctx, host, None).is_some()
@@ -150,7 +165,8 @@ fn announced(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<
     let is_over_by = |at: Timestamp| {
         estimate.opens <= at && ctx.policy.scheduled(host, at, &[]).next().is_none()
     };
-    (!is_paused && !estimate.quiet_until.is_some_and(is_over_by)).then_some(estimate)
+    let is_missed = matches!(estimate.delay, Some((WakeDelay::QuietHours, end)) if is_over_by(end));
+    (!is_paused && !is_missed).then_some(estimate)
 }
 
 fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<WakeEstimate> {
@@ -164,7 +180,7 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
             move_seconds: expected.move_seconds,
             late_seconds: 0,
             begun: Some(expected.began),
-            quiet_until: None,
+            delay: None,
         });
     }
 
@@ -194,10 +210,17 @@ fn estimate(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> Option<W
         move_seconds: filling.seconds,
         late_seconds: record.late_seconds(),
         begun: None,
-        quiet_until: None,
+        delay: None,
     };
+    // An open window does not wait for `min_off`.
+    let min_off = end_of_min_off(ctx, host, settings).map(|end| end.min(opens));
+    if let Some(end) = min_off.filter(|end| estimate.due_at() < *end) {
+        estimate.delay = Some((WakeDelay::MinOff, end));
+    }
     let quiet = ctx.policy.quiet_now(host, estimate.wakes_at());
-    estimate.quiet_until = quiet.and_then(|quiet| quiet.closes);
+    if let Some(end) = quiet.and_then(|quiet| quiet.closes) {
+        estimate.delay = Some((WakeDelay::QuietHours, end));
+    }
     Some(estimate)
 }
 

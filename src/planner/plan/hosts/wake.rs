@@ -4,7 +4,7 @@
 //! `boot_within` has passed. After each failed wake the pause grows.
 
 use jiff::Timestamp;
-use spot_messages::{about, list, phrase};
+use spot_messages::{ReasonCode, about, list, phrase};
 use spot_model::operation::{Operation, OperationStage};
 use spot_model::request::{Move, Request};
 use spot_model::{Answer, HostName, PACKET, Question};
@@ -287,10 +287,10 @@ fn may_wake(
     }
     let sources = || desired.reasons.iter().map(|reason| &reason.source);
     // An open window, a command and a rescue do not wait for `min_off`; an early start for a window
-    // and a signal do. When a host went off before the first look is unknown.
+    // and a signal do.
     let early = sources().all(|source| source.urgency() == Urgency::Early);
-    if let Some(off) = record.off.filter(|off| early && off.by != LeaveCause::BeforeFirstLook) {
-        ctx.not_before(off.at + settings.min_off, || blocked!("min_off", host))?;
+    if let Some(end) = end_of_min_off(ctx, host, settings).filter(|_| early) {
+        ctx.not_before(end, || blocked!("min_off", host))?;
     }
     // The host may still be shutting down, and then its packet would prove nothing.
     if let Some(off) =
@@ -299,6 +299,16 @@ fn may_wake(
         ctx.not_before(off.at + SILENT_FOR, || blocked!("not_silent_yet", host))?;
     }
     last_failure(ctx, host, desired).map_or(Ok(()), |failed| backoff(ctx, host, failed))
+}
+
+/// When `host` has been off for its `min_off`. That is unknown if it was off at the first look.
+pub(super) fn end_of_min_off(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+) -> Option<Timestamp> {
+    let off = ctx.ledger.host(host).off.filter(|off| off.by != LeaveCause::BeforeFirstLook)?;
+    Some(off.at + settings.min_off)
 }
 
 fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
@@ -310,8 +320,14 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
     if !ctx.waits_until(next_try) {
         return Ok(());
     }
-    let needed_until = ctx.desired_state(host).and_then(DesiredState::until);
-    let is_needed_then = needed_until.is_none_or(|end| next_try < end);
+    let is_needed_then = ctx.reasons(host).iter().any(|reason| match reason.until {
+        Some(end) => next_try < end,
+        // These end by themselves, at a time that is not known.
+        None => {
+            !reason.for_backups()
+                && !matches!(reason.code, ReasonCode::Storage | ReasonCode::NeededGuest)
+        }
+    });
     blocked!("wake_failing", host, times).until(is_needed_then.then_some(next_try)).temporary()
 }
 

@@ -7,8 +7,8 @@ use std::time::Duration;
 use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, RunState, Signal};
 
-use super::unresponsive;
 use super::wake::left_to_owner;
+use super::{ahead, unresponsive};
 use crate::ledger::{AttemptKind, GuestState, LeaveCause, PausedBy, Presence};
 use crate::plan::constraints::copies;
 use crate::plan::constraints::rules::{locked, may_go_anywhere};
@@ -133,7 +133,9 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
 
 /// Says when a host that was shut down manually can be switched on again.
 fn shut_down_manually(ctx: &PlanContext<'_>, host: &HostName, pause: &ActivePause) -> Blocked {
-    let mut ends = match pause.until {
+    let wake = ctx.policy.host(host).and_then(|settings| ahead::announced(ctx, host, settings));
+    let delayed_until = wake.and_then(|wake| wake.delay).map(|(_, until)| until);
+    let mut ends = match delayed_until.or(pause.until) {
         Some(until) => format!("spot wakes it again at {until:.0}"),
         None => "no wake is scheduled".to_owned(),
     };
