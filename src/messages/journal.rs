@@ -4,4 +4,5 @@
 
 use super::Row;
 
-pub const ROWS: &[Row] = &[("host_left/others", "{host} was shut down or rebooted manually", "")];
+pub const ROWS: &[Row] =
+    &[("host_left/others", "{host} was shut down or rebooted, but not by spot", "")];
