@@ -17,7 +17,7 @@ use std::time::Duration;
 
 use counts::SymptomCounts;
 use faults::is_fault;
-pub use faults::{guest_fault, host_fault, listed_fault};
+pub use faults::{guest_fault, host_fault, is_known_to_be_off, listed_fault};
 use jiff::Timestamp;
 use proof::Ending;
 use renewal::ReportedCauses;

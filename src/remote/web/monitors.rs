@@ -16,7 +16,7 @@ use spot_messages::{list, phrase};
 use spot_planner::status::{
     BlockView, GuestView, HostView, ModeCode, Problem, RunCode, StateCode, Status, VERSION, about,
 };
-use spot_service::problems::{guest_fault, host_fault, listed_fault};
+use spot_service::problems::{guest_fault, host_fault, is_known_to_be_off, listed_fault};
 use tokio::time::Instant;
 
 use super::page::PageContext;
@@ -143,8 +143,10 @@ fn of_guest(ctx: &PageContext<'_>, name: &str) -> Response {
     };
     let fine = if runs(first) {
         format!("guest {guest} runs on {host}", guest = first.vmid, host = first.host)
-    } else {
+    } else if is_known_to_be_off(first, status) {
         format!("guest {guest} is off on purpose", guest = first.vmid)
+    } else {
+        format!("guest {guest} is {state}", guest = first.vmid, state = first.status.as_str())
     };
     let faults = Vec::from_iter(meant.iter().filter_map(|guest| guest_fault(guest, status)));
     verdict(ctx, &faults, &fine)

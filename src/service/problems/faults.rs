@@ -64,6 +64,13 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     cause.map(|cause| cause.sentence).or(symptom).or(of_host)
 }
 
+/// Whether a guest is stopped, or its host is down. After a boot, PVE may take minutes to report
+/// guests that already run.
+pub fn is_known_to_be_off(guest: &GuestView, status: &Status) -> bool {
+    guest.is_stopped()
+        || status.hosts.iter().any(|host| host.name == guest.host && host.state.is_down())
+}
+
 /// Whether a host has failed, or `spot` cannot do its job as a whole.
 pub(super) fn is_fault(problem: &Problem, status: &Status) -> bool {
     match problem.code.definition().fault {

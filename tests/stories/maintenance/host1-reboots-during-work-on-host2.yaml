@@ -2,7 +2,6 @@
 # again, this time with spot on it.
 # host1 is back within two minutes. That is not a power cut and does not concern host2.
 # host2 is not woken before its window on Tuesday.
-# Known false statement: /ok/100 says off, but the guest runs
 home: reference
 policy:
   timezone: Europe/Berlin

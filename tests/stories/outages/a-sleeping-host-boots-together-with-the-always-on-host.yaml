@@ -1,5 +1,4 @@
 # After a power cut, PVE is slow to report the uptime of host1. It still explains why host2 has come up.
-# Known false statement: /ok/100 says off, but the guest runs
 home: reference
 hosts:
   - { name: host1, starts_with_power: true, boot_seconds: 75 }

@@ -10,7 +10,7 @@ use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{GuestView, HostView, Published, RunCode, StateCode, Status};
-use spot_service::problems::{guest_fault, host_fault};
+use spot_service::problems::{guest_fault, host_fault, is_known_to_be_off};
 use spot_sim::guests::GuestRunState;
 use spot_sim::power::ApiState;
 use spot_sim::{Event, Phase, World};
@@ -198,7 +198,9 @@ fn of_guest(guest: &GuestView, host: Health, status: &Status, world: &World) -> 
         (Some(fault), GuestRunState::Running) if host == Health::Fine => {
             format!("is 503, but the guest runs: {fault}")
         }
-        (None, GuestRunState::Running) if !is_said_to_run => "says off, but the guest runs".into(),
+        (None, GuestRunState::Running) if is_known_to_be_off(guest, status) => {
+            "says off, but the guest runs".into()
+        }
         (None, GuestRunState::Stopped) if is_said_to_run => "says that a stopped guest runs".into(),
         (None, _) if host_has_failed && guest.left_off.is_none() => {
             format!("says off on purpose, but its host: {host:?}")
