@@ -323,6 +323,14 @@ impl World {
         self.guests.values()
     }
 
+    /// The hosts and machines that serve a storage, themselves or by a guest.
+    pub fn storage_hosts(&self) -> impl Iterator<Item = &HostName> {
+        self.storages.values().filter_map(|storage| {
+            let guest = storage.file.served_by_guest.and_then(|vmid| self.guest(vmid));
+            guest.map(|guest| &guest.host).or(storage.file.served_by.as_ref())
+        })
+    }
+
     /// Guests that crashed in a migration.
     pub fn died(&self) -> impl Iterator<Item = Vmid> {
         self.guests.values().filter(|guest| guest.died).map(|guest| guest.vmid)

@@ -107,12 +107,12 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 /// Plays a story without a stop, and judges it as the suite `stories` does.
-fn play_undisturbed(file: &File, story: &Story) -> Result<Played, Failed> {
+fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
     let (played, verdicts) = home::play_story(story, None);
     let faults = [
         files::failed(&verdicts),
         played.unexpected_warnings.clone(),
-        file.new_false_statements(played.false_statements.clone()),
+        played.false_statements.clone(),
     ]
     .concat();
     if faults.is_empty() { Ok(played) } else { Err(faults.join("\n").into()) }
@@ -121,7 +121,7 @@ fn play_undisturbed(file: &File, story: &Story) -> Result<Played, Failed> {
 /// Stops a story at some of its requests, evenly distributed: its expectations must still be met.
 fn ends_as_expected(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(file, &story)?;
+    let undisturbed = play_undisturbed(&story)?;
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORY).max(1);
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
@@ -171,7 +171,7 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
 
 fn survives_every_stop(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(file, &story)?;
+    let undisturbed = play_undisturbed(&story)?;
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
         for stop in [Stop::Unmeant, Stop::Unasked, Stop::Unanswered] {

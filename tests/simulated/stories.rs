@@ -72,7 +72,7 @@ fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
     let (record, _) = block_on_local(record_beside(story, &statements));
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
-    failed.extend(file.new_false_statements(statements.failures(story)));
+    failed.extend(statements.failures(story));
     failed.extend(vacuous_expectations(story, &record));
     match (failed.is_empty(), file.pending) {
         (true, false) | (false, true) => Ok(()),

@@ -66,15 +66,6 @@ impl File {
         below.with_extension("").display().to_string()
     }
 
-    /// The false statements that are not known yet. A story names one that is still to be mended
-    /// in a comment: `# Known false statement: host2 WakesAt`.
-    pub fn new_false_statements(&self, mut found: Vec<String>) -> Vec<String> {
-        let text = fs::read_to_string(&self.path).expect("a story can be read");
-        let known = text.lines().filter_map(|line| line.strip_prefix("# Known false statement: "));
-        found.retain(|statement| !known.clone().any(|words| statement.contains(words)));
-        found
-    }
-
     pub fn read(&self) -> Result<Story, String> {
         let text = fs::read_to_string(&self.path).map_err(|why| why.to_string())?;
         let file = PolicyFile { name: self.path.display().to_string(), text };

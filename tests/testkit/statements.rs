@@ -5,6 +5,7 @@
 //! are not part of the story player, so an owner's own story cannot fail by them.
 
 mod events;
+mod latent;
 mod monitors;
 mod successes;
 mod times;
@@ -12,6 +13,7 @@ mod times;
 use std::cell::RefCell;
 use std::time::Duration;
 
+use events::{Home, Input};
 use monitors::Monitors;
 use spot_model::request::{Request, RequestResult};
 use spot_story::play::{CompletedTurn, Hooks, ScenarioEvent, Simulation};
@@ -30,6 +32,8 @@ struct Checks {
     monitors: Monitors,
     /// The requests of the present turn.
     requests: Vec<Request>,
+    /// What the service was asked or told since the last turn.
+    inputs: Vec<Input>,
     found: Vec<(Duration, String)>,
 }
 
@@ -64,19 +68,25 @@ impl Hooks for Statements {
         asked.await
     }
 
-    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
-        let world = stage.world();
-        self.0.borrow_mut().times.excuse(&events::concerned_by_input(event, &world), world.now());
+    fn happens(&self, _stage: &Simulation, event: &ScenarioEvent) {
+        self.0.borrow_mut().inputs.extend(Input::all_of(event));
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
-        let Checks { successes, times, monitors, requests, found } = &mut *self.0.borrow_mut();
+        let Checks { successes, times, monitors, requests, inputs, found } =
+            &mut *self.0.borrow_mut();
         let (mut world, published) = (stage.world(), &turn.report.published);
-        for (at, event) in world.take_events() {
-            times.note_event(&event, at, &world);
+        let events = world.take_events();
+        let home = Home { world: &world, published };
+        for input in inputs.drain(..) {
+            times.excuse(&home.concerned_by_input(&input), world.now());
+        }
+        for (at, event) in events {
+            times.note_event(&event, at, &home);
             monitors.note_event(&event);
         }
         let requests = std::mem::take(requests);
+        times.note_requests(&requests, &home);
         let wrong = [
             successes.check(&published.status, &world),
             times.check(published, &requests, &world),

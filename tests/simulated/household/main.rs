@@ -44,17 +44,6 @@ use spot_testkit::{files, sample};
 /// Later findings in one home mostly repeat the first ones.
 const FINDINGS_SHOWN: usize = 8;
 
-/// False statements that are still to be mended. They are printed and counted, and their home is
-/// not right, but they do not fail the test.
-const KNOWN_FALSE_STATEMENTS: [&str; 3] = [
-    // Seed 2: a power-off is announced before the host's changed network card has been read.
-    "but it is on: host1 stays on, because none of its network cards has the MAC address",
-    // Seed 6: a power-off is announced although the wake for a scrub follows at once.
-    "but it is on: upkeep",
-    // Seed 7: a next try is announced although the backup that needed the host is lost by then.
-    "but it is off: nothing needs it [\"backup_failed\"]",
-];
-
 fn main() {
     let mut arguments = Arguments::from_args();
     let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -115,9 +104,7 @@ fn households_are_served(threads: usize) -> Result<(), Failed> {
     let days = days(3, 14);
     let outcomes = seeds::play_each(seeds, threads, |seed| play(seed, days), panicked);
     println!("\n{}", figures(&outcomes, days));
-    let is_known = |what: &str| KNOWN_FALSE_STATEMENTS.iter().any(|words| what.contains(words));
-    let mut findings = outcomes.iter().flat_map(|outcome| &outcome.findings);
-    if findings.any(|found| found.count == Count::PromisesBroken && !is_known(&found.what)) {
+    if total(&outcomes, Count::PromisesBroken) > 0 {
         Err("a promise was broken".into())
     } else {
         Ok(())

@@ -1,66 +1,192 @@
 //! Which hosts an event concerns, so that the times announced for them need no longer hold.
 
+use std::collections::BTreeSet;
+
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::QUICK_RESTART;
+use spot_planner::status::{GuestRuleView, GuestView, Published};
+use spot_policy::Condition;
+use spot_service::{Command, GuestRef};
 use spot_sim::script::{Load, Subject};
-use spot_sim::{Event, World};
+use spot_sim::{Event, Phase, World};
 use spot_story::play::ScenarioEvent;
 
-/// The hosts that an event in the home concerns.
-pub(super) fn concerned_by(event: &Event, world: &World) -> Vec<HostName> {
-    let mut hosts = Vec::from_iter(event.hosts().into_iter().cloned());
-    hosts.extend(guest_of(event).and_then(|vmid| Some(world.guest(vmid)?.host.clone())));
-    if hosts.is_empty() || reaches_other_hosts(event) { all_hosts(world) } else { hosts }
+pub(super) type Hosts = BTreeSet<HostName>;
+
+/// What a command or another input of the service is about.
+pub(super) enum Input {
+    Host(HostName),
+    Guest(GuestRef),
+    Door(String),
+    Signal(String),
+    Everything,
 }
 
-/// The hosts that an input of the service concerns. A command, a door, a signal or a policy can
-/// switch a host, and so concerns the votes. A restart changes no announced time.
-pub(super) fn concerned_by_input(event: &ScenarioEvent, world: &World) -> Vec<HostName> {
-    match event {
-        ScenarioEvent::Down { lasting } if *lasting <= QUICK_RESTART => Vec::new(),
-        _ => all_hosts(world),
+impl Input {
+    pub fn all_of(event: &ScenarioEvent) -> Vec<Input> {
+        match event {
+            ScenarioEvent::Command { ask, .. } => Input::of_command(ask),
+            ScenarioEvent::Visit(door)
+            | ScenarioEvent::Call(door, _)
+            | ScenarioEvent::Mount(door, _)
+            | ScenarioEvent::Unmount(door, _) => vec![Input::Door(door.clone())],
+            ScenarioEvent::Signal(name, _) => vec![Input::Signal(name.clone())],
+            // A restart changes no announced time.
+            ScenarioEvent::Down { lasting } if *lasting <= QUICK_RESTART => Vec::new(),
+            ScenarioEvent::Down { .. } | ScenarioEvent::Policy(_) => vec![Input::Everything],
+            ScenarioEvent::Custom(_) => Vec::new(),
+        }
+    }
+
+    fn of_command(command: &Command) -> Vec<Input> {
+        match command {
+            Command::Up { hosts, guest, .. } => hosts
+                .iter()
+                .cloned()
+                .map(Input::Host)
+                .chain(guest.clone().map(Input::Guest))
+                .collect(),
+            Command::Down { hosts, .. } | Command::BookOff { hosts, .. } => {
+                hosts.iter().cloned().map(Input::Host).collect()
+            }
+            Command::StopGuest { guest } => vec![Input::Guest(guest.clone())],
+            Command::AnotherHour { host, .. }
+            | Command::CancelBooking { host, .. }
+            | Command::Drain { host, .. }
+            | Command::Freeze { host }
+            | Command::Release { host }
+            | Command::TestWake { host }
+            | Command::Undo { host }
+            | Command::Undrain { host }
+            | Command::Unfreeze { host } => vec![Input::Host(host.clone())],
+            // No story or household gives any other command that changes something.
+            _ => Vec::new(),
+        }
     }
 }
 
-/// Whether the event prepares a fault that occurs only when `spot` next moves or stops something.
-pub(super) fn is_latent(event: &Event) -> bool {
-    use Event::*;
-    matches!(
-        event,
-        Answers(_)
-            | ComesBack(_)
-            | DiesOnArrival(_)
-            | HibernationFails(_)
-            | MigrationAborted(_)
-            | MigrationProblems(_)
-            | PausedOnArrival(_)
-            | StorageFull(_)
-            | TaskIdle { .. }
-            | TaskVanishes { .. }
-    )
+/// The simulated cluster, with the policy and the doors that `spot` has for it.
+pub(super) struct Home<'a> {
+    pub world: &'a World,
+    pub published: &'a Published,
 }
 
-/// Whether it changes the votes or their evidence, or may use a guest or storage of another host.
-fn reaches_other_hosts(event: &Event) -> bool {
-    use Event::*;
-    matches!(
-        event,
-        ApiDown { .. }
+impl Home<'_> {
+    pub fn concerned_by(&self, event: &Event) -> Hosts {
+        use Event::*;
+        let mut hosts = Hosts::from_iter(event.hosts().into_iter().cloned());
+        hosts.extend(guest_of(event).and_then(|vmid| self.host_of(vmid)));
+        match event {
+            // It names neither a host nor a guest, as with the clock, the token or the QDevice.
+            _ if hosts.is_empty() => self.all_hosts(),
+            // The votes change, or a member can no longer report them.
+            ApiDown { .. }
             | ApiHang { .. }
-            | Crash(_)
-            | Cut(_)
             | DeleteNode(_)
             | EditVotes { .. }
-            | Knock(_)
-            | MainsBack(_)
-            | MoveGuest { .. }
-            | Press(_)
-            | QdeviceDaemon { .. }
-            | Reboot(_)
-            | SwitchOn(_)
-            | Backup { .. }
-            | Task { .. }
-    )
+            | QdeviceDaemon { .. } => self.all_hosts(),
+            Knock(Subject::Guest(vmid)) | MoveGuest { guest: vmid, .. } => {
+                self.concerned_by_switching(self.hosts_for(|guest| guest.vmid == *vmid))
+            }
+            Crash(_) | Cut(_) | Knock(_) | MainsBack(_) | Press(_) | Reboot(_) | SwitchOn(_) => {
+                self.concerned_by_switching(hosts)
+            }
+            Backup { .. } | Task { .. } => &hosts | &self.storage_servers(),
+            _ => hosts,
+        }
+    }
+
+    pub fn concerned_by_input(&self, input: &Input) -> Hosts {
+        self.concerned_by_switching(match input {
+            Input::Host(host) => Hosts::from([host.clone()]),
+            Input::Guest(GuestRef::Number(vmid)) => self.hosts_for(|guest| guest.vmid == *vmid),
+            Input::Guest(GuestRef::Name(name)) => {
+                self.hosts_for(|guest| guest.name.as_ref() == Some(name))
+            }
+            Input::Door(name) => {
+                let doors = self.published.status.doors.iter().filter(|door| door.name == *name);
+                doors.filter_map(|door| door.host.clone()).collect()
+            }
+            Input::Signal(name) => self.readers_of(name),
+            Input::Everything => self.all_hosts(),
+        })
+    }
+
+    /// An event that may switch hosts also concerns those that share a guest or a storage with
+    /// them. It concerns all hosts if the quorum depends on it.
+    fn concerned_by_switching(&self, mut hosts: Hosts) -> Hosts {
+        if hosts.is_empty() {
+            return hosts;
+        }
+        let servers = self.storage_servers();
+        if self.concerns_votes(&hosts) || !servers.is_disjoint(&hosts) {
+            return self.all_hosts();
+        }
+        // The guests that have fallen back to a host that is always on do not concern each other.
+        let mut switched = hosts.clone();
+        switched.retain(|host| !self.is_always_on(host));
+        hosts.extend(self.hosts_for(|guest| !self.hosts_of(guest).is_disjoint(&switched)));
+        &hosts | &servers
+    }
+
+    /// Whether these hosts have votes, and those that are always on have too few.
+    fn concerns_votes(&self, hosts: &Hosts) -> bool {
+        let steady = self
+            .world
+            .hosts()
+            .filter(|host| host.phase == Phase::Up && self.is_always_on(&host.name));
+        let votes: u32 = steady.map(|host| host.votes).sum();
+        let spare = self.published.policy.as_ref().map_or(0, |policy| policy.quorum().spare);
+        self.world.hosts().any(|host| host.votes > 0 && hosts.contains(&host.name))
+            && self.published.status.votes.needed.is_none_or(|needed| votes < needed + spare)
+    }
+
+    /// The hosts whose policy or whose guests' rules name this signal.
+    fn readers_of(&self, signal: &str) -> Hosts {
+        let Some(policy) = &self.published.policy else { return Hosts::new() };
+        let reads = |condition: &Condition| condition.signal == signal;
+        let mut hosts = Hosts::new();
+        for rule in policy.rules() {
+            if rule.conditions().any(reads) || rule.cheapest.as_deref() == Some(signal) {
+                hosts.extend(rule.hosts.iter().cloned());
+            }
+        }
+        for rule in policy.guest_rules().iter().filter(|rule| rule.conditions().any(reads)) {
+            hosts.extend(self.hosts_for(|guest| guest.rule == Some(GuestRuleView::from(rule))));
+        }
+        hosts
+    }
+
+    fn hosts_for(&self, is_meant: impl Fn(&GuestView) -> bool) -> Hosts {
+        let guests = self.published.status.guests.iter().chain(&self.published.stopped);
+        guests.filter(|guest| is_meant(guest)).flat_map(|guest| self.hosts_of(guest)).collect()
+    }
+
+    /// The host of a guest, those that it prefers, and those of the guests that it needs.
+    fn hosts_of(&self, guest: &GuestView) -> Hosts {
+        let preferred = guest.rule.iter().flat_map(|rule| rule.prefer.clone());
+        let present =
+            guest.needs.iter().chain([&guest.vmid]).filter_map(|vmid| self.host_of(*vmid));
+        present.chain(preferred).chain([guest.host.clone()]).collect()
+    }
+
+    fn host_of(&self, guest: Vmid) -> Option<HostName> {
+        Some(self.world.guest(guest)?.host.clone())
+    }
+
+    fn is_always_on(&self, name: &HostName) -> bool {
+        let mut hosts = self.published.status.hosts.iter();
+        hosts.any(|host| host.name == *name && host.always_on() && !host.draining)
+    }
+
+    fn storage_servers(&self) -> Hosts {
+        self.world.storage_hosts().cloned().collect()
+    }
+
+    fn all_hosts(&self) -> Hosts {
+        let machines = self.world.machines().map(|machine| machine.name.clone());
+        self.world.hosts().map(|host| host.name.clone()).chain(machines).collect()
+    }
 }
 
 fn guest_of(event: &Event) -> Option<Vmid> {
@@ -69,6 +195,7 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::DiesOnArrival(guest)
         | Event::HaState { guest, .. }
         | Event::HibernationFails(guest)
+        | Event::Hide(guest)
         | Event::Knock(Subject::Guest(guest))
         | Event::LockGuest { guest, .. }
         | Event::Migrate { guest, .. }
@@ -78,6 +205,7 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::PausedOnArrival(guest)
         | Event::Relocate { guest, .. }
         | Event::Replicate { guest, .. }
+        | Event::Show(guest)
         | Event::StartGuest(guest)
         | Event::StopGuest(guest)
         | Event::StorageFull(guest)
@@ -89,9 +217,4 @@ fn guest_of(event: &Event) -> Option<Vmid> {
         | Event::TaskVanishes { guest, .. } => *guest,
         _ => None,
     }
-}
-
-fn all_hosts(world: &World) -> Vec<HostName> {
-    let machines = world.machines().map(|machine| machine.name.clone());
-    world.hosts().map(|host| host.name.clone()).chain(machines).collect()
 }

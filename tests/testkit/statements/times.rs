@@ -1,18 +1,18 @@
 //! An announced time is kept, unless a later event concerns that host, its guests or the votes.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::HostName;
 use spot_model::request::Request;
-use spot_planner::ledger::Wants;
 use spot_planner::status::{CommandWant, HostView, ModeCode, Published, StateCode};
 use spot_service::alerts::announced_power_off;
 use spot_sim::{Event, Phase, World};
 
-use super::events;
+use super::events::{Home, Hosts};
+use super::latent::LatentFaults;
 
 const TOLERANCE: Duration = Duration::from_mins(15);
 /// What `spot` says this soon after an event need not take that event into account.
@@ -43,21 +43,25 @@ struct Announcement {
 pub(super) struct AnnouncedTimes {
     announced: BTreeMap<(HostName, Claim, Timestamp), Announcement>,
     last_event: BTreeMap<HostName, Timestamp>,
-    /// The hosts whose next sleep runs into a fault that cannot be seen beforehand.
-    latent_faults: BTreeSet<HostName>,
+    latent_faults: LatentFaults,
 }
 
 impl AnnouncedTimes {
-    pub fn note_event(&mut self, event: &Event, at: Timestamp, world: &World) {
-        let hosts = events::concerned_by(event, world);
-        self.excuse(&hosts, at);
-        if events::is_latent(event) {
-            self.latent_faults.extend(hosts);
+    pub fn note_event(&mut self, event: &Event, at: Timestamp, home: &Home<'_>) {
+        self.excuse(&home.concerned_by(event), at);
+        self.latent_faults.note(event);
+    }
+
+    pub fn note_requests(&mut self, requests: &[Request], home: &Home<'_>) {
+        for request in requests {
+            if self.latent_faults.take_for(request) {
+                self.excuse(&request.hosts().into_iter().cloned().collect(), home.world.now());
+            }
         }
     }
 
     /// Excuses what was announced so far. What the status repeats after the event must hold again.
-    pub fn excuse(&mut self, hosts: &[HostName], at: Timestamp) {
+    pub fn excuse(&mut self, hosts: &Hosts, at: Timestamp) {
         for host in hosts {
             let last = self.last_event.entry(host.clone()).or_insert(at);
             *last = at.max(*last);
@@ -82,12 +86,6 @@ impl AnnouncedTimes {
         let mut wrong = Vec::new();
         for host in &status.hosts {
             self.note_claims(host, published, now);
-            if self.latent_faults.contains(&host.name)
-                && host.desired == Some(Wants::Off)
-                && !host.state.is_down()
-            {
-                self.excuse(std::slice::from_ref(&host.name), now);
-            }
             let open = self
                 .announced
                 .iter_mut()
@@ -160,13 +158,9 @@ fn is_kept(
     let is_woken =
         requests.iter().any(|it| matches!(it, Request::Wake { host, .. } if host == name));
     let goes_off = !is_on || requests.contains(&Request::PowerOff { host: name.clone() });
-    let is_refused =
-        view.holds.iter().any(|it| matches!(it.code, BlockCode::Evidence | BlockCode::Other(_)));
     let is_near = time <= now + TOLERANCE;
     let verdict = match claim {
         Claim::WakesAt => (is_near && (is_woken || is_on)).then_some(true),
-        // The safety check judges by fresh evidence, so its refusal cannot be known beforehand.
-        Claim::GoesOffAt | Claim::NotifiedOffAt if is_refused => Some(true),
         Claim::GoesOffAt | Claim::NotifiedOffAt => goes_off.then_some(is_near),
         Claim::StaysOffUntil => (is_near || is_woken).then_some(is_near),
         Claim::RetriesWakeAt => (is_woken || is_on).then_some(true),
