@@ -2,7 +2,7 @@
 # All that time, /ok/201 neither says that its guest runs nor that it is off on purpose.
 home: reference
 hosts: [{ name: host2, state: off }]
-guests: [{ vmid: 201, kind: vm, host: host2, state: stopped, disks: [{ storage: local-lvm }] }]
+guests: [{ vmid: 201, kind: vm, host: host2, state: stopped, disks: [{ storage: nas }] }]
 policy:
   timezone: Europe/Berlin
   hosts:
