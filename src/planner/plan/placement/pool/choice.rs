@@ -231,9 +231,19 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let mut without = set.to_vec();
         without[option] = false;
         let open = self.open_hosts(&without);
-        let lack = self.demand.lack(|guest| !without[self.guests[guest].1], &open);
-        let mut guests: Vec<Vmid> = lack.guests.iter().map(|guest| self.guests[*guest].0).collect();
-        guests.sort_unstable();
+        let leaves = |guest: usize| !without[self.guests[guest].1];
+        let lack = self.demand.lack(leaves, &open);
+        // Either of two guests that must stay apart may be left over. The one on this host stays.
+        let group = |guest: usize| self.demand.workloads[guest].0.apart.as_ref();
+        let staying = |left_over: usize| {
+            let mut own = (0..self.guests.len()).filter(|guest| self.guests[*guest].1 == option);
+            own.find(|guest| group(*guest).is_some() && group(*guest) == group(left_over))
+                .filter(|mate| self.demand.fits(|guest| leaves(guest) && guest != *mate, &open))
+                .unwrap_or(left_over)
+        };
+        let guests =
+            BTreeSet::from_iter(lack.guests.iter().map(|guest| self.guests[staying(*guest)].0));
+        let guests = Vec::from_iter(guests);
         CarriedGuests { guests, full: lack.hosts, bytes: lack.bytes }
     }
 
