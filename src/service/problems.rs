@@ -261,7 +261,9 @@ impl ProblemList {
             if !tracked.is_found {
                 tracked.told.interrupt();
             }
-            let is_always_judged = tracked.problem.fault || tracked.problem.code.blocks_all();
+            let is_always_judged = tracked.problem.fault
+                || tracked.problem.code.blocks_all()
+                || (tracked.proof == Proof::VotesSuffice && status.quorate == Some(true));
             let can_end =
                 !key.topic.needs_observation() || (is_observed && (is_always_judged || !is_halted));
             let is_judged = !self.unjudged.contains(&tracked.problem.code);
