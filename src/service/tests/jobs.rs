@@ -157,6 +157,11 @@ async fn up_wakes_a_drained_host_that_has_powered_off_instead_of_rebooting() {
     home.service.backend.asked.take();
     assert_eq!(home.notifications().await, ["reboot_stuck"]);
     assert!(home.service.backend.asked.take().is_empty());
+    let shown = format!("{:?}", home.service.turn(Inbox::default()).await.status().hosts);
+    assert!(
+        shown.contains("it shut down for the program") && !shown.contains("manually"),
+        "{shown}"
+    );
 
     home.ask(up("host3")).await;
     let sent = home.service.backend.asked.take();

@@ -426,6 +426,13 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     at_night.status.at = at("2026-11-23T02:00:00Z");
     at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
     says(&page(&at_night), &["Next: host2 on at 08:00"]);
+    // Its card promises a wake only if one is planned.
+    says(&page(&at_night), &["next window at"]);
+    let ahead = json!({ "host": "host2", "policy": "day", "wakes_at": "2026-11-23T06:55:00Z",
+        "serves_at": "2026-11-23T07:00:00Z", "boot_seconds": 300, "guests": 0, "move_seconds": 0,
+        "late_seconds": 0, "sentence": "" });
+    at_night.status.hosts[0].ahead = serde_json::from_value(ahead).expect("a wake");
+    says(&page(&at_night), &["turns on at 07:55"]);
 
     let night =
         json!([{ "host": "host2", "guests": [201], "sentence": "it stays on", "remedy": "" }]);
