@@ -516,6 +516,7 @@ impl CommandContext<'_> {
         }
         if granted.entries.is_empty() {
             self.known_host(name)?;
+            self.unfrozen(name)?;
             let is_testing = self.ledger.test_wakes.contains_key(name);
             if record.drained().is_some() || record.is_paused() || is_testing {
                 return Err(refused!("not_yours", by, host = name));

@@ -102,3 +102,11 @@ async fn a_guest_that_spot_may_not_stop_is_said_to_keep_its_host_on() {
         assert_eq!(reply.contains("keeps host3 on until you stop it"), is_said, "{reply}");
     }
 }
+
+#[tokio::test]
+async fn undo_names_the_command_that_ends_a_freeze() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask(Command::Freeze { host: "host3".into() }).await;
+    let reply = said(home.ask(Command::Undo { host: "host3".into() }).await.0);
+    assert!(reply.starts_with("refused") && reply.ends_with("spot unfreeze host3"), "{reply}");
+}
