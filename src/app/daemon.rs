@@ -23,7 +23,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-pub use handover::hand_over;
+pub use handover::restore_state_ownership;
 use jiff::Timestamp;
 use log::ServiceLog;
 use parts::{Links, Parts};
@@ -58,7 +58,7 @@ pub struct RunArgs {
 /// repeated.
 const MAILBOX: usize = 64;
 /// How far back the duration of backups is looked up, as on the page.
-const BACKUPS_OF: Duration = Duration::from_secs(7 * 24 * 3600);
+const BACKUP_LOOKBACK: Duration = Duration::from_secs(7 * 24 * 3600);
 /// The cluster's name until it is known.
 const NAMELESS: &str = "cluster";
 
@@ -123,7 +123,8 @@ pub fn build_service<S: Backend>(
     let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
     let backend = WithChecks::new(backend, config.checks.clone(), config.host_names());
     let mut service = Service::new(backend, store, ServiceSettings { cluster, mode, here, price });
-    let doors = config.doors.iter().map(|(name, way)| (name.clone(), way.door.clone())).collect();
+    let doors =
+        config.doors.iter().map(|(name, entry)| (name.clone(), entry.door.clone())).collect();
     service.set_doors(&doors);
     service.set_price_signal(config.price_signal.clone());
     parts::name_signals(&service.signals(), config.signals.iter());
@@ -143,16 +144,16 @@ async fn serve(
     }
     // Errors in the first policy are reported, and the service waits for a valid one.
     let policy = check::current_policy(config).ok();
-    // The socket opens before the first observation, which may take a while. So early clients wait
-    // for a reply and do not get an error.
     if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
         return Err(connect::journal_error(held));
     }
     // A folder that cannot be made is reported with the journal.
-    let _made = std::fs::create_dir_all(&config.state);
+    let _ = std::fs::create_dir_all(&config.state);
     Resolver::shared().remember_in(config.state.join("addresses.json"));
-    let ear_clock = clock.clone();
+    let listener_clock = clock.clone();
     let start = async {
+        // The socket opens before the first observation, which may take a while. So early clients
+        // wait for a reply and do not get an error.
         let listener = listen(config)?;
         let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
         let cluster = cluster_name(config, &mut backend).await;
@@ -185,7 +186,9 @@ async fn serve(
         },
         backup_took: {
             let journal = connect::journal_path(config);
-            Arc::new(move |now: Timestamp| spot_service::backup_took(&journal, now - BACKUPS_OF))
+            Arc::new(move |now: Timestamp| {
+                spot_service::backup_took(&journal, now - BACKUP_LOOKBACK)
+            })
         },
         outdated: {
             let running = running.clone();
@@ -201,7 +204,7 @@ async fn serve(
         dropped_lines: log.dropped(),
     });
     let reload = Arc::new(Notify::new());
-    let _served = tokio::task::spawn_local(control.clone().serve(listener));
+    tokio::task::spawn_local(control.clone().serve(listener));
     let mut source = PolicySource::new(&config.policies, &config.state);
     let (reach, reached) = watch::channel(Reachability::default());
     service.watch_policy_source(reached);
@@ -214,10 +217,10 @@ async fn serve(
     if let Some(first) = first {
         news.send(policies::policy_news(first)).await?;
     }
-    let _rung = tokio::task::spawn_local(spot_service::hangups(reload.clone()));
+    tokio::task::spawn_local(spot_service::hangups(reload.clone()));
     let links = Links {
         cluster,
-        clock: ear_clock.clone(),
+        clock: listener_clock.clone(),
         control,
         counting,
         notice_counts,
@@ -229,16 +232,16 @@ async fn serve(
     };
     let parts = Parts::start(config, links, source, looked);
     let reloader = Reloader { running, parts, service: service.reloads(), allowed };
-    let _reloaded = tokio::task::spawn_local(reloader.follow(admin_requests));
+    tokio::task::spawn_local(reloader.follow(admin_requests));
     let (heard, knocks) = mpsc::channel(MAILBOX);
-    let _heard = tokio::task::spawn_local(knocks::listen(
+    tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),
         service.listen_error(),
-        ear_clock,
+        listener_clock,
         heard,
     ));
     let (orders, reports) = (service.arp_proxy_orders(), service.arp_proxy_reports());
-    let _stood_in = tokio::task::spawn_local(arp_proxies::follow(orders, reports, visits.clone()));
+    tokio::task::spawn_local(arp_proxies::follow(orders, reports, visits.clone()));
     let stop = async {
         if let Err(error) = spot_service::terminated().await {
             tracing::error!("cannot install the signal handlers: {error}");
@@ -247,7 +250,7 @@ async fn serve(
     service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop).await;
     // Later clients are told at once that no service runs.
     let _ = std::fs::remove_file(&config.socket);
-    hand_over(&config.state);
+    restore_state_ownership(&config.state);
     Ok(Exit::Success)
 }
 
@@ -280,7 +283,7 @@ pub fn open_journal(config: &Config, cluster: &str) -> anyhow::Result<JournalSto
         );
     }
     let store = Journal::open(&journal, cluster, &holder).map_err(connect::journal_error)?;
-    hand_over(&config.state);
+    restore_state_ownership(&config.state);
     Ok(store)
 }
 

@@ -34,7 +34,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     let config = &connect::read_config(&cli.place.path)?;
     let policy = load_policy(config).await;
     // Fetched files belong to the service's user, even after a failure.
-    daemon::hand_over(&config.state);
+    daemon::restore_state_ownership(&config.state);
     let policy = policy?;
     output::remark("No service runs; this command does the work itself.");
     let clock = RealClock::new(config.clock_trusted);
@@ -109,7 +109,7 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     // switched off.
     drop(halt);
     turning.await?;
-    daemon::hand_over(&config.state);
+    daemon::restore_state_ownership(&config.state);
     let exit = exit?;
     if exit == Exit::Success && !matches!(command, Command::TestWake { .. }) {
         output::remark("No service runs, so nothing ends this lease: start the service.");

@@ -17,8 +17,8 @@ use nix::unistd::Uid;
 /// The maximum depth; a repository of policies has four levels.
 const DEEPEST: u32 = 8;
 
-/// Does nothing unless it runs as root and the folder belongs to another user.
-pub fn hand_over(state: &Path) {
+/// Gives root's files in `state` to the owner of that folder. Only root can do this.
+pub fn restore_state_ownership(state: &Path) {
     if !Uid::effective().is_root() {
         return;
     }
