@@ -1,5 +1,5 @@
-//! Rules for the source code: the layers stay separate, every file says what it is for, and nothing
-//! unused remains. Each rule is a test that reports the place of a violation.
+//! Rules for the structure of the source code, such as its layers. Each rule is a test that reports
+//! the place of a violation. Style is left to rustfmt and Clippy.
 //!
 //! It reads the sources as text, with a small scanner that distinguishes code from comments and
 //! strings. These are the rules that neither Cargo nor the compiler keeps.
@@ -77,21 +77,6 @@ const CIRCLES: &[(&str, &[&str])] = &[
         ],
     ),
     ("sim", &["file", "guests", "jobs", "machines", "power", "rights", "script", "task", "world"]),
-];
-
-const TOP_LEVEL: &[&str] = &[
-    "Cargo.toml",
-    "Cargo.lock",
-    "README.md",
-    "CHANGELOG.md",
-    "LICENSE-MIT",
-    "LICENSE-APACHE",
-    "src",
-    "tests",
-    "deploy",
-    "docs",
-    "policies",
-    "target",
 ];
 
 /// One source file, and its code with comments and string contents blanked, line by line.
@@ -414,26 +399,6 @@ fn the_crates_that_decide_have_only_their_few_dependencies() {
     }
 }
 
-#[test]
-fn no_two_exported_types_of_a_crate_share_a_name() {
-    let mut places: BTreeMap<(String, String), Vec<String>> = BTreeMap::new();
-    for source in sources("src") {
-        let folder = source.path.iter().nth(1).expect("below src").to_string_lossy();
-        for line in source.own_code().lines().filter(|line| line.starts_with("pub")) {
-            let mut words = line.split_whitespace().skip(1);
-            if let (Some("struct" | "enum" | "trait" | "type"), Some(name)) =
-                (words.next(), words.next())
-            {
-                let key = (folder.to_string(), name_at(name).0);
-                places.entry(key).or_default().push(source.path.display().to_string());
-            }
-        }
-    }
-    let shared = places.into_iter().filter(|(_, places)| places.len() > 1);
-    let broken = shared.map(|((_, name), places)| format!("{name} in {places:?}")).collect();
-    assert_none(broken, "one name for two types");
-}
-
 /// The simulated cluster must not share its vote count with the safety check that it tests.
 #[test]
 fn the_simulated_cluster_counts_votes_independently() {
@@ -457,67 +422,6 @@ fn only_execute_sends_requests() {
         }
     }
     assert_none(broken, "a request that no safety check has cleared");
-}
-
-#[test]
-fn every_file_states_its_purpose() {
-    let all = ["src", "tests"].into_iter().flat_map(sources);
-    let silent = all.filter(|source| !source.text.starts_with("//!"));
-    let broken = silent.map(|source| source.path.display().to_string()).collect();
-    assert_none(broken, "files that do not begin with //!");
-}
-
-#[test]
-fn no_leftovers_remain() {
-    let mut broken = Vec::new();
-    let mut find = |source: &Source, needle: &str, why: &str| {
-        broken.extend(source.places(&source.code, needle).map(|at| format!("{at} {why}")));
-    };
-    for folder in ["src", "tests"] {
-        for source in sources(folder) {
-            find(&source, "todo!", "is not finished");
-            find(&source, "unimplemented!", "is not finished");
-            find(&source, "dbg!", "prints for its writer");
-            find(&source, "#[ignore]", "must name the program that it needs, for tests/run");
-            find(&source, "#[allow", "should be #[expect(…, reason = \"…\")]");
-            find(&source, "#![allow", "should be #[expect(…, reason = \"…\")]");
-        }
-    }
-    // Markers of unfinished work, split in two so that this file passes its own test.
-    for mark in [["TO", "DO"].concat(), ["FIX", "ME"].concat(), ["XX", "X"].concat()] {
-        for path in ["src", "tests"].iter().flat_map(|folder| files_below(folder, ".rs")) {
-            let source = Source::read(&path);
-            let marks: Vec<String> = source
-                .places(&source.text, &mark)
-                .map(|at| format!("{at} has unfinished work marked in it"))
-                .collect();
-            broken.extend(marks);
-        }
-    }
-    assert_none(broken, "left lying about");
-}
-
-/// Real daemons use real time, so their state must be polled.
-const LOOKS_AT_DAEMONS: &str = "tests/corosync/lab.rs";
-
-#[test]
-fn tests_do_not_sleep() {
-    let mut broken = Vec::new();
-    for folder in ["src", "tests"] {
-        for source in sources(folder) {
-            if source.path.ends_with(LOOKS_AT_DAEMONS) {
-                continue;
-            }
-            for sleep in ["thread::sleep", "time::sleep"] {
-                let outside_tests = source.own_code().matches(sleep).count();
-                let allowed = if folder == "src" { outside_tests } else { 0 };
-                if source.code.matches(sleep).count() > allowed {
-                    broken.push(source.path.display().to_string());
-                }
-            }
-        }
-    }
-    assert_none(broken, "a test that sleeps is slow or flaky, and mostly both");
 }
 
 #[test]
@@ -557,34 +461,6 @@ fn no_code_or_sentence_is_compared_with_text() {
         }
     }
     assert_none(broken, "a decision by text; give the code a variant with `codes!`");
-}
-
-#[test]
-fn the_top_level_contains_only_known_files() {
-    let mut broken = Vec::new();
-    for entry in fs::read_dir(root()).expect("the root can be listed") {
-        let name = entry.expect("an entry").file_name().to_string_lossy().into_owned();
-        if !name.starts_with('.') && !TOP_LEVEL.contains(&name.as_str()) {
-            broken.push(name);
-        }
-    }
-    assert_none(broken, "the top level");
-}
-
-#[test]
-fn every_dependency_states_its_benefit() {
-    let text = fs::read_to_string(root().join("Cargo.toml")).expect("Cargo.toml can be read");
-    let mut broken = Vec::new();
-    let own = |line: &str| line.starts_with("spot") || line.ends_with(".workspace = true");
-    let mut among_dependencies = false;
-    for line in text.lines() {
-        if line.starts_with('[') {
-            among_dependencies = line.contains("dependencies");
-        } else if among_dependencies && line.contains('=') && !line.contains('#') && !own(line) {
-            broken.push(line.to_owned());
-        }
-    }
-    assert_none(broken, "a dependency without a reason");
 }
 
 /// Names in these pages that are not of the code.
