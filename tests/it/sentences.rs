@@ -481,3 +481,9 @@ fn the_notice_of_a_power_off_names_a_guest_that_will_prevent_it() {
     let notice = &notice.expect("the end of the lease is announced").what;
     assert!(notice.contains("but ct 100 is pinned"), "{notice}");
 }
+
+#[test]
+fn of_two_guests_that_run_apart_the_one_that_stays_is_named() {
+    let lines = Said::of_story("key-apart").lines("it is needed for guest");
+    assert!(!lines.is_empty() && lines.iter().all(|line| line.contains("guest 211")), "{lines:?}");
+}
