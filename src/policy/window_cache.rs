@@ -64,6 +64,7 @@ mod tests {
     use super::*;
 
     #[test]
+    #[ignore = "slow; tests/run unit runs it"]
     fn cached_states_equal_computed_ones() {
         let window = |from: &str, until: &str| Window::parse(from, until, "Europe/Berlin").unwrap();
         let rules = [

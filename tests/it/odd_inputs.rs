@@ -16,12 +16,11 @@ use std::sync::Arc;
 
 use proptest::prelude::*;
 
-/// Few enough for every run; `PROPTEST_CASES` overrides it.
-fn drawn(cases: u32) -> ProptestConfig {
-    let asked = ProptestConfig::default();
-    let default = ProptestConfig { failure_persistence: None, ..ProptestConfig::default() };
-    let cases = if asked.cases == 256 { cases } else { asked.cases };
-    ProptestConfig { cases, ..default }
+/// How many inputs each test draws; `PROPTEST_CASES` overrides it.
+fn drawn() -> ProptestConfig {
+    let cases = spot_testkit::sample::size("PROPTEST_CASES", 200, 20_000);
+    let cases = u32::try_from(cases).expect("a number of cases");
+    ProptestConfig { cases, failure_persistence: None, ..ProptestConfig::default() }
 }
 
 /// Parts of policies, and some that do not belong into one.
@@ -127,7 +126,7 @@ fn earlier_findings_are_parsed_or_refused_with_a_message() {
 }
 
 proptest! {
-    #![proptest_config(drawn(20_000))]
+    #![proptest_config(drawn())]
     #[test]
     fn any_bytes_from_any_endpoint_are_parsed_or_refused_with_a_message(
         bytes in mutated(corpus(&["recorded/client", "fuzz/corpus/body"])
@@ -221,7 +220,7 @@ fn a_corrupted_journal_opens_or_names_the_damage() {
 }
 
 proptest! {
-    #![proptest_config(drawn(20_000))]
+    #![proptest_config(drawn())]
     #[test]
     fn any_text_is_a_consistent_report_or_refused_with_a_message(text in report_like()) {
         claims::report(&text);
@@ -234,7 +233,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(drawn(20_000))]
+    #![proptest_config(drawn())]
     #[test]
     fn any_text_is_a_cron_expression_or_refused_with_a_message(text in cron_like()) {
         claims::cron(&text);
@@ -242,7 +241,7 @@ proptest! {
 }
 
 proptest! {
-    #![proptest_config(drawn(20_000))]
+    #![proptest_config(drawn())]
     #[test]
     fn any_text_is_a_value_or_refused_with_a_message(text in value_like()) {
         claims::scalars(&text);

@@ -646,6 +646,7 @@ fn invalid_data_inside_tls_ends_in_time_with_a_message() {
 }
 
 #[test]
+#[ignore = "slow; tests/run unit runs it"]
 fn any_response_head_is_read_or_rejected_with_a_message_and_never_followed() {
     const HEADS: u64 = 20_000;
     alone(async {

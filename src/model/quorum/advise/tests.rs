@@ -145,6 +145,7 @@ fn two_node_counts_for_nothing_and_is_removed_where_it_does_not_belong() {
 
 /// Every recommendation for every small cluster is confirmed by the model.
 #[test]
+#[ignore = "slow; tests/run unit runs it"]
 fn every_recommendation_keeps_quorum_for_each_planned_set() {
     let mut advised = 0;
     for hosts in 1..=4u32 {
