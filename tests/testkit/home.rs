@@ -174,6 +174,8 @@ pub struct Played {
     pub halted: bool,
     /// Of a story: the warnings that it sent and does not expect.
     pub unexpected_warnings: Vec<String>,
+    /// Of a story: its expectations that cannot fail.
+    pub vacuous_expectations: Vec<String>,
     pub false_statements: Vec<String>,
 }
 
@@ -271,9 +273,15 @@ pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     let recorder = Rc::new(recorder);
     let (record, stage) = block_on_local(record_beside(story, &recorder));
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
+    let vacuous_expectations = spot_story::vacuous_expectations(story, &record);
     let false_statements = recorder.statements.iter().flat_map(|it| it.failures(story)).collect();
     (
-        Played { unexpected_warnings, false_statements, ..recorder.result(&stage) },
+        Played {
+            unexpected_warnings,
+            vacuous_expectations,
+            false_statements,
+            ..recorder.result(&stage)
+        },
         judge(story, &record),
     )
 }
@@ -558,6 +566,7 @@ impl Recorder {
             found: self.watch.found(),
             halted: self.halted.get(),
             unexpected_warnings: Vec::new(),
+            vacuous_expectations: Vec::new(),
             false_statements: Vec::new(),
         }
     }
