@@ -113,6 +113,7 @@ fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
         files::failed(&verdicts),
         played.unexpected_warnings.clone(),
         played.false_statements.clone(),
+        played.vacuous_expectations.clone(),
     ]
     .concat();
     if faults.is_empty() { Ok(played) } else { Err(faults.join("\n").into()) }
