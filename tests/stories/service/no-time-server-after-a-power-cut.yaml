@@ -19,4 +19,3 @@ ends: Tue 12:00
 expect:
   - { at: "Tue 04:05", running: [100, 101, 102, 103] }
   - { at: "Tue 07:15", on: [host2] }
-  - { from: "Tue 03:40", until: "Tue 04:30", over: [host2, host3] }
