@@ -11,7 +11,7 @@ use super::facts::{Facts, Guest};
 use super::timed;
 use crate::ledger::{LastUse, LeaveCause};
 
-/// A client that begins to call this soon after the loss of a host was probably using it.
+/// A client that was using a guest calls again within this time after it has lost the connection.
 const NOTICES_LOSS_WITHIN: Duration = Duration::from_mins(5);
 /// A guest has stopped within this time after the end of its own window.
 const STOPS_WITHIN: Duration = Duration::from_mins(10);
@@ -50,7 +50,7 @@ impl DoorStop {
             .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
         let commanded = record.down_since().max(record.drained().map(|drain| drain.since));
         let rested = facts.pausing_signal(host).map(|(_, _, rest)| rest.since);
-        let use_ends = last_use(facts, door, at).map(|last| last + door.idle);
+        let use_ends = cut_off_until(facts, door, at);
         let (kind, cut_off_until) = if let Some(lost) = lost {
             (DoorStopKind::Lost, Some(lost.at + NOTICES_LOSS_WITHIN))
         } else if is_manual {
@@ -86,10 +86,11 @@ fn last_stop<'a>(facts: &Facts<'a>, door: &'a Door) -> Option<(&'a HostName, Tim
     Some((host, off.gone.unwrap_or(off.at)))
 }
 
-/// The last request or load before the stop. A guest whose load is not watched may have been in use
-/// to the end.
-fn last_use(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<Timestamp> {
-    let by_load = door.guest().and_then(|vmid| {
+/// Like every door, it stays closed for `idle` after its last request. Clients that were talking to
+/// the guest directly show only in its load, and get a few minutes to call. A guest whose load is
+/// not watched may have been in use to the end.
+fn cut_off_until(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<Timestamp> {
+    let last_load = door.guest().and_then(|vmid| {
         if facts.guest(vmid).is_some_and(|guest| !use_matters(facts, guest)) {
             return Some(stopped);
         }
@@ -98,7 +99,8 @@ fn last_use(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<Timest
             LastUse::Ended(at) => stopped.min(*at),
         })
     });
-    by_load.max(door.asked.map(|asked| asked.min(stopped)))
+    let by_load = last_load.map(|last| (last + door.idle).min(stopped + NOTICES_LOSS_WITHIN));
+    by_load.max(door.asked.map(|asked| asked.min(stopped) + door.idle))
 }
 
 /// Whether a `rest_when` holds for a guest, or it was stopped at the end of its own window.

@@ -1,5 +1,5 @@
-# After `spot down`, a door ignores new clients until its guest has been unused for the door's
-# `idle`. The status says so for just as long, and then the next client wakes the guest.
+# After `spot down`, a door ignores new clients until its `idle` has passed since the last
+# request. The status says so for just as long, and then the next client wakes the guest.
 # Only for this kind of door: an HTTP door does not go by the load of its guest.
 home: stock
 hosts: [{ name: host2, state: on }, { name: host3, state: off }]
@@ -20,8 +20,8 @@ events:
   - { at: "Mon 19:40", door: films }
   - { at: "Mon 19:44", load: { guest: 130, cpu: 60% } }
   - { at: "Mon 19:50", down: host3, yes: true }
-  - { at: "Mon 20:12", door: films }
+  - { at: "Mon 20:05", door: films }
 ends: Mon 20:25
 expect:
-  - { at: "Mon 20:08", off: [host3], told: [130] }
+  - { at: "Mon 19:59", told: [130] }
   - { at: "Mon 20:20", running: [130] }
