@@ -13,7 +13,7 @@ use spot_messages::phrase;
 use spot_model::{HostName, Tier};
 use spot_policy::Host;
 
-use super::effects::in_same_outage;
+use super::effects::{SAME_OUTAGE_WITHIN, in_same_outage};
 use super::{BOOT_MARGIN, proofs, watchdog};
 use crate::ledger::{
     BY_HAND, BootCause, Entry, HostRecord, Lease, LeaseOrigin, LeaveCause, NOTICE_BEFORE_SLEEP,
@@ -28,8 +28,6 @@ use crate::reasons::{
 const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 /// PVE shows the uptime of a host this soon after it has joined the cluster.
 const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
-/// For this long, an always-on host may still show that a boot or a shutdown was due to an outage.
-pub(super) const OUTAGE_REPORTED_WITHIN: Duration = Duration::from_mins(10);
 
 /// Entries that follow from those just noticed, which the ledger already contains.
 pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
@@ -212,7 +210,7 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
         Arrival::Resumed(BootCause::Reboot)
     } else if off.by == LeaveCause::OnBattery || power_came_back {
         Arrival::Resumed(BootCause::PowerBack)
-    } else if facts.now < booted + OUTAGE_REPORTED_WITHIN && outage_may_be_reported(facts, off) {
+    } else if facts.now < booted + SAME_OUTAGE_WITHIN && outage_may_be_reported(facts, off) {
         return None;
     } else if off.by == LeaveCause::BySpot && was_a_short_break(off, booted) {
         Arrival::SwitchedOn(BootCause::CameBack)

@@ -20,7 +20,8 @@ use crate::ledger::{
 };
 
 /// What a host does this close to the beginning or the end of an outage, it does because of that.
-const SAME_OUTAGE_WITHIN: Duration = Duration::from_secs(600);
+/// So a boot or a shutdown may turn out not to have been manual for this long.
+pub(super) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
 const WATCHES_AFTER: Duration = Duration::from_secs(60);
 /// PVE's result for a task whose process ended without one, as in a power cut.

@@ -11,7 +11,8 @@ use super::facts::Facts;
 use super::order::{Rank, Wish, wins};
 use crate::ledger::{PausedBy, WINDOW_COUNTS_AS_OPEN};
 
-/// For this long after a manual shutdown, a host may be open for repair.
+/// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
+/// `when_full` host without windows lasts just as long.
 const LEFT_OFF: Duration = Duration::from_hours(12);
 
 /// A pause: the schedule of a host does not apply now.
