@@ -15,6 +15,8 @@ use crate::periods::{NEVER, hours, minutes, seconds};
 
 /// Taken while a guest is stopped, renamed or replaced.
 const GUESTS: &str = "guests";
+/// How the name of a container begins that the owner only tries.
+const TRIAL: &str = "trial";
 
 /// A guest that stays on its host, and that host.
 fn some_guest(house: &House, random: &mut Rng) -> (Vmid, Host) {
@@ -153,7 +155,7 @@ pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
     let host = pick(random, &house.home.sleepers);
     let owner = sit_down(house, host).await?;
     let guest = house.unused_vmid();
-    let mut keys = home::guest(guest, "ct", &format!("trial{guest}"), host);
+    let mut keys = home::guest(guest, "ct", &format!("{TRIAL}{guest}"), host);
     keys["state"] = json!("stopped");
     house.happen(json!({ "create_guest": keys }));
     house.wait(minutes(2)).await;
@@ -173,6 +175,13 @@ pub async fn create_guest(house: &House, random: &mut Rng) -> Option<()> {
     house.happen(json!({ "delete_guest": guest }));
     house.edit_policy(|policy| list(&mut policy["guests"]).retain(|rule| !is_its_rule(rule)));
     Some(())
+}
+
+/// Whether such a container keeps `host` on.
+pub fn is_held_by_trial(house: &House, host: Host) -> bool {
+    !house.home.has_rule_for_all
+        && house.suffers(host, &[Cause::CannotSleep])
+        && house.world().guests().any(|it| it.host.as_str() == host && it.name.starts_with(TRIAL))
 }
 
 /// A guest gets another name, and some minutes later the policy has it too.

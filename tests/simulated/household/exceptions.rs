@@ -50,6 +50,8 @@ exceptions! {
         "So a share costs one needless wake, not one every night."
     JUST_SHUT_DOWN [UsesFailed] "doors.md"
         "If the client is still trying five minutes later, the guest starts."
+    STILL_RECONNECTING [UsesFailed] "doors.md"
+        "a client that keeps trying must pause for that long"
     SCANNER [UnwantedStarts, NeedlessWakes, HostsOnForNothing] "doors.md"
         "Every connection wakes the host, even a port scan."
     START_AT_BOOT [UnwantedStarts] "concepts.md"

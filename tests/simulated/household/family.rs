@@ -7,7 +7,8 @@ use serde_json::{Value, json};
 
 use crate::diary::{Cause, Subject, Use};
 use crate::exceptions::{
-    BELOW_THE_THRESHOLDS, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER, STOPPED_BY_OWNER,
+    BELOW_THE_THRESHOLDS, COMMAND_COMES_FIRST, JUST_SHUT_DOWN, ONE_WAKE_OF_A_SHARE, SCANNER,
+    STILL_RECONNECTING, STOPPED_BY_OWNER,
 };
 use crate::home::{Access, App, MONITOR, Measure, Pastime, Shape, chance, pick};
 use crate::house::House;
@@ -33,6 +34,9 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
     }
     let is_served = visit.keep_trying(house.home.boot[app.host] + PATIENCE).await;
     let waited = asked..house.now();
+    if continues_retries(house, app, asked) {
+        house.excuse(STILL_RECONNECTING, subject, waited.clone());
+    }
     let cut_off = if is_served { visit.stay(random).await } else { None };
     house.diary().held_by_policy.push((app.host, house.next(app.idle)));
     let needs = app.needs_nas.then(|| house.nas.get());
@@ -44,6 +48,21 @@ pub async fn enjoy(house: &House, random: &mut Rng, pastime: Pastime) -> Option<
         house.happen(json!({ "stop_guest": app.guest }));
     }
     Some(())
+}
+
+/// Whether a command has cut off the last use of `app`, and its door has not been left alone for
+/// its `idle` since the retries that followed.
+fn continues_retries(house: &House, app: &App, asked: Duration) -> bool {
+    let diary = house.diary();
+    let last_use = diary.uses.iter().rfind(|it| it.subject == Subject::Guest(app.guest));
+    let Some(cut_off) = last_use.and_then(|it| it.cut_off) else { return false };
+    let by_command = diary.excused.iter().any(|(exception, subject, period)| {
+        exception.words == COMMAND_COMES_FIRST.words
+            && *subject == Subject::Host(app.host)
+            && period.contains(&cut_off)
+    });
+    let has_door = matches!(app.access, Access::OwnAddress | Access::Proxy);
+    has_door && by_command && asked < cut_off + PATIENCE + app.idle
 }
 
 struct Visit<'h> {

@@ -355,7 +355,10 @@ impl Judge<'_> {
             && (is_kept_off || warning.at + hours(24) > self.whole.end);
         // No drawn cluster has a vote to spare.
         let is_at_risk = warning.code == "ha_no_spare_vote" && self.home.ha_guest.is_some();
-        has_trouble || has_harm || foretells || is_at_risk
+        // The manual promises this reminder, and only a long repair keeps a host drained for a day.
+        let mut repairs = periods_of(&self.diary.repairs, warning.host.unwrap_or_default());
+        let reminds = warning.code == "drained_long" && repairs.any(|repair| is_during(&repair));
+        has_trouble || has_harm || foretells || is_at_risk || reminds
     }
 
     /// Whether the defect of a host that a warning was about is still there at this time.

@@ -7,6 +7,7 @@ use fastrand::Rng;
 use serde_json::{Value, json};
 use spot_model::Vmid;
 
+use crate::chores::is_held_by_trial;
 use crate::diary::{Cause, Subject, Use, Warning, host_named};
 use crate::exceptions::{
     COMMAND_COMES_FIRST, DOWN_WITH_ITS_HOST, ON_FOR_SAFETY, SHUT_DOWN_BY_OWNER,
@@ -163,7 +164,10 @@ pub async fn follow_remedy(house: &House, warning: Warning, random: &mut Rng) ->
     let is_gone = || !house.listed.borrow().contains(&key);
     let is_repaired = || house.home.sleepers.iter().all(|host| !house.is_taken(host));
     house.wait(minutes(random.u64(60..600))).await;
-    house.until(NEVER, is_repaired).await;
+    // `spot test-wake` names a guest that cannot leave, and the owner tries again when it is gone.
+    let tested = warning.host.filter(|_| warning.code == "unproven");
+    let is_held = || tested.is_some_and(|host| is_held_by_trial(house, host));
+    house.until(NEVER, || is_repaired() && !is_held()).await;
     let owner = when_free(house).await.filter(|_| !is_gone())?;
     // A whole rule is quoted as an item of a list.
     let lines = policy_lines(&warning.remedy).into_iter();
