@@ -202,6 +202,12 @@ impl Diary {
         }
     }
 
+    pub fn is_excused(&self, exception: &Exception, subject: Subject, at: Duration) -> bool {
+        self.excused.iter().any(|(known, of, period)| {
+            known.words == exception.words && *of == subject && period.contains(&at)
+        })
+    }
+
     pub fn was_warned(&self, subject: Subject, period: &Period) -> bool {
         let mut sent = self.warnings.iter().filter(|warning| period.contains(&warning.at));
         sent.any(|warning| !warning.is_announcement() && self.is_about(warning, subject))

@@ -56,11 +56,7 @@ fn continues_retries(house: &House, app: &App, asked: Duration) -> bool {
     let diary = house.diary();
     let last_use = diary.uses.iter().rfind(|it| it.subject == Subject::Guest(app.guest));
     let Some(cut_off) = last_use.and_then(|it| it.cut_off) else { return false };
-    let by_command = diary.excused.iter().any(|(exception, subject, period)| {
-        exception.words == COMMAND_COMES_FIRST.words
-            && *subject == Subject::Host(app.host)
-            && period.contains(&cut_off)
-    });
+    let by_command = diary.is_excused(COMMAND_COMES_FIRST, Subject::Host(app.host), cut_off);
     let has_door = matches!(app.access, Access::OwnAddress | Access::Proxy);
     has_door && by_command && asked < cut_off + PATIENCE + app.idle
 }
