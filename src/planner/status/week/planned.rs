@@ -57,6 +57,8 @@ pub struct Outlook<'p> {
     hosts: BTreeMap<HostName, HostOutlook>,
     /// When hosts are on for their votes, for each way in which things may end.
     voters: Vec<(Ending, HostName, Range<Timestamp>)>,
+    /// The hosts that have the vote only in place of a cheaper one.
+    stand_ins: Vec<HostName>,
 }
 
 impl<'p> Outlook<'p> {
@@ -89,6 +91,7 @@ impl<'p> Outlook<'p> {
         Outlook {
             policy,
             voters: voters.collect(),
+            stand_ins: known.stand_ins(),
             times,
             windows: agenda.windows,
             hosts: known.hosts,
@@ -117,7 +120,7 @@ impl<'p> Outlook<'p> {
     pub fn by_policy(&self, host: &HostName) -> HostHours {
         let outlook = self.policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
         let mut claims = self.window_claims(host, &outlook, Ending::Late);
-        claims.extend(self.vote_claims(host, &outlook, Ending::Early));
+        claims.extend(self.vote_claims(host, &outlook, Ending::Early, &claims));
         HostHours { host: host.clone(), periods: self.periods(host, &outlook, claims) }
     }
 
@@ -158,12 +161,12 @@ impl<'p> Outlook<'p> {
             return vec![for_good(OnKind::LeftAlone, why, Wakes::Always)];
         }
         let mut claims = self.window_claims(host, outlook, ending);
-        claims.extend(self.vote_claims(host, outlook, ending));
         for stay in &outlook.stays {
             let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
             let claim = OnClaim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
             claims.extend(as_carried_out(&claim, outlook, ending));
         }
+        claims.extend(self.vote_claims(host, outlook, ending, &claims));
         claims
             .extend(outlook.obstacle.iter().map(|(kind, why)| for_good(*kind, why, Wakes::Never)));
         claims
@@ -189,10 +192,34 @@ impl<'p> Outlook<'p> {
         claims
     }
 
-    fn vote_claims(&self, host: &HostName, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
+    /// The times in which `host` has the vote beyond its `own` claims, and the notice after each.
+    fn vote_claims(
+        &self,
+        host: &HostName,
+        outlook: &HostOutlook,
+        ending: Ending,
+        own: &[OnClaim],
+    ) -> Vec<OnClaim> {
         let mut claims = Vec::new();
         for (.., times) in self.voters.iter().filter(|it| (it.0, &it.1) == (ending, host)) {
             let (vote, passed) = (cause::vote().sentence, phrase!(REASONS, "vote_passed"));
+            // A stand-in gets no further notice if its own reasons have only just ended. It goes off
+            // as soon as its successor is ready, which is just before the window of that host.
+            let own_end = own
+                .iter()
+                .filter(|it| it.wakes != Wakes::Never && it.times.start <= times.end)
+                .map(|it| it.times.end)
+                .max();
+            let has_just_ended =
+                |end: Timestamp| end < times.end && times.end <= end + NOTICE_BEFORE_SLEEP;
+            if self.stand_ins.contains(host)
+                && times.end < self.times.end
+                && own_end.is_some_and(has_just_ended)
+            {
+                let until_relieved = times.start..times.end - Duration::from_secs(1);
+                claims.push(OnClaim::new(until_relieved, OnKind::Vote, &vote, Wakes::Always));
+                continue;
+            }
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
             // A host that was told to go off does so without further notice.
             if !outlook.is_paused_at(times.end, ending) {

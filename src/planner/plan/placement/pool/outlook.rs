@@ -102,14 +102,14 @@ impl HostOutlook {
         if let Some(cause) = desired.left_alone.as_ref().or(desired.drained.as_ref()) {
             let is_sent_off = desired.left_alone.is_none() && record.is_sent_off_after_drain();
             outlook.set_aside = (is_on && !is_sent_off).then(|| cause.sentence.clone());
-            outlook.pauses.push(ctx.now..Timestamp::MAX);
+            outlook.pauses.push(beginning(ctx)..Timestamp::MAX);
             if !is_on {
                 return outlook;
             }
         }
         let present = ctx.reasons(host).iter().filter_map(|it| ForeseenStay::of(ctx, host, it));
         let booked = record.bookings.iter().map(ForeseenStay::booked);
-        let pause = paused(ctx, host).map(|it| ctx.now..it.end());
+        let pause = paused(ctx, host).map(|it| beginning(ctx)..it.end());
         outlook.pauses.extend(pause);
         outlook.pauses.extend(record.off_bookings.iter().map(|off| off.from..off.until));
         let may_be_broken = state == HostState::Lost
@@ -191,9 +191,9 @@ impl ForeseenStay {
         } else {
             Trust::From(reason.since)
         };
-        let open = ForeseenStay::open(ctx.now, reason.kind(), reason.sentence.clone());
+        let open = ForeseenStay::open(beginning(ctx), reason.kind(), reason.sentence.clone());
         let is_routine = reason.kind() == OnKind::Schedule;
-        let stay = ForeseenStay { from: reason.since.min(ctx.now), trust, is_routine, ..open };
+        let stay = ForeseenStay { from: reason.since.min(open.from), trust, is_routine, ..open };
         Some(if stay.kind == OnKind::Person || reason.source == ReasonSource::Notice {
             stay.ending_at(reason.until)
         } else if matches!(reason.code, ReasonCode::Knock | ReasonCode::Signal) {
@@ -221,9 +221,14 @@ impl ForeseenStay {
                 && in_use::limit(ctx, *guest, sleep).is_some()
         })?;
         let sentence = phrase!(REASONS, "at_work/guest", guest = guest.vmid);
-        let stay = ForeseenStay::open(ctx.now, OnKind::InUse, sentence);
+        let stay = ForeseenStay::open(beginning(ctx), OnKind::InUse, sentence);
         Some(ForeseenStay { trust: Trust::KeepsVote, ..stay })
     }
+}
+
+/// A forecast begins at the time of its status, which may be a moment before that of the plan.
+fn beginning(ctx: &PlanContext<'_>) -> Timestamp {
+    ctx.seen.at.civil.min(ctx.now)
 }
 
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> {

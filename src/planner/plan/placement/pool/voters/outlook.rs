@@ -148,6 +148,17 @@ impl VoteOutlook {
         outlook.obstacle = Some((OnKind::Guests, sentence));
     }
 
+    /// The candidates that have the vote only in place of a cheaper one.
+    pub(crate) fn stand_ins(&self) -> Vec<HostName> {
+        let mut votes = 0;
+        let dearer = self.candidates.iter().skip_while(|candidate| {
+            let is_usual = votes < self.open_votes;
+            votes += candidate.votes;
+            is_usual
+        });
+        dearer.map(|candidate| candidate.host.clone()).collect()
+    }
+
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
         // Turns of more than a few hours ago matter only among hosts that cost about the same.
@@ -237,6 +248,14 @@ impl VoteOutlook {
             }
             is_cheaper_voter_sent_off |= rank == Some(Rank::SentOff);
             ranked.extend(rank.map(|rank| (rank, candidate, ready.stay)));
+        }
+        // No host is woken to replace a voter that was sent off, but cannot go.
+        let stuck = ranked.iter().filter(|(rank, voter, stay)| {
+            (rank, *stay) == (&Rank::SentOff, ExpectedStay::Indefinitely)
+                && before.voters.contains(&&voter.host)
+        });
+        if stuck.map(|(_, voter, _)| voter.votes).sum::<u32>() >= self.open_votes {
+            ranked.retain(|(_, it, stay)| stay.has_own_reason() || before.on.contains(&&it.host));
         }
         ranked.sort_by(|left, right| left.0.cmp(&right.0));
         let mut votes = 0;
