@@ -34,8 +34,8 @@ const EMPTY: char = '·';
 const OTHER_REASON: char = '▒';
 /// An hour in which it may be on.
 const OPEN: char = '░';
-pub(super) const OPEN_MEANS: &str =
-    "may be on, depending on how long a backup, the use of a guest, a signal or a fault lasts";
+pub(super) const OPEN_MEANS: &str = "may be on, depending on signals and prices, or on how long a backup, the use of a \
+     guest or a fault lasts";
 const HOURS: usize = 24;
 
 pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Exit> {

@@ -73,15 +73,15 @@ impl<'p> Outlook<'p> {
         let (times, mut known) = (from..agenda.end(), voters.clone());
         for rule in policy.rules() {
             let stays = uncertain_windows(policy, rule, backups, &times);
+            let unpriced = unpriced_windows(rule, &times);
             for host in &rule.hosts {
                 let by_policy =
                     || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
-                known
-                    .hosts
-                    .entry(host.clone())
-                    .or_insert_with(by_policy)
-                    .stays
-                    .extend(stays.clone());
+                let outlook = known.hosts.entry(host.clone()).or_insert_with(by_policy);
+                outlook.stays.extend(stays.iter().chain(&unpriced).cloned());
+                outlook
+                    .unpriced
+                    .extend(unpriced.iter().map(|it| (rule.name.clone(), it.from..it.latest_end)));
             }
         }
         let voters = [Ending::Early, Ending::Late].into_iter().flat_map(|ending| {
@@ -182,7 +182,8 @@ impl<'p> Outlook<'p> {
         let idle =
             self.policy.host(host).and_then(|it| it.idle).filter(|_| ending == Ending::Early);
         let mut claims = Vec::new();
-        for window in self.windows.iter().filter(|window| window.host == *host) {
+        let windows = self.windows.iter().filter(|window| window.host == *host);
+        for window in windows.filter(|it| !outlook.awaits_prices(&it.policy, it.opens)) {
             let ends = window.closes.into_iter().chain(idle.map(|idle| window.opens + idle.lasts));
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
@@ -283,6 +284,33 @@ fn as_carried_out(claim: &OnClaim, outlook: &HostOutlook, ending: Ending) -> Vec
     all
 }
 
+fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {
+    let sentence = phrase!(REASONS, "window", policy = rule.name);
+    ForeseenStay { is_routine: true, ..ForeseenStay::open(opens, OnKind::Schedule, sentence) }
+}
+
+/// The windows of a rule with `cheapest:` in which any hours may still be chosen.
+fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> {
+    if rule.cheapest.is_none() {
+        return Vec::new();
+    }
+    let stay = |window: Opening| {
+        let (needs, latest_end) = (rule.needs(window)?, window.closes?);
+        let is_priced = rule.chosen(window).is_some_and(|hours| hours.price.is_some());
+        let has_begun = rule.within(window).opens <= times.start;
+        let trust = if needs < TURN_LASTS { Trust::KeepsVote } else { Trust::From(window.opens) };
+        (!is_priced && !has_begun).then(|| ForeseenStay {
+            latest_end,
+            trust,
+            ..open_window(rule, window.opens)
+        })
+    };
+    stretches::between(&rule.run, times.start, times.end)
+        .take(STAYS_AT_MOST)
+        .filter_map(stay)
+        .collect()
+}
+
 /// The windows of a rule that depend on a signal, or end with a backup.
 fn uncertain_windows(
     policy: &Policy,
@@ -290,20 +318,12 @@ fn uncertain_windows(
     backups: &[BackupRun],
     times: &Range<Timestamp>,
 ) -> Vec<ForeseenStay> {
-    let open = |opens| ForeseenStay {
-        is_routine: true,
-        ..ForeseenStay::open(
-            opens,
-            OnKind::Schedule,
-            phrase!(REASONS, "window", policy = rule.name),
-        )
-    };
     if rule.when.is_some() {
         let windows = stretches::between(&rule.run, times.start, times.end).take(STAYS_AT_MOST);
         let stay = |Opening { opens, closes }| ForeseenStay {
             latest_end: closes.unwrap_or(Timestamp::MAX),
             trust: Trust::From(opens + TURN_LASTS),
-            ..open(opens)
+            ..open_window(rule, opens)
         };
         return windows.map(stay).collect();
     }
@@ -312,7 +332,7 @@ fn uncertain_windows(
         earliest_end: closes.unwrap_or(opens + jobs.before + SHORTEST_BACKUP),
         latest_end: closes.unwrap_or(times.start.max(opens + jobs.before) + ASSUMED_BACKUP),
         trust: Trust::KeepsVote,
-        ..open(opens)
+        ..open_window(rule, opens)
     };
     let runs = with_later_runs(policy, backups, times.start, times.end);
     for_backups(jobs, &runs, times.start, times.end)

@@ -47,6 +47,8 @@ pub struct HostOutlook {
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
     pub pauses: Vec<Range<Timestamp>>,
+    /// The whole windows whose cheapest hours are not known yet, each with its policy.
+    pub unpriced: Vec<(String, Range<Timestamp>)>,
     /// It is lost, or its last wake has failed.
     pub may_be_broken: bool,
     /// Until when a signal may keep it off.
@@ -131,6 +133,11 @@ impl HostOutlook {
     pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
         let possible = self.may_be_off_until.filter(|_| ending == Ending::Late);
         self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
+    }
+
+    /// Whether the hours that `policy` has `at` that time may move once there are prices.
+    pub fn awaits_prices(&self, policy: &str, at: Timestamp) -> bool {
+        self.unpriced.iter().any(|(name, window)| name == policy && window.contains(&at))
     }
 
     pub fn never_returns_if(&self, ending: Ending) -> bool {

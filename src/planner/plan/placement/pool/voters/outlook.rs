@@ -319,7 +319,9 @@ impl HostThen<'_> {
     fn reasons(&self) -> Vec<(Timestamp, Trust)> {
         let &HostThen { policy, host, outlook, at, ending, .. } = self;
         let follows_routine = !self.is_paused() && (self.was_on || self.quiet_until().is_none());
-        let window = policy.opening(host, at, &[]).filter(|_| follows_routine);
+        let window = policy
+            .opening(host, at, &[])
+            .filter(|(name, _)| follows_routine && !outlook.awaits_prices(name, at));
         let window = window.map(|(_, window)| {
             let pauses = outlook.pauses.iter().map(|pause| pause.start).filter(|from| at < *from);
             (pauses.chain(window.closes).min().unwrap_or(Timestamp::MAX), Trust::From(at))
