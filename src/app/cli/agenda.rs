@@ -143,6 +143,10 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         if !windows.is_empty() || planned.is_some_and(|periods| !periods.is_empty()) {
             out += &table(console, &rows);
         }
+        if let Some(why) = why_it_stays_on(agenda, host) {
+            let sentence = format!("it stays on: {}", console.localised(&plain(why)));
+            out += &format!("{}\n", console.wrapped("  ", "    ", &sentence));
+        }
         for one in agenda.on_demand.iter().filter(|one| one.host == **host) {
             out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&one.sentence)));
         }
@@ -163,6 +167,15 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         );
     }
     out + &doors
+}
+
+/// The guest, block or command that keeps `host` on, unless the list for the night names it.
+fn why_it_stays_on<'a>(agenda: &'a Agenda, host: &HostName) -> Option<&'a str> {
+    let held = agenda.hours_of(host)?.periods.iter().rfind(|period| {
+        !period.open && matches!(period.kind, OnKind::Guests | OnKind::Blocked | OnKind::LeftAlone)
+    })?;
+    let is_listed = agenda.night.iter().any(|carrier| carrier.host == *host);
+    (!is_listed).then_some(held.sentence.as_str())
 }
 
 fn listed(console: &Console, window: &WindowView) -> Vec<String> {
@@ -320,6 +333,7 @@ fn brief(console: &Console, date: Date, (from, until, name): &NamedPeriod) -> St
 
 #[cfg(test)]
 mod tests {
+    use spot_planner::status::week::HostHours;
     use spot_policy::text::must_read;
 
     use super::*;
@@ -346,6 +360,18 @@ policies:
         let [always, weekend] = lines[..] else { panic!("{drawn}") };
         assert!(always.ends_with("████  2025-01-02-? always"), "{drawn}");
         assert!(weekend.ends_with("███·  Sat 09:00-23:00 weekend"), "{drawn}");
+    }
+
+    #[test]
+    fn the_guest_that_keeps_a_host_on_is_named() {
+        let from: Timestamp = "2026-11-23T05:30:00Z".parse().unwrap();
+        let policy = must_read("{ timezone: UTC, hosts: { host1: { tier: low } } }");
+        let mut agenda = Agenda::of(&policy, &[], None, from, 2);
+        let (until, sentence) = (agenda.end(), "guest 130 cannot leave".to_owned());
+        let periods = vec![WeekPeriod { from, until, kind: OnKind::Guests, sentence, open: false }];
+        agenda.hours.push(HostHours { host: "host2".into(), periods });
+        let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
+        assert!(drawn.contains("it stays on: guest 130 cannot leave"), "{drawn}");
     }
 
     #[test]
