@@ -57,8 +57,9 @@ pub struct StuckGuest {
     /// Whether that is nobody's decision, so that the proposal may change it.
     pub is_open: bool,
     pub chosen: ChoiceKind,
-    /// The owner agrees that it keeps its host on. Its rule must say so, or the service would warn.
-    pub is_kept_on_purpose: bool,
+    /// The owner agrees to what happens to it without a rule. A rule must say so, or the service
+    /// would warn that it keeps its host on, and the next proposal would change it.
+    pub is_confirmed: bool,
     /// It is left as it is only because its host stays on anyway.
     pub is_left_alone: bool,
     /// It needs a guest on the same host for which `stop` is chosen. If it moved away, it would
@@ -102,8 +103,9 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
         ChoiceKind::Stop => {
             care.is_some() && !home.was_advised && rule.is_some_and(|rule| rule.matches.any)
         }
+        // No room is planned for a stopped guest, so it might keep its host on once it runs.
         ChoiceKind::Move | ChoiceKind::Replicate | ChoiceKind::Restart | ChoiceKind::MoveOnce => {
-            false
+            rule.is_none() && home.is_usually_stopped(vmid)
         }
     };
     StuckGuest {
@@ -115,7 +117,7 @@ fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
         present,
         is_open,
         chosen: present,
-        is_kept_on_purpose: false,
+        is_confirmed: false,
         is_left_alone: false,
         needs_guest_that_stops: false,
     }

@@ -76,7 +76,7 @@ impl Deciding<'_> {
             if guest.care.is_none() && guest.possible.contains(&ChoiceKind::Stop) {
                 guest.chosen = ChoiceKind::Stop;
             } else {
-                guest.is_kept_on_purpose = true;
+                guest.is_confirmed = true;
             }
         }
         let mut room = RoomOnTarget::of(self.home);
@@ -117,7 +117,8 @@ impl Deciding<'_> {
             let Some(choice) = named.or_else(|| self.choice_for_all(guest)) else { continue };
             answered.insert(guest.vmid);
             guest.chosen = choice;
-            guest.is_kept_on_purpose = choice == ChoiceKind::Keep && guest.is_open;
+            guest.is_confirmed =
+                matches!(choice, ChoiceKind::Keep | ChoiceKind::Move) && guest.is_open;
         }
         Ok(answered)
     }
@@ -160,7 +161,7 @@ impl Deciding<'_> {
         }
         for guest in guests.iter_mut().filter(|it| open.contains(&it.vmid)) {
             guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
-            guest.is_kept_on_purpose = !guest.is_left_alone;
+            guest.is_confirmed = !guest.is_left_alone;
             guest.chosen = ChoiceKind::Keep;
         }
         false

@@ -141,7 +141,7 @@ fn comment(home: &Home, guests: &[Vmid], choice: Option<ChoiceKind>) -> String {
 /// The keys of a guest's present rule, changed for its choice and for its use.
 fn keys_for(home: &Home, guest: &StuckGuest, mover: Mover) -> Mapping {
     let mut keys = home.rule_keys(guest.vmid);
-    if guest.chosen != guest.present || guest.is_kept_on_purpose {
+    if guest.chosen != guest.present || guest.is_confirmed {
         apply_choice(home, guest, mover, &mut keys);
     }
     let is_container = home.findings.seen.guests[&guest.vmid].kind == GuestKind::Ct;
@@ -192,7 +192,8 @@ pub(super) fn apply_choice(home: &Home, guest: &StuckGuest, mover: Mover, keys: 
             }
             keys.entry("prefer".into()).or_insert(Value::from(vec![guest.host.as_str()]));
             keys.extend(is_container.then(|| ("restart".into(), true.into())));
-            if guest.chosen != ChoiceKind::Replicate && home.disk_bytes(guest.vmid) > 0 {
+            let copies_disks = ![ChoiceKind::Replicate, guest.present].contains(&guest.chosen);
+            if copies_disks && home.disk_bytes(guest.vmid) > 0 {
                 keys.insert("local_disks".into(), "move".into());
             }
         }

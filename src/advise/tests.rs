@@ -194,6 +194,23 @@ fn a_gaming_vm_that_was_stopped_during_the_setup_does_not_keep_its_host_on_for_g
 }
 
 #[test]
+fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
+    let lab = "  - { vmid: 300, kind: vm, name: lab, host: host3, state: stopped, disks: [{ storage: nas }] }";
+    for (choice, line, rule) in [
+        (None, "it is shut down when", json!({ "otherwise": "shutdown", "in_use": "wait" })),
+        (Some(ChoiceKind::Move), "it moves to another host", json!({ "prefer": ["host3"] })),
+    ] {
+        let home = AcceptedHome::of(&format!("{REFERENCE}{lab}"), |_, answers| {
+            answers.choices.extend(choice.map(|choice| (Vmid(300), choice)));
+        });
+        assert!(home.line(300).contains(line), "{}", home.line(300));
+        let mut expected = rule;
+        expected["match"] = json!({ "vmid": [300] });
+        assert_eq!(home.policy["guests"][0], expected);
+    }
+}
+
+#[test]
 fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
     let guests =
         "  - { vmid: 200, kind: vm, name: truenas, host: host2, hostpci: ['0000:01:00.0'] }

@@ -84,7 +84,7 @@ impl WholeAdvice {
 
     /// Whether a guest keeps its host on although nobody has decided that.
     pub fn has_open_guests(&self) -> bool {
-        self.guests.iter().any(|it| it.is_open && it.chosen == it.present && !it.is_kept_on_purpose)
+        self.guests.iter().any(|it| it.is_open && it.chosen == it.present && !it.is_confirmed)
     }
 
     /// Which guest needs which under the advised policy, as the service judges it.
