@@ -202,13 +202,13 @@ fn priced(
              h a week.",
             hours = hours.round()
         )),
-        ChoiceKind::Keep if votes::is_on_for_vote(home, host, kept_on) => free(format!(
-            "Keep {host} on for it. That costs little, because {host} is often on anyway to keep \
-             the quorum."
-        )),
         ChoiceKind::Keep => {
             let cost = tariff.yearly(hours * tariff.saved_watts(&home.policy, host));
-            free(format!("Keep {host} on for it: up to {cost} a year."))
+            let less = match votes::is_on_for_vote(home, host, kept_on) {
+                true => format!(" It costs less if {host} is often on anyway for the quorum."),
+                false => String::new(),
+            };
+            free(format!("Keep {host} on for it: up to {cost} a year.{less}"))
         }
     };
     if !matches!(kind, ChoiceKind::Stop | ChoiceKind::Keep) {

@@ -242,6 +242,9 @@ impl Telling<'_> {
                     format!("It is left as it is, because {host} stays on anyway."),
                 );
             }
+            Some(forecast) if forecast.stops && self.hours[host].is_on_for_vote => {
+                (GuestFate::Off, format!("It is shut down whenever {host} sleeps."))
+            }
             Some(forecast) if forecast.stops => (
                 GuestFate::Off,
                 format!("It is shut down with {host}: {hours}.", hours = self.hours[host].text),

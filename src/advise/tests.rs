@@ -222,7 +222,9 @@ fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
 
 #[test]
 fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
-    let said = AcceptedHome::of(STOCK, off_at_night).screen.obstacles.concat();
+    let home = AcceptedHome::of(STOCK, off_at_night);
+    assert!(!home.line(103).contains("never off"), "{}", home.line(103));
+    let said = home.screen.obstacles.concat();
     for part in ["keeps host2 on during 01:00-07:00", "at different times", "quorum --advise"] {
         assert!(said.contains(part), "{part}: {said}");
     }
