@@ -224,3 +224,104 @@ fn the_hours_of_a_host_that_does_not_wake_are_open() {
     let planned = &host(&week, "host3").planned;
     assert!(!planned.is_empty() && planned.iter().all(|period| period.open), "{planned:#?}");
 }
+
+#[test]
+fn the_whole_window_is_open_until_its_cheapest_hours_are_known() {
+    let week = week_after(
+        r#"
+home: reference
+settings: { signals: { price: { "Mon 08:00": 0.20, "Mon 12:00": 0.10 } } }
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: low }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  policies:
+    - { name: cheap, hosts: [host3], run: [{ from: "10:00", to: "16:00", for: 2h }], cheapest: price }
+begins: Mon 08:00
+ends: Mon 08:05
+expect: []
+"#,
+    );
+    assert_eq!(planned(&week, "host3"), ["Mon 12:00 to Mon 14:00", "(Tue 10:00 to Tue 16:00)"]);
+}
+
+#[test]
+fn a_startup_delay_is_planned_before_backups_and_windows_while_the_host_is_still_on() {
+    let week = week_after(
+        r#"
+home: reference
+guests:
+  - { vmid: 201, kind: vm, host: host2, onboot: true, startup: { order: 1, up: 1200 }, disks: [{ storage: nas }] }
+backups: [{ id: nightly, schedule: "02:00", storage: nas, vmid: "201", lasts: 10m }]
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, enforce: true }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  guests: [{ match: { vmid: [201] }, otherwise: shutdown }]
+  policies:
+    - { name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }
+    - { name: backups, hosts: [host2], for_backups: { storage: nas } }
+begins: Mon 17:50
+ends: Mon 17:55
+expect: []
+"#,
+    );
+    let periods = &host(&week, "host2").planned;
+    assert_eq!(kind_at(periods, "2026-01-06T01:40:00Z"), Some(OnKind::Switching));
+    assert_eq!(kind_at(periods, "2026-01-06T07:40:00Z"), Some(OnKind::Switching));
+    assert_eq!(kind_at(periods, "2026-01-06T07:30:00Z"), None);
+}
+
+#[test]
+fn no_host_is_planned_to_replace_a_voter_that_was_sent_off_and_cannot_go() {
+    let week = week_after(
+        r#"
+home: stock
+hosts: [{ name: host2, state: off }, { name: host3, state: on }]
+guests:
+  - { vmid: 103, state: stopped }
+  - { vmid: 130, kind: ct, name: lab, host: host3, disks: [{ storage: local-lvm }] }
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true }, lease: 10m }
+  policies:
+    - { name: day, hosts: [host3], run: [{ from: "07:00", for: 12h }] }
+begins: Mon 08:00
+events: [{ at: Mon 08:02, down: host3, from: Mon 08:20, for: 20h, yes: true }]
+ends: Mon 08:30
+expect: []
+"#,
+    );
+    assert_eq!(planned(&week, "host2"), [""; 0]);
+    assert_eq!(host(&week, "host3").planned[0].kind, OnKind::Guests, "its window is paused");
+}
+
+#[test]
+fn a_stand_in_gets_no_notice_just_after_its_window() {
+    let week = week_after(
+        r#"
+home: stock
+guests: [{ vmid: 103, state: stopped }]
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true }, lease: 10m }
+    host3: { tier: medium, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+  policies:
+    - { name: morning, hosts: [host3], run: [{ from: "09:00", to: "13:00" }] }
+    - { name: afternoon, hosts: [host2], run: [{ from: "13:20", to: "18:00" }] }
+begins: Mon 08:00
+ends: Mon 08:05
+expect: []
+"#,
+    );
+    assert_eq!(planned(&week, "host3"), ["Mon 09:00 to Mon 13:19", "Tue 09:00 to Tue 13:19"]);
+}

@@ -60,12 +60,27 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
         let later = window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
         let mut guests = guests_to_start(facts, host, policy);
         guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
-        let servers = starts_take(facts, &guests);
-        let starts = startup_takes(facts, host)
-            .map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN));
-        Some(starts.saturating_sub(later + backups.before))
+        Some(until_jobs_can_run(facts, host, &guests).saturating_sub(later + backups.before))
     });
     times.max().unwrap_or_default()
+}
+
+/// How long before a job of `policy` its `host` must be ready after a later sleep, when none of its
+/// guests runs any more.
+pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
+    let mut guests = guests_to_start(facts, host, policy);
+    for server in servers_on(facts, host, policy).iter().filter(|it| it.record.runs().is_some()) {
+        guests.insert(server.vmid);
+        guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
+    }
+    guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none_or(|run| run.host == *host));
+    until_jobs_can_run(facts, host, &guests)
+}
+
+/// The time from the boot of `host` until PVE's scheduler runs and these `guests` serve.
+fn until_jobs_can_run(facts: &Facts<'_>, host: &HostName, guests: &BTreeSet<Vmid>) -> Duration {
+    let servers = starts_take(facts, guests);
+    startup_takes(facts, host).map_or(servers, |startup| startup + servers.max(STARTUP_MARGIN))
 }
 
 /// How long PVE takes for the "Start at boot" guests of `host` and their delays; `None` if it has

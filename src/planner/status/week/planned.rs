@@ -78,7 +78,9 @@ impl<'p> Outlook<'p> {
                 let by_policy =
                     || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
                 let outlook = known.hosts.entry(host.clone()).or_insert_with(by_policy);
-                outlook.stays.extend(stays.iter().chain(&unpriced).cloned());
+                let lead = outlook.backup_leads.get(&rule.name).copied();
+                outlook.stays.extend(stays.iter().map(|it| ForeseenStay { lead, ..it.clone() }));
+                outlook.stays.extend(unpriced.iter().cloned());
                 outlook
                     .unpriced
                     .extend(unpriced.iter().map(|it| (rule.name.clone(), it.from..it.latest_end)));
@@ -164,7 +166,12 @@ impl<'p> Outlook<'p> {
         for stay in &outlook.stays {
             let wakes = if stay.is_routine { Wakes::OutsideQuietHours } else { Wakes::Always };
             let claim = OnClaim::new(stay.from..stay.end(ending), stay.kind, &stay.sentence, wakes);
-            claims.extend(as_carried_out(&claim, outlook, ending));
+            claims.extend(as_carried_out(
+                &claim,
+                stay.lead.unwrap_or(outlook.lead),
+                outlook,
+                ending,
+            ));
         }
         claims.extend(self.vote_claims(host, outlook, ending, &claims));
         claims
@@ -188,7 +195,7 @@ impl<'p> Outlook<'p> {
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
             let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
-            claims.extend(as_carried_out(&claim, outlook, ending));
+            claims.extend(as_carried_out(&claim, outlook.lead, outlook, ending));
         }
         claims
     }
@@ -264,13 +271,18 @@ pub(in crate::status) fn is_paused(window: &WindowView, published: &Published) -
 }
 
 /// What the pauses leave of a claim, and the time before it in which the host is on already.
-fn as_carried_out(claim: &OnClaim, outlook: &HostOutlook, ending: Ending) -> Vec<OnClaim> {
+fn as_carried_out(
+    claim: &OnClaim,
+    lead: Duration,
+    outlook: &HostOutlook,
+    ending: Ending,
+) -> Vec<OnClaim> {
     let OnClaim { times, kind, sentence, wakes } = claim;
     if times.is_empty() {
         return Vec::new();
     }
     let pauses = || outlook.pauses_if(ending);
-    let lead = Some(outlook.lead).filter(|lead| *lead > SHOWN_LEAD).unwrap_or_default();
+    let lead = if lead > SHOWN_LEAD { lead } else { Duration::ZERO };
     let left = claims::without(times.clone(), pauses().filter(|_| *wakes != Wakes::Always));
     let mut all =
         Vec::from_iter(left.into_iter().map(|it| OnClaim::new(it, *kind, sentence, *wakes)));

@@ -1,6 +1,7 @@
 //! What each plan notes about a host, so that others can work out its later hours when they want
 //! to: the reasons that it has beside its windows and its vote, and what keeps it on or off.
 
+use std::collections::BTreeMap;
 use std::ops::Range;
 use std::time::Duration;
 
@@ -22,7 +23,7 @@ use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::UseState;
 use crate::reasons::schedule::shortest_sleep;
 use crate::reasons::storage::keeps_server_on;
-use crate::reasons::{Reason, ReasonSource, paused, wake_card};
+use crate::reasons::{Reason, ReasonSource, backup_needs, paused, wake_card};
 
 /// What has no known end is assumed to last for this long at most.
 pub const OPEN_FOR: Duration = USUAL_WAIT_AT_MOST;
@@ -59,6 +60,8 @@ pub struct HostOutlook {
     pub shortest_sleep: Duration,
     /// How long before a window it is woken.
     pub lead: Duration,
+    /// The same for the backups of each policy.
+    pub backup_leads: BTreeMap<String, Duration>,
 }
 
 /// A time in which a host has a reason to be on.
@@ -72,6 +75,8 @@ pub struct ForeseenStay {
     /// Quiet hours and pauses apply to it, as to a window.
     pub is_routine: bool,
     pub trust: Trust,
+    /// How long before it its host is woken, if not as for a window.
+    pub lead: Option<Duration>,
 }
 
 /// How a stay counts when the voters are chosen.
@@ -117,6 +122,10 @@ impl HostOutlook {
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
         let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + OPEN_FOR);
+        outlook.lead = ctx.lead(host);
+        if matches!(settings.ahead, WakeAhead::Auto) {
+            outlook.allow_for_starts(ctx, host);
+        }
         HostOutlook {
             obstacle: obstacle(ctx, host),
             stays: present.chain(booked).chain(ForeseenStay::for_use(ctx, host)).collect(),
@@ -124,8 +133,30 @@ impl HostOutlook {
             may_be_off_until: signal_ends,
             users: users(ctx, host),
             shortest_sleep: shortest_sleep(record, settings),
-            lead: ctx.lead(host),
             ..outlook
+        }
+    }
+
+    /// The present lead has the time for guests only while the host sleeps, and only for its next
+    /// window. Later wakes also allow for the startup delays of the guests that stop with it.
+    fn allow_for_starts(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
+        let filling = ctx.incoming_guests(host).seconds;
+        let record = ctx.ledger.host(host);
+        // A wake that has begun keeps its whole lead until the window opens.
+        let has_begun = record.expected.as_ref().is_some_and(|wake| ctx.now < wake.opens);
+        let measured = record.boot_seconds().filter(|_| has_begun).map(Duration::from_secs);
+        let boot = measured.unwrap_or(self.lead.saturating_sub(Duration::from_secs(filling)));
+        for (policy, jobs) in ctx.policy.backups(host) {
+            let starts = backup_needs::time_after_a_sleep(ctx, host, policy);
+            self.backup_leads.insert(policy.to_owned(), boot + starts.saturating_sub(jobs.before));
+        }
+        if filling == 0 || ctx.next_opening(host).is_some_and(|window| window.for_backups) {
+            let restarted = ctx.guests_on(host).filter(|guest| {
+                guest.record.should_run()
+                    || (guest.record.runs().is_some() && guest.may_sleep_with_host())
+            });
+            let delays = restarted.filter_map(|it| ctx.seen.guest_facts(it.vmid)?.startup_seconds);
+            self.lead = boot + Duration::from_secs(delays.map(u64::from).sum());
         }
     }
 
@@ -164,7 +195,16 @@ impl ForeseenStay {
     /// A stay that may end at once, and has no bearing on the votes.
     pub fn open(from: Timestamp, kind: OnKind, sentence: String) -> ForeseenStay {
         let (earliest_end, latest_end, trust) = (from, from + OPEN_FOR, Trust::Ignored);
-        ForeseenStay { from, earliest_end, latest_end, kind, sentence, is_routine: false, trust }
+        ForeseenStay {
+            from,
+            earliest_end,
+            latest_end,
+            kind,
+            sentence,
+            is_routine: false,
+            trust,
+            lead: None,
+        }
     }
 
     pub fn end(&self, ending: Ending) -> Timestamp {
