@@ -36,6 +36,3 @@ mod whole;
 pub use home::{Home, MOVE_TAG, STOP_TAG, Setting};
 pub use hours::described as hours_in_words;
 pub use whole::WholeAdvice;
-
-#[cfg(test)]
-mod tests;

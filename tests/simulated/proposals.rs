@@ -4,26 +4,25 @@
 use std::collections::BTreeMap;
 
 use serde_json::{Value, json};
+use spot_advise::answers::{Answers, ChoiceKind, HostHours, Mover};
+use spot_advise::summary::AdviceSummary;
+use spot_advise::{Home, Setting, WholeAdvice, reading};
 use spot_model::{Here, HostName, Vmid};
 use spot_policy::text::PolicyFile;
 use spot_sim::World;
 use spot_story::{BundledHome, Story, block_on_local, judge, record, unexpected_warnings};
 
-use crate::answers::{Answers, ChoiceKind, HostHours, Mover};
-use crate::summary::AdviceSummary;
-use crate::{Home, Setting, WholeAdvice, reading};
-
-const STOCK: &str = include_str!("../story/shapes/stock.yaml");
-const REFERENCE: &str = include_str!("../story/shapes/reference.yaml");
+const STOCK: &str = include_str!("../../src/story/shapes/stock.yaml");
+const REFERENCE: &str = include_str!("../../src/story/shapes/reference.yaml");
 const HOMES: [&str; 8] = [
     STOCK,
     REFERENCE,
-    include_str!("../story/shapes/equals.yaml"),
-    include_str!("../story/shapes/pair.yaml"),
-    include_str!("../story/shapes/single.yaml"),
-    include_str!("../app/cli/demo/stock.yaml"),
-    include_str!("../app/cli/demo/habits.yaml"),
-    include_str!("../app/cli/demo/world.yaml"),
+    include_str!("../../src/story/shapes/equals.yaml"),
+    include_str!("../../src/story/shapes/pair.yaml"),
+    include_str!("../../src/story/shapes/single.yaml"),
+    include_str!("../../src/app/cli/demo/stock.yaml"),
+    include_str!("../../src/app/cli/demo/habits.yaml"),
+    include_str!("../../src/app/cli/demo/world.yaml"),
 ];
 const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 /// Times are minutes since Monday 00:00.
@@ -170,12 +169,14 @@ fn assert_none(surprises: impl IntoIterator<Item = String>) {
 }
 
 #[test]
+#[ignore = "slow; tests/run proposals runs it"]
 fn each_built_in_home_does_what_the_proposal_says() {
     let homes = HOMES.iter().map(|world| AcceptedHome::of(world, |_, _| ()));
     assert_none(homes.flat_map(|home| home.surprises(json!([]), SETTLED)));
 }
 
 #[test]
+#[ignore = "slow; tests/run proposals runs it"]
 fn each_built_in_home_does_what_the_screen_says_of_typed_hours() {
     let homes = HOMES.iter().map(|world| AcceptedHome::of(world, off_at_night));
     assert_none(homes.flat_map(|home| home.surprises(json!([]), SETTLED)));
@@ -211,6 +212,7 @@ fn a_stopped_vm_that_can_migrate_gets_the_rule_that_its_line_describes() {
 }
 
 #[test]
+#[ignore = "slow; tests/run proposals runs it"]
 fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
     let guests =
         "  - { vmid: 200, kind: vm, name: truenas, host: host2, hostpci: ['0000:01:00.0'] }
@@ -221,6 +223,7 @@ fn a_guest_that_keeps_its_host_on_as_accepted_causes_no_warning() {
 }
 
 #[test]
+#[ignore = "slow; tests/run proposals runs it"]
 fn hours_that_the_votes_overrule_come_with_a_remedy_that_works() {
     let home = AcceptedHome::of(STOCK, off_at_night);
     assert!(!home.line(103).contains("never off"), "{}", home.line(103));
