@@ -102,7 +102,9 @@ impl fmt::Display for Entry {
                 Some(guest) => {
                     format!("the request by {by} for guest {guest} on {host} ended: {why}")
                 }
-                None if by == BY_HAND => format!("the automatic lease of {host} ended: {why}"),
+                None if by == BY_HAND => {
+                    format!("the lease that {host} got when it was switched on has ended: {why}")
+                }
                 None => format!("the request by {by} for {host} ended: {why}"),
             },
             Entry::DoorCalled { door, caller, .. } => match caller.port {
@@ -695,6 +697,7 @@ fn lease_granted(granted: &Entry) -> String {
     else {
         return String::new();
     };
+    let has_end = until.or(*opens).is_some() || because.is_some();
     let until = match (wants, because) {
         // An earlier version kept the opening of the next window here.
         (Wants::Off, Some(opens)) => opens.clone(),
@@ -705,7 +708,8 @@ fn lease_granted(granted: &Entry) -> String {
         (Wants::Off, _, _) if PausedBy::from(by.clone()) == PausedBy::Idleness => {
             format!("{host} is idle; its schedule is paused until {until}")
         }
-        (Wants::Off, _, _) => format!("{by} switches {host} off until {until}"),
+        (Wants::Off, _, _) if has_end => format!("{by} switches {host} off until {until}"),
+        (Wants::Off, _, _) => format!("{by} switches {host} off"),
         (Wants::On, LeaseOrigin::Knock, Some(guest)) => {
             let because = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));
             format!(
@@ -722,7 +726,9 @@ fn lease_granted(granted: &Entry) -> String {
         (Wants::On, LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{with}"),
         (Wants::On, origin, _) if origin.is_manual() => match because {
             Some(guest) => format!("guest {guest} is in use; {host} stays on until {until}"),
-            None => format!("the automatic lease of {host} applies again, until {until}"),
+            None => format!(
+                "{host} gets back the lease that it got when it was switched on, until {until}"
+            ),
         },
         (Wants::On, _, _) => {
             let because = behind(": ", because.as_ref());
