@@ -18,7 +18,8 @@ use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::{
-    DesiredState, May, Reason, ReasonSource, Urgency, Wish, blocked, pause_against, wake_blocks,
+    DesiredState, Facts, May, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
+    wake_blocks,
 };
 
 #[derive(Default)]
@@ -40,7 +41,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         };
         if desired.left_alone.is_some()
             || left_to_owner(ctx, host)
-            || may_be_under_repair(ctx, host, desired)
+            || may_be_under_repair(ctx, host, &desired.reasons)
         {
             continue;
         }
@@ -106,11 +107,11 @@ pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
 /// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
 /// of an outage. An always-on host gets no new reasons, so it is woken in any case.
-fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> bool {
+fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason]) -> bool {
     let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
     let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
     lost.is_some_and(|off| {
-        let anew = desired.reasons.iter().any(|reason| reason.since > off.at);
+        let anew = reasons.iter().any(|reason| reason.since > off.at);
         let outage = ctx.ledger.power_back >= Some(off.at);
         only && ctx.seen.is_absent(host) && !ctx.is_always_on(host) && !anew && !outage
     })
@@ -320,15 +321,25 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
     if !ctx.waits_until(next_try) {
         return Ok(());
     }
-    let is_needed_then = ctx.reasons(host).iter().any(|reason| match reason.until {
-        Some(end) => next_try < end,
+    let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
+    blocked!("wake_failing", host, times).until(announced).temporary()
+}
+
+/// Whether the present reasons of `host` will still wake it `at` that time.
+fn is_woken_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let mut reasons = ctx.reasons(host).to_vec();
+    reasons.retain(|reason| match reason.until {
+        Some(end) => at < end,
         // These end by themselves, at a time that is not known.
         None => {
             !reason.for_backups()
                 && !matches!(reason.code, ReasonCode::Storage | ReasonCode::NeededGuest)
         }
     });
-    blocked!("wake_failing", host, times).until(is_needed_then.then_some(next_try)).temporary()
+    let then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
+    !reasons.is_empty()
+        && !may_be_under_repair(ctx, host, &reasons)
+        && wake_blocks::may_wake(&then, host, &reasons).is_ok()
 }
 
 /// The last failed wake, unless a new reason has appeared since, or another policy, which may
