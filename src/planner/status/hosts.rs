@@ -6,7 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::{PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
+use spot_messages::{BlockCode, PurposeCode, ReasonCode, StageCode, StateCode, Text, takes, text};
 use spot_model::{HostName, Mode, Observation, Tier, Vmid};
 use spot_policy::Policy;
 
@@ -146,6 +146,24 @@ impl HostView {
     pub fn ends(&self) -> impl Iterator<Item = Text> {
         let counts = |reason: &&ReasonView| !self.frozen || reason.code == ReasonCode::Frozen;
         self.reasons.iter().filter(counts).filter_map(ReasonView::end)
+    }
+}
+
+impl BlockView {
+    /// Whether `until` is the time of the next try, as after a failure or a refusal of the safety
+    /// check. Nobody knows when such a block ends.
+    pub fn is_retried(&self) -> bool {
+        self.code.tried_again() || matches!(self.code, BlockCode::Evidence | BlockCode::Other(_))
+    }
+
+    /// When the block ends, if that is known.
+    pub fn end(&self) -> Option<Timestamp> {
+        self.until.filter(|_| !self.is_retried())
+    }
+
+    /// The words that stand before the time of `until`.
+    pub fn until_label(&self) -> &'static str {
+        if self.is_retried() { "next try at" } else { "until" }
     }
 }
 
@@ -324,7 +342,8 @@ impl StatusInputs<'_> {
                 ("dry_run", "spot is in a dry run".to_owned(), text!(WEEK, "change/dry_run"), None)
             }
             MainReason::Blocked(block) => {
-                (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), block.until)
+                let end = BlockView::from(block).end();
+                (block.code.as_str(), block.sentence.clone(), block.remedy.clone(), end)
             }
         };
         Some(ReasonView { code: code.into(), sentence, since: None, until, remedy })

@@ -56,11 +56,12 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     let obstacle = host.kept_on_by().filter(|main| fault.as_ref() != Some(&main.sentence));
     let should_wake = host.state.is_down() && host.desired == Some(Wants::On);
     let hold = host.holds.iter().find(|hold| should_wake && !ctx.is_fault(hold) && !is_hint(hold));
-    let obstacle = obstacle.map(|main| (&main.sentence, main.until));
-    if let Some((sentence, until)) = obstacle.or(hold.map(|hold| (&hold.sentence, hold.until))) {
+    let obstacle = obstacle.map(|main| (&main.sentence, "until", main.until));
+    let hold = hold.map(|hold| (&hold.sentence, hold.until_label(), hold.until));
+    if let Some((sentence, label, until)) = obstacle.or(hold) {
         return html! {
             (ctx.words(sentence))
-            @if let Some(until) = until { span.dim { " · until " (ctx.when(until)) } }
+            @if let Some(until) = until { span.dim { " · " (label) " " (ctx.when(until)) } }
         };
     }
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
@@ -69,8 +70,12 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     let first = host.reasons.first();
     let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
     let by_schedule = by_schedule && first.is_none_or(|reason| reason.until.is_none());
+    let wakes_at = host.ahead.as_ref().map(|ahead| ahead.wakes_at);
     match (next(ctx, host, windows), first) {
         (Some(next), _) if by_schedule => next,
+        (Some(next), Some(pause)) if wakes_at.is_some() && pause.until == wakes_at => {
+            html! { (ctx.words(&pause.sentence)) span.dim { " · " (next) } }
+        }
         (_, Some(first)) => reason(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
     }
@@ -105,6 +110,7 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     Some(html! {
         @if let Some(wakes) = wakes.filter(|_| ctx.status().mode == ModeCode::Act) {
             "turns on at " (ctx.when(wakes))
+            @if wakes < next.opens { " to be ready by " (ctx.when(next.opens)) }
         } @else {
             "next window at " (ctx.when(next.opens))
         }

@@ -130,7 +130,7 @@ fn claims(host: &HostView, published: &Published) -> Vec<(Claim, Timestamp)> {
         let end = host.why().filter(|reason| reason.keeps_off()).and_then(|pause| pause.until);
         claims.push((Claim::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
-    for block in host.holds.iter().filter(|block| block.code.tried_again()) {
+    for block in host.holds.iter().filter(|block| block.is_retried()) {
         let is_wake = block.code == BlockCode::WakeFailing;
         claims.push((
             if is_wake { Claim::RetriesWakeAt } else { Claim::RetriesSleepAt },
@@ -166,8 +166,7 @@ fn is_kept(
         Claim::RetriesWakeAt => (is_woken || is_on).then_some(true),
         // A try can fail before its first request, and then the next one is announced.
         Claim::RetriesSleepAt => {
-            let has_failed =
-                view.holds.iter().any(|it| it.code.tried_again() && it.until > Some(time));
+            let has_failed = view.holds.iter().any(|it| it.is_retried() && it.until > Some(time));
             (goes_off || has_failed).then_some(true)
         }
     };
