@@ -1,8 +1,13 @@
 //! `docs/reference/cli.md`: every command with its options, from the grammar that `--help` shows.
 
+use std::collections::BTreeMap;
+
 use clap::{Arg, Command};
 
 use super::manual;
+
+/// For each row of a table of arguments, the first command that has it.
+type Explained = BTreeMap<String, String>;
 
 /// The whole page, in Markdown.
 pub fn reference() -> String {
@@ -22,17 +27,20 @@ pub fn reference() -> String {
         );
     }
     out += "\nThese options go with every command:\n";
-    out += &arguments(grammar.get_arguments().filter(|arg| arg.is_global_set()));
+    out += &table(
+        &grammar.get_arguments().filter(|arg| arg.is_global_set()).map(row).collect::<String>(),
+    );
     out += "\nA command exits with 0 on success, with 1 if it was refused, was not done or found \
             faults, and with 2 after a usage, configuration or connection error.\n";
+    let mut explained = Explained::new();
     for (title, commands) in groups {
         out += &format!("\n## {title}\n");
-        out.extend(commands.into_iter().map(section));
+        out.extend(commands.into_iter().map(|command| section(command, &mut explained)));
     }
     out
 }
 
-fn section(command: &Command) -> String {
+fn section(command: &Command, explained: &mut Explained) -> String {
     let name = command.get_name();
     let about = command.get_about().map(ToString::to_string).unwrap_or_default();
     let mut out = format!("\n### spot {name}\n\n{}.", about.trim_end_matches('.'));
@@ -41,9 +49,12 @@ fn section(command: &Command) -> String {
         out += &format!(" Other names: {}.", aliases.join(", "));
     }
     let usage = command.clone().render_usage().to_string();
-    out += &format!("\n\n```text\n{}\n```\n", usage.trim_start_matches("Usage: "));
+    out.push('\n');
+    if !usage.trim_end().ends_with("[OPTIONS]") {
+        out += &format!("\n```text\n{}\n```\n", usage.trim_start_matches("Usage: "));
+    }
     let own = |arg: &&Arg| !arg.is_global_set() && !arg.is_hide_set() && arg.get_id() != "help";
-    out += &arguments(command.get_arguments().filter(own));
+    out += &arguments(name, command.get_arguments().filter(own), explained);
     for arg in command.get_arguments().filter(own) {
         if let Some(long) = arg.get_long_help() {
             out += &format!(
@@ -59,25 +70,51 @@ fn section(command: &Command) -> String {
     out
 }
 
-/// A table; nothing if there are no arguments.
-fn arguments<'a>(all: impl Iterator<Item = &'a Arg>) -> String {
-    let row = |arg: &Arg| {
-        let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
-        if arg.get_action().takes_values() {
-            let values = arg.get_possible_values();
-            let values: Vec<String> =
-                values.iter().map(|it| format!("`{}`", it.get_name())).collect();
-            if !values.is_empty() {
-                help += &format!(": {}", values.join(", "));
-            }
-            if let Some(default) = arg.get_default_values().first() {
-                help += &format!(" [default: {}]", default.to_string_lossy());
-            }
+/// The arguments of a command. An option that an earlier command has explained gets a link to it.
+fn arguments<'a>(
+    command: &str,
+    all: impl Iterator<Item = &'a Arg>,
+    explained: &mut Explained,
+) -> String {
+    let mut rows = String::new();
+    let mut shared: BTreeMap<String, Vec<String>> = BTreeMap::new();
+    for arg in all {
+        let first = explained.entry(row(arg)).or_insert_with(|| command.to_owned());
+        if first.as_str() == command {
+            rows += &row(arg);
+        } else if let Some(long) = arg.get_long() {
+            shared.entry(first.clone()).or_default().push(format!("`--{long}`"));
         }
-        format!("| `{}` | {} |\n", spelled(arg).replace('|', "\\|"), help.replace('|', "\\|"))
-    };
-    let rows: String = all.map(row).collect();
-    if rows.is_empty() { rows } else { format!("\n| argument | meaning |\n|---|---|\n{rows}") }
+    }
+    let mut out = table(&rows);
+    for (first, options) in shared {
+        out += &format!("\nLike [`{first}`](#spot-{first}), it takes {}.\n", options.join(", "));
+    }
+    out
+}
+
+fn row(arg: &Arg) -> String {
+    let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
+    if arg.get_action().takes_values() {
+        let values = arg.get_possible_values();
+        let values: Vec<String> = values.iter().map(|it| format!("`{}`", it.get_name())).collect();
+        if !values.is_empty() {
+            help += &format!(": {}", values.join(", "));
+        }
+        if let Some(default) = arg.get_default_values().first() {
+            help += &format!(" [default: {}]", default.to_string_lossy());
+        }
+    }
+    format!("| `{}` | {} |\n", spelled(arg).replace('|', "\\|"), help.replace('|', "\\|"))
+}
+
+/// A table; nothing if there are no rows.
+fn table(rows: &str) -> String {
+    if rows.is_empty() {
+        String::new()
+    } else {
+        format!("\n| argument | meaning |\n|---|---|\n{rows}")
+    }
 }
 
 /// `-y, --yes`, `--for <DURATION>`, `<HOST>`
