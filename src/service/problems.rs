@@ -233,7 +233,11 @@ impl ProblemList {
         if told.has_new_cause(&problem, status.at) {
             problem.raised = Some(status.at);
         }
-        let explained = known.and_then(|known| known.explained);
+        // A host cannot go off while it has a reason to be on, so its time to recover begins after.
+        let was_paused = known.is_some_and(|known| known.paused_since.is_some());
+        let explained = known
+            .and_then(|known| known.explained)
+            .map(|at| if was_paused { status.at } else { at });
         let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERS_WITHIN);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
         let tracked = Tracked {
