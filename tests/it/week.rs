@@ -325,3 +325,9 @@ expect: []
     );
     assert_eq!(planned(&week, "host3"), ["Mon 09:00 to Mon 13:19", "Tue 09:00 to Tue 13:19"]);
 }
+
+#[test]
+fn an_untested_host_that_is_off_is_planned_to_sleep_again_after_its_first_wake() {
+    let week = week_after(&MORNINGS.replace("      wake: { proven: true }\n", ""));
+    assert_eq!(planned(&week, "host3")[0], "Mon 09:00 to Mon 13:00");
+}

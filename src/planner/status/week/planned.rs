@@ -359,5 +359,5 @@ fn blocked_sleep(host: &HostView, now: Timestamp) -> Option<ForeseenStay> {
     let reason = host.kept_on_by()?;
     let block = host.holds.iter().find(|block| block.code.as_str() == reason.code.as_str())?;
     let stay = ForeseenStay::open(now, OnKind::Blocked, reason.sentence.clone());
-    Some(ForeseenStay { latest_end: block.until.unwrap_or(stay.latest_end), ..stay })
+    Some(ForeseenStay { latest_end: block.end().unwrap_or(stay.latest_end), ..stay })
 }

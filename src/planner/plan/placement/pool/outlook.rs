@@ -280,7 +280,10 @@ fn beginning(ctx: &PlanContext<'_>) -> Timestamp {
 
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> {
     let later = || stuck_after_its_start(ctx, host).map(LastingObstacle::StuckGuest);
-    Some(match lasting_obstacle(ctx, host).or_else(later)? {
+    // The wake that brings an untested host up also counts as its test.
+    let will_be_tested = !ctx.proven(host) && !ctx.state(host).serves();
+    let present = lasting_obstacle(ctx, host).filter(|_| !will_be_tested);
+    Some(match present.or_else(later)? {
         LastingObstacle::UnreliableWake => {
             (OnKind::Blocked, wake_card::obstacle(ctx, host)?.sentence)
         }

@@ -242,8 +242,8 @@ impl VoteOutlook {
             cheaper_votes += candidate.votes;
             stage.on.extend(ready.stay.has_own_reason().then_some(host));
             let mut rank = then.rank(&ready, candidate.cost, self.turns_allowed);
-            let stays_off = !was_on && !ready.stay.has_own_reason() && !ready.is_usual_voter;
-            if is_cheaper_voter_sent_off && stays_off {
+            let stays_off = || !was_on && !ready.is_usual_voter && then.reasons().is_empty();
+            if is_cheaper_voter_sent_off && stays_off() {
                 rank = rank.map(|_| Rank::LastResort);
             }
             is_cheaper_voter_sent_off |= rank == Some(Rank::SentOff);
