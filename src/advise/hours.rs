@@ -44,10 +44,10 @@ pub fn described(
     let settled = now + WEEK;
     if is_on_for_vote(policy, voters, host, now) {
         let sleeps = spans.windows(2).map(|pair| (pair[0].1, pair[1].0));
-        return format!(
-            "{hours}, because the quorum needs its vote",
-            hours = sleeps_text(&like_windows(sleeps, settled, zone))
-        );
+        let sleeps = like_windows(sleeps, settled, zone);
+        let otherwise =
+            if sleeps.is_empty() { "" } else { "and otherwise on for its schedule or " };
+        return format!("{}, {otherwise}because the quorum needs its vote", sleeps_text(&sleeps));
     }
     let hours = Outlook::new(policy, &[], &VoteOutlook::default(), now, DAYS_AHEAD).by_policy(host);
     let is_open = hours.next_sleep(now).0 > now;

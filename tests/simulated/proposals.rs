@@ -128,7 +128,7 @@ fn expectations(host: &HostName, hours: &str, since: usize) -> Vec<Value> {
 
 /// Reads the words of the screen: whether the host is off in each minute of the week.
 fn minutes_off(hours: &str) -> Vec<bool> {
-    let hours = hours.split(", because").next().unwrap();
+    let hours = hours.split(", because").next().unwrap().split(", and otherwise").next().unwrap();
     let (periods, are_off) = match Vec::from_iter(hours.splitn(3, ' '))[..] {
         ["always" | "kept", "on", ..] | ["never", "off"] => return vec![false; WEEK],
         ["off", "unless", _] => return vec![true; WEEK],

@@ -161,8 +161,8 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
             .to_owned()
     }));
     remarks.extend(review.summary.voters_rotate.then(|| {
-        "Hosts take turns at staying on for the quorum. Until the first of their windows opens, \
-         another host than shown may have its turn."
+        "Hosts take turns at staying on for the quorum. The hours above apply once the first of \
+         their windows has opened; before that, a different host may be the one that stays on."
             .to_owned()
     }));
     if advice.votes.may_sleep.is_empty() {

@@ -249,6 +249,10 @@ fn periods_outside_windows(
         let is_booked =
             first.kind == OnKind::Person && windows.iter().any(|window| window.opens == first.from);
         if !matches!(first.kind, OnKind::Schedule | OnKind::Switching) && !is_booked {
+            // The half hour of notice counts too, so that the end is the time of the power-off.
+            let next = |one: &WeekPeriod| planned.iter().find(|next| next.from == one.until);
+            let notice = next(last).filter(|it| it.kind == OnKind::Switching && next(it).is_none());
+            let last = notice.unwrap_or(last);
             let until = Some(last.until).filter(|until| *until < end && !last.open);
             named.push((first.from, until, kind_name(first.kind)));
         }

@@ -3,6 +3,7 @@
 use jiff::Timestamp;
 use spot_messages::{ReasonCode, list};
 use spot_model::Mode;
+use spot_planner::ledger::OnKind;
 use spot_planner::status::{Agenda, HostView, StateCode, Status};
 use spot_remote::control::Query;
 
@@ -166,10 +167,17 @@ fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String 
         return block.sentence.to_string();
     }
     let instant = |at: Timestamp| format!("{at:.0}");
+    let periods = agenda.and_then(|it| it.hours_of(host)).map_or(&[][..], |it| &it.periods);
     let off = match is_off {
         true => format!("{host} is off"),
         false if off_at <= agenda.map_or(status.at, |agenda| agenda.at) => {
             format!("{host} may go off in the next minutes")
+        }
+        false if periods.iter().any(|it| it.kind == OnKind::Vote && it.from < off_at) => {
+            format!(
+                "{host} is needed for the quorum at first. It may go off at {}",
+                instant(off_at)
+            )
         }
         false => format!("{host} may go off at {at}", at = instant(off_at)),
     };

@@ -172,11 +172,12 @@ fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
     }
     let drawn = agenda::draw(&Console::stdout(now).in_zone(zone.clone()), &agenda);
     assert!(drawn.contains("Tue 11-24  ▒·······██████████▒▒▒▒▒▒"), "{drawn}");
+    assert!(drawn.contains("18:00-Tue 00:30 vote"), "{drawn}");
 
     // The setup shows the hours of its advice, and at its end the next sleep.
     assert_eq!(
         spot_advise::hours_in_words(policy, &published.vote_outlook, &host2, now, zone),
-        "off only Mon-Fri 00:30 to 08:00, because the quorum needs its vote"
+        "off only Mon-Fri 00:30 to 08:00, and otherwise on for its schedule or because the quorum needs its vote"
     );
     assert_eq!(agenda.hours_of(&host2).unwrap().next_sleep(now), (night, Some(morning)));
 

@@ -1,4 +1,4 @@
-//! The main reason of a host as the cause to which its present hour is attributed.
+//! Attributes the time in which a host is on to one cause, for the weekly report.
 
 use spot_messages::{ReasonCode, Text, ends_by, text};
 use spot_model::{HostName, Mode};
