@@ -247,7 +247,10 @@ pub fn missing_for_readiness(
     let is_listed_there = storages.iter().any(|storage| storage.host == *user_host);
     let host = if is_listed_there { user_host } else { &needed.host };
     storages.retain(|storage| storage.host == *host);
-    if let Some(inactive) = storages.iter().find(|storage| !ctx.seen.is_active(storage)) {
+    // A storage that PVE has not reported yet may pass for active, but not while its server boots.
+    let may_be_booting = ctx.now < started + READY_WITHIN;
+    let mut unconfirmed = storages.iter().filter(|storage| !storage.available);
+    if let Some(inactive) = unconfirmed.find(|it| may_be_booting || !ctx.seen.is_active(it)) {
         return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
     }
     if let Some(condition) = needed.rule.and_then(|rule| rule.ready_when.as_ref()) {
