@@ -92,7 +92,8 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "clock_unsure",
-        "the clock may be wrong; spot still wakes hosts and starts guests, but stops nothing",
+        "the clock may be wrong; spot still wakes hosts and starts guests, but stops nothing, not \
+         even on battery",
         "start time synchronisation (chrony) where spot runs; `timedatectl` shows whether it works",
     ),
     (
