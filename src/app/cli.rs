@@ -39,6 +39,7 @@ pub use reference::reference;
 use spot_model::HostName;
 use spot_service::{Command, GuestRef};
 
+use crate::client::service_view;
 use crate::client::target::{Remote, Target};
 use crate::config_path::ConfigPath;
 use crate::terminal::output::{self, OutputError};
@@ -500,6 +501,17 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         Target::Local(&config)
     };
     service.zone().into_iter().for_each(output::set_time_zone);
+    if matches!(
+        command,
+        ClusterCommand::Up(_)
+            | ClusterCommand::Down(_)
+            | ClusterCommand::Undo(_)
+            | ClusterCommand::Release(_)
+            | ClusterCommand::Drain(_)
+            | ClusterCommand::TestWake(_)
+    ) {
+        service_view::adopt(service).await;
+    }
     let config = || service.config().ok_or_else(local_only);
     let ask = |ask, wait| change::execute(cli, service, ask, wait);
     match command {

@@ -1,6 +1,7 @@
 //! Talks to the running service, for the command line, `doctor` and `setup`.
 
 pub mod command;
+pub mod service_view;
 pub mod target;
 
 use serde::de::DeserializeOwned;

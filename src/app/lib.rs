@@ -24,8 +24,9 @@ mod terminal;
 
 use jiff::Timestamp;
 
-/// The wall clock, for commands that end at once. Longer ones take their time from a backend.
+/// The time for commands that end at once: the wall clock, or that of their service if it differs.
+/// Longer commands take their time from a backend.
 #[expect(clippy::disallowed_methods, reason = "commands that end at once have no site to ask")]
 fn now() -> Timestamp {
-    Timestamp::now()
+    Timestamp::now() + client::service_view::clock_offset()
 }

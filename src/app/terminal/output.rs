@@ -23,6 +23,13 @@ pub fn set_time_zone(zone: TimeZone) {
     let _kept = ZONE.set(zone);
 }
 
+static GUEST_NAMES: OnceLock<GuestNames> = OnceLock::new();
+
+/// Shows these names in place of the numbers of guests from now on.
+pub fn set_guest_names(names: GuestNames) {
+    GUEST_NAMES.get_or_init(|| names);
+}
+
 /// The line width if the terminal does not report its own.
 const WIDTH: usize = 80;
 /// In narrower terminals, tables would consist only of line breaks.
@@ -159,7 +166,7 @@ impl Console {
             colour: colourful(),
             zone: ZONE.get().cloned().unwrap_or_else(TimeZone::system),
             now,
-            names: GuestNames::new(),
+            names: GUEST_NAMES.get().cloned().unwrap_or_default(),
         }
     }
 

@@ -4,10 +4,8 @@ use super::{Home, POLICY, Shape, WORLD};
 
 #[test]
 fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
-    // The command line judges times by the real clock, so the service runs on that too.
     let home = Home::new();
-    let mut service = spot_testkit::running::Running::start(&mut home.command(&["run"]));
-    service.says("host2");
+    let _service = home.service();
     let book = |from| home.spot(&["down", "host2", "--from", from, "--for", "2h"]);
     let (code, reply, err) = book("tomorrow 19:30");
     assert!(code == 0 && reply.contains("window of policy office-hours"), "{reply}{err}");
@@ -31,7 +29,7 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
     let (_, beginning) = reply.trim().rsplit_once("undo host2 --from ").expect(&reply);
     assert_eq!(home.spot(&["undo", "host2", "--from", beginning]).0, 0);
     let left = home.json(&["status", "--json"])["bookings"].to_string();
-    assert!(left.contains("T06:00") && !left.contains("T19:30"), "{left}");
+    assert!(left.contains("2026-11-24T06:00") && !left.contains("T19:30"), "{left}");
 }
 
 #[test]
@@ -51,7 +49,8 @@ fn a_requested_guest_is_stopped_and_the_router_is_not() {
     let games = "guests:\n  - { vmid: 203, kind: vm, name: games, host: host1, state: stopped }";
     let home = Home::of(&WORLD.replace("guests:", games), &POLICY.replace("[100]", "[100, 203]"));
     let _service = home.service();
-    assert_eq!(home.spot(&["up", "--guest", "games", "--yes"]).0, 0);
+    let (code, out, err) = home.spot(&["up", "--guest", "games", "--yes"]);
+    assert!(code == 0 && out.contains("guest games starts"), "{out}{err}");
     let (code, out, err) = home.spot(&["down", "--guest", "games", "--yes"]);
     assert_eq!(code, 0, "{out}{err}");
     assert_eq!(home.json(&["why", "games", "--json"])["guest"]["status"], "stopped");

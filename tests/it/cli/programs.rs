@@ -199,7 +199,7 @@ fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
     home.configure(|config| format!("{config}signals: {{ etcd: {{ port: '{closed}' }} }}\n"));
     let _service = home.service();
     let (code, _, err) = home.spot(&["drain", "host2", "host3", "--", "touch", "{host}"]);
-    assert!(code == 1 && err.contains("within 30 min: guest 302 is not ready"), "{code}: {err}");
+    assert!(code == 1 && err.contains("within 30 min: guest etcd2 is not ready"), "{code}: {err}");
     assert_eq!(["host2", "host3"].map(|name| home.path(name).exists()), [true, false]);
     assert!(!home.read("requests.jsonl").contains("303/status/shutdown"));
 }
