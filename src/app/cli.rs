@@ -242,7 +242,8 @@ pub struct UndoArgs {
     /// Hosts, as their policy names them
     #[arg(value_name = "HOST", required = true, value_parser = parse::host)]
     pub hosts: Vec<HostName>,
-    /// Cancel only the booking that begins at this time; `now` means the one that has begun
+    /// Cancel only the booking that begins at this time or on this day; `now` means the one that
+    /// has begun
     #[arg(long, value_name = "TIME")]
     pub from: Option<String>,
 }

@@ -522,7 +522,10 @@ impl CommandContext<'_> {
                 return Err(refused!("not_yours", by, host = name));
             }
             if let Some(remedy) = self.standing_bookings(name).into_iter().next() {
-                let sentence = format!("{name} has only bookings, which are cancelled one by one");
+                let sentence = format!(
+                    "{name} has only bookings, which are cancelled one by one; spot status \
+                     lists them"
+                );
                 return Err(CommandReply::Refused { sentence, remedy });
             }
             return Err(CommandReply::refused(

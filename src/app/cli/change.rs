@@ -3,9 +3,11 @@
 
 use std::time::Duration;
 
-use jiff::Timestamp;
 use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
 use spot_model::HostName;
+use spot_planner::status::Status;
+use spot_remote::control::Query;
 use spot_service::{Command, CommandReply};
 
 use super::{Cli, DownArgs, LeaseArgs, UndoArgs, UpArgs, without_service};
@@ -82,6 +84,11 @@ pub async fn take_back(
     let mut exit = Exit::Success;
     for host in args.hosts.iter().cloned() {
         let command = match booking {
+            Some(Some(midnight)) if args.from.as_deref().is_some_and(parse::is_whole_day) => {
+                let day = midnight.to_zoned(now().time_zone().clone());
+                let from = only_booking_on(service, &host, &day).await?.or(Some(midnight));
+                Command::CancelBooking { host, from, key: None }
+            }
             Some(from) => Command::CancelBooking { host, from, key: None },
             None => plain(host),
         };
@@ -90,6 +97,20 @@ pub async fn take_back(
         }
     }
     Ok(exit)
+}
+
+/// The beginning of the booking of `host` that begins on `day`, if there is exactly one.
+async fn only_booking_on(
+    service: Target<'_>,
+    host: &HostName,
+    day: &Zoned,
+) -> anyhow::Result<Option<Timestamp>> {
+    let status = client::query_service::<Status>(service, Query::Status).await?;
+    let mut bookings = status.map(|status| status.bookings).unwrap_or_default();
+    bookings.retain(|booking| {
+        booking.host == *host && day.time_zone().to_datetime(booking.from).date() == day.date()
+    });
+    Ok(if let [only] = &bookings[..] { Some(only.from) } else { None })
 }
 
 /// Sends the command to the service; with `wait`, waits until it is done.

@@ -152,9 +152,17 @@ pub fn booking(text: &str, now: &Zoned) -> Result<Option<Timestamp>, String> {
     time("from", text, now).or_else(|_| time("from", text, &long_ago)).map(Some)
 }
 
+/// Whether `text` names a day without a time.
+pub fn is_whole_day(text: &str) -> bool {
+    ComingDay::named(text).is_some() || Date::strptime("%F", text).is_ok()
+}
+
 /// `now` may be the later beginning of a lease; `tomorrow` still counts from `today`.
 fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
-    let at = match (time_of_day(text), ComingDay::with_time(text)) {
+    // `--until Sat` may mean either end of that day, so only a beginning can do without a time.
+    let whole_day = if flag == "from" { ComingDay::named(text) } else { None };
+    let coming = ComingDay::with_time(text).or(whole_day.map(|day| (day, Time::midnight(), false)));
+    let at = match (time_of_day(text), coming) {
         (Some(time), _) => next(time, now),
         (None, Some((day, time, at_its_end))) => {
             let from = |first: Date| {
@@ -239,6 +247,8 @@ mod tests {
         for bad in ["25:00", "soon", "2026-11-01", "18", "", "today 8:00", "Sat", "s 9:00"] {
             assert!(time_on("until", bad, now.date(), &now).is_err(), "{bad}");
         }
+        let midnight = time_on("from", "tomorrow", now.date(), &now);
+        assert_eq!(midnight, Ok("2026-11-23T23:00:00Z".parse().unwrap()));
         let begins: Zoned = "2026-11-24T08:00:00+01:00[Europe/Berlin]".parse().unwrap();
         let ends = time_on("until", "tomorrow 18:00", now.date(), &begins);
         assert_eq!(ends, Ok("2026-11-24T17:00:00Z".parse().unwrap()));

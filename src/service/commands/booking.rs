@@ -145,7 +145,9 @@ impl CommandContext<'_> {
                 Entry::OffBookingEnded { host: host.clone(), booking, why },
             )
         });
-        on.chain(off).collect()
+        let mut all = Vec::from_iter(on.chain(off));
+        all.sort_by_key(|(booking, _)| booking.from);
+        all
     }
 
     fn typed_beginning(&self, booking: &BookingView) -> String {

@@ -26,10 +26,13 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
         assert_eq!(home.spot(&[command]).1.matches("host2 off from").count(), 2, "{command}");
         Shape::named(command).holds(&home.json(&[command, "--json"]));
     }
+    let cancel_tomorrow = || home.spot(&["undo", "host2", "--from", "2026-11-24"]).0;
+    assert_eq!(cancel_tomorrow(), 1, "two bookings begin on that day");
     let (_, beginning) = reply.trim().rsplit_once("undo host2 --from ").expect(&reply);
     assert_eq!(home.spot(&["undo", "host2", "--from", beginning]).0, 0);
     let left = home.json(&["status", "--json"])["bookings"].to_string();
     assert!(left.contains("2026-11-24T06:00") && !left.contains("T19:30"), "{left}");
+    assert_eq!(cancel_tomorrow(), 0);
 }
 
 #[test]
