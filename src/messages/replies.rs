@@ -34,6 +34,11 @@ pub const ROWS: &[Row] = &[
     ("others/lease", "{by}'s lease of {host}{until}{because}", ""),
     ("others/button", "the lease{until} that began when it was switched on outside spot", ""),
     ("others/found", "the lease{until} that began when spot found it on", ""),
+    (
+        "undo/pause",
+        "the schedule of {host} is paused as it was before; to change that: [spot undo {host}]",
+        "",
+    ),
     ("undo/lease", "{host} stays on for {lease}", ""),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
     (

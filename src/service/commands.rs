@@ -404,7 +404,7 @@ impl CommandContext<'_> {
         let leases = leases.filter(|lease| !spared(lease));
         granted.entries.extend(leases.map(|lease| self.end_lease(name, lease, by)));
         let taken = self.active_leases(name).into_iter().filter(|lease| !spared(lease));
-        granted.downs = self.undo_record(name, taken.collect());
+        granted.downs = self.undo_record(name, taken.collect(), by);
         let backups = self.ledger.backups.runs(self.now.civil);
         // A window that opens within half an hour counts as open already.
         let after = self.now.civil + WINDOW_COUNTS_AS_OPEN;

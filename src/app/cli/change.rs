@@ -129,7 +129,14 @@ pub async fn execute(
     let submit = async |command: Command, yes: bool| submit(service, command, yes).await;
     let Submitted { reply, other_leases_remain } =
         confirm_and_submit(command, cli.yes, cli.yes, submit).await?;
-    if print_reply(&reply)? == Exit::Failure || other_leases_remain {
+    if print_reply(&reply)? == Exit::Failure {
+        return Ok(Exit::Failure);
+    }
+    if other_leases_remain {
+        output::remark(
+            "Not done yet: spot waits until the leases of others have ended. To end them now, \
+             repeat the command with --yes.",
+        );
         return Ok(Exit::Failure);
     }
     match reply {

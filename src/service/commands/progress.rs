@@ -516,7 +516,7 @@ impl TurnSnapshot<'_> {
         let sentence = match (one.want, untold) {
             (CommandWant::Down, Some(until)) => {
                 let until = format!("{until:.0}");
-                format!("{host} goes off at {until}: {why}", host = one.host)
+                format!("{host} cannot go off before {until}: {why}", host = one.host)
             }
             (_, Some(until)) => format!("it waits until {until:.0}: {why}"),
             (_, None) => why.to_owned(),

@@ -7,7 +7,7 @@
 use std::collections::BTreeMap;
 
 use jiff::Timestamp;
-use spot_messages::{Text, text};
+use spot_messages::text;
 use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, Pause};
 use spot_planner::reasons::paused;
@@ -18,6 +18,7 @@ use super::{Accepted, CommandContext, CommandReply, ReleaseScope, Requester};
 #[derive(Clone, Debug)]
 pub(crate) struct UndoRecord {
     at: Timestamp,
+    by: String,
     leases: Vec<Lease>,
     pause: Option<Pause>,
 }
@@ -43,15 +44,23 @@ impl UndoLog {
 impl CommandContext<'_> {
     /// Records what a `down` removes (these leases and the present pause), so that it can be
     /// undone.
-    pub(super) fn undo_record(&self, name: &HostName, leases: Vec<Lease>) -> UndoLog {
+    pub(super) fn undo_record(&self, name: &HostName, leases: Vec<Lease>, by: &str) -> UndoLog {
         let at = self.now.civil;
         let taken = match self.downs.undoable(name, self.ledger) {
             // A repeated `down` is undone together with the first.
             Some(first) if leases.is_empty() => UndoRecord { at, ..first.clone() },
+            // So is one that ends the leases of others, which the same user had spared at first.
+            Some(first)
+                if first.by == by
+                    && leases.iter().all(|it| it.by != by && it.since <= first.at) =>
+            {
+                UndoRecord { at, leases: [first.leases.clone(), leases].concat(), ..first.clone() }
+            }
             Some(_) | None => {
                 let holds = self.facts().is_some_and(|facts| paused(&facts, name).is_some());
                 UndoRecord {
                     at,
+                    by: by.to_owned(),
                     leases,
                     pause: self.ledger.host(name).pause.clone().filter(|_| holds),
                 }
@@ -87,7 +96,7 @@ impl CommandContext<'_> {
         match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
             Some(Pause { by, until, .. }) => granted.add(Accepted::one(
                 Entry::pause(host, by.clone(), *until, None),
-                Text::from(format!("the schedule of {host} is paused as it was before")),
+                text!(REPLIES, "undo/pause", host),
             )),
             None => granted.sentences.push(text!(REPLIES, "release/pause", host)),
         }

@@ -110,3 +110,17 @@ async fn undo_names_the_command_that_ends_a_freeze() {
     let reply = said(home.ask(Command::Undo { host: "host3".into() }).await.0);
     assert!(reply.starts_with("refused") && reply.ends_with("spot unfreeze host3"), "{reply}");
 }
+
+#[tokio::test]
+async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask_by("bert", up("host3"), false).await;
+    home.service.backend.members.borrow_mut().insert("host3", true);
+    home.later(60).await;
+    home.ask(down("host3").leaving_others().unwrap()).await;
+    home.later(10).await;
+    home.ask_as(down("host3"), true).await;
+    assert!(home.holders().is_empty());
+    home.ask(Command::Undo { host: "host3".into() }).await;
+    assert!(home.holders() == ["bert"] && home.host3().pause.is_none());
+}
