@@ -1,16 +1,17 @@
 //! What a booking to be off will affect, told when it is made: nobody is asked when it begins.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::list;
+use spot_messages::{about, list};
 use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, Vmid};
 use spot_policy::Serves;
 
 use super::Agenda;
 use super::backup_runs::later_runs;
 use crate::ledger::{OffBooking, OnKind};
-use crate::plan::{Ending, Plan};
+use crate::plan::{Ending, Plan, VoteOutlook};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
 /// One sentence for each effect. `facts` and `plan` must already include the booking.
@@ -23,9 +24,11 @@ pub fn booking_effects(
     let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
     [
         preview.vote(),
+        preview.replacements(),
         preview.obstacle(),
         preview.leases(),
         preview.windows(),
+        preview.stopped_guests(),
         preview.doors(),
         preview.dependent_guests(),
         preview.backups(),
@@ -49,10 +52,55 @@ impl Preview<'_> {
         Vec::from_iter(first.map(|(_, begins, ends)| {
             format!(
                 "{host} must stay on from {:.0} until {ends:.0} all the same, because the cluster \
-                 needs its vote for the quorum",
+                 needs its vote for the quorum, unless another host takes that over",
                 from.max(*begins)
             )
         }))
+    }
+
+    /// The other hosts that have the vote for longer than they would without this booking.
+    fn replacements(&self) -> Vec<String> {
+        let Preview { plan, host, from, until, .. } = *self;
+        let mut unbooked = plan.vote_outlook.clone();
+        if let Some(outlook) = unbooked.hosts.get_mut(host) {
+            outlook.pauses.retain(|pause| pause.end != until || pause.start > from);
+        }
+        let usual = self.voting_times(&unbooked);
+        let sentences =
+            self.voting_times(&plan.vote_outlook).into_iter().filter_map(|(voter, time)| {
+                let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
+                (voter != *host && !more.is_zero()).then(|| {
+                    format!(
+                        "{voter} will be on for the quorum in place of {host}, for {}",
+                        about(more)
+                    )
+                })
+            });
+        sentences.collect()
+    }
+
+    /// For how long each host is on for its vote during the booking.
+    fn voting_times(&self, outlook: &VoteOutlook) -> BTreeMap<HostName, Duration> {
+        let Preview { facts, from, until, .. } = *self;
+        let mut times = BTreeMap::<HostName, Duration>::new();
+        for (voter, begins, ends) in outlook.periods(facts.policy, facts.now, until, Ending::Early)
+        {
+            *times.entry(voter).or_default() +=
+                ends.max(from).duration_since(begins.max(from)).unsigned_abs();
+        }
+        times
+    }
+
+    fn stopped_guests(&self) -> Vec<String> {
+        let Preview { facts, host, .. } = *self;
+        let stopped = facts.guests_on(host).filter(|guest| {
+            (guest.record.runs().is_some() || guest.record.should_run())
+                && self.is_down_with_host(guest.vmid)
+        });
+        let guests = list(stopped.map(|guest| format!("guest {}", guest.vmid)));
+        Vec::from_iter(
+            (!guests.is_empty()).then(|| format!("{guests} will not run while {host} is off")),
+        )
     }
 
     fn obstacle(&self) -> Vec<String> {
@@ -157,7 +205,7 @@ impl Preview<'_> {
         let Some(next) = job.next_run else { return Vec::new() };
         let (stage, schedule) = (BackupStage::Due(next), Some(job.schedule.clone()));
         let run = BackupRun { storage: String::new(), stage, schedule };
-        let just_before = self.from - std::time::Duration::from_secs(1);
+        let just_before = self.from - Duration::from_secs(1);
         let later = later_runs(&run, self.facts.policy.zone(), just_before, self.until);
         let later = later
             .into_iter()

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, text};
+use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
 use spot_planner::status::BookingView;
@@ -69,7 +69,9 @@ impl CommandContext<'_> {
             ));
         }
         alike.retain(|(known, _)| known.from == *from && known.key() == new.key());
-        let sentence = format!("{host} is booked to be {state} from {from:.0} until {until:.0}");
+        let length = exactly(until.duration_since(*from).unsigned_abs());
+        let sentence =
+            format!("this books {host} to be {state} from {from:.0} until {until:.0} ({length})");
         Ok(Accepted {
             entries: alike.into_iter().map(|(_, ended)| ended).collect(),
             afterwards: vec![text!(
@@ -116,7 +118,7 @@ impl CommandContext<'_> {
             let from = self.typed_beginning(booking);
             return Err(refused!("booking/not_yours", booking = booking.describe(), host, from));
         }
-        let sentence = Text::from(format!("{} is cancelled", booking.describe()));
+        let sentence = Text::from(format!("this cancels {}", booking.describe()));
         let others = Vec::from_iter((!is_own).then(|| sentence.clone()));
         Ok(Accepted { others, ..Accepted::one(ended.clone(), sentence) })
     }

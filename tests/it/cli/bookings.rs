@@ -81,3 +81,29 @@ fn yes_does_not_stop_the_guest_of_spot_of_the_qdevice_or_of_a_storage() {
         assert!(code == 1 && err.contains(why), "{code}: {err}");
     }
 }
+
+#[test]
+fn a_booking_names_its_length_the_guests_that_stop_and_the_host_that_votes_instead() {
+    let wiki = "guests:\n  - { vmid: 203, kind: ct, name: wiki, host: host2 }";
+    let world = WORLD.replace("votes: 3", "votes: 1").replace(", state: off", "");
+    let policy = "
+timezone: UTC
+hosts:
+  host1: { tier: low }
+  host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } }
+  host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } }
+guests: [{ match: { name: wiki }, pinned: true, otherwise: shutdown }]
+policies:
+  - { name: day, hosts: [host2], run: [{ from: '08:00', for: 10h }] }
+  - { name: night, hosts: [host3], run: [{ from: '00:00', for: 8h }] }";
+    let home = Home::of(&world.replace("guests:", wiki), policy);
+    let _service = home.service();
+    let (_, out, err) = home.spot(&["down", "host2", "--from", "Wed 08:00", "--until", "18:00"]);
+    for words in [
+        "off from Wed 08:00 until Wed 18:00 (10 h)",
+        "host3 will be on for the quorum in place of host2, for 10 h",
+        "guest wiki will not run",
+    ] {
+        assert!(out.contains(words), "{words}: {out}{err}");
+    }
+}
