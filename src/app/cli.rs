@@ -124,7 +124,7 @@ pub enum ClusterCommand {
     Down(DownArgs),
     /// Take back your `spot up`, `spot down` or `spot drain`, or a booking
     Undo(UndoArgs),
-    /// Like `spot undo`, but restore no leases that `spot down` ended
+    /// End your lease, or the pause or drain of a host
     Release(UndoArgs),
     /// Move all guests off a host, and keep it on and empty
     #[command(alias = "empty")]

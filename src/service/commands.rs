@@ -426,7 +426,9 @@ impl CommandContext<'_> {
             granted.sentences.push(text!(REPLIES, "down/then", off));
         }
         granted.sentences.extend(self.interrupted_scans(name));
-        for booked in &self.ledger.host(name).bookings {
+        let bookings = &self.ledger.host(name).bookings;
+        let off_until = until.or(opens).or(bookings.iter().map(|booked| booked.since).min());
+        for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
             let from = format!("{:.0}", booked.since);
             granted.sentences.push(text!(
                 REPLIES,

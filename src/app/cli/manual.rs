@@ -4,7 +4,7 @@
 use std::ffi::OsString;
 use std::path::Path;
 
-use clap::error::{ContextKind, ContextValue};
+use clap::error::{ContextKind, ContextValue, ErrorKind};
 use clap::{Command, CommandFactory};
 use spot_yaml::reader::nearest;
 
@@ -236,7 +236,7 @@ pub fn normalise_args(args: impl Iterator<Item = OsString>) -> Vec<OsString> {
 }
 
 /// Names of other programs for these commands.
-const MEANT: [(&str, &str); 8] = [
+const MEANT: [(&str, &str); 12] = [
     ("stop", "down"),
     ("shutdown", "down"),
     ("poweroff", "down"),
@@ -245,10 +245,22 @@ const MEANT: [(&str, &str); 8] = [
     ("maintenance", "drain"),
     ("list", "status"),
     ("show", "status"),
+    ("skip", "down"),
+    ("cancel", "undo"),
+    // `spot why` prints the line that accepts a problem.
+    ("accept", "why"),
+    ("silence", "why"),
 ];
 
 /// The error, with hidden names replaced by those that `--help` shows.
 pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
+    let is_unknown = error.kind() == ErrorKind::UnknownArgument;
+    if is_unknown
+        && error.get(ContextKind::InvalidArg).is_some_and(|arg| arg.to_string() == "--guest")
+    {
+        let tip = "`spot up --guest` starts a guest, and `spot down --guest` stops it again";
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    }
     let typed = error.get(ContextKind::InvalidSubcommand).map(ToString::to_string);
     let word = typed.as_deref().unwrap_or_default();
     let known = MEANT.iter().find(|(other, _)| *other == word).map(|(_, meant)| *meant);
@@ -303,6 +315,8 @@ mod tests {
             assert!(said.contains(name), "{typed}: {said}");
         }
         assert!(!proposed("host-name").contains("host-names"));
+        let error = grammar().try_get_matches_from(["spot", "undo", "--guest", "web"]).unwrap_err();
+        assert!(with_visible_suggestions(error).to_string().contains("spot down --guest"));
     }
 
     #[test]

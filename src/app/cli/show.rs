@@ -465,6 +465,7 @@ fn used(console: &Console, status: &Status) -> String {
 fn spared_briefly(spared: &PeriodSavings, currency: &str) -> String {
     let hours = spared.asleep_seconds.map_or("?".into(), |seconds| match seconds / 3_600 {
         0 => format!("{} min", seconds / 60),
+        1..10 => format!("{:.1} h", seconds as f64 / 3_600.0),
         hours => format!("{hours} h"),
     });
     let mut parts = vec![hours];
@@ -479,7 +480,8 @@ fn hold_lines(console: &Console, holds: &[BlockView]) -> String {
     for hold in holds {
         let sentence = Text::from(hold.sentence.as_str());
         let until = hold.until.filter(|at| !sentence.names_time(*at));
-        let until = until.map_or(String::new(), |at| format!(" (until {})", console.when(at)));
+        let until = until
+            .map_or(String::new(), |at| format!(" ({} {})", hold.until_label(), console.when(at)));
         // Among blocks of several hosts, a sentence about the cluster needs the name of its host.
         let about = hold.host.as_ref().filter(|host| !sentence.names(host.as_str()));
         let about = about.map_or(String::new(), |host| format!("{host}: "));
@@ -564,7 +566,7 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     let on = host.desired == Some(Wants::On);
     for one in &host.reasons {
         let because = match one.keeps_off() {
-            _ if off => "  powers off: ",
+            _ if off => "  should be off: ",
             true if on => "  ",
             _ => "  because ",
         };

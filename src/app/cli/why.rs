@@ -141,7 +141,8 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
         lines.extend(away.why.as_deref().map(plain));
     } else if let Some(since) = one.left_off {
         lines.push(format!(
-            "It has been off since {since}. spot did not stop it, so it stays off.",
+            "It has been off since {since}. It was stopped manually or shut itself down, so it \
+             stays off.",
             since = console.when(since)
         ));
     } else if one.is_stopped() && one.asked.is_none() {
@@ -205,10 +206,8 @@ fn placement(console: &Console, status: &Status, one: &GuestView) -> Vec<String>
                 lines.push("Its rule pins it, so it is never moved.".to_owned());
             } else if !rule.prefer.is_empty() {
                 prefer = &rule.prefer;
-                lines.push(format!(
-                    "Its rule prefers {hosts}, in this order.",
-                    hosts = plain(&list(prefer))
-                ));
+                let hosts = Vec::from_iter(prefer.iter().map(HostName::as_str)).join(", then ");
+                lines.push(format!("Its rule prefers {}.", plain(&hosts)));
             }
             lines.extend(match rule.otherwise {
                 OtherwiseCode::Migrate => Some(

@@ -297,8 +297,11 @@ pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
             start += cell;
             start += &" ".repeat(gap);
         }
-        let indent = " ".repeat(display_width(&start).min(console.width / 2));
-        out += &console.wrapped(&start, &indent, row.last().map_or("", String::as_str));
+        let (cell, column) = (row.last().map_or("", String::as_str), display_width(&start));
+        // A short cell stays in its column; a long text gets at least half of the width.
+        let is_short = display_width(cell) <= 2 * console.width.saturating_sub(column);
+        let indent = " ".repeat(if is_short { column } else { column.min(console.width / 2) });
+        out += &console.wrapped(&start, &indent, cell);
         out.push('\n');
     }
     out

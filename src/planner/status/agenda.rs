@@ -159,7 +159,7 @@ impl WindowView {
     /// What opens it, with the price of its hours.
     pub fn named(&self) -> String {
         let price = self.cheapest.as_ref().map_or(String::new(), |price| format!(" ({price})"));
-        format!("{}{price}{}", self.policy, if self.paused { " (paused)" } else { "" })
+        format!("{}{price}{}", self.policy, if self.paused { " (skipped)" } else { "" })
     }
 
     /// A lease that begins later.

@@ -176,7 +176,7 @@ impl CommandPreview {
                     OutcomeCode::Hibernates => format!("hibernates {guests}"),
                     OutcomeCode::ShutsDown => format!("shuts down {guests}"),
                     OutcomeCode::Stays => format!("leaves {guests} in place"),
-                    _ => format!("still has to check {guests}"),
+                    _ => format!("does not know yet where {guests} can go"),
                 }
             };
         let what: Vec<String> = alike.iter().map(describe).collect();

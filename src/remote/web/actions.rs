@@ -581,7 +581,7 @@ fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
 
 /// Links, so that the effects are shown for the chosen duration before it is confirmed.
 fn lengths(is_up: bool, given: &ActionForm) -> Markup {
-    let usual = if is_up { "default" } else { "until its next window" };
+    let usual = if is_up { "as its policy says" } else { "until its next window" };
     let all = std::iter::once(("", usual)).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),

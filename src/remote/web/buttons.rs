@@ -119,6 +119,9 @@ impl HostAction {
             HostAction::Release if is_paused(host) || !is_on(host) && host.lease.is_none() => {
                 format!("resume the schedule of {name}")
             }
+            HostAction::Release if host.leases.iter().any(|lease| lease.wants == Wants::Off) => {
+                format!("end the lease and the pause of {name}")
+            }
             HostAction::Release => format!("end the lease of {name}"),
             HostAction::TestWake => format!("test the wake of {name}"),
             HostAction::Freeze => format!("freeze {name}"),

@@ -149,7 +149,7 @@ impl<'a> PageContext<'a> {
             li.hold.bad[self.is_fault(hold)] {
                 p {
                     (self.words(&hold.sentence))
-                    @if let Some(until) = hold.until { span.dim { " · until " (self.when(until)) } }
+                    @if let Some(until) = hold.until { span.dim { " · " (hold.until_label()) " " (self.when(until)) } }
                 }
                 (self.remedy(&hold.remedy))
                 (below)

@@ -79,7 +79,7 @@ fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> 
                 }
             }
             @if window.paused { span.badge { "skipped" } }
-            @else if window.opens <= now { span.badge data-run="running" { "open" } }
+            @else if window.opens <= now { span.badge data-run="running" { "now" } }
             @else if ctx.offers_actions() && can_switch {
                 a.button href=(bookings::address(ctx, Wants::Off, &window.host, (window.opens, end))) {
                     "Skip" span.unseen { " " (host) " " (times) }

@@ -518,7 +518,7 @@ impl TurnSnapshot<'_> {
                 let until = format!("{until:.0}");
                 format!("{host} cannot go off before {until}: {why}", host = one.host)
             }
-            (_, Some(until)) => format!("it waits until {until:.0}: {why}"),
+            (_, Some(until)) => format!("spot waits until {until:.0}: {why}"),
             (_, None) => why.to_owned(),
         };
         CommandView { remedy, until, ..one.clone().with_state(self.now, state, sentence) }
