@@ -118,7 +118,7 @@ pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
     }
     let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
-    Some((at, format!("{}{would} {}", named(&hosts), if on { "on" } else { "off" })))
+    Some((at, format!("{}{would} {}", named(&hosts), if on { "ready" } else { "off" })))
 }
 
 /// When a host is next switched, and whether it is on afterwards; `None` if nobody can know.

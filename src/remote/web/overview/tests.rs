@@ -425,7 +425,7 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     let mut at_night = published.clone();
     at_night.status.at = at("2026-11-23T02:00:00Z");
     at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
-    says(&page(&at_night), &["Next: host2 on at 08:00"]);
+    says(&page(&at_night), &["Next: host2 ready at 08:00"]);
     // Its card promises a wake only if one is planned.
     says(&page(&at_night), &["next window at"]);
     let ahead = json!({ "host": "host2", "policy": "day", "wakes_at": "2026-11-23T06:55:00Z",
