@@ -26,6 +26,7 @@ pub const ROWS: &[Row] = &[
         "{voter} stays on until another host replaces it for the quorum: [spot up {host}]",
         "",
     ),
+    ("down/drained", "{host} is drained, so it is set to stay off [until spot undrain {host}]", ""),
     ("down/then", "after that, {off}", ""),
     ("down/open", "{host} is set to stay off until you wake it: [spot up {host}]", ""),
     ("others/end", "this ends {leases}", ""),
@@ -167,6 +168,7 @@ pub const ROWS: &[Row] = &[
         "give its number: PVE shows no guest names for a host that is off; spot status lists the guests",
     ),
     ("guest/needs", "guest {guest} starts when the guests that it needs are ready: {needed}", ""),
+    ("guest/not_stopped", "{remedy}; to only take back your request: [spot undo {host}]", ""),
     ("guest/locked", "guest {guest} is locked ({lock}), so spot waits until that is over", ""),
     (
         "lies_off",

@@ -169,7 +169,13 @@ impl CommandContext<'_> {
                 }
                 if !hosts.is_empty() || guest.is_none() {
                     granted.add(self.each(hosts, |name, host| {
-                        self.up_with_hooks(name, host, &lease_request)
+                        let granted = self.up_with_hooks(name, host, &lease_request);
+                        // A host that is on anyway does not keep the others from being woken.
+                        if hosts.len() > 1 && host.tier == Tier::Low && self.seen.is_member(name) {
+                            return granted
+                                .or(Ok(Accepted::said(format!("{name} is always on").into())));
+                        }
+                        granted
                     })?);
                 }
                 granted
@@ -409,9 +415,12 @@ impl CommandContext<'_> {
         // A window that opens within half an hour counts as open already.
         let after = self.now.civil + WINDOW_COUNTS_AS_OPEN;
         let next = self.policy.and_then(|policy| policy.next_opening(name, after, &backups));
-        let opens = next.as_ref().map(|(_, opening)| opening.opens);
+        // No window wakes a drained host.
+        let is_drained = self.ledger.host(name).drained().is_some();
+        let opens = if is_drained { None } else { next.as_ref().map(|(_, opening)| opening.opens) };
         granted.entries.push(Entry::pause(name, by, until, opens));
         let off = match (until, next) {
+            _ if is_drained => text!(REPLIES, "down/drained", host = name),
             (Some(until), _) => text!(REPLIES, "down", host = name, until = format!("{until:.0}")),
             (None, Some((policy, opening))) => {
                 let until = format!("{:.0}", opening.opens);
@@ -440,6 +449,11 @@ impl CommandContext<'_> {
         }
         if ends_others && !others.is_empty() {
             granted.names(text!(REPLIES, "others/end", leases = descriptions));
+        }
+        if self.seen.is_member(name) && !self.seen.clock_is_trusted() {
+            granted
+                .sentences
+                .push(format!("{name} stays on for as long as spot's clock may be wrong").into());
         }
         if let Some(other) = self.facts().and_then(|facts| stand_in(&facts, name)) {
             granted.sentences.push(text!(REPLIES, "down/voter", voter = name, host = other));

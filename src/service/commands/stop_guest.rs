@@ -1,6 +1,6 @@
 //! `spot down --guest`: shuts down a guest that `spot` has started on request.
 
-use spot_messages::{Text, list};
+use spot_messages::{Text, list, text};
 use spot_model::{Here, Vmid};
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin};
 use spot_planner::reasons::activity::use_state;
@@ -30,7 +30,7 @@ impl CommandContext<'_> {
         }
         let mut granted = if runs {
             self.unfrozen(host)?;
-            self.may_stop(&facts, guest)?;
+            self.may_stop(&facts, guest, by)?;
             let entry =
                 Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned() };
             let sentence = format!("guest {vmid} will be shut down on {host}, and then stays off");
@@ -59,7 +59,7 @@ impl CommandContext<'_> {
     }
 
     /// No confirmation lifts these refusals. The plan and the gate check the guest again.
-    fn may_stop(&self, facts: &Facts<'_>, guest: Guest<'_>) -> Result<(), CommandReply> {
+    fn may_stop(&self, facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Result<(), CommandReply> {
         const IN_PVE: &str = "if you are sure, shut it down in PVE";
         let vmid = guest.vmid;
         let users = facts.dependencies.users_of(vmid);
@@ -74,17 +74,27 @@ impl CommandContext<'_> {
         } else if let Some(storage) = guest.served_storages().first() {
             (format!("it serves the storage {storage}"), IN_PVE)
         } else if !guest.record.started_on_request || guest.record.runs().is_none() {
-            ("spot did not start it on request".into(), "shut it down in PVE")
+            let why = "spot did not start it on request, but it came up with its host, by a policy \
+                       or in PVE";
+            (why.into(), "shut it down in PVE")
         } else if !users.is_empty() {
             (format!("it is needed by {users}"), "first stop the guests that need it")
         } else if let Some(lock) = guest.busy_lock() {
             (format!("it is locked ({lock})"), "try again when that task has ended")
         } else if !guest.status.can_shut_down() {
             (format!("its state is {}", guest.status), "check it in PVE")
+        } else if !self.seen.clock_is_trusted() {
+            ("spot stops nothing while its clock may be wrong".into(), "shut it down in PVE")
         } else {
             return Ok(());
         };
         let sentence = format!("guest {vmid} is not shut down, because {why}");
-        Err(CommandReply::Refused { sentence, remedy: remedy.into() })
+        let own =
+            self.ledger.leases().find(|(_, lease)| lease.guest == Some(vmid) && lease.by == by);
+        let remedy = match own {
+            Some((host, _)) => text!(REPLIES, "guest/not_stopped", remedy, host),
+            None => remedy.into(),
+        };
+        Err(CommandReply::Refused { sentence, remedy })
     }
 }

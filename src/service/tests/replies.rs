@@ -124,3 +124,51 @@ async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
     home.ask(Command::Undo { host: "host3".into() }).await;
     assert!(home.holders() == ["bert"] && home.host3().pause.is_none());
 }
+
+#[tokio::test]
+async fn up_wakes_the_other_hosts_if_one_is_always_on() {
+    let mut home = Try::begun(Mode::Act).await;
+    let (reply, turn) = home.ask(up_all(&["host1", "host3"], None, None)).await;
+    assert!(said(reply).starts_with("taken: host1 is always on; host3 stays on"));
+    assert_eq!(turn.requests_sent, 1);
+}
+
+#[tokio::test]
+async fn down_announces_no_window_for_a_drained_host() {
+    let mut home = Try::begun(Mode::Act).await;
+    home.ask(drain("host2")).await;
+    let (reply, turn) = home.ask(down("host2")).await;
+    assert!(said(reply).contains("stay off until spot undrain host2"));
+    assert_eq!(turn.entries[0].entry.to_string(), "anna switches host2 off");
+}
+
+#[tokio::test]
+async fn nothing_is_promised_to_stop_while_the_clock_may_be_wrong() {
+    let mut home = Try::begun(Mode::Act).await;
+    let (guest, host) = (Vmid(200), HostName::from("host3"));
+    let running = ObservedGuest::plain(GuestKind::Vm, host.clone(), RunState::Running);
+    home.service.backend.guests.push((guest, running));
+    home.service.backend.members.borrow_mut().insert("host3", true);
+    home.later(60).await;
+    let request = Lease { by: "anna".into(), guest: Some(guest), ..Lease::default() };
+    let started = Entry::GuestRunning {
+        guest,
+        why: String::new(),
+        by_others: false,
+        host: Some(host.clone()),
+    };
+    home.happened(&[request.granted(&host), started]);
+    let mut ledger = home.ledger().clone();
+    ledger.guests.get_mut(&guest).unwrap().started_on_request = true;
+    let mut seen = home.service.backend.observe(&[]).await;
+    seen.clock = ClockState::Unsynchronised;
+    let mut context = home.service.context(&seen, seen.at);
+    context.ledger = &ledger;
+    let anna = crate::commands::Requester { by: "anna", confirmed: true };
+
+    let stop = context.evaluate(&Command::StopGuest { guest: guest.into() }, anna);
+    let refusal = said(stop.map(drop).unwrap_err());
+    assert!(refusal.contains("clock") && refusal.ends_with("spot undo host3"), "{refusal}");
+    let reply = context.evaluate(&down("host3"), anna).unwrap().sentences.join("; ");
+    assert!(reply.contains("host3 stays on for as long as"), "{reply}");
+}
