@@ -41,11 +41,13 @@ fn the_reference_of_the_routes_follows_from_their_description() {
     let words = |value: &serde_yaml::Value| value.as_str().unwrap_or_default().trim().to_owned();
     let mut page = format!(
         "# HTTP reference\n\nThis page is generated from the description that `/api/v1/openapi.json` \
-         serves, which also describes the responses.\n[Remote control](../remote.md) has \
-         examples.\n\n{}\n",
+         serves, which also describes the responses and the pages of the web UI.\n\
+         [Remote control](../remote.md) has examples.\n\n{}\n",
         words(&api["info"]["description"])
     );
-    for tag in api["tags"].as_sequence().expect("there are tags") {
+    let tags = api["tags"].as_sequence().expect("there are tags");
+    // Only browsers use the routes of the web UI itself.
+    for tag in tags.iter().filter(|tag| tag["name"] != "page") {
         let (name, about) = (words(&tag["name"]), words(&tag["description"]));
         page +=
             &format!("\n## {name}\n\n{about}\n\n| route | meaning | options |\n|---|---|---|\n");
