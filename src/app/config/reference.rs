@@ -2,7 +2,7 @@
 
 use spot_yaml::reader::either;
 
-use super::keys::{FILE, Form, Key};
+use super::keys::{FILE, Form, Key, REQUIRED};
 
 const HEAD: &str = "# spot.yaml
 
@@ -23,14 +23,20 @@ pub fn reference() -> String {
     let mut out = HEAD.replace("RESTART_KEYS", &either(&FILE.needing_restart()));
     for section in FILE.all() {
         out += &format!("\n## {}\n\n{}\n\n", section.title, section.about);
-        out += "| key | value | default | meaning |\n|---|---|---|---|\n";
-        for key in section.keys {
-            let (Key { name, form, default, .. }, help) = (key, key.description());
-            let row = format!("| `{name}` | {} | {default} | {help} |\n", described(form));
-            out += &row.replace("|  |", "| |");
-        }
+        // A fourth column for the few defaults would leave no room for the meaning on a phone.
+        out += "| key | value | meaning |\n|---|---|---|\n";
+        out.extend(section.keys.iter().map(row));
     }
     out
+}
+
+fn row(key: &Key) -> String {
+    let default = match key.default {
+        "" => String::new(),
+        REQUIRED => " Required.".to_owned(),
+        value => format!(" Default: {value}."),
+    };
+    format!("| `{}` | {} | {}{default} |\n", key.name, described(&key.form), key.description())
 }
 
 fn described(form: &Form) -> String {
