@@ -197,6 +197,7 @@ pub fn plan(
         all.blocked.push(blocked!("clock_unsure"));
         plan.transitions.sleeping = power_off::begun(&ctx);
         all.add(start_only(&ctx));
+        all.entries.extend(reports::lost_backups::judge(&ctx));
         all.add(drop_unwanted(&ctx, &all, |operation| {
             matches!(operation.purpose, Move::Wake(_) | Move::Place(..))
         }));

@@ -6,7 +6,10 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::text;
-use spot_model::{Answer, BackupJob, CLOCK_SKEW, HostName, ObservedTask, Question, TaskKind, Vmid};
+use spot_model::{
+    Answer, BackupJob, BackupSelection, CLOCK_SKEW, HostName, ObservedTask, Question, TaskKind,
+    Vmid,
+};
 
 use super::missed_backups::{BEGINS_WITHIN, relies_on, sleeps_with_storage};
 use crate::ledger::backup_results::{HostResult, JobResult, Loss, LossKind, StorageServer};
@@ -75,7 +78,7 @@ impl<'a> Run<'a> {
                         .filter(|result| self.is_final(result))
                         .unwrap_or(HostResult::Pending)
                 }
-                HostResult::Lost(_) if self.was_repeated_on(host) => {
+                HostResult::Lost(_) | HostResult::Excused if self.was_repeated_on(host) => {
                     *result = HostResult::Succeeded
                 }
                 HostResult::Lost(_) | HostResult::Succeeded | HostResult::Excused => {}
@@ -90,6 +93,7 @@ impl<'a> Run<'a> {
         let earlier = earlier.filter(|loss| {
             let mut pending = hosts.iter().filter(|(_, result)| **result == HostResult::Pending);
             pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
+                || hosts.get(&loss.host) == Some(&HostResult::Excused)
         });
         let problem =
             earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
@@ -173,6 +177,10 @@ impl<'a> Run<'a> {
         if is_open || ctx.waits_until(record.since? + ALL_BEGUN_WITHIN) {
             return None;
         }
+        // The owner's wish to have it off does not excuse a run that its crash has cut short.
+        if !was_off && record.off.is_some_and(|off| off.is_unwanted()) {
+            return Some(HostResult::Lost(LossKind::Unfinished));
+        }
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
         self.without(host).or(Some(HostResult::Lost(kind)))
     }
@@ -248,7 +256,13 @@ impl<'a> Run<'a> {
         let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
         let mut others =
             self.ctx.ledger.backups.jobs.iter().filter(|job| job.enabled && job.id != self.job.id);
-        tasks.any(|task| task.succeeded() == Some(true) && self.has_all_guests(task))
+        // The task of a job for one guest bears its number, so one without it is for other guests.
+        let is_for_one =
+            matches!(&self.job.whose, BackupSelection::Only(named) if named.len() == 1);
+        let fits = |task: &ObservedTask| {
+            self.has_all_guests(task) && (task.guest.is_some() || !is_for_one)
+        };
+        tasks.any(|task| task.succeeded() == Some(true) && fits(task))
             && !others.any(|job| Run { job, ..self }.covers(host))
     }
 }
