@@ -331,3 +331,29 @@ fn an_untested_host_that_is_off_is_planned_to_sleep_again_after_its_first_wake()
     let week = week_after(&MORNINGS.replace("      wake: { proven: true }\n", ""));
     assert_eq!(planned(&week, "host3")[0], "Mon 09:00 to Mon 13:00");
 }
+
+#[test]
+fn a_storage_server_is_planned_to_wake_for_its_user_after_a_down_without_an_end() {
+    let story = r#"
+home: reference
+hosts: [{ name: host2, state: off }]
+machines: [{ name: filer, state: off, mac: "a8:a1:59:00:00:08" }]
+storages: [{ name: tank, kind: nfs, shared: true, served_by: filer, hosts: [host3] }]
+policy:
+  timezone: UTC
+  hosts:
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
+    filer: { tier: medium, mac: "a8:a1:59:00:00:08", serves: [{ storage: tank, busy_when: guests }] }
+  policies:
+    - { name: morning, hosts: [host3], run: [{ from: "09:00", to: "12:00" }] }
+begins: Mon 08:00
+events: [{ at: Mon 08:02, down: filer, yes: true }]
+ends: Mon 08:05
+expect: []
+"#;
+    assert_eq!(planned(&week_after(story), "filer")[0], "Mon 09:00 to Mon 12:00");
+    let timed = story.replace("down: filer", "down: filer, for: 12h");
+    assert_eq!(planned(&week_after(&timed), "filer"), ["Tue 09:00 to Tue 12:00"]);
+}

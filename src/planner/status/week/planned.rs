@@ -243,8 +243,16 @@ impl<'p> Outlook<'p> {
         let mut claims = Vec::new();
         for (user, outlook) in self.hosts.iter().filter(|(host, _)| server.users.contains(host)) {
             let sentence = format!("{user} needs its storage or one of its guests");
-            for period in self.periods(user, outlook, self.own_claims(user, outlook, ending)) {
-                let is_kept_off = server.is_paused_at(period.from, ending);
+            let periods = self.periods(user, outlook, self.own_claims(user, outlook, ending));
+            let hours = HostHours { host: user.clone(), periods };
+            let (next_sleep, _) = hours.next_sleep(self.times.start);
+            for period in hours.periods {
+                let is_new = !outlook.is_on || next_sleep < period.from;
+                let is_kept_off = if is_new {
+                    server.is_closed_to_demand_at(period.from, ending)
+                } else {
+                    server.is_paused_at(period.from, ending)
+                };
                 let wakes = if is_kept_off { Wakes::Never } else { Wakes::Always };
                 claims.push(OnClaim::new(
                     period.from..period.until,

@@ -23,7 +23,7 @@ use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::UseState;
 use crate::reasons::schedule::shortest_sleep;
 use crate::reasons::storage::keeps_server_on;
-use crate::reasons::{Reason, ReasonSource, backup_needs, paused, wake_card};
+use crate::reasons::{Reason, ReasonSource, Wish, backup_needs, pause_against, paused, wake_card};
 
 /// What has no known end is assumed to last for this long at most.
 pub const OPEN_FOR: Duration = USUAL_WAIT_AT_MOST;
@@ -48,6 +48,8 @@ pub struct HostOutlook {
     pub stays: Vec<ForeseenStay>,
     /// The times in which its windows do not count.
     pub pauses: Vec<Range<Timestamp>>,
+    /// The parts of those in which not even new demand wakes it.
+    pub pauses_against_demand: Vec<Range<Timestamp>>,
     /// The whole windows whose cheapest hours are not known yet, each with its policy.
     pub unpriced: Vec<(String, Range<Timestamp>)>,
     /// It is lost, or its last wake has failed.
@@ -110,15 +112,21 @@ impl HostOutlook {
             let is_sent_off = desired.left_alone.is_none() && record.is_sent_off_after_drain();
             outlook.set_aside = (is_on && !is_sent_off).then(|| cause.sentence.clone());
             outlook.pauses.push(beginning(ctx)..Timestamp::MAX);
+            outlook.pauses_against_demand.clone_from(&outlook.pauses);
             if !is_on {
                 return outlook;
             }
         }
         let present = ctx.reasons(host).iter().filter_map(|it| ForeseenStay::of(ctx, host, it));
         let booked = record.bookings.iter().map(ForeseenStay::booked);
-        let pause = paused(ctx, host).map(|it| beginning(ctx)..it.end());
-        outlook.pauses.extend(pause);
-        outlook.pauses.extend(record.off_bookings.iter().map(|off| off.from..off.until));
+        let later_demand = Wish::demand(Timestamp::MAX);
+        for (times, pause) in [
+            (&mut outlook.pauses, paused(ctx, host)),
+            (&mut outlook.pauses_against_demand, pause_against(ctx, host, later_demand)),
+        ] {
+            times.extend(pause.map(|it| beginning(ctx)..it.end()));
+            times.extend(record.off_bookings.iter().map(|off| off.from..off.until));
+        }
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
         let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + OPEN_FOR);
@@ -177,6 +185,11 @@ impl HostOutlook {
 
     pub fn is_paused_at(&self, at: Timestamp, ending: Ending) -> bool {
         self.pauses_if(ending).any(|pause| pause.contains(&at))
+    }
+
+    pub fn is_closed_to_demand_at(&self, at: Timestamp, ending: Ending) -> bool {
+        self.pauses_against_demand.iter().any(|pause| pause.contains(&at))
+            || (ending == Ending::Late && Some(at) < self.may_be_off_until)
     }
 
     /// The end of the quiet hours that keep it from being woken in time for `at`, if any do.
