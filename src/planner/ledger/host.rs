@@ -217,6 +217,9 @@ pub struct HostRecord {
     /// The times in which it is booked to be off, until they are over.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub off_bookings: Vec<OffBooking>,
+    /// When the last of those times ran out. The windows that it skipped end no pause afterwards.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_booked_off: Option<Timestamp>,
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
     pub pause: Option<Pause>,
@@ -484,7 +487,12 @@ impl HostRecord {
                 held.for_each(|lease| lease.until = Some(*until));
             }
             Entry::OffBooked { booking, .. } => self.off_bookings.push(booking.clone()),
-            Entry::OffBookingEnded { booking, .. } => self.off_bookings.retain(|it| it != booking),
+            Entry::OffBookingEnded { booking, .. } => {
+                self.off_bookings.retain(|it| it != booking);
+                if booking.until <= at {
+                    self.last_booked_off = self.last_booked_off.max(Some(booking.until));
+                }
+            }
             Entry::LeaseBooked { lease, .. } => self.bookings.push(lease.clone()),
             Entry::BookingEnded { by, from, guest, .. } => {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));

@@ -152,7 +152,7 @@ struct Windows<'a> {
 
 /// The next window of each policy that no booking skips. One that outlasts a booking opens at the
 /// end of that booking.
-fn next_windows<'a>(
+pub(super) fn next_windows<'a>(
     policy: &'a Policy,
     ledger: &Ledger,
     host: &HostName,

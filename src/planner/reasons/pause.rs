@@ -6,8 +6,9 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::HostName;
 use spot_policy::Rule;
+use spot_policy::calendar::Opening;
 
-use super::facts::Facts;
+use super::facts::{Facts, next_windows};
 use super::order::{Rank, Wish, wins};
 use crate::ledger::{PausedBy, WINDOW_COUNTS_AS_OPEN};
 
@@ -118,14 +119,30 @@ pub(crate) fn down_or_idle(facts: &Facts<'_>, host: &HostName) -> Option<ActiveP
     (!facts.has_expired(pause.end())).then_some(pause)
 }
 
-/// When `host` is woken for the first window or backup after a pause that began at `since`. One
-/// that opens within half an hour counts as open already.
+/// When `host` is woken for the window that ends a pause.
 fn next_window(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Timestamp> {
+    wake_for(facts, host, window_after(facts, host, since)?.1.opens)
+}
+
+/// The first window or backup after a pause that began at `since`, with the name of its policy.
+/// One that opens within half an hour counts as open already, and one that a booking skips does
+/// not count.
+pub fn window_after<'a>(
+    facts: &Facts<'a>,
+    host: &HostName,
+    since: Timestamp,
+) -> Option<(&'a str, Opening)> {
+    let record = facts.ledger.host(host);
     // Windows of a new policy count only from the time at which that policy came into force.
-    let in_force = facts.ledger.policy_in_force_since().unwrap_or(since);
-    let after = (since + WINDOW_COUNTS_AS_OPEN).max(in_force);
-    let (_, next) = facts.policy.next_opening(host, after, &facts.backups)?;
-    wake_for(facts, host, next.opens)
+    let counted_from = facts.ledger.policy_in_force_since().max(record.last_booked_off);
+    let after = (since + WINDOW_COUNTS_AS_OPEN).max(counted_from.unwrap_or(since));
+    let (policy, first) = facts.policy.next_opening(host, after, &facts.backups)?;
+    if record.booked_off_until(first.opens).is_none() {
+        return Some((policy, first));
+    }
+    let later = next_windows(facts.policy, facts.ledger, host, first.opens, &facts.backups);
+    let next = later.into_iter().min_by_key(|window| window.opening.opens)?;
+    Some((next.policy, next.opening))
 }
 
 fn wake_for(facts: &Facts<'_>, host: &HostName, opens: Timestamp) -> Option<Timestamp> {
