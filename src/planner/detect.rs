@@ -80,7 +80,7 @@ pub fn changes(
         activity::changed(facts),
         crate::reasons::sending::changed(facts),
         in_use::begun(facts),
-        with_trusted_clock(booking::begun),
+        booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
         knock::learned(facts),
         idle,

@@ -27,7 +27,8 @@ impl ClockCorrection {
 }
 
 impl super::Ledger {
-    /// Statistics keep their times, and so does whatever names a time of day, such as a booking.
+    /// Statistics keep their times, and so do bookings. A lease or pause keeps its length, even if
+    /// its end was given as a time of day.
     pub(super) fn correct_times(&mut self, correction: ClockCorrection) {
         for (name, host) in &mut self.hosts {
             for lease in &mut host.leases {
@@ -53,6 +54,7 @@ impl super::Ledger {
             correction.shift(guest.last.iter_mut().map(|last| &mut last.at));
             correction.shift(guest.placed.iter_mut().map(|placed| &mut placed.at));
             correction.shift(guest.brought_up.iter_mut().map(|start| &mut start.at));
+            correction.shift(guest.stop_request.iter_mut().map(|stop| &mut stop.since));
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
         for operation in self.operations.values_mut() {

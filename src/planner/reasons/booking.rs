@@ -50,6 +50,10 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
             }
             // A drained host that is off may be open for repair, so a booking must not wake it.
             let drained = record.drained().is_some() && !record.member;
+            // An estimated time may begin a lease, but drops no booking.
+            if facts.is_clock_in_doubt() && (drained || !lasts) {
+                continue;
+            }
             let why = match (lasts, drained) {
                 (true, false) => "the lease begins".to_owned(),
                 (true, true) => format!("{host} is drained"),

@@ -74,13 +74,11 @@ pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<A
     winners.max_by_key(ActivePause::end)
 }
 
-/// A booking ranks like `spot down --for`. Unlike that command, it interrupts nobody.
+/// A booking ranks like `spot down --for`. Unlike that command, it interrupts nobody. Like a
+/// window, it follows the estimated time while the clock is in doubt.
 fn booked(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     let record = facts.ledger.host(host);
-    let booking = record
-        .off_bookings
-        .iter()
-        .find(|booking| booking.from <= facts.now && !facts.has_expired(booking.until))?;
+    let booking = record.off_bookings.iter().find(|booking| booking.covers(facts.now))?;
     let (by, until) =
         (PausedBy::Booking(booking.by.clone()), record.booked_off_until(booking.from));
     Some(ActivePause { by, rank: Rank::TimedDown, since: booking.from, until })
