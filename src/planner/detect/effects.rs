@@ -275,13 +275,17 @@ fn brought_up_by_start(
 /// can make such a request for the router.
 fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &HostName) -> bool {
     let (record, its_host) = (ledger.guest(guest), ledger.host(host));
-    if record.runs().is_some() || matches!(record.stopped(), Some((_, StopCause::WithHost))) {
+    if record.runs().is_some() {
         return record.started_on_request;
     }
     let is_spots_start = ledger.operation(&Move::Place(guest, host.clone())).is_some();
     let mut requests = ledger.leases().map(|(_, lease)| lease).filter(|lease| {
         lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && at < end_of(lease)
     });
+    if matches!(record.stopped(), Some((_, StopCause::WithHost))) {
+        // "Start at boot" continues the requested run only while somebody still asks for it.
+        return record.started_on_request && (is_spots_start || requests.next().is_some());
+    }
     requests.any(|lease| {
         let was_stopped = Some(lease.since) >= record.last_event_at() || record.started_on_request;
         was_stopped && (is_spots_start || (its_host.woken && its_host.since >= Some(lease.since)))
