@@ -15,7 +15,7 @@ pub const ROWS: &[Row] = &[
         "{host} stays on until {until}, because a lease or window lasts until then",
         "",
     ),
-    ("up/paused", "after that {host} stays off{until}; to change that: [spot undo {host}]", ""),
+    ("up/paused", "after that {host} stays off{until}, because its schedule is still paused", ""),
     ("up/drained", ", drained [until spot undrain {host}]", ""),
     ("up/hooks", "these hooks of {host} run now, because one has failed: {hooks}", ""),
     ("down", "{host} is set to stay off until {until}", ""),
@@ -35,11 +35,6 @@ pub const ROWS: &[Row] = &[
     ("others/lease", "{by}'s lease of {host}{until}{because}", ""),
     ("others/button", "the lease{until} that began when it was switched on outside spot", ""),
     ("others/found", "the lease{until} that began when spot found it on", ""),
-    (
-        "undo/pause",
-        "the schedule of {host} is paused as it was before; to change that: [spot undo {host}]",
-        "",
-    ),
     ("undo/lease", "{host} stays on for {lease}", ""),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
     (

@@ -42,6 +42,7 @@ use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
 pub(super) use undo::UndoLog;
+use undo::Undoable;
 
 use super::{Command, CommandReply, GuestRef};
 
@@ -76,8 +77,8 @@ enum ReleaseScope {
     Own {
         repeatable: bool,
     },
-    /// `spot undo`: the user's own, and all after a confirmation. It cancels no booking.
-    Undo,
+    /// `spot undo`: only this one thing, if there is any. It cancels no booking.
+    Undo(Option<Undoable>),
 }
 
 /// The entries to journal, and the sentences of the reply.
@@ -476,26 +477,38 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let (record, by) = (self.ledger.host(name), asker.by);
         let host = || name.clone();
-        let ends_all =
-            scope == ReleaseScope::All || (scope == ReleaseScope::Undo && asker.confirmed);
-        let may_end = |began: &str| ends_all || began == by;
-        if record.drained().is_some_and(|drain| may_end(&drain.by)) {
-            return self.undrain(name, by, may_end);
+        let is_undo = matches!(scope, ReleaseScope::Undo(_));
+        let is_meant = |what| !is_undo || scope == ReleaseScope::Undo(Some(what));
+        let ends_all = scope == ReleaseScope::All || (is_undo && asker.confirmed);
+        let may_end = |what, began: &str| is_meant(what) && (ends_all || began == by);
+        if record.drained().is_some_and(|drain| may_end(Undoable::Drain, &drain.by)) {
+            return self.undrain(name, by, |began| may_end(Undoable::Pause, began));
         }
         let why = format!("{by} ended it");
         let mut granted = Accepted::default();
-        if record.pause.as_ref().is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
+        if record
+            .pause
+            .as_ref()
+            .is_some_and(|pause| may_end(Undoable::Pause, &String::from(pause.by.clone())))
+        {
             let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
-            granted.add(Accepted::one(ended, text!(REPLIES, "release/pause", host = name)));
+            let stays_off =
+                record.drained().is_some() || (is_undo && record.manual_shutdown().is_some());
+            let sentence = if stays_off {
+                format!("the pause of {name} is over").into()
+            } else {
+                text!(REPLIES, "release/pause", host = name)
+            };
+            granted.add(Accepted::one(ended, sentence));
         }
-        if record.manual_shutdown().is_some() && may_end(BY_HAND) {
+        if record.manual_shutdown().is_some() && may_end(Undoable::ManualShutdown, BY_HAND) {
             granted.entries.push(Entry::ShutdownEnded { host: host(), why: why.clone() });
             if granted.sentences.is_empty() {
                 granted.sentences.push(text!(REPLIES, "release/pause", host = name));
             }
         }
         let tester = record.tested_by.as_deref().unwrap_or_default();
-        if self.ledger.test_wakes.contains_key(name) && may_end(tester) {
+        if self.ledger.test_wakes.contains_key(name) && may_end(Undoable::TestWake, tester) {
             let ended = Entry::TestWakeEnded { host: host(), why };
             granted.add(Accepted::one(
                 ended,
@@ -504,7 +517,7 @@ impl CommandContext<'_> {
         }
         let (others, descriptions) = self.others(name, by, true);
         let own: Vec<&Lease> = record.leases.iter().filter(|lease| lease.by == by).collect();
-        if !own.is_empty() {
+        if !own.is_empty() && is_meant(Undoable::Leases) {
             granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.sentences.push(text!(REPLIES, "release/lease", host = name));
         }
@@ -514,15 +527,14 @@ impl CommandContext<'_> {
                 "{by} has no lease of {name} now, and has neither paused nor drained it"
             ))));
         }
-        if granted.entries.is_empty() && !record.bookings.is_empty() && scope != ReleaseScope::Undo
-        {
+        if granted.entries.is_empty() && !record.bookings.is_empty() && !is_undo {
             let own = record.bookings.iter().any(|one| one.by == by);
             if own || others.is_empty() {
                 return self.cancel_later_leases(name, asker, own);
             }
         }
         granted.sentences.extend(self.standing_bookings(name));
-        if !others.is_empty() && asker.confirmed {
+        if !others.is_empty() && asker.confirmed && is_meant(Undoable::Leases) {
             granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
             granted.names(text!(REPLIES, "others/end", leases = descriptions));
         } else if !others.is_empty() && granted.entries.is_empty() {

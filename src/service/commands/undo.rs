@@ -1,5 +1,5 @@
-//! `spot undo` takes back the user's commands for a host. After a `down`, the leases that it ended
-//! stand again, and so does the pause that it replaced.
+//! `spot undo` takes back the user's last command for a host. After a `down`, the leases that it
+//! ended stand again, and so does the pause that it replaced.
 //!
 //! What it took away is kept in memory: an undo is offered only for the minutes in which a host is
 //! on its way off, and after a restart in these its user keeps the host on with a new lease.
@@ -12,7 +12,29 @@ use spot_model::HostName;
 use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger, Pause};
 use spot_planner::reasons::paused;
 
-use super::{Accepted, CommandContext, CommandReply, ReleaseScope, Requester};
+use super::{Accepted, BY_HAND, CommandContext, CommandReply, ReleaseScope, Requester};
+
+/// What `spot undo` can take back. Of two with the same time, the lower one counts as the newer.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Undoable {
+    ManualShutdown,
+    Drain,
+    Pause,
+    TestWake,
+    Leases,
+}
+
+impl Undoable {
+    fn noun(self) -> &'static str {
+        match self {
+            Undoable::ManualShutdown => "manual shutdown",
+            Undoable::Drain => "drain",
+            Undoable::Pause => "pause",
+            Undoable::TestWake => "test wake",
+            Undoable::Leases => "lease",
+        }
+    }
+}
 
 /// What a `down` took away from its host.
 #[derive(Clone, Debug)]
@@ -79,14 +101,53 @@ impl CommandContext<'_> {
         })
     }
 
+    /// What the user may take back, the newest last: their own, and all after a confirmation.
+    fn undoables(&self, host: &HostName, asker: Requester<'_>) -> Vec<Undoable> {
+        let record = self.ledger.host(host);
+        let (others, _) = self.others(host, asker.by, true);
+        let leases = record.leases.iter().filter(|lease| lease.by == asker.by).chain(&others);
+        let mut all = Vec::from_iter(leases.map(|it| (it.since, Undoable::Leases, it.by.clone())));
+        all.extend(
+            record.pause.iter().map(|it| (it.since, Undoable::Pause, String::from(it.by.clone()))),
+        );
+        all.extend(record.drained().map(|it| (it.since, Undoable::Drain, it.by.clone())));
+        all.extend(
+            record.manual_shutdown().map(|at| (at, Undoable::ManualShutdown, BY_HAND.to_owned())),
+        );
+        let tester = record.tested_by.clone().unwrap_or_default();
+        all.extend(self.ledger.test_wakes.get(host).map(|at| (*at, Undoable::TestWake, tester)));
+        all.retain(|(.., by)| asker.confirmed || by == asker.by);
+        all.sort();
+        all.into_iter().map(|(_, what, _)| what).collect()
+    }
+
     pub(super) fn undo(
         &self,
         host: &HostName,
         asker: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let Some(taken) = self.downs.undoable(host, self.ledger) else {
-            return self.release(host, asker, ReleaseScope::Undo);
-        };
+        let own = self.undoables(host, Requester { confirmed: false, ..asker });
+        let has_later_command =
+            own.contains(&Undoable::Leases) || own.ends_with(&[Undoable::Pause, Undoable::Drain]);
+        if !has_later_command && let Some(taken) = self.downs.undoable(host, self.ledger) {
+            return self.undo_down(host, taken, asker);
+        }
+        let all = self.undoables(host, asker);
+        let newest = all.last().copied();
+        let mut granted = self.release(host, asker, ReleaseScope::Undo(newest))?;
+        if let Some(earlier) = all.into_iter().rfind(|what| Some(*what) != newest) {
+            let what = earlier.noun();
+            granted.sentences.push(format!("the earlier {what} of {host} still applies; repeat this command to end that too").into());
+        }
+        Ok(granted)
+    }
+
+    fn undo_down(
+        &self,
+        host: &HostName,
+        taken: &UndoRecord,
+        asker: Requester<'_>,
+    ) -> Result<Accepted, CommandReply> {
         self.known_host(host)?;
         self.unfrozen(host)?;
         let lasts = |until: Option<Timestamp>| until.is_none_or(|until| self.now.civil < until);
@@ -96,16 +157,9 @@ impl CommandContext<'_> {
         match taken.pause.as_ref().filter(|pause| lasts(pause.until)) {
             Some(Pause { by, until, .. }) => granted.add(Accepted::one(
                 Entry::pause(host, by.clone(), *until, None),
-                text!(REPLIES, "undo/pause", host),
+                format!("the schedule of {host} is paused as it was before").into(),
             )),
             None => granted.sentences.push(text!(REPLIES, "release/pause", host)),
-        }
-        let own = self.ledger.host(host).leases.iter().filter(|lease| lease.by == asker.by);
-        for lease in own {
-            granted.add(Accepted::one(
-                self.end_lease(host, lease, asker.by),
-                text!(REPLIES, "release/lease", host),
-            ));
         }
         for lease in taken.leases.iter().filter(|lease| lasts(lease.until) && !self.is_spent(lease))
         {
