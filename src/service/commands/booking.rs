@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{Text, exactly, text};
+use spot_messages::{Text, exactly, list, text};
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
 use spot_planner::status::BookingView;
@@ -100,6 +100,10 @@ impl CommandContext<'_> {
             is_then && key.is_none_or(|key| key == booking.key())
         };
         let meant = all.iter().filter(|(booking, _)| is_meant(booking));
+        let own = Vec::from_iter(meant.clone().filter(|(booking, _)| booking.by == asker.by));
+        if from.is_some() && own.len() > 1 {
+            return cancel_together(&own, asker);
+        }
         let Some((booking, ended)) = meant.min_by_key(|(booking, _)| booking.by != asker.by) else {
             self.known_host(host)?;
             let sentence = match from {
@@ -155,4 +159,18 @@ impl CommandContext<'_> {
     fn typed_beginning(&self, booking: &BookingView) -> String {
         booking.typed_beginning(self.policy.and_then(Policy::zone))
     }
+}
+
+/// A time cannot tell bookings apart that begin in the same minute, so the user is asked first.
+fn cancel_together(
+    bookings: &[&(BookingView, Entry)],
+    asker: Requester<'_>,
+) -> Result<Accepted, CommandReply> {
+    let sentence =
+        format!("this cancels {}", list(bookings.iter().map(|(booking, _)| booking.describe())));
+    if !asker.confirmed {
+        return Err(CommandReply::Confirm { sentence });
+    }
+    let entries = bookings.iter().map(|(_, ended)| ended.clone()).collect();
+    Ok(Accepted { entries, ..Accepted::said(sentence.into()) })
 }

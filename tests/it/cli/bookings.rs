@@ -107,3 +107,16 @@ policies:
         assert!(out.contains(words), "{words}: {out}{err}");
     }
 }
+
+#[test]
+fn undo_does_not_guess_between_two_bookings_with_the_same_beginning() {
+    let home = Home::new();
+    let _service = home.service();
+    for (command, length) in [("up", "1h"), ("down", "8h")] {
+        assert_eq!(home.spot(&[command, "host3", "--from", "10:00", "--for", length]).0, 0);
+    }
+    let (code, _, err) = home.spot(&["undo", "host3", "--from", "10:00"]);
+    assert!(code != 0 && err.contains("host3 on from") && err.contains("host3 off from"), "{err}");
+    assert_eq!(home.spot(&["undo", "host3", "--from", "10:00", "--yes"]).0, 0);
+    assert!(home.json(&["status", "--json"])["bookings"][0].is_null());
+}
