@@ -36,7 +36,8 @@ use spot_model::request::Request;
 use spot_model::{
     Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
 };
-use spot_planner::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Ledger, WINDOW_COUNTS_AS_OPEN};
+use spot_planner::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Ledger};
+use spot_planner::reasons::pause::window_after;
 use spot_planner::reasons::votes::stand_in;
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
@@ -412,10 +413,7 @@ impl CommandContext<'_> {
         granted.entries.extend(leases.map(|lease| self.end_lease(name, lease, by)));
         let taken = self.active_leases(name).into_iter().filter(|lease| !spared(lease));
         granted.downs = self.undo_record(name, taken.collect(), by);
-        let backups = self.ledger.backups.runs(self.now.civil);
-        // A window that opens within half an hour counts as open already.
-        let after = self.now.civil + WINDOW_COUNTS_AS_OPEN;
-        let next = self.policy.and_then(|policy| policy.next_opening(name, after, &backups));
+        let next = self.facts().and_then(|facts| window_after(&facts, name, self.now.civil));
         // No window wakes a drained host.
         let is_drained = self.ledger.host(name).drained().is_some();
         let opens = if is_drained { None } else { next.as_ref().map(|(_, opening)| opening.opens) };
