@@ -234,7 +234,7 @@ pub fn bounds(
         commanded_guests: commanded
             .guests
             .into_iter()
-            .chain(guests::stopped_by_command(ledger, &dependencies, now))
+            .chain(guests::stopped_by_command(policy, seen, ledger, &dependencies, now))
             .collect(),
         left_for_test: commands::left_for_test(ledger),
         here: settings.here.clone(),

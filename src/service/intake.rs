@@ -4,7 +4,7 @@
 
 use spot_backend::Backend;
 use spot_messages::{BlockCode, Text};
-use spot_model::{HostName, Knock, Moment, Observation, Question};
+use spot_model::{HostName, Knock, Moment, Observation, Question, Vmid};
 use spot_planner::ledger::{Entry, Ledger, Wants};
 use spot_planner::plan::{Plan, PreviousTurn};
 use spot_planner::reasons::{Facts, end_now};
@@ -198,7 +198,8 @@ impl<S: Backend> Service<S> {
         }
     }
 
-    /// The questions that show whether the guests which are asked for in `inbox` run.
+    /// The questions that show whether the guests which are asked for in `inbox` run, and whether
+    /// they may be stopped.
     pub(super) fn questions_about_requested_guests(&self, inbox: &Inbox) -> Vec<Question> {
         let Some(seen) = &self.last_observation else { return Vec::new() };
         let context = self.context(seen, self.backend.now());
@@ -211,7 +212,17 @@ impl<S: Backend> Service<S> {
             _ => None,
         });
         let hosts = guests.map(|guest| &guest.host).filter(|host| seen.is_member(host));
-        hosts.cloned().map(Question::LiveGuests).collect()
+        let configs = inbox.commands.iter().filter_map(|submission| match &submission.command {
+            Command::StopGuest { guest } => context.number(guest).ok(),
+            _ => None,
+        });
+        let is_readable =
+            |vmid: &Vmid| seen.guests.get(vmid).is_some_and(|guest| seen.is_member(&guest.host));
+        hosts
+            .cloned()
+            .map(Question::LiveGuests)
+            .chain(configs.filter(is_readable).map(Question::Guest))
+            .collect()
     }
 
     /// Takes the previews out of the inbox. They are answered after this turn's observation, which
@@ -313,12 +324,19 @@ fn foreseen_effects(
                 block.guest == Some(*guest)
                     && matches!(block.code, BlockCode::GuestRunsOn | BlockCode::StillNeeded)
             });
-            obstacle.map_or(Ok(Vec::new()), |block| {
-                Err(CommandReply::Refused {
+            match obstacle {
+                None => Ok(Vec::new()),
+                // The block says that the shutdown follows later, but a refused command is not kept.
+                Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::Refused {
+                    sentence: format!("guest {guest} is not shut down, because it is still needed"),
+                    remedy: format!("spot why {guest} shows what needs it; try again after that")
+                        .into(),
+                }),
+                Some(block) => Err(CommandReply::Refused {
                     sentence: block.sentence.clone(),
                     remedy: block.remedy.clone(),
-                })
-            })
+                }),
+            }
         }
         _ => Ok(Vec::new()),
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
-use spot_model::{Observation, ObservedGuest, Vmid};
+use spot_model::{Observation, ObservedGuest, Tier, Vmid};
 use spot_planner::ledger::{GuestState, LeaseOrigin, Ledger};
 use spot_planner::reasons::dependencies::Dependencies;
 use spot_policy::{GuestRule, GuestTraits, OrElse, Otherwise, Policy};
@@ -42,7 +42,7 @@ pub(super) fn guest_bounds(
         }
     }
     bounds.may_stop.extend(rested(policy, seen, ledger, false));
-    bounds.may_stop.extend(stopped_by_command(ledger, dependencies, now));
+    bounds.may_stop.extend(stopped_by_command(policy, seen, ledger, dependencies, now));
 
     let to_start_again = ledger.guests.iter().filter(|(_, record)| record.stopped().is_some());
     bounds.may_start.extend(to_start_again.map(|(vmid, _)| vmid));
@@ -56,8 +56,10 @@ pub(super) fn guest_bounds(
 }
 
 /// The guests that `spot down --guest` may stop now: `spot` started them on request, and neither a
-/// running guest nor a storage needs them.
+/// running guest nor a storage needs them. One that boots with an always-on host may be the router.
 pub(super) fn stopped_by_command(
+    policy: &Policy,
+    seen: &Observation,
     ledger: &Ledger,
     dependencies: &Dependencies,
     now: Timestamp,
@@ -66,11 +68,19 @@ pub(super) fn stopped_by_command(
         dependencies.users_of(guest).any(|user| ledger.guest(user).runs().is_some())
             || dependencies.servers().any(|(_, server)| server == guest)
     };
+    let always_runs = |guest: Vmid| {
+        let host = seen.guests.get(&guest).and_then(|guest| policy.host(&guest.host));
+        host.is_some_and(|host| host.tier == Tier::Low)
+            && seen.guest_facts(guest).is_some_and(|config| config.onboot)
+    };
     let commanded = ledger.guests.iter().filter(|(_, record)| {
         record.started_on_request
             && record.stop_request.as_ref().is_some_and(|stop| now < stop.expires())
     });
-    commanded.map(|(vmid, _)| *vmid).filter(|vmid| !is_needed(*vmid)).collect()
+    commanded
+        .map(|(vmid, _)| *vmid)
+        .filter(|vmid| !is_needed(*vmid) && !always_runs(*vmid))
+        .collect()
 }
 
 fn was_stopped_by_others(guest: Vmid, ledger: &Ledger) -> bool {

@@ -77,6 +77,10 @@ impl CommandContext<'_> {
             let why = "spot did not start it on request, but it came up with its host, by a policy \
                        or in PVE";
             (why.into(), "shut it down in PVE")
+        } else if facts.is_always_on(&guest.host)
+            && self.seen.guest_facts(vmid).is_some_and(|config| config.onboot)
+        {
+            ("it starts at boot on a host that is always on".into(), IN_PVE)
         } else if !users.is_empty() {
             (format!("it is needed by {users}"), "first stop the guests that need it")
         } else if let Some(lock) = guest.busy_lock() {

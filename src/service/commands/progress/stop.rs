@@ -18,10 +18,11 @@ impl TurnSnapshot<'_> {
         if record.pending_stop(self.now).is_some() || self.ledger.has_request_for(guest) {
             let mut blocks =
                 self.plan.blocked.iter().filter(|_| !self.ledger.has_request_for(guest));
-            let sentence = match blocks.find(|block| block.guest == Some(guest)) {
-                Some(block) => format!("the shutdown has to wait: {}", block.sentence),
-                None => format!("guest {guest} is shutting down"),
-            };
+            let sentence =
+                match blocks.find(|block| block.guest == Some(guest) || block.code.blocks_all()) {
+                    Some(block) => format!("the shutdown has to wait: {}", block.sentence),
+                    None => format!("guest {guest} is shutting down"),
+                };
             return command.with_state(self.now, CommandState::UnderWay, sentence);
         }
         let failure = record.failures.get(&AttemptKind::Guest);
