@@ -326,7 +326,7 @@ fn foreseen_effects(
             });
             match obstacle {
                 None => Ok(Vec::new()),
-                // The block says that the shutdown follows later, but a refused command is not kept.
+                // The block promises a later shutdown, but a refused command is not kept.
                 Some(block) if block.code == BlockCode::StillNeeded => Err(CommandReply::Refused {
                     sentence: format!("guest {guest} is not shut down, because it is still needed"),
                     remedy: format!("spot why {guest} shows what needs it; try again after that")

@@ -137,7 +137,8 @@ impl CommandContext<'_> {
         let mut granted = self.release(host, asker, ReleaseScope::Undo(newest))?;
         if let Some(earlier) = all.into_iter().rfind(|what| Some(*what) != newest) {
             let what = earlier.noun();
-            granted.sentences.push(format!("the earlier {what} of {host} still applies; repeat this command to end that too").into());
+            let stays = format!("the earlier {what} of {host} still applies");
+            granted.sentences.push(format!("{stays}; a further undo ends that too").into());
         }
         Ok(granted)
     }
