@@ -18,6 +18,10 @@ jobs:
       - uses: actions/checkout@v7
       - run: cargo install --locked mdbook --version 0.5.2
       - run: mdbook build docs
+        env:
+          # The page for a wrong address finds its style sheets and links below this path.
+          MDBOOK_OUTPUT__HTML__SITE_URL: /${{ github.event.repository.name }}/
+          MDBOOK_OUTPUT__HTML__GIT_REPOSITORY_URL: ${{ github.server_url }}/${{ github.repository }}
       - uses: actions/upload-pages-artifact@v4
         with:
           path: target/manual
