@@ -18,9 +18,9 @@ use super::hosts::{ServedStorage, served, wake_addresses_with_report};
 use super::time_zone;
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
-const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// The configurations of hundreds of guests take this long.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 
 /// What the cluster has answered.
 pub struct Findings {
@@ -82,7 +82,7 @@ pub async fn read(
 ) -> Result<Findings, Box<Observation>> {
     let tell = |sentence: &str| progress(ReadingStep::Sentence(sentence));
     tell("Reading the cluster. That takes some seconds, and changes nothing.");
-    let first = backend.observe_once(&[], MEMBERS_WITHIN).await;
+    let first = backend.observe_once(&[], MEMBERSHIP_TIMEOUT).await;
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
     let mut questions = copy::questions(&first);
     questions.extend([Question::BackupJobs, Question::Permissions]);
@@ -92,7 +92,7 @@ pub async fn read(
         .into_iter()
         .flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]);
     let all = Vec::from_iter(questions.iter().cloned().chain(of_upkeep));
-    let mut seen = backend.observe_once(&all, ANSWERS_WITHIN).await;
+    let mut seen = backend.observe_once(&all, ANSWER_TIMEOUT).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
     }

@@ -35,7 +35,7 @@ const WEEK: Duration = Duration::from_hours(7 * 24);
 /// The interval of turns while nothing happens. Windows and leases still end on time.
 const STRIDE: Duration = Duration::from_mins(15);
 /// A guest in use is asked for at its door this often.
-const VISITS_EVERY: Duration = Duration::from_mins(10);
+const DOOR_VISIT_INTERVAL: Duration = Duration::from_mins(10);
 /// A guest that its user starts is not there for some seconds, whatever the policy says.
 const A_START: Duration = Duration::from_secs(10);
 
@@ -328,7 +328,7 @@ fn visits(home: &Home, name: &str, door: &Door, from: Timestamp) -> Vec<(Duratio
         DoorTarget::GuestNamed(name) => look.name.as_ref() == Some(name),
         DoorTarget::Host(host) => home.host_of(**vmid) == Some(host),
     };
-    let every = VISITS_EVERY.min(door.idle / 2).max(Duration::from_mins(1));
+    let every = DOOR_VISIT_INTERVAL.min(door.idle / 2).max(Duration::from_mins(1));
     let guests = home.findings.seen.guests.iter().filter(is_behind);
     let times = guests.flat_map(|(vmid, _)| uses(home, *vmid, from)).flat_map(|(begins, ends)| {
         std::iter::successors(Some(begins), move |at| Some(*at + every))

@@ -64,7 +64,7 @@ const WAKE_CARD_CHECK: &str = "wake_card";
 /// The remedy for a check that an earlier fault has made impossible.
 const FIX_EARLIER_PROBLEM: &str = "fix the problem above first";
 /// A host that has not answered within this time counts as unreachable.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(12);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(12);
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, JsonSchema)]
 #[serde(rename_all = "lowercase")]
@@ -388,12 +388,12 @@ async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observ
     if policy.is_some() {
         questions.extend([Question::BackupJobs, Question::Storages]);
     }
-    let seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    let seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
     let of_guests = policy.map(|policy| needs::questions(policy, &seen)).unwrap_or_default();
     if of_guests.is_empty() {
         return Ok(seen);
     }
-    Ok(backend.observe_once(&of_guests, ANSWERS_WITHIN).await)
+    Ok(backend.observe_once(&of_guests, ANSWER_TIMEOUT).await)
 }
 
 /// The answer to `question`, if there is one.

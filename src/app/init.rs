@@ -126,10 +126,10 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
     say(&format!("This writes {file}.", file = places.config.display()));
     let keep_policies = may_write(&places, args, &mut ask)?;
 
-    let door = first_door(&args.access, &mut ask).await?;
-    let token = token(&args.access, door.as_ref(), &mut ask).await?;
+    let endpoint = first_endpoint(&args.access, &mut ask).await?;
+    let token = token(&args.access, endpoint.as_ref(), &mut ask).await?;
     ask.all_answered()?;
-    let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
+    let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
 
     let mut found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
     let by_host = [("--host", &args.access.hosts), ("--tier", &args.tiers), ("--mac", &args.macs)];
@@ -318,7 +318,7 @@ fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow:
 }
 
 /// The first address, and its certificate once a person has confirmed it.
-async fn first_door(
+async fn first_endpoint(
     args: &AccessArgs,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Fingerprint)>> {
@@ -369,7 +369,7 @@ async fn first_door(
 /// The token's name and secret, once the host behind `door` has accepted them.
 async fn token(
     args: &AccessArgs,
-    door: Option<&(String, Fingerprint)>,
+    endpoint: Option<&(String, Fingerprint)>,
     ask: &mut Prompter,
 ) -> anyhow::Result<Option<(String, Secret)>> {
     if args.token_id.is_none() && ask.is_interactive() {
@@ -399,7 +399,7 @@ async fn token(
             None => ask.secret("--token-file or --token-env", "The token's secret (not shown)")?,
         };
         let Some((token, secret)) = token.zip(secret) else { return Ok(None) };
-        let Some((url, pin)) = door else { return Ok(None) };
+        let Some((url, pin)) = endpoint else { return Ok(None) };
         match discovery::accepted(url, *pin, &token, &secret).await {
             Ok(secret) => return Ok(Some((token, secret))),
             Err(why) => ask.again(given.is_some(), why)?,

@@ -58,9 +58,9 @@ pub struct QuorumArgs {
 }
 
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
-const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// A report may take 45 s; after this time it counts as missing.
-const REPORTS_WITHIN: Duration = Duration::from_secs(50);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(50);
 
 #[derive(Serialize, JsonSchema)]
 pub(crate) struct QuorumReport {
@@ -174,13 +174,13 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
 /// Asks every member for its report, once, and waits until each has arrived or failed.
 async fn reports(config: &Config, policy: &Policy) -> anyhow::Result<Observation> {
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?;
-    let seen = backend.observe_once(&[Question::ConfiguredVotes], MEMBERS_WITHIN).await;
+    let seen = backend.observe_once(&[Question::ConfiguredVotes], MEMBERSHIP_TIMEOUT).await;
     if seen.members().is_empty() {
         anyhow::bail!(check::why_no_answer(&seen));
     }
     output::remark(&phrase!(COMMANDS, "reports"));
     let reports: Vec<Question> = seen.members().into_iter().map(Question::Evidence).collect();
-    Ok(backend.observe_once(&reports, REPORTS_WITHIN).await)
+    Ok(backend.observe_once(&reports, REPORT_TIMEOUT).await)
 }
 
 /// The members' reports, and the bounds of the gate.

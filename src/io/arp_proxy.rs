@@ -24,13 +24,13 @@ use tokio::sync::watch;
 use tokio::time::{Instant, timeout_at};
 
 /// The interface, its address and the permission are checked again after this time.
-const CHECKED_EVERY: Duration = Duration::from_secs(30);
+const INTERFACE_CHECK_INTERVAL: Duration = Duration::from_secs(30);
 /// At most this many frames are read …
 const FRAMES_AT_ONCE: usize = 32;
 /// … in this time, so that a flood delays no turn. The kernel drops the others.
-const FRAMES_EVERY: Duration = Duration::from_millis(20);
+const FRAME_BATCH_INTERVAL: Duration = Duration::from_millis(20);
 /// The shortest time between two turns that the listener asks for.
-const RINGS_EVERY: Duration = Duration::from_secs(1);
+const MIN_TURN_INTERVAL: Duration = Duration::from_secs(1);
 
 /// What a listener needs of the service.
 pub trait Doorbell {
@@ -50,7 +50,7 @@ pub async fn listen(mut orders: watch::Receiver<ArpProxyOrder>, bell: impl Doorb
         listener.take_up(&order);
         tokio::select! {
             changed = orders.changed() => if changed.is_err() { return },
-            () = listener.work(&order, now() + CHECKED_EVERY) => {}
+            () = listener.work(&order, now() + INTERFACE_CHECK_INTERVAL) => {}
         }
     }
 }
@@ -123,7 +123,7 @@ impl<B: Doorbell> Listener<B> {
     async fn work(&mut self, order: &ArpProxyOrder, until: Instant) {
         let (mut frames, mut counted_since) = (0, now());
         while now() < until {
-            if now() >= counted_since + FRAMES_EVERY {
+            if now() >= counted_since + FRAME_BATCH_INTERVAL {
                 (frames, counted_since) = (0, now());
             }
             let protocol_due = self.session.as_ref().map(|it| self.began + it.protocol.next_due());
@@ -132,7 +132,7 @@ impl<B: Doorbell> Listener<B> {
                 Some(session) if frames < FRAMES_AT_ONCE => {
                     timeout_at(due, session.socket.receive()).await.ok()
                 }
-                Some(_) => rest_until(counted_since + FRAMES_EVERY).await,
+                Some(_) => rest_until(counted_since + FRAME_BATCH_INTERVAL).await,
                 None => rest_until(due).await,
             };
             frames += usize::from(received.is_some());
@@ -196,7 +196,7 @@ impl<B: Doorbell> Listener<B> {
     }
 
     fn ring_soon(&mut self) {
-        self.ring_due = Some(self.rung.map_or_else(now, |rung| rung + RINGS_EVERY));
+        self.ring_due = Some(self.rung.map_or_else(now, |rung| rung + MIN_TURN_INTERVAL));
     }
 }
 

@@ -28,7 +28,7 @@ const HOST: &str = "{host}";
 /// The maximum number of concurrent checks; others start with a later observation.
 const AT_ONCE: usize = 8;
 /// Older answers are dropped.
-const FORGET_AFTER: Duration = Duration::from_secs(600);
+const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 
 /// A command or URL with its timeout.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -138,7 +138,7 @@ impl<S: Backend> Backend for WithChecks<S> {
         }
         let mut seen = self.backend.observe(&others).await;
         let mut answers = self.answers.borrow_mut();
-        answers.known.retain(|_, stamped| now.since(stamped.asked) <= FORGET_AFTER);
+        answers.known.retain(|_, stamped| now.since(stamped.asked) <= MAX_ANSWER_AGE);
         if !answers.known.is_empty() {
             let checked = answers.known.iter().map(|(one, answer)| (one.clone(), answer.clone()));
             seen.answers.extend(checked);

@@ -35,7 +35,7 @@ pub use setup::{
 pub use shutdown::{ssh_login, try_login};
 use spot_backend::link::{MachineLink, WebCall};
 use spot_backend::{Backend, TransportError};
-use spot_model::machine::CUT_FOR;
+use spot_model::machine::PLUG_OFF_DURATION;
 use spot_model::request::{Request, RequestResult, WakeStep};
 use spot_model::{
     Answer, Gap, HostName, Moment, Observation, ObservedHost, ObservedPower, Question, Readiness,
@@ -46,15 +46,15 @@ use ways::Ways;
 pub use ways::{PowerReading, read, switch_on};
 
 /// A machine in the same network answers within milliseconds.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(3);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(3);
 /// Turns that follow each other sooner use the same answer.
-const ASKED_EVERY: Duration = Duration::from_secs(2);
+const PROBE_INTERVAL: Duration = Duration::from_secs(2);
 /// A machine is off once it has been silent for this long, and at least twice.
-const SILENT_FOR: Duration = Duration::from_secs(30);
+const SILENCE_UNTIL_OFF: Duration = Duration::from_secs(30);
 /// Readings further apart prove nothing about the time between them.
 const READINGS_APART: Duration = Duration::from_secs(30);
 /// Older answers are dropped.
-const FORGET_AFTER: Duration = Duration::from_secs(600);
+const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 
 /// The result of probing a machine once.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -90,7 +90,7 @@ impl MachineState {
             }
             ProbeResult::Silent(_) => {
                 let since = *self.silent_since.get_or_insert(asked);
-                if self.serves != Some(true) || asked.since(since) >= SILENT_FOR {
+                if self.serves != Some(true) || asked.since(since) >= SILENCE_UNTIL_OFF {
                     (self.serves, self.up) = (Some(false), None);
                 }
             }
@@ -187,7 +187,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         for (name, machine) in &self.setup.machines {
             let mut cache = self.cache.borrow_mut();
             let known = cache.machines.entry(name.clone()).or_default();
-            if known.asking || known.asked.is_some_and(|at| now.since(at) < ASKED_EVERY) {
+            if known.asking || known.asked.is_some_and(|at| now.since(at) < PROBE_INTERVAL) {
                 continue;
             }
             (known.asked, known.asking) = (Some(now), true);
@@ -222,7 +222,8 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
 
     fn read_way(&mut self, way: &str, asked: Moment) {
         // Any command, even one that only reads, may end the delay that Tasmota is counting.
-        let cut = self.cache.borrow().cut.get(way).is_some_and(|at| asked.since(*at) < CUT_FOR);
+        let cut =
+            self.cache.borrow().cut.get(way).is_some_and(|at| asked.since(*at) < PLUG_OFF_DURATION);
         if cut || !self.cache.borrow_mut().reading.insert(way.to_owned()) {
             return;
         }
@@ -254,7 +255,7 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             }
             seen.gaps.extend(known.fault.map(|why| Gap { what: format!("machine {name}"), why }));
         }
-        cache.answers.retain(|_, stamped| now.since(stamped.asked) <= FORGET_AFTER);
+        cache.answers.retain(|_, stamped| now.since(stamped.asked) <= MAX_ANSWER_AGE);
         if !cache.answers.is_empty() {
             seen.answers.extend(cache.answers.clone());
         }
@@ -292,7 +293,8 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
         let doubted =
             |known: &MachineState| known.silent_since.filter(|_| known.serves == Some(true));
         let since = self.cache.borrow().machines.values().filter_map(doubted).min();
-        let again = since.map(|since| since.plus(SILENT_FOR).max(self.now().plus(ASKED_EVERY)));
+        let again =
+            since.map(|since| since.plus(SILENCE_UNTIL_OFF).max(self.now().plus(PROBE_INTERVAL)));
         let again = again.filter(|again| again.monotonic < at.monotonic);
         self.backend.wait_until(again.unwrap_or(at)).await;
     }
@@ -351,13 +353,13 @@ pub async fn probe_machine(
 ) -> ProbeResult {
     let found = match &machine.probe {
         MachineProbe::Tcp(address) => {
-            link.connect(address, ANSWERS_WITHIN).await.map(|()| ProbeResult::Serves(None))
+            link.connect(address, ANSWER_TIMEOUT).await.map(|()| ProbeResult::Serves(None))
         }
         MachineProbe::Pbs(api) => {
             pbs::uptime(link, name.as_str(), api).await.map(ProbeResult::Serves)
         }
         MachineProbe::Url(url) => {
-            let call = WebCall { status_only: true, ..url.call(name.as_str(), ANSWERS_WITHIN) };
+            let call = WebCall { status_only: true, ..url.call(name.as_str(), ANSWER_TIMEOUT) };
             link.fetch(call).await.map(|reply| {
                 // A proxy in front of it answers with such an error while it is off.
                 match reply.status {

@@ -71,7 +71,7 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
         tokio::select! {
             () = &mut reading => ending.await,
             ended = &mut ending => {
-                let _still_open = timeout(OUTPUT_WITHIN, reading).await;
+                let _ = timeout(OUTPUT_WITHIN, reading).await;
                 ended
             }
         }
@@ -127,7 +127,7 @@ impl ProcessGroup {
         self.id = None;
         // The guard is killed before its pipe is closed, so that it spares what was left running.
         if let Some(mut guard) = self.guard.take() {
-            let _gone = guard.start_kill();
+            let _ = guard.start_kill();
         }
     }
 }
@@ -143,7 +143,7 @@ impl Drop for ProcessGroup {
     fn drop(&mut self) {
         if let Some(group) = self.id {
             // An error means that the group has ended already.
-            let _gone = killpg(group, Signal::SIGKILL);
+            let _ = killpg(group, Signal::SIGKILL);
         }
     }
 }

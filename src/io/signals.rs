@@ -31,7 +31,7 @@ const LIST_EVERY: Duration = Duration::from_secs(15 * 60);
 pub const DATE: &str = "{date}";
 /// The pause after a failed read; it doubles up to the interval. So one missed answer does not
 /// leave a signal that is read once an hour unreadable for an hour.
-const AGAIN_AFTER: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// The time limit of a read.
 const WITHIN: Duration = Duration::from_secs(5);
 /// Tariffs' servers are slow when tomorrow's prices appear, and nothing waits for a list.
@@ -107,7 +107,7 @@ impl SignalSource {
         let public = self.request().and_then(limits::of).map(|limit| limit.every);
         let every = if self.every == EVERY { public.unwrap_or(usual) } else { self.every };
         match failures.checked_sub(1) {
-            Some(before) => AGAIN_AFTER.saturating_mul(1 << before.min(16)).min(every),
+            Some(before) => RETRY_DELAY.saturating_mul(1 << before.min(16)).min(every),
             None => every,
         }
     }
@@ -125,7 +125,7 @@ pub fn follow<C: Clock>(
     for (name, source) in sources.clone() {
         let (clock, note, limits) = (clock.clone(), note.clone(), limits.clone());
         let mut paused = paused.clone();
-        let _read = tokio::task::spawn_local(async move {
+        tokio::task::spawn_local(async move {
             let mut failures = 0;
             while paused.wait_for(|names| !names.contains(&name)).await.is_ok() {
                 let began = limits.reserve(source.request(), clock.now().monotonic);

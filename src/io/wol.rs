@@ -279,7 +279,7 @@ impl NetworkWaker {
                 }
             }
         }
-        if let (false, Some(wanted)) = (any, &target.interface) {
+        if !any && let Some(wanted) = &target.interface {
             sent.faults.insert(if links.is_empty() {
                 format!("the interface {wanted} is not there, or not up")
             } else {

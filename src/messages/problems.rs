@@ -12,11 +12,11 @@ pub const AT_ONCE: Duration = Duration::ZERO;
 /// A shorter loss of quorum is normal: corosync needs this long to form a new ring.
 const NEW_RING_WITHIN: Duration = Duration::from_secs(30);
 /// A fault that needs the owner is sent when further turns have shown it too.
-const CONFIRMED_AFTER: Duration = Duration::from_mins(1);
+const CONFIRMATION_DELAY: Duration = Duration::from_mins(1);
 /// The reboot of a standalone host or a QDevice looks like its loss, so it has this long to return.
-pub const REBOOTS_WITHIN: Duration = Duration::from_mins(5);
+pub const REBOOT_GRACE: Duration = Duration::from_mins(5);
 /// A fault that may pass by itself, as with a reboot, is sent if it has not by then.
-pub const MAY_PASS_WITHIN: Duration = Duration::from_mins(10);
+pub const TRANSIENT_FAULT_GRACE: Duration = Duration::from_mins(10);
 /// A guest that should run has waited this long before the owner is told.
 const GUEST_WAITS_FOR: Duration = Duration::from_mins(30);
 /// The forecast of a missed backup changes with the voters, so it must stand for a while.
@@ -40,80 +40,84 @@ impl BlockCode {
             // The quorum.
             NoQuorum => urgent(Quorum, NEW_RING_WITHIN).fault(Always),
             RescueImpossible | RescueReported => urgent(Quorum, AT_ONCE).fault(Always),
-            DeviceSilent => warning(Quorum, REBOOTS_WITHIN).fault(Always),
-            HaNoSpareVote => warning(Quorum, MAY_PASS_WITHIN),
+            DeviceSilent => warning(Quorum, REBOOT_GRACE).fault(Always),
+            HaNoSpareVote => warning(Quorum, TRANSIENT_FAULT_GRACE),
             Rescue => warning(Quorum, NEW_RING_WITHIN).until(VotesSuffice),
             VotesInDisorder => {
-                warning(Quorum, MAY_PASS_WITHIN).fault(OnceRaised).with(&[StopsAllPowerOffs])
+                warning(Quorum, TRANSIENT_FAULT_GRACE).fault(OnceRaised).with(&[StopsAllPowerOffs])
             }
             WatchdogReset => warning(Quorum, AT_ONCE).until(QuietWeek),
 
             // Hosts.
             ConfigRose | PlugOff => urgent(Hosts, AT_ONCE).fault(Always),
-            HostLost => urgent(Hosts, CONFIRMED_AFTER).until(HostBack).fault(Always),
-            OutageHeld => urgent(Hosts, CONFIRMED_AFTER),
-            CertificateEnds | ScrubOverdue => warning(Hosts, CONFIRMED_AFTER),
+            HostLost => urgent(Hosts, CONFIRMATION_DELAY).until(HostBack).fault(Always),
+            OutageHeld => urgent(Hosts, CONFIRMATION_DELAY),
+            CertificateEnds | ScrubOverdue => warning(Hosts, CONFIRMATION_DELAY),
             DrainedLong => warning(Hosts, AT_ONCE).with(&[LoggedOnce]),
             HookFailed => {
-                warning(Hosts, CONFIRMED_AFTER).until(HostSeen).fault(Always).with(&[KeepsOn])
+                warning(Hosts, CONFIRMATION_DELAY).until(HostSeen).fault(Always).with(&[KeepsOn])
             }
             HostNotReady => warning(Hosts, AT_ONCE).until(HostReady).with(&[FullDelay]),
             HoursLost => warning(Hosts, AT_ONCE).with(&[Event]),
             LeaseSuspended => warning(Hosts, AT_ONCE),
             LowAbsent | NotReady | Outside => {
-                warning(Hosts, MAY_PASS_WITHIN).until(HostReady).fault(Always)
+                warning(Hosts, TRANSIENT_FAULT_GRACE).until(HostReady).fault(Always)
             }
-            NotSent => warning(Hosts, CONFIRMED_AFTER).until(HostReady).fault(Always),
+            NotSent => warning(Hosts, CONFIRMATION_DELAY).until(HostReady).fault(Always),
             RebootStuck => warning(Hosts, AT_ONCE).until(HostReady).fault(Always),
             SleepUndone => warning(Hosts, AT_ONCE).until(QuietWeek).with(&[KeepsOn, Lasting]),
-            SlowStop => warning(Hosts, MAY_PASS_WITHIN).until(HostOff).fault(Always),
+            SlowStop => warning(Hosts, TRANSIENT_FAULT_GRACE).until(HostOff).fault(Always),
             StaysOn => warning(Hosts, WASTES_POWER_FOR).until(HostOff),
             StaysOnDaily => warning(Hosts, AT_ONCE).until(QuietWeek),
             StopFailing => warning(Hosts, AT_ONCE).until(HostOff).fault(Always).with(&[Retried]),
             WakeFailing => warning(Hosts, AT_ONCE).until(HostReady).fault(Always).with(&[Retried]),
-            ShutByHand => remark(Hosts, MAY_PASS_WITHIN).until(HostSeen).with(&[IntendedOff]),
+            ShutByHand => remark(Hosts, TRANSIENT_FAULT_GRACE).until(HostSeen).with(&[IntendedOff]),
 
             // Guests.
             GuestLeftPaused => urgent(Guests, AT_ONCE).until(GuestRuns).fault(Always),
-            AlwaysSends | DoorAddressWrong | GuestRunsOn => warning(Guests, CONFIRMED_AFTER),
-            DoorAddressTaken => warning(Guests, CONFIRMED_AFTER).until(DoorListens),
+            AlwaysSends | DoorAddressWrong | GuestRunsOn => warning(Guests, CONFIRMATION_DELAY),
+            DoorAddressTaken => warning(Guests, CONFIRMATION_DELAY).until(DoorListens),
             DoorUnused | HostFenced => warning(Guests, AT_ONCE).until(QuietWeek),
             GuestWaits => warning(Guests, GUEST_WAITS_FOR).until(GuestRuns),
             NeededNotReady => warning(Guests, AT_ONCE).until(GuestRuns),
-            NeedsCircle | NeedsUnknown => warning(Guests, MAY_PASS_WITHIN),
-            RunsWithout => warning(Guests, MAY_PASS_WITHIN).until(HostSeen),
+            NeedsCircle | NeedsUnknown => warning(Guests, TRANSIENT_FAULT_GRACE),
+            RunsWithout => warning(Guests, TRANSIENT_FAULT_GRACE).until(HostSeen),
             DoorInVain => remark(Guests, AT_ONCE),
-            GuestOff => remark(Guests, MAY_PASS_WITHIN).until(GuestRuns),
+            GuestOff => remark(Guests, TRANSIENT_FAULT_GRACE).until(GuestRuns),
 
             // Policies.
-            PolicyRefused => warning(Policies, CONFIRMED_AFTER).fault(Always).with(&[Local]),
+            PolicyRefused => warning(Policies, CONFIRMATION_DELAY).fault(Always).with(&[Local]),
             PolicyUnreached => warning(Policies, POLICY_UNREACHED_FOR).with(&[Local]),
-            StorageUndeclared => warning(Policies, MAY_PASS_WITHIN).until(HostSeen),
-            NeedsMismatch => remark(Policies, MAY_PASS_WITHIN).until(HostSeen),
-            NoBackupJob | TrafficUncounted => remark(Policies, MAY_PASS_WITHIN),
+            StorageUndeclared => warning(Policies, TRANSIENT_FAULT_GRACE).until(HostSeen),
+            NeedsMismatch => remark(Policies, TRANSIENT_FAULT_GRACE).until(HostSeen),
+            NoBackupJob | TrafficUncounted => remark(Policies, TRANSIENT_FAULT_GRACE),
 
             // The service itself, and backups.
             AnotherSpot => urgent(Service, AT_ONCE).fault(Always).with(&[BlocksAll]),
-            Trouble => urgent(Service, CONFIRMED_AFTER).fault(Always).with(&[Local]),
+            Trouble => urgent(Service, CONFIRMATION_DELAY).fault(Always).with(&[Local]),
             BackupFailed | BackupLost => warning(Service, AT_ONCE),
-            BackupHeldOff => warning(Service, MAY_PASS_WITHIN).with(&[Event, Forecast]),
+            BackupHeldOff => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Event, Forecast]),
             BackupMissed => warning(Service, FORECAST_STANDS_FOR),
-            BackupsUnseen => warning(Service, MAY_PASS_WITHIN).with(&[FullDelay]),
+            BackupsUnseen => warning(Service, TRANSIENT_FAULT_GRACE).with(&[FullDelay]),
             ClockUnsure | PoolHidden => {
-                warning(Service, MAY_PASS_WITHIN).fault(Always).with(&[BlocksAll])
+                warning(Service, TRANSIENT_FAULT_GRACE).fault(Always).with(&[BlocksAll])
             }
-            DoorNotPermitted | DoorUnusable => warning(Service, MAY_PASS_WITHIN).until(DoorListens),
-            DoorWithoutTarget | KnockDeaf | NoPrices => warning(Service, MAY_PASS_WITHIN),
-            NoUrl => warning(Service, MAY_PASS_WITHIN).fault(Always).with(&[StopsAllPowerOffs]),
+            DoorNotPermitted | DoorUnusable => {
+                warning(Service, TRANSIENT_FAULT_GRACE).until(DoorListens)
+            }
+            DoorWithoutTarget | KnockDeaf | NoPrices => warning(Service, TRANSIENT_FAULT_GRACE),
+            NoUrl => {
+                warning(Service, TRANSIENT_FAULT_GRACE).fault(Always).with(&[StopsAllPowerOffs])
+            }
             ChannelFailing => warning(Service, AT_ONCE).with(&[Local]),
             ServiceCrashing => warning(Service, AT_ONCE).fault(Always).with(&[Local]),
-            DeadManFailing => warning(Service, MAY_PASS_WITHIN).with(&[Local, FullDelay]),
-            NotListening => warning(Service, MAY_PASS_WITHIN).with(&[Local]),
-            RightMissing => warning(Service, MAY_PASS_WITHIN).fault(WhenArmed),
-            SignalUnread => warning(Service, MAY_PASS_WITHIN).with(&[LoggedOnce]),
-            Unseen => {
-                warning(Service, MAY_PASS_WITHIN).fault(OnceRaised).with(&[BlocksAll, LoggedOnce])
-            }
+            DeadManFailing => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Local, FullDelay]),
+            NotListening => warning(Service, TRANSIENT_FAULT_GRACE).with(&[Local]),
+            RightMissing => warning(Service, TRANSIENT_FAULT_GRACE).fault(WhenArmed),
+            SignalUnread => warning(Service, TRANSIENT_FAULT_GRACE).with(&[LoggedOnce]),
+            Unseen => warning(Service, TRANSIENT_FAULT_GRACE)
+                .fault(OnceRaised)
+                .with(&[BlocksAll, LoggedOnce]),
             SignalAsleep => remark(Service, MINOR_BLOCK_LASTS),
 
             // Blocks that matter only if they last.

@@ -11,7 +11,7 @@ pub const PACKET: &str = "packet";
 /// A machine must be measured as off for this long before its plug may be switched off.
 pub const OFF_PROVEN_AFTER: Duration = Duration::from_secs(60);
 /// How long a plug stays off in a wake. A power supply notices the loss of its mains by then.
-pub const CUT_FOR: Duration = Duration::from_secs(15);
+pub const PLUG_OFF_DURATION: Duration = Duration::from_secs(15);
 /// Whatever draws more is at work, and its plug is never switched off.
 pub const OFF_AT_MOST_MILLIWATTS: u64 = 30_000;
 

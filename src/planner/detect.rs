@@ -48,7 +48,7 @@ use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal, u
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
 /// How often the progress of a running migration is read.
-const PROGRESS_EVERY: Duration = Duration::from_secs(5);
+const PROGRESS_READ_INTERVAL: Duration = Duration::from_secs(5);
 /// PVE shows the last report of a host for this long if no newer one comes.
 const REPORT_KEPT_FOR: Duration = Duration::from_mins(5);
 /// Uptimes are in whole seconds, and slightly older than the time they are compared with.
@@ -201,7 +201,7 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
 fn progress_question(sent: &InFlight, upid: &str, seen: &Observation) -> Option<Question> {
     let question = Question::TaskProgress(upid.to_owned());
     let known = seen.answers.get(&question);
-    let fresh = known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_EVERY);
+    let fresh = known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_READ_INTERVAL);
     (sent.request.migrates() && !fresh).then_some(question)
 }
 

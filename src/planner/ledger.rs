@@ -60,8 +60,8 @@ pub use declined::DeclinedPowerOff;
 pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{
-    FOLLOWS_WITHIN, NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN, SAVING_LASTS, SHORT_STAY,
-    SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
+    HA_FOLLOW_TIMEOUT, NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN, SAVING_LASTS,
+    SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};

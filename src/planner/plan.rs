@@ -27,7 +27,7 @@ pub use context::{PlanContext, PlannedMove, StageOutput};
 use guests::{needs, pacing, place, preempt, timed};
 pub use hosts::coming_sleeps::{ComingSleeps, SleepVerdict};
 pub use hosts::refusal_facts::fingerprint;
-pub use hosts::ways::{MEASURED_FOR, unknown_ways};
+pub use hosts::ways::{MAX_METER_READING_AGE, unknown_ways};
 use hosts::{ahead, hooks, power_off, questions, wake, warnings};
 use jiff::Timestamp;
 pub use main_reason::MainReason;
@@ -52,14 +52,14 @@ use crate::ledger::{Entry, Ledger, NotMoved, SHORTEST_SLEEP};
 use crate::reasons::door_address::DoorAddressView;
 use crate::reasons::knock::{KnockTarget, watched_macs};
 use crate::reasons::{
-    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, May, blocked, schedule, signal,
+    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, PlanResult, blocked, schedule, signal,
 };
 
 /// After the last sign of another `spot`, nothing is moved or switched off for this long.
 const PAUSE_AFTER_OTHER_INSTANCE: Duration = Duration::from_secs(1800);
 /// A guest on its target must be reported running within this time; otherwise its placement is
 /// dropped.
-const ARRIVES_WITHIN: Duration = Duration::from_secs(600);
+const ARRIVAL_TIMEOUT: Duration = Duration::from_secs(600);
 
 /// State that is passed from one plan to the next and not stored.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -208,7 +208,7 @@ pub fn plan(
     }
     note_revisit_times(&ctx);
     for until in all.blocked.iter().filter_map(|block| block.until) {
-        ctx.waits_until(until);
+        ctx.replan_if_future(until);
     }
     reports::lost_backups::report(&ctx, &mut all, &mut plan.findings);
     plan.findings.extend(reports::watchdog::report(&ctx));
@@ -402,7 +402,7 @@ fn build_context<'a>(
 }
 
 /// Whether anything may be moved or switched off.
-fn may_act(ctx: &PlanContext<'_>) -> May {
+fn may_act(ctx: &PlanContext<'_>) -> PlanResult {
     if !ctx.seen.is_complete() {
         let gap = ctx.seen.gaps.first();
         let what = gap.map_or("the cluster was not seen".into(), ToString::to_string);
@@ -456,7 +456,7 @@ fn why_dropped(ctx: &PlanContext<'_>, all: &StageOutput, purpose: &Move) -> Stri
 /// Whether a guest has reached its target, and only PVE's report that it runs is missing.
 fn arriving(ctx: &PlanContext<'_>, purpose: &Move, since: Timestamp) -> bool {
     let Move::Place(guest, host) = purpose else { return false };
-    ctx.guest(*guest).is_some_and(|it| it.host == *host) && ctx.now < since + ARRIVES_WITHIN
+    ctx.guest(*guest).is_some_and(|it| it.host == *host) && ctx.now < since + ARRIVAL_TIMEOUT
 }
 
 /// Notes the next times at which the plan may change by itself.
@@ -477,5 +477,5 @@ fn note_revisit_times(ctx: &PlanContext<'_>) {
         edges.extend(ctx.ledger.host(host).off_bookings.iter().map(|off| off.from));
         edges.extend(desired.pauses.iter().filter_map(|pause| pause.drops_at().or(pause.until)));
     }
-    edges.into_iter().for_each(|at| _ = ctx.waits_until(at));
+    edges.into_iter().for_each(|at| _ = ctx.replan_if_future(at));
 }

@@ -45,7 +45,7 @@ pub mod ways;
 
 use std::collections::{BTreeMap, BTreeSet};
 
-pub use blocked::{Blocked, Blocker, May};
+pub use blocked::{Blocked, Blocker, PlanResult};
 pub use desired::{AnnouncedEnd, DesiredState, ReasonText, end_now};
 pub use facts::{Facts, Guest};
 pub use lease::{active, active_with_ends, for_guest};

@@ -11,7 +11,7 @@ use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, Moment};
 
 /// Older readings are ignored.
-const READ_WITHIN: Duration = Duration::from_secs(24 * 3600);
+const MAX_READING_AGE: Duration = Duration::from_secs(24 * 3600);
 
 /// The latest date of each host, with the monotonic time at which it was read.
 #[derive(Clone, Debug, Default)]
@@ -23,7 +23,7 @@ impl HostClocks {
         let dates = self.0.borrow();
         let ahead = dates.iter().filter_map(|(host, (read, date))| {
             let passed = now.monotonic.saturating_sub(*read);
-            let theirs = date.checked_add(passed).ok().filter(|_| passed < READ_WITHIN)?;
+            let theirs = date.checked_add(passed).ok().filter(|_| passed < MAX_READING_AGE)?;
             Some((host.clone(), theirs.duration_since(now.civil)))
         });
         ahead.collect()

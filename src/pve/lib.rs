@@ -84,7 +84,7 @@ const SAME_LOOK: Duration = Duration::from_secs(1);
 /// How often the state of a running task is read between turns: as often as PVE's own page does.
 const TASK_AGAIN: Duration = Duration::from_secs(1);
 /// Older answers are dropped.
-const FORGET_AFTER: Duration = Duration::from_secs(600);
+const MAX_ANSWER_AGE: Duration = Duration::from_secs(600);
 /// Guest configurations seldom change. Keeping them for up to a day saves requests when `spot`
 /// announces what it will do.
 const GUESTS_KEPT: Duration = Duration::from_secs(24 * 3600);
@@ -652,7 +652,7 @@ impl Backend for PveBackend {
                 }
                 let kept = match (question, &stamped.answer) {
                     (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => GUESTS_KEPT,
-                    (_, Ok(_) | Err(_)) => FORGET_AFTER,
+                    (_, Ok(_) | Err(_)) => MAX_ANSWER_AGE,
                 };
                 began.since(stamped.asked) <= kept
             };

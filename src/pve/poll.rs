@@ -23,7 +23,7 @@ use super::{Endpoints, ResultCache};
 use crate::questions::ApiJob;
 
 /// How long the basic poll skips a host that did not answer.
-const AVOID_FOR: Duration = Duration::from_secs(300);
+const SILENT_HOST_BACKOFF: Duration = Duration::from_secs(300);
 
 /// How often the API of each member is checked.
 const API_CHECKED_EVERY: Duration = Duration::from_mins(10);
@@ -88,7 +88,7 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
                 if everywhere {
                     break;
                 }
-                look.silent.push((host, asking.now().monotonic + AVOID_FOR));
+                look.silent.push((host, asking.now().monotonic + SILENT_HOST_BACKOFF));
                 // Without quorum most other hosts are off, and each costs seconds until the
                 // timeout; so one per look.
                 if look.from.is_some() {

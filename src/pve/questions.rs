@@ -29,9 +29,9 @@ use crate::read_limiter;
 const STARTALL_TRACE: Duration = Duration::from_secs(1800);
 /// How long after a failure the same question is asked once more: PVE's daemons restart in 3 s, at
 /// each of their updates.
-const ONCE_MORE_AFTER: Duration = Duration::from_secs(5);
+const RETRY_DELAY: Duration = Duration::from_secs(5);
 /// A read that took longer to fail hangs on something, and would do so again.
-const FAILS_WITHIN: Duration = Duration::from_secs(10);
+const QUICK_FAILURE_LIMIT: Duration = Duration::from_secs(10);
 /// Tolerated clock difference when a host's boot time is compared with its tasks.
 const CLOCK_SLACK: Duration = Duration::from_secs(60);
 
@@ -145,13 +145,13 @@ impl<'a> ApiJob<'a> {
         let online = &self.context.cache.borrow().online;
         incomplete
             && !counts_at_once(question)
-            && self.now().since(found.asked) <= FAILS_WITHIN
+            && self.now().since(found.asked) <= QUICK_FAILURE_LIMIT
             && self.unreached.iter().any(|host| online.contains(host))
     }
 
     /// Asks once more, a few seconds later.
     pub async fn once_more(&mut self, question: &Question) -> StampedAnswer {
-        let at = self.now().monotonic + ONCE_MORE_AFTER;
+        let at = self.now().monotonic + RETRY_DELAY;
         let working = self.working.take().unwrap_or_default();
         self.working = Some(self.context.clock.rest_until(at, working).await);
         StampedAnswer { asked: self.now(), answer: self.answer(question).await }

@@ -13,7 +13,7 @@ use std::time::Duration;
 use tokio::net::TcpStream;
 
 /// How long a connection waits for DNS if an earlier address is known.
-const ANSWERS_WITHIN: Duration = Duration::from_millis(500);
+const DNS_TIMEOUT: Duration = Duration::from_millis(500);
 
 #[derive(Clone)]
 pub struct Resolver {
@@ -63,7 +63,7 @@ impl Resolver {
         self.state().pending.push(name.clone());
         let lookup = tokio::task::spawn_blocking(move || resolver.refresh(name));
         let Some(known) = known else { return lookup.await? };
-        match tokio::time::timeout(ANSWERS_WITHIN, lookup).await {
+        match tokio::time::timeout(DNS_TIMEOUT, lookup).await {
             Ok(Ok(Ok(found))) => Ok(found),
             Ok(_) | Err(_) => Ok(known),
         }
@@ -84,7 +84,7 @@ impl Resolver {
             state.file.as_ref().filter(|_| found.iter().any(|ip| !before.contains(ip)))
         {
             // The journal is on the same disk, and reports if that cannot be written.
-            let _unsaved = std::fs::write(file, serde_json::to_vec(&state.by_name)?);
+            let _ = std::fs::write(file, serde_json::to_vec(&state.by_name)?);
         }
         Ok(found)
     }

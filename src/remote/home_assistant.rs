@@ -174,7 +174,7 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEv
         if lost {
             let seconds = again.next().unwrap_or(&AGAIN_AFTER[AGAIN_AFTER.len() - 1]);
             let length = Duration::from_secs(*seconds);
-            let _elapsed = tokio::time::timeout(length, std::future::pending::<()>()).await;
+            let _ = tokio::time::timeout(length, std::future::pending::<()>()).await;
         }
     }
 }

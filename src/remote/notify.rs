@@ -26,7 +26,7 @@ use std::time::Duration;
 use backlog::Backlog;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-pub use links::{HourOffer, LinkMaker};
+pub use links::{ExtraHourOffer, LinkMaker};
 use providers::SendError;
 pub use providers::{Mail, MailTls, Provider, send_test};
 use receipts::Receipts;
@@ -50,7 +50,7 @@ const AGAIN_AFTER: [u64; 8] = [5, 30, 120, 600, 1_800, 3_600, 3_600, 3_600];
 const DOUBTED: usize = 3;
 
 /// A channel that has failed, and has nothing to send, is tried again this often.
-const PROBED_EVERY: Duration = Duration::from_mins(10);
+const PROBE_INTERVAL: Duration = Duration::from_mins(10);
 
 /// One channel, and the notices that it gets.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,7 +83,7 @@ pub struct Notice {
     pub text: String,
     /// Their links are secrets, and are not saved.
     #[serde(skip)]
-    pub offers: Vec<HourOffer>,
+    pub offers: Vec<ExtraHourOffer>,
 }
 
 impl Notice {
@@ -202,7 +202,7 @@ async fn deliver(
         let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
         let place = urgent.unwrap_or(0);
         let Some(one) = waiting.get_mut(place) else {
-            let next = match tokio::time::timeout(PROBED_EVERY, arriving.recv()).await {
+            let next = match tokio::time::timeout(PROBE_INTERVAL, arriving.recv()).await {
                 Ok(None) => return,
                 Ok(arrived) => arrived,
                 Err(_elapsed) => backlog.retry_last_dropped(),
@@ -275,7 +275,7 @@ async fn back_off(
         }
         std::future::pending::<()>().await;
     };
-    let _either = tokio::time::timeout(length, urgent).await;
+    let _ = tokio::time::timeout(length, urgent).await;
 }
 
 /// The notices to send after this turn.
@@ -289,7 +289,7 @@ fn due_notices(outbox: &mut Outbox, status: &Status) -> Vec<Notice> {
             offers: content
                 .alerts
                 .iter()
-                .filter_map(|alert| HourOffer::of(alert, status))
+                .filter_map(|alert| ExtraHourOffer::of(alert, status))
                 .collect(),
             ..notice(cluster, &local, content)
         })

@@ -227,19 +227,19 @@ impl Web {
     /// Adds the webhook for pushes to the policies' repository.
     pub fn with_push_hook(self, pushes: PushHook) -> Web {
         // If a webhook is set already, it stays.
-        let _named = self.0.pushes.set(pushes);
+        let _ = self.0.pushes.set(pushes);
         self
     }
 
     /// Adds the doors of `spot.yaml`.
     pub fn with_doors(self, doors: Doors) -> Web {
-        let _named = self.0.doors.set(doors);
+        let _ = self.0.doors.set(doors);
         self
     }
 
     /// Opens `/api/v1` to its tokens.
     pub fn with_api(self, api: Api) -> Web {
-        let _named = self.0.api.set(api);
+        let _ = self.0.api.set(api);
         self
     }
 

@@ -11,7 +11,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_messages::problems::{
-    AT_ONCE, AlertRule, Flag, MAY_PASS_WITHIN, REBOOTS_WITHIN, WASTES_POWER_FOR,
+    AT_ONCE, AlertRule, Flag, REBOOT_GRACE, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR,
 };
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list};
 use spot_planner::detect::LOST_AFTER;
@@ -194,7 +194,7 @@ const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
 /// The end of a use is not announced if the use goes on within this time.
 const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
 /// Older events were sent before the restart.
-const NEWS_FOR: Duration = Duration::from_mins(10);
+const MAX_EVENT_AGE: Duration = Duration::from_mins(10);
 
 /// The events in this status. `began` is the first turn of the running service.
 pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
@@ -209,7 +209,7 @@ pub fn events(status: &Status, began: Timestamp) -> Vec<Alert> {
 }
 
 fn is_news(at: Timestamp, status: &Status) -> bool {
-    status.at.duration_since(at).unsigned_abs() < NEWS_FOR
+    status.at.duration_since(at).unsigned_abs() < MAX_EVENT_AGE
 }
 
 /// What this status shows to be wrong now, as far as its cause is known.
@@ -266,7 +266,7 @@ pub fn states(status: &Status) -> Vec<Alert> {
                 )
             };
             found.extend(Alert::defined(AlertTopic::Lost.of(host), said).map(|alert| Alert {
-                after: if status.standalone { REBOOTS_WITHIN - LOST_AFTER } else { alert.after },
+                after: if status.standalone { REBOOT_GRACE - LOST_AFTER } else { alert.after },
                 ..alert
             }));
         }
@@ -330,7 +330,8 @@ pub(crate) fn block_alert(hold: &BlockView, status: &Status) -> Option<Alert> {
 /// the owner has probably just updated or opened that host, and still knows what has changed.
 pub(crate) fn finding_alert(finding: &Blocked, status: &Status) -> Option<Alert> {
     let alert = block_alert(&finding.into(), status)?;
-    let after = if finding.code == BlockCode::Unproven { MAY_PASS_WITHIN } else { alert.after };
+    let after =
+        if finding.code == BlockCode::Unproven { TRANSIENT_FAULT_GRACE } else { alert.after };
     Some(Alert { after, ..alert })
 }
 

@@ -13,7 +13,7 @@ use super::{Command, Inbox, JobStep, Service};
 use crate::journal::JournalError;
 
 /// A job that is alive calls twice in this time.
-const CALLS_WITHIN: Duration = Duration::from_mins(1);
+const HEARTBEAT_TIMEOUT: Duration = Duration::from_mins(1);
 
 impl<S: Backend> Service<S> {
     /// Notes which jobs have called, and ends the dead predecessor of one that asks for a reboot.
@@ -37,7 +37,9 @@ impl<S: Backend> Service<S> {
     /// A job of the same user and program that has not called since the service started.
     fn dead_predecessor(&self, holder: &str, host: &HostName) -> Option<&str> {
         let ledger = self.store.ledger();
-        ledger.started.filter(|started| *started + CALLS_WITHIN <= self.backend.now().civil)?;
+        ledger
+            .started
+            .filter(|started| *started + HEARTBEAT_TIMEOUT <= self.backend.now().civil)?;
         let leases = &ledger.host(host).leases;
         let own = leases.iter().find(|lease| lease.by == holder)?;
         let mut silent = leases.iter().filter(|lease| self.silent_jobs.contains(&lease.by));

@@ -25,7 +25,7 @@ use super::door_callers::{DoorCallers, Reception};
 use crate::journal::JournalError;
 
 /// A guest that has run for this long while `spot` still answers for it has another address.
-const ANSWERS_WITHIN: Duration = Duration::from_mins(9);
+const GUEST_ANSWER_TIMEOUT: Duration = Duration::from_mins(9);
 /// A machine answers for a while after its service has stopped; after this time it is reported.
 const ANSWERS_AT_MOST: Duration = Duration::from_mins(10);
 
@@ -64,7 +64,7 @@ impl AddressWatch {
         match (duty, report) {
             (_, ArpProxyReport::SleeperAnswers) => Some(true),
             (Duty::Finish, ArpProxyReport::Proxying) => {
-                self.stood_in.take_if(|at| *at + ANSWERS_WITHIN <= now).map(|_| false)
+                self.stood_in.take_if(|at| *at + GUEST_ANSWER_TIMEOUT <= now).map(|_| false)
             }
             (Duty::Finish, ArpProxyReport::Silent) => self.stood_in.take().map(|_| true),
             _ => {

@@ -14,11 +14,11 @@ use spot_planner::ledger::ClientsOfDoor;
 use spot_planner::reasons::door_stop::{DoorStop, DoorStopKind};
 
 /// A client that calls this soon after a shutdown may be one that only reconnects.
-const RECONNECTS_WITHIN: Duration = Duration::from_secs(60);
+const RECONNECT_PERIOD: Duration = Duration::from_secs(60);
 /// Further clients that call in that time wake nothing either, but are not remembered.
 const RECONNECTING_AT_MOST: usize = 32;
 /// Such a client wakes the guest if it still calls this long after an ordinary sleep.
-const WAKES_AFTER: Duration = Duration::from_mins(5);
+const RECONNECT_WAKE_DELAY: Duration = Duration::from_mins(5);
 
 /// What a door can hear in one turn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -96,7 +96,7 @@ impl DoorCallers {
             self.reconnecting.insert(client, now);
         }
         let has_waited = self.since_shutdown == SinceShutdown::WasClosed
-            || self.heard_from().is_none_or(|from| from + WAKES_AFTER <= now);
+            || self.heard_from().is_none_or(|from| from + RECONNECT_WAKE_DELAY <= now);
         has_waited && !self.must_fall_silent(client, known, now)
     }
 
@@ -125,9 +125,9 @@ impl DoorCallers {
 
     /// Whether a client whose first call is heard now may have been calling since the shutdown.
     fn is_early(&self, is_share: bool, now: Timestamp) -> bool {
-        let has_just_begun = self.listens_since.is_none_or(|at| now <= at + RECONNECTS_WITHIN);
+        let has_just_begun = self.listens_since.is_none_or(|at| now <= at + RECONNECT_PERIOD);
         (has_just_begun && (is_share || self.since_shutdown == SinceShutdown::WasClosed))
-            || self.heard_from().is_some_and(|from| now <= from + RECONNECTS_WITHIN)
+            || self.heard_from().is_some_and(|from| now <= from + RECONNECT_PERIOD)
             || Some(now) < self.stop.cut_off_until
     }
 

@@ -15,7 +15,7 @@ use spot_planner::status::{EnergyView, PowerDraw, Price, drawing};
 use spot_policy::Policy;
 
 /// More entries would bury the others in the history.
-const WRITTEN_EVERY: Duration = Duration::from_secs(6 * 3600);
+const JOURNAL_INTERVAL: Duration = Duration::from_secs(6 * 3600);
 /// After a longer pause between two turns, nobody knows what the hosts did.
 const TURNS_APART: Duration = Duration::from_secs(900);
 
@@ -70,7 +70,8 @@ impl EnergyCounter {
         self.price = self.price_now(seen, price);
         let zone = policy.zone().cloned().unwrap_or(TimeZone::UTC);
         let month = now.civil.to_zoned(zone).strftime("%Y-%m").to_string();
-        let due = month != self.month || now.since(*self.since.get_or_insert(now)) >= WRITTEN_EVERY;
+        let due =
+            month != self.month || now.since(*self.since.get_or_insert(now)) >= JOURNAL_INTERVAL;
         let entry = due.then(|| self.take()).flatten();
         self.month = month;
         entry

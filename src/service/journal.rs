@@ -41,7 +41,7 @@ use spot_planner::ledger::{Entry, Ledger};
 /// entry.
 const ALIVE: &str = "CREATE TABLE IF NOT EXISTS alive (at INTEGER NOT NULL) STRICT;";
 /// How often that row is written.
-const ALIVE_EVERY: Duration = Duration::from_secs(300);
+const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(300);
 /// The number of entries between snapshots: replaying them takes a few milliseconds.
 const SNAPSHOT_EVERY: u64 = 1_000;
 /// The number of snapshots kept, in case the newest cannot be read.
@@ -398,7 +398,7 @@ impl JournalStore {
 
     /// Records every few minutes that the service is running.
     pub fn heartbeat(&mut self, now: Timestamp) -> Result<(), JournalError> {
-        if self.last_alive().is_some_and(|alive| alive <= now && now < alive + ALIVE_EVERY) {
+        if self.last_alive().is_some_and(|alive| alive <= now && now < alive + HEARTBEAT_INTERVAL) {
             return Ok(());
         }
         self.refresh()?;

@@ -445,12 +445,12 @@ impl<S: Backend> Service<S> {
             let span = spans::of_entry(&shown, self.command_of_entry.remove(&kept.seq));
             tracing::info!(parent: &span, "{}", plain(&shown.describe()));
             // An error only means that there are no subscribers.
-            let _followers = self.entries.send(shown);
+            let _ = self.entries.send(shown);
         }
         self.published.send_replace(published.clone());
         for (answer, said) in self.pending_replies.drain(..) {
             // A client that has disconnected does not cancel its command.
-            let _gone = answer.send(said);
+            let _ = answer.send(said);
         }
         self.last_observation = Some(seen);
         let revisit = now.plus(self.until_next(&plan, pace, now.civil));

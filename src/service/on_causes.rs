@@ -9,11 +9,11 @@ use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Ledger, OnCause, OnKind};
 use spot_planner::plan::Plan;
 use spot_planner::reasons::watts::while_on;
-use spot_planner::status::week::{RESTATED_EVERY, on_cause};
+use spot_planner::status::week::{CAUSE_JOURNAL_INTERVAL, on_cause};
 use spot_policy::Policy;
 
 /// A cause that rests on answers of the cluster outlasts their renewal for this long at most.
-const ANSWERED_WITHIN: Duration = Duration::from_secs(30);
+const ANSWER_GRACE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub(super) struct OnCauses {
@@ -38,7 +38,7 @@ impl OnCauses {
         now: Timestamp,
     ) -> Vec<Entry> {
         self.known.retain(|host, (at, _)| {
-            ledger.host(host).member && (*at..*at + RESTATED_EVERY).contains(&now)
+            ledger.host(host).member && (*at..*at + CAUSE_JOURNAL_INTERVAL).contains(&now)
         });
         let (mut entries, undecided) = (Vec::new(), std::mem::take(&mut self.undecided));
         for host in plan.desired.keys().filter(|host| ledger.host(host).member) {
@@ -48,7 +48,7 @@ impl OnCauses {
                 matches!(known.kind, OnKind::InUse | OnKind::Blocked) && known.kind < cause.kind
             });
             let since = undecided.get(host).copied().unwrap_or(now);
-            let may_return = (since..since + ANSWERED_WITHIN).contains(&now);
+            let may_return = (since..since + ANSWER_GRACE).contains(&now);
             if lapsed && may_return && !plan.questions.is_empty() {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {

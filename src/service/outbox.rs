@@ -21,7 +21,7 @@ use serde::{Deserialize, Serialize};
 use spot_planner::status::{Problem, Status};
 
 /// How often the warnings that are still open are named.
-const REMINDED_EVERY: Duration = Duration::from_hours(7 * 24);
+const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
 /// The most sentences in one notice; further ones are only counted.
 const SENTENCES: usize = 12;
 /// The most alerts that are tracked; a cluster with more faults has already been reported.
@@ -337,7 +337,7 @@ impl Outbox {
         let warnings = Vec::from_iter(warnings.filter(|problem| told(problem).is_some()));
         let oldest =
             warnings.iter().filter_map(|problem| told(problem)).map(|told| told.at).min()?;
-        if status.at < oldest + REMINDED_EVERY {
+        if status.at < oldest + REMINDER_INTERVAL {
             return None;
         }
         for told in self.open.values_mut().filter_map(|open| open.told.as_mut()) {

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use spot_backend::Backend;
-use spot_model::machine::CUT_FOR;
+use spot_model::machine::PLUG_OFF_DURATION;
 use spot_model::operation::RequestId;
 use spot_model::{HostName, Observation};
 use spot_planner::ledger::Entry;
@@ -20,7 +20,7 @@ use super::{Service, execute};
 /// Home Assistant may show the new state a moment late, so the first failure is no fault yet.
 const AGAIN_SOON: Duration = Duration::from_secs(3);
 /// The pause after every further failure. It is never given up.
-const AGAIN_AFTER: Duration = Duration::from_secs(15);
+const RETRY_DELAY: Duration = Duration::from_secs(15);
 
 /// By the request that switched each off.
 #[derive(Default)]
@@ -71,7 +71,7 @@ impl<S: Backend> Service<S> {
     /// Ends a turn: the time without power counts from the plug's answer, which has come by now.
     /// Every plug that should be on and is not is named first in the status.
     pub(super) fn await_plugs(&mut self, seen: &Observation, turn: &mut TurnResult) {
-        self.note_cut_plugs(CUT_FOR);
+        self.note_cut_plugs(PLUG_OFF_DURATION);
         let now = self.backend.now().monotonic;
         for owed in self.plugs.0.values().filter(|owed| owed.stage != Restoring::Done) {
             turn.pace = turn.pace.min(owed.due.saturating_sub(now));
@@ -111,7 +111,7 @@ impl<S: Backend> Service<S> {
             let (stage, pause) = match restored {
                 Ok(()) => (Restoring::Done, Duration::ZERO),
                 Err(_) if owed.stage == Restoring::Untried => (Restoring::FailedOnce, AGAIN_SOON),
-                Err(why) => (Restoring::Failing(why), AGAIN_AFTER),
+                Err(why) => (Restoring::Failing(why), RETRY_DELAY),
             };
             if let Restoring::Failing(why) = &stage
                 && stage != owed.stage

@@ -24,7 +24,7 @@ use super::block_log;
 const PATIENCE: Duration = Duration::from_secs(1200);
 /// For this long after a refusal, the owner is likely to be removing its cause, and the host should
 /// go off soon after that.
-const RESOLVED_WITHIN: Duration = Duration::from_secs(900);
+const QUICK_RETRY_PERIOD: Duration = Duration::from_secs(900);
 
 #[derive(Default)]
 pub(super) struct PowerOffWatch {
@@ -87,7 +87,7 @@ impl PowerOffWatch {
     /// Whether a host was refused so recently that the cause may be removed at any moment.
     pub fn recently_refused(ledger: &Ledger, now: Timestamp) -> bool {
         let mut declined = ledger.hosts.values().filter_map(|record| record.declined.as_ref());
-        declined.any(|declined| now < declined.since + RESOLVED_WITHIN)
+        declined.any(|declined| now < declined.since + QUICK_RETRY_PERIOD)
     }
 }
 

@@ -42,9 +42,9 @@ pub(crate) const SETTLED: Duration = Duration::from_mins(2);
 /// Problems that would be raised within this time of each other are raised together.
 pub(crate) const TAKEN_ALONG: Duration = Duration::from_mins(10);
 /// A symptom has this long to pass after its cause has.
-const RECOVERS_WITHIN: Duration = Duration::from_mins(15);
+const RECOVERY_GRACE: Duration = Duration::from_mins(15);
 /// The delay of a finding outlasts a restart once it has run for this long.
-const SAVED_AFTER: Duration = Duration::from_mins(10);
+const TIMER_SAVE_DELAY: Duration = Duration::from_mins(10);
 /// The most problems that are followed. Remarks may take only half of these places.
 const PROBLEMS_AT_MOST: usize = 500;
 
@@ -238,7 +238,7 @@ impl ProblemList {
         let explained = known
             .and_then(|known| known.explained)
             .map(|at| if was_paused { status.at } else { at });
-        let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERS_WITHIN);
+        let recovered = explained.map_or(Timestamp::MIN, |explained| explained + RECOVERY_GRACE);
         let paused = known.map_or(Duration::ZERO, |known| known.paused_by(status.at));
         let tracked = Tracked {
             proof: proof::required(&problem, status),
@@ -299,7 +299,7 @@ impl ProblemList {
             let is_dropped = match problem.code {
                 BlockCode::BackupMissed => {
                     let loss = result.and_then(|result| result.problem.as_ref());
-                    loss.is_some_and(|loss| now < loss.due + RECOVERS_WITHIN)
+                    loss.is_some_and(|loss| now < loss.due + RECOVERY_GRACE)
                 }
                 BlockCode::BackupFailed | BlockCode::BackupLost => {
                     let has_succeeded = result.is_some_and(JobResult::has_succeeded);
@@ -350,7 +350,7 @@ impl ProblemList {
 
     fn worth_saving(&self) -> impl Iterator<Item = (&AlertKey, &Tracked)> {
         self.tracked.iter().filter(|(_, Tracked { problem, last_found, .. })| {
-            problem.raised.is_some() || problem.since + SAVED_AFTER <= *last_found
+            problem.raised.is_some() || problem.since + TIMER_SAVE_DELAY <= *last_found
         })
     }
 

@@ -202,7 +202,7 @@ impl Try {
     /// Journals entries as if they had happened.
     fn happened(&mut self, entries: &[Entry]) {
         self.service.store.record(self.service.backend.now(), entries).unwrap();
-        let _told_by_the_test = self.service.store.take_new_entries();
+        let _ = self.service.store.take_new_entries();
     }
 
     fn ledger(&self) -> &spot_planner::ledger::Ledger {
@@ -900,7 +900,7 @@ async fn the_service_answers_commands_and_stops_on_request() {
     let valid = PolicyUpdate::Valid { policy: Box::new(policy(POLICY)), commit: "abc".into() };
     policies.send(valid).await.unwrap();
     let life = service.run(doors, async move {
-        let _sent_or_dropped = stopped.await;
+        let _ = stopped.await;
     });
     let visitor = async move {
         publications.changed().await.unwrap();

@@ -18,7 +18,7 @@ const LONGEST_CIRCLE: Duration = Duration::from_hours(20);
 /// No host is meant to be back this soon after its power-off …
 const SHORTEST_SLEEP: Duration = Duration::from_mins(30);
 /// … unless something happened since, or so shortly before that it may not have been noticed yet.
-const NOTICED_WITHIN: Duration = Duration::from_mins(10);
+const DETECTION_LAG: Duration = Duration::from_mins(10);
 /// One reason can have consequences in two steps, so only a third request for a guest is a circle.
 const GUEST_REQUESTS_IN_A_CIRCLE: usize = 3;
 
@@ -67,7 +67,7 @@ impl Circles {
     }
 
     fn is_unexplained(&self, since: Timestamp) -> bool {
-        self.last_reason.is_none_or(|reason| reason + NOTICED_WITHIN < since)
+        self.last_reason.is_none_or(|reason| reason + DETECTION_LAG < since)
     }
 }
 

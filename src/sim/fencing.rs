@@ -11,7 +11,7 @@ use super::tally::SafetyRule;
 use super::world::{QueuedEvent, World};
 
 /// The agent of a host goes idle this long after its last service has left.
-const ARMED_FOR: Duration = Duration::from_mins(10);
+const WATCHDOG_IDLE_DELAY: Duration = Duration::from_mins(10);
 /// A host that is off is fenced this long after one of its guests was given to the manager.
 const FENCE_OF_ABSENT_HOST_TAKES: Duration = Duration::from_secs(30);
 
@@ -41,7 +41,7 @@ impl World {
         let has_work = self.ha_guests_on(&host.name).any(|(_, ha)| ha.requested == "started");
         let has_service = self.ha_guests_on(&host.name).next().is_some();
         let had_work = host.ha_busy_at.filter(|_| host.phase.in_cluster());
-        has_work || had_work.is_some_and(|at| has_service || self.now < at + ARMED_FOR)
+        has_work || had_work.is_some_and(|at| has_service || self.now < at + WATCHDOG_IDLE_DELAY)
     }
 
     /// The agent on the host of a guest works on it, if the HA manager has that guest.

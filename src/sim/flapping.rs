@@ -22,7 +22,7 @@ const AT_ONCE: Duration = Duration::from_secs(60);
 /// The same failure within this time is no new reason.
 const SAME_FAILURE: Duration = Duration::from_secs(600);
 /// A migration that has failed may be tried again after this time.
-const RETRIED_AFTER: Duration = Duration::from_secs(30);
+const RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// What a token requested for a guest.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,7 +92,7 @@ impl Flapping {
 
     /// A migration has failed without interrupting its guest.
     pub fn may_retry(&mut self, now: Timestamp, guest: Vmid) {
-        self.retries.insert(guest, now + RETRIED_AFTER);
+        self.retries.insert(guest, now + RETRY_DELAY);
     }
 
     /// A task of this kind has ended, and has `worked` or not. When a guest stops that did not the

@@ -26,7 +26,7 @@ const UP_DELAY: Duration = Duration::from_secs(3);
 const ONE_START: Duration = Duration::from_secs(2);
 
 /// A host reports the figures of its guests more often than this, unless its pvestatd hangs.
-const REPORTED_WITHIN: Duration = Duration::from_secs(30);
+const MAX_REPORT_INTERVAL: Duration = Duration::from_secs(30);
 
 /// The share of its processors that an idle guest uses (recorded).
 pub(crate) const IDLE_CPU: f64 = 0.0111015205357642;
@@ -207,7 +207,8 @@ impl Guest {
     /// The share of its processors and the bytes per second of the load that goes on, without its
     /// spikes. `None` while PVE cannot show it, or it comes in bursts that are short or far apart.
     pub fn lasting_load(&self, now: Timestamp) -> Option<(f64, u64)> {
-        let is_reported = self.figures.is_some_and(|figures| now <= figures.at + REPORTED_WITHIN);
+        let is_reported =
+            self.figures.is_some_and(|figures| now <= figures.at + MAX_REPORT_INTERVAL);
         let is_plain = self.rhythm.bursts.is_none_or(|bursts| bursts.is_plain_to_see());
         let is_shown = is_reported && !self.hidden && self.lock.is_none();
         (is_shown && is_plain).then_some((self.cpu, self.network_rate + self.disk_rate))

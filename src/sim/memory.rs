@@ -19,7 +19,7 @@ use super::power::ApiState;
 use super::world::{SharedWorld, World};
 
 /// A refused connection comes back within a round trip.
-const REFUSED_AFTER: Duration = Duration::from_millis(1);
+const REFUSAL_DELAY: Duration = Duration::from_millis(1);
 
 impl World {
     /// Advances the simulated cluster with a leaping clock, always before the clock's other users.
@@ -128,7 +128,7 @@ impl<C: SimClock> MemoryTransport<C> {
         match world.api_state(to) {
             ApiState::Refuses => {
                 let fault = TransportError::Unreached(format!("{to} refused the connection"));
-                (REFUSED_AFTER, Err(fault))
+                (REFUSAL_DELAY, Err(fault))
             }
             ApiState::NoRoute => {
                 let fault = TransportError::Unreached(format!("there is no route to {to}"));

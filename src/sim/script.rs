@@ -94,7 +94,7 @@ pub fn events() -> &'static [&'static str] {
 pub(super) fn names<T: serde::de::DeserializeOwned>() -> &'static [&'static str] {
     let mut names: &'static [&'static str] = &[];
     // serde passes the names to this deserializer, which then refuses.
-    let _refused = T::deserialize(Names(&mut names));
+    let _ = T::deserialize(Names(&mut names));
     names
 }
 

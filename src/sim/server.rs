@@ -55,7 +55,7 @@ const BIND_ATTEMPTS: u32 = 50;
 const BIND_PAUSE: Duration = Duration::from_millis(20);
 /// How often the simulated cluster advances without requests if its clock runs by itself, in real
 /// time.
-const LOOK_AFTER: Duration = Duration::from_millis(100);
+const TICK_INTERVAL: Duration = Duration::from_millis(100);
 
 /// A simulated cluster on its sockets. Dropping it stops the server.
 pub struct RunningServer {
@@ -208,7 +208,7 @@ async fn receive<C: SimClock>(rooms: Rc<ServerState<C>>, udp: UdpSocket) {
 
 /// Advances the simulated cluster regularly while its clock runs by itself.
 async fn look_after<C: SimClock>(rooms: Rc<ServerState<C>>) {
-    let mut ticks = tokio::time::interval(LOOK_AFTER);
+    let mut ticks = tokio::time::interval(TICK_INTERVAL);
     loop {
         ticks.tick().await;
         rooms.with_world(|_| {});

@@ -13,9 +13,9 @@ use super::tally::SafetyRule;
 use super::world::{QueuedEvent, Stranding, World};
 
 /// By then a caller has tried to start a guest that its move left stopped, or to move it on.
-const TRIED_WITHIN: Duration = Duration::from_mins(15);
+const RESCUE_TIMEOUT: Duration = Duration::from_mins(15);
 /// For this long after a fault, a caller may lack what PVE tells about a target.
-const UNINFORMED_FOR: Duration = Duration::from_mins(15);
+const FAULT_GRACE: Duration = Duration::from_mins(15);
 
 impl Guest {
     /// The bridges of its network cards.
@@ -95,7 +95,7 @@ impl World {
 
     /// Counts the restart of a container on a host where PVE shows that it cannot start.
     pub(crate) fn count_restart_on(&mut self, guest: &Guest, target: &HostName) {
-        let informed = self.stranding.last_fault.is_none_or(|at| at + UNINFORMED_FOR < self.now);
+        let informed = self.stranding.last_fault.is_none_or(|at| at + FAULT_GRACE < self.now);
         if let Some(error) = self.visible_lack(guest, target).filter(|_| informed) {
             let what = format!("guest {} was asked to restart on {target}: {error}", guest.vmid);
             self.broken(SafetyRule::Guests, what);
@@ -105,7 +105,7 @@ impl World {
     /// A move that a token `began` has left a guest stopped that ran before.
     pub(crate) fn watch_stranded(&mut self, guest: Vmid, began: Timestamp) {
         self.stranding.untried.insert(guest, began);
-        self.after(TRIED_WITHIN, QueuedEvent::Stranded(guest, began));
+        self.after(RESCUE_TIMEOUT, QueuedEvent::Stranded(guest, began));
     }
 
     /// Counts a guest for which nothing was tried since, although nothing else has happened.

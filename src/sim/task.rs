@@ -20,7 +20,7 @@ pub(crate) type TaskId = u64;
 /// Tasks that a host remembers; PVE keeps many more, but no client reads them.
 const REMEMBERED: usize = 400;
 /// A migration locks its guest this long after the request (recorded).
-const LOCKS_AFTER: Duration = Duration::from_millis(900);
+const LOCK_DELAY: Duration = Duration::from_millis(900);
 /// How long the target's side of a live migration needs to start.
 const OTHER_SIDE_STARTS: Duration = Duration::from_millis(2_500);
 /// From the change of hosts to the end of the task (recorded: 7.6 s under load).
@@ -510,7 +510,7 @@ impl World {
             let error =
                 format!("can't migrate VM which uses local devices: {}", devices.join(", "));
             self.stamped(id, &format!("ERROR: migration aborted (duration 00:00:00): {error}"));
-            return self.then(id, LOCKS_AFTER, Step::Fail("migration aborted".into()));
+            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
         }
         let there = &self.guests[&guest];
         let TaskAction::Migrate { local_bytes, .. } = self.tasks[&id].aim else {
@@ -523,7 +523,7 @@ impl World {
         if let Some(volume) = image.filter(|_| there.kind == GuestKind::Vm) {
             let error = format!("can't migrate local disk '{volume}': local cdrom image");
             self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
-            return self.then(id, LOCKS_AFTER, Step::Fail("migration aborted".into()));
+            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
         }
         let there = &self.guests[&guest];
         let is_live = running && there.kind == GuestKind::Vm;
@@ -536,7 +536,7 @@ impl World {
         if running && there.kind == GuestKind::Vm && has_local && local_bytes == 0 {
             let error = "can't live migrate attached local disks without with-local-disks option";
             self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
-            return self.then(id, LOCKS_AFTER, Step::Fail("migration aborted".into()));
+            return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
         }
         if running && restart {
             let heeds = Duration::from_secs(u64::from(there.shutdown_seconds));
@@ -563,7 +563,7 @@ impl World {
             }
             return;
         }
-        self.then(id, LOCKS_AFTER, Step::Lock);
+        self.then(id, LOCK_DELAY, Step::Lock);
     }
 
     /// Carries out one step of a task, unless the task or its host is gone.

@@ -18,7 +18,7 @@ use spot_sim::guests::{Guest, GuestRunState};
 use spot_sim::{SafetyRule, World};
 
 /// The first five minutes of a guest do not count, and two bursts take six more.
-const CLEAR_AFTER: Duration = Duration::from_mins(12);
+const USE_DETECTION_TIME: Duration = Duration::from_mins(12);
 /// What the manual says of a rule that names no limit and no thresholds.
 const AT_MOST: Duration = Duration::from_hours(6);
 const CPU_PERCENT: u32 = 10;
@@ -84,8 +84,9 @@ impl UseWatch {
             let since = known.get(&vmid).filter(|(on, _)| on == host).map_or(now, |(_, at)| *at);
             self.busy_since.insert(vmid, (host.clone(), since));
             let due = self.due_not_before.get(host).copied().unwrap_or(world.start());
-            let is_within_limit = now + CLEAR_AFTER < due + settings.at_most.unwrap_or(AT_MOST);
-            let is_clear = since.max(guest.since) + CLEAR_AFTER <= now && is_within_limit;
+            let is_within_limit =
+                now + USE_DETECTION_TIME < due + settings.at_most.unwrap_or(AT_MOST);
+            let is_clear = since.max(guest.since) + USE_DETECTION_TIME <= now && is_within_limit;
             if is_clear && !is_overridden(policy, ledger, rule, (host, traits)) {
                 self.protected.insert(vmid);
             }

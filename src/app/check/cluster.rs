@@ -33,9 +33,9 @@ use crate::connect;
 use crate::terminal::output::{self, Console, Style, plain, table};
 
 /// Only a report shows a QDevice, and it may take 45 s.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 /// For hosts that are off the timeout takes seconds, and they may come before the one that answers.
-const MEMBERS_WITHIN: Duration = Duration::from_secs(12);
+const MEMBERSHIP_TIMEOUT: Duration = Duration::from_secs(12);
 /// The number of guests whose configuration is read, with one or two requests each.
 const GUESTS_AT_MOST: usize = 1_000;
 
@@ -110,7 +110,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     let mut backend = connect::backend(config, Some(policy), RealClock::new(true))?.only_reading();
     let has_votes = !config.standalone;
     let mut questions = Vec::from_iter(has_votes.then_some(Question::ConfiguredVotes));
-    let seen = backend.observe_once(&questions, MEMBERS_WITHIN).await;
+    let seen = backend.observe_once(&questions, MEMBERSHIP_TIMEOUT).await;
     if seen.members().is_empty() {
         anyhow::bail!(why_no_answer(&seen));
     }
@@ -124,7 +124,7 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
     output::remark("Asking the cluster about its hosts and guests; that takes up to 11 seconds.");
     questions.retain(|question| !seen.answers.contains_key(question));
-    let mut seen = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+    let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
     config.machines.describe(&mut seen);
     Ok(ClusterComparison::of(policy, &seen))
 }

@@ -55,7 +55,7 @@ const ENTRIES: u32 = 2_000;
 /// The number of tries until the observation is complete; the first one may come too early.
 const LOOKS: u32 = 5;
 /// How long the configurations of all guests may take to arrive.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(50);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(50);
 /// The name that replaces all users.
 const OWNER: &str = "owner";
 /// With some hundred bytes for each entry, guest and host, the largest home takes a few MiB.
@@ -150,7 +150,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         seen = backend.observe(&[]).await;
     }
     if !seen.members().is_empty() {
-        seen = backend.observe_once(&copy::questions(&seen), ANSWERS_WITHIN).await;
+        seen = backend.observe_once(&copy::questions(&seen), ANSWER_TIMEOUT).await;
     }
     connect::complete_standalone(config, &mut seen);
     config.machines.describe(&mut seen);

@@ -55,7 +55,7 @@ const LOOPBACK: SocketAddr =
 /// The simulated user sends a command at this time of the first day …
 const ASKS_AT: Time = Time::constant(10, 15, 0, 0);
 /// … for this long.
-const ASKS_FOR: Duration = Duration::from_secs(150 * 60);
+const LEASE_LENGTH: Duration = Duration::from_secs(150 * 60);
 /// A guest that the API token may not see appears on that host this long before the lease ends …
 const HIDES_BEFORE: SignedDuration = SignedDuration::from_mins(10);
 /// … and its owner makes it visible this long after that.
@@ -156,7 +156,7 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     let (mailbox, asks) = mpsc::channel(MAILBOX);
     if let Some(folder) = &folder {
         let page = page::open(args.page, folder, &service, mailbox.clone(), &cast.zone).await?;
-        let _shown = tokio::task::spawn_local(page);
+        tokio::task::spawn_local(page);
     }
     let (news, policies) = mpsc::channel(1);
     let commit = match (&bundle, &args.policies) {
@@ -294,7 +294,7 @@ impl DemoRoles {
         let Some((host, asks_at)) = &self.wanted else { return Ok(Vec::new()) };
         let taken = |vmid: &u32| world.guest(spot_model::Vmid(*vmid)).is_some();
         let vmid = (HIDDEN_GUEST..).find(|vmid| !taken(vmid)).context("every number is taken")?;
-        let ends = *asks_at + ASKS_FOR;
+        let ends = *asks_at + LEASE_LENGTH;
         let guest = serde_json::json!({
             "vmid": vmid, "kind": "vm", "name": "private", "host": host, "memory_mib": 2048,
             "hidden": true,
@@ -317,7 +317,7 @@ impl DemoRoles {
             hosts: vec![host.clone()],
             guest: None,
             until: None,
-            for_seconds: Some(ASKS_FOR.as_secs()),
+            for_seconds: Some(LEASE_LENGTH.as_secs()),
             because: Some("rendering".into()),
             alone: false,
         };

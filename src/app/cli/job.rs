@@ -30,7 +30,7 @@ const EXTEND_EVERY: Duration = Duration::from_secs(30);
 /// A service that is busy or restarts is asked again at this interval …
 const RETRY_EVERY: Duration = Duration::from_secs(1);
 /// … and for this long to end the leases of a job.
-const ENDED_WITHIN: Duration = Duration::from_secs(15);
+const RELEASE_TIMEOUT: Duration = Duration::from_secs(15);
 
 /// One run of the command line with a program. It holds leases of its own.
 struct Job<'a> {
@@ -164,7 +164,7 @@ impl<'a> Job<'a> {
 
     /// A failure changes no exit code, because the leases run out by themselves.
     async fn end(&self) {
-        if let Err(why) = retry(ENDED_WITHIN, || self.take_step(JobStep::End)).await {
+        if let Err(why) = retry(RELEASE_TIMEOUT, || self.take_step(JobStep::End)).await {
             output::remark(&format!(
                 "spot could not end the lease, which runs out within an hour: {why}."
             ));

@@ -14,7 +14,7 @@ use crate::terminal::{Exit, output, parse};
 
 const SCRIPT: &str = include_str!("../../../deploy/rights.sh");
 /// The script only prints, so this is reached only on a machine that hangs.
-const PRINTS_WITHIN: Duration = Duration::from_secs(60);
+const SCRIPT_TIMEOUT: Duration = Duration::from_secs(60);
 
 #[derive(Debug, clap::Args)]
 pub struct RightsArgs {
@@ -44,7 +44,7 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
         .chain(storages)
         .chain(args.hosts.iter().map(HostName::as_str));
     let words = words.map(str::to_owned).collect();
-    let program = Program { words, environment: Vec::new(), limit: PRINTS_WITHIN };
+    let program = Program { words, environment: Vec::new(), limit: SCRIPT_TIMEOUT };
     let printed = block_on(async { Ok(process::run(program).await?) })?;
     anyhow::ensure!(printed.code == Some(0), "{}", printed.complaint);
     output::raw(printed.output.as_bytes())?;

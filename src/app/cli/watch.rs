@@ -68,9 +68,9 @@ impl Screen {
 impl Drop for Screen {
     fn drop(&mut self) {
         // If the terminal is gone there is nothing to restore.
-        let _gone = output::raw(CLOSE);
+        let _ = output::raw(CLOSE);
         if let Some(keys) = &self.keys {
-            let _gone = tcsetattr(std::io::stdin(), SetArg::TCSANOW, keys);
+            let _ = tcsetattr(std::io::stdin(), SetArg::TCSANOW, keys);
         }
     }
 }

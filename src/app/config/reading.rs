@@ -55,7 +55,7 @@ const UNREAD_URL: &str = "https://unread.invalid/unread";
 /// Longer currencies would not fit in tables.
 pub const LONGEST_CURRENCY: usize = 8;
 /// The maximum duration of a check; later answers would be too old for a power-off.
-const CHECKS_WITHIN: Duration = Duration::from_secs(30);
+const MAX_CHECK_TIMEOUT: Duration = Duration::from_secs(30);
 
 const HOSTS_HELP: &str = "list the address of each host, such as `host1: { url: \
                           \"https://192.168.1.11:8006\", pins: [\"AB:CD:…\"] }`";
@@ -269,22 +269,22 @@ impl<'f> ConfigReader<'f> {
         }
         let mut hosts: Vec<(HostName, ApiAddress, Option<String>)> = Vec::new();
         for (name, at) in &named {
-            let Some((door, own)) = self.host(name, at, authority) else {
+            let Some((endpoint, own)) = self.host(name, at, authority) else {
                 continue;
             };
             let called = |host: &HostName, node: &Option<String>| {
                 node.clone().unwrap_or_else(|| host.to_string())
             };
             let host = HostName::new(*name);
-            for (other, other_door, other_node) in &hosts {
-                if other_door.url == door.url {
+            for (other, other_endpoint, other_node) in &hosts {
+                if other_endpoint.url == endpoint.url {
                     self.fault::<()>(at, format!("{name} and {other} have the same URL"));
                 }
                 if called(other, other_node) == called(&host, &own) {
                     self.fault::<()>(at, format!("{name} and {other} are the same node of PVE"));
                 }
             }
-            hosts.push((host, door, own));
+            hosts.push((host, endpoint, own));
         }
         (hosts.len() == named.len()).then_some(hosts)
     }
@@ -542,8 +542,8 @@ impl<'f> ConfigReader<'f> {
         let entries = self.entries(at, &keys::CHECK)?;
         let within = entries.get("within").map_or(Some(Duration::from_secs(10)), |at| {
             let within = self.duration(at)?;
-            let most = CHECKS_WITHIN.as_secs();
-            if within <= CHECKS_WITHIN {
+            let most = MAX_CHECK_TIMEOUT.as_secs();
+            if within <= MAX_CHECK_TIMEOUT {
                 Some(within)
             } else {
                 self.fault(

@@ -10,7 +10,7 @@ use spot_service::KnockTarget;
 use tokio::sync::{mpsc, watch};
 
 /// The pause before a port is tried again that another program uses.
-const AGAIN_AFTER: Duration = Duration::from_secs(60);
+const BIND_RETRY_DELAY: Duration = Duration::from_secs(60);
 
 /// Never ends by itself. Errors go to `listen_error`.
 pub async fn listen(
@@ -40,7 +40,7 @@ pub async fn listen(
                 // This machine cannot receive magic packets at all.
                 std::future::pending::<()>().await;
             };
-            let again = clock.now().monotonic + AGAIN_AFTER;
+            let again = clock.now().monotonic + BIND_RETRY_DELAY;
             tokio::select! {
                 () = listening => {}
                 _unused = watched_macs.wait_for(BTreeMap::is_empty) => break,

@@ -90,7 +90,7 @@ impl ServiceLog {
             if let Some(line) = queue.lines.pop_front() {
                 drop(queue);
                 // After an error, such as a closed pipe, nobody can read the log any more.
-                let _unread = out.write_all(&line);
+                let _ = out.write_all(&line);
                 continue;
             }
             let dropped = queue.dropped - queue.reported;

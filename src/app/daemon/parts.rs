@@ -181,7 +181,7 @@ fn look_up_names(config: &Config) {
     tokio::task::spawn_local(async move {
         for name in names {
             // An unknown name is reported when it is used.
-            let _found = Resolver::shared().addresses(&name).await;
+            let _ = Resolver::shared().addresses(&name).await;
         }
     });
 }

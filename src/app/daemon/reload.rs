@@ -125,14 +125,14 @@ impl<C: Clock> Reloader<C> {
         mut requests: mpsc::Receiver<AdminRequest>,
     ) -> impl Future<Output = ()> {
         let hangup = Arc::new(Notify::new());
-        let _rung = tokio::task::spawn_local(spot_service::hangups(hangup.clone()));
+        tokio::task::spawn_local(spot_service::hangups(hangup.clone()));
         async move {
             loop {
                 tokio::select! {
                     () = hangup.notified() => {
                         tracing::info!("SIGHUP: spot.yaml and the policies are read again");
                         // The log has the outcome.
-                        let _logged = self.reload().await;
+                        let _ = self.reload().await;
                     }
                     Some(request) = requests.recv() => self.serve(request).await,
                 }
@@ -146,15 +146,15 @@ impl<C: Clock> Reloader<C> {
         match what {
             Admin::Reload => {
                 self.parts.links.policies.reload.notify_one();
-                let _left = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
+                let _ = reply_to.send(self.reload().await.map(|remarks| json!(remarks)));
             }
             Admin::Check { host, check } => {
-                let _running = tokio::task::spawn_local(async move {
-                    let _left = reply_to.send(trials::check(&config, &host, &check).await);
+                tokio::task::spawn_local(async move {
+                    let _ = reply_to.send(trials::check(&config, &host, &check).await);
                 });
             }
             Admin::FindHook { host, hook } => {
-                let _left = reply_to.send(trials::find_hook(&config, &host, &hook));
+                let _ = reply_to.send(trials::find_hook(&config, &host, &hook));
             }
         }
     }
@@ -240,7 +240,7 @@ impl<C: Clock> Reloader<C> {
             }),
         };
         // An error means that the service is stopping.
-        let _stopping = self.service.send(reload).await;
+        let _ = self.service.send(reload).await;
         self.parts.renew(&old, &next).await;
         let mut state = self.running.state();
         state.config = next;

@@ -26,7 +26,7 @@ const MADE_FOR: (u64, u64) = (8, 4);
 pub(super) async fn apis(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let mut refused = None;
     for (host, _) in &visit.config.hosts {
-        door(visit, host, &mut refused, checks).await;
+        endpoint(visit, host, &mut refused, checks).await;
         certificate(visit, host, checks).await;
         if let Some(node) = visit.awake.get(host) {
             version(visit, host, checks).await;
@@ -37,14 +37,14 @@ pub(super) async fn apis(visit: &DoctorContext<'_>, checks: &mut DoctorFindings)
 
 /// `refused`: the host that has already refused the token. All hosts refuse it then, so it is
 /// reported once.
-async fn door(
+async fn endpoint(
     visit: &DoctorContext<'_>,
     host: &HostName,
     refused: &mut Option<HostName>,
     checks: &mut DoctorFindings,
 ) {
     let absent = visit.is_off(host);
-    let url = visit.config.access.addresses.get(host).map_or("", |door| door.url.as_str());
+    let url = visit.config.access.addresses.get(host).map_or("", |endpoint| endpoint.url.as_str());
     let mut results = checks.start("endpoint", format!("GET /cluster/status at {url}"));
     let why = match answer(&visit.seen, &Question::Membership(host.clone())) {
         Some(Ok(_)) if absent => {
@@ -97,12 +97,12 @@ async fn door(
 /// host of the cluster is trusted, it tells whether the certificate was only renewed; otherwise a
 /// person must compare it.
 async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option<CodedMessage> {
-    let door = visit.config.access.addresses.get(host)?;
-    let shown = spot_pve::presented_certificate(&door.url).await.ok()?;
-    if door.trust.trusts(&door.url, &shown.certificate, &shown.issuers) {
+    let endpoint = visit.config.access.addresses.get(host)?;
+    let shown = spot_pve::presented_certificate(&endpoint.url).await.ok()?;
+    if endpoint.trust.trusts(&endpoint.url, &shown.certificate, &shown.issuers) {
         return None;
     }
-    let (url, new) = (&door.url, shown.fingerprint);
+    let (url, new) = (&endpoint.url, shown.fingerprint);
     let known = match visit.any_host() {
         Some(other) => visit.survey.cluster(other).await.ok(),
         None => None,
@@ -114,7 +114,7 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
     // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
     if let Some((_, ended)) = shown.holds.filter(|(_, ends)| *ends < crate::now())
         && known.is_none_or(|known| known == new)
-        && !matches!(door.trust, Trust::Pins(_))
+        && !matches!(endpoint.trust, Trust::Pins(_))
     {
         return Some((
             "endpoint",
@@ -125,7 +125,7 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
             how_to_renew(host),
         ));
     }
-    Some(match (known, shown.public_name(node), &door.trust) {
+    Some(match (known, shown.public_name(node), &endpoint.trust) {
         (Some(known), _, _) if known != new => (
             "endpoint",
             format!(
@@ -179,11 +179,11 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
 }
 
 async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
-    let Some(door) = visit.config.access.addresses.get(host) else { return };
+    let Some(endpoint) = visit.config.access.addresses.get(host) else { return };
     let Some(node) = visit.awake.get(host) else { return };
     let mut results =
-        checks.start("certificate", format!("the certificate shown at {url}", url = door.url));
-    let shown = match spot_pve::presented_certificate(&door.url).await {
+        checks.start("certificate", format!("the certificate shown at {url}", url = endpoint.url));
+    let shown = match spot_pve::presented_certificate(&endpoint.url).await {
         Ok(shown) => shown,
         Err(why) => return results.unknown("certificate", why.to_string(), "try again"),
     };
@@ -196,7 +196,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
     };
     let days = (until.as_second() - crate::now().as_second()).div_euclid(86_400);
     let date = until.strftime("%Y-%m-%d");
-    let pinned = match &door.trust {
+    let pinned = match &endpoint.trust {
         Trust::Pins(pins) => {
             if pins.len() > 1 {
                 "one of its pins"
@@ -212,7 +212,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
         Trust::Public { .. } => "vouched for by a public CA",
         Trust::Authority(_) | Trust::Either(..) => "vouched for by the cluster's own CA",
     };
-    let only = matches!(&door.trust, Trust::Pins(pins) if pins.len() == 1);
+    let only = matches!(&endpoint.trust, Trust::Pins(pins) if pins.len() == 1);
     if days < 0 {
         return results.warning(
             "certificate",
@@ -220,7 +220,7 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
             how_to_renew(host),
         );
     }
-    if let Trust::Pins(pins) | Trust::Either(pins, _) = &door.trust
+    if let Trust::Pins(pins) | Trust::Either(pins, _) = &endpoint.trust
         && pins.contains(&shown.fingerprint)
         && let Some(name) = shown.public_name(node)
     {

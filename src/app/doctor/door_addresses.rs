@@ -14,7 +14,7 @@ use spot_planner::status::Status;
 use spot_remote::control::Query;
 use spot_service::journal::Journal;
 
-use super::{ANSWERS_WITHIN, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
+use super::{ANSWER_TIMEOUT, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::{client, connect};
 
 pub(super) async fn door_addresses(
@@ -85,7 +85,7 @@ pub(super) async fn with_cards(
     if !questions.is_empty() {
         let clock = spot_backend::RealClock::new(true);
         let mut backend = connect::backend(visit.config, visit.policy, clock)?;
-        let mut read = backend.observe_once(&questions, ANSWERS_WITHIN).await;
+        let mut read = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
         for question in &questions {
             seen.answers.extend(read.answers.remove_entry(question));
         }

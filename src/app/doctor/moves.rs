@@ -9,7 +9,7 @@ use spot_planner::plan::{PlanContext, may_be_moved, plan_without_journal};
 use spot_planner::reasons::{Blocker, Guest};
 use spot_policy::Policy;
 
-use super::{ANSWERS_WITHIN, CodedMessage, DoctorContext, DoctorFindings, FindingState};
+use super::{ANSWER_TIMEOUT, CodedMessage, DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
 
 /// The number of guests whose configuration is read, with up to three requests each.
@@ -63,7 +63,7 @@ async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::R
     let questions = guests.iter().map(|vmid| Question::Guest(*vmid)).chain([Question::HaStatus]);
     let questions = questions.chain(visit.seen.members().into_iter().map(Question::QemuMachines));
     let mut seen =
-        backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWERS_WITHIN).await;
+        backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWER_TIMEOUT).await;
     for vmid in &guests {
         seen.guests.get_mut(vmid).into_iter().for_each(|guest| guest.status = RunState::Running);
     }

@@ -6,7 +6,7 @@ use spot_model::{Answer, Question};
 use spot_planner::plan::reports::upkeep::warnings;
 use spot_service::journal::Journal;
 
-use super::{ANSWERS_WITHIN, DoctorContext, DoctorFindings, FindingState};
+use super::{ANSWER_TIMEOUT, DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
 
 pub(super) async fn upkeep(
@@ -23,7 +23,7 @@ pub(super) async fn upkeep(
     } else {
         let mut backend =
             connect::backend(visit.config, Some(policy), spot_backend::RealClock::new(true))?;
-        backend.observe_once(&questions, ANSWERS_WITHIN).await
+        backend.observe_once(&questions, ANSWER_TIMEOUT).await
     };
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();

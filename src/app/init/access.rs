@@ -8,7 +8,7 @@ use spot_pve::{Fingerprint, Secret};
 use super::discovery::{self, DiscoveredCluster, SpotLocation};
 use super::writing::{InitAnswers, InitPaths};
 use super::{
-    AccessArgs, access_answers, describe_cluster, first_door, here, known_names, token, urls,
+    AccessArgs, access_answers, describe_cluster, first_endpoint, here, known_names, token, urls,
     wake_only,
 };
 use crate::files;
@@ -33,10 +33,10 @@ pub struct AccessFiles(InitPaths);
 
 impl FoundAccess {
     pub async fn find(args: &AccessArgs, ask: &mut Prompter) -> anyhow::Result<FoundAccess> {
-        let door = first_door(args, ask).await?;
-        let token = token(args, door.as_ref(), ask).await?;
+        let endpoint = first_endpoint(args, ask).await?;
+        let token = token(args, endpoint.as_ref(), ask).await?;
         ask.all_answered()?;
-        let ((url, pin), (token, secret)) = door.zip(token).expect("answered");
+        let ((url, pin), (token, secret)) = endpoint.zip(token).expect("answered");
         let found = DiscoveredCluster::of(&url, pin, &token, &secret).await?;
         known_names(&found, &[("--host", &args.hosts)])?;
         describe_cluster(&found);

@@ -142,8 +142,8 @@ impl DiscoveredCluster {
     pub(super) fn reach(&mut self, urls: &BTreeMap<String, String>) -> anyhow::Result<()> {
         for node in &self.cluster.nodes {
             if let (Some(url), Some(pin)) = (urls.get(&node.node), node.fingerprint) {
-                let door = ApiAddress { url: url.clone(), trust: Trust::Pins(vec![pin]) };
-                self.access.addresses.insert(HostName::from(node.node.as_str()), door);
+                let endpoint = ApiAddress { url: url.clone(), trust: Trust::Pins(vec![pin]) };
+                self.access.addresses.insert(HostName::from(node.node.as_str()), endpoint);
             }
         }
         let transport = TlsTransport::new(&self.access).map_err(anyhow::Error::msg)?;
@@ -160,13 +160,14 @@ impl DiscoveredCluster {
         let trust = Trust::Authority(pem.clone().into_bytes());
         let mut vouched = BTreeSet::new();
         for node in self.cluster.nodes.iter().filter(|node| node.online) {
-            let Some(door) = self.access.addresses.get(&HostName::from(node.node.as_str())) else {
+            let Some(endpoint) = self.access.addresses.get(&HostName::from(node.node.as_str()))
+            else {
                 continue;
             };
-            let shown = spot_pve::presented_certificate(&door.url).await.ok();
-            if shown
-                .is_some_and(|shown| trust.trusts(&door.url, &shown.certificate, &shown.issuers))
-            {
+            let shown = spot_pve::presented_certificate(&endpoint.url).await.ok();
+            if shown.is_some_and(|shown| {
+                trust.trusts(&endpoint.url, &shown.certificate, &shown.issuers)
+            }) {
                 vouched.insert(node.node.clone());
             }
         }
@@ -236,7 +237,9 @@ impl DiscoveredCluster {
     /// The most likely API address of `node`. A simulated cluster on loopback has all hosts on one
     /// address with consecutive ports; the hosts of a real one have their own addresses.
     pub(super) fn proposed_api_url(&self, node: &SurveyedNode) -> Option<String> {
-        if let (true, Some(address)) = (self.on_loopback(), self.address()) {
+        if self.on_loopback()
+            && let Some(address) = self.address()
+        {
             let at = |wanted: &SurveyedNode| {
                 self.cluster.nodes.iter().position(|node| node.node == wanted.node)
             };
@@ -372,9 +375,9 @@ fn first_host(
     secret: &Secret,
 ) -> anyhow::Result<(HostName, Access, Survey)> {
     let first = HostName::from("this host");
-    let door = ApiAddress { url: url.to_owned(), trust: Trust::Pins(vec![pin]) };
+    let endpoint = ApiAddress { url: url.to_owned(), trust: Trust::Pins(vec![pin]) };
     let access = Access {
-        addresses: BTreeMap::from([(first.clone(), door)]),
+        addresses: BTreeMap::from([(first.clone(), endpoint)]),
         token: token.to_owned(),
         secret: secret.clone(),
     };

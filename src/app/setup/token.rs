@@ -19,7 +19,7 @@ pub const USER: &str = "spot@pve";
 /// The role for `/vms` as long as the token may only read, and its privilege.
 const LOOK_AT_GUESTS: (&str, &str) = ("SpotLook", "VM.Audit");
 const POWER_OFF: &str = "Sys.PowerMgmt";
-const PERMISSIONS_WITHIN: Duration = Duration::from_secs(20);
+const PERMISSIONS_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// `spot@pve!spot`, or a numbered one if that exists: another `spot` may be using it.
 pub fn unused_id(accounts: &PveAccounts) -> String {
@@ -191,7 +191,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             return Ok(RightsChange::default());
         }
         let mut backend = connect::backend(&config, None, RealClock::new(true))?;
-        let seen = backend.observe_once(&[Question::Permissions], PERMISSIONS_WITHIN).await;
+        let seen = backend.observe_once(&[Question::Permissions], PERMISSIONS_TIMEOUT).await;
         if seen.standalone.as_ref().is_some_and(|only| only.silent_for.is_some()) {
             // A host that sleeps cannot be asked; its rights are compared when it is on.
             return Ok(RightsChange::default());

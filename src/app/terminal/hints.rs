@@ -45,9 +45,9 @@ pub fn init(config: &Path, named: bool) {
         (_, _) => Some(String::new()),
     };
     // An error means that it was set before, with the same arguments.
-    let _same = NAMED.set(named);
+    let _ = NAMED.set(named);
     if let Some(unit) = unit(config).filter(|_| !usual && uses_systemd()) {
-        let _same = INSTANCE.set(unit);
+        let _ = INSTANCE.set(unit);
     }
 }
 

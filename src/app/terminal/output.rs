@@ -20,7 +20,7 @@ static ZONE: OnceLock<TimeZone> = OnceLock::new();
 /// Shows all times in `zone` from now on.
 pub fn set_time_zone(zone: TimeZone) {
     // An error means that it is set already; a command reads its policies once.
-    let _kept = ZONE.set(zone);
+    let _ = ZONE.set(zone);
 }
 
 static GUEST_NAMES: OnceLock<GuestNames> = OnceLock::new();

@@ -82,7 +82,9 @@ impl Prompter {
             let name = flag.split(' ').next().unwrap_or(flag);
             return read(given).map(Some).map_err(|why| anyhow::anyhow!("{name}: {why}"));
         }
-        if let (true, Some(proposal)) = (self.yes, proposal) {
+        if self.yes
+            && let Some(proposal) = proposal
+        {
             return read(proposal).map(Some).map_err(anyhow::Error::msg);
         }
         if !self.terminal {

@@ -17,7 +17,7 @@ use super::network::Interface;
 pub const ASKED_TIMES: u8 = 3;
 /// … which are this far apart. No question follows another sooner.
 pub const ANSWERS_WITHIN: Duration = Duration::from_secs(1);
-const ASKS_EVERY: Duration = Duration::from_secs(30);
+const PROBE_INTERVAL: Duration = Duration::from_secs(30);
 /// The same while the guest is coming up or going down.
 const ASKS_IN_TRANSITION: Duration = Duration::from_secs(2);
 /// A guest that answers this many times although it counts as off is not going down.
@@ -27,7 +27,7 @@ const HEAD_START: Duration = Duration::from_millis(100);
 /// Further clients get no answer in that time, and ask again.
 const WAITING_AT_MOST: usize = 64;
 /// A guest that has run for this long without a sign of life has another address.
-const COMES_UP_WITHIN: Duration = Duration::from_mins(10);
+const GUEST_BOOT_TIMEOUT: Duration = Duration::from_mins(10);
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Action {
@@ -95,7 +95,7 @@ impl ArpProxy {
             Duty::Silent => true,
             Duty::Proxy | Duty::ProxyWhileStarting => false,
             Duty::Finish => {
-                self.stage != Stage::Proxying || self.asked > self.last_off + COMES_UP_WITHIN
+                self.stage != Stage::Proxying || self.asked > self.last_off + GUEST_BOOT_TIMEOUT
             }
         }
     }
@@ -178,12 +178,12 @@ impl ArpProxy {
 
     fn interval(&self) -> Duration {
         match self.stage {
-            Stage::Proxying if self.order.duty == Duty::Proxy => ASKS_EVERY,
+            Stage::Proxying if self.order.duty == Duty::Proxy => PROBE_INTERVAL,
             Stage::Proxying => ASKS_IN_TRANSITION,
             Stage::Asking => ANSWERS_WITHIN,
             Stage::SleeperAnswers(_) | Stage::Taken(_) if self.unanswered > 0 => ANSWERS_WITHIN,
             Stage::SleeperAnswers(times) if times < ANSWERS_WHILE_STOPPING => ASKS_IN_TRANSITION,
-            Stage::SleeperAnswers(_) | Stage::Taken(_) => ASKS_EVERY,
+            Stage::SleeperAnswers(_) | Stage::Taken(_) => PROBE_INTERVAL,
         }
     }
 

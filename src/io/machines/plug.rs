@@ -15,7 +15,7 @@ use serde_json::Value;
 use spot_backend::TransportError;
 use spot_backend::link::{MachineLink, WebCall};
 use spot_messages::list;
-use spot_model::machine::CUT_FOR;
+use spot_model::machine::PLUG_OFF_DURATION;
 use spot_model::request::RequestResult;
 
 use super::setup::{PlugFirmware, SmartPlug};
@@ -47,7 +47,9 @@ impl SmartPlug {
         let outlets = self.outlets(link, name).await?;
         let outlet = &outlets[&self.chosen(name, &outlets)?];
         let on = is_on(outlet.get("output").unwrap_or(outlet));
-        if on == Some(true) && outlet["timer_duration"].as_f64() == Some(CUT_FOR.as_secs_f64()) {
+        if on == Some(true)
+            && outlet["timer_duration"].as_f64() == Some(PLUG_OFF_DURATION.as_secs_f64())
+        {
             return Err(format!("the timer of {name} still runs, and may switch it off again"));
         }
         Ok(on)
@@ -87,7 +89,7 @@ impl SmartPlug {
     ) -> Result<(), RequestResult> {
         let outlet = self.outlets(link, name).await.and_then(|all| self.chosen(name, &all));
         let outlet = outlet.map_err(|sentence| RequestResult::Undelivered { sentence })?;
-        let seconds = CUT_FOR.as_secs();
+        let seconds = PLUG_OFF_DURATION.as_secs();
         let path = match (self.firmware, on) {
             (PlugFirmware::Shelly, true) => format!("/rpc/Switch.Set?id={outlet}&on=true"),
             (PlugFirmware::Shelly, false) => {

@@ -12,7 +12,7 @@ use super::branch::mirror::MirrorError;
 use super::program::{GitError, GitLimits, git};
 use super::{is_policy, text_of};
 
-const READ_WITHIN: Duration = Duration::from_secs(20);
+const LOCAL_GIT_TIMEOUT: Duration = Duration::from_secs(20);
 /// A longer chain of symbolic links is taken for a loop.
 const MOST_LINKS: usize = 8;
 /// How `git ls-tree` marks a symbolic link.
@@ -79,7 +79,7 @@ async fn ask(folder: &Path, arguments: &[&str]) -> Result<Vec<u8>, GitError> {
     let mut words = vec![OsStr::new("-C"), folder.as_os_str()];
     words.extend(arguments.iter().map(OsStr::new));
     let output_bytes = LARGEST_FILE_BYTES as u64;
-    git(&words, &[], GitLimits { within: READ_WITHIN, output_bytes, folder: None }).await
+    git(&words, &[], GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes, folder: None }).await
 }
 
 fn describe(fault: GitError) -> String {

@@ -17,7 +17,7 @@ use tokio::process::{Child, Command};
 use crate::process::ProcessGroup;
 
 /// How often the size of a running fetch is measured.
-const MEASURED_EVERY: Duration = Duration::from_millis(200);
+const SIZE_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// Larger than any file in a repository of policies, in git's notation.
 const ALLOCATED_AT_ONCE: &str = "256m";
 /// How much of git's error output is kept.
@@ -204,7 +204,7 @@ async fn listen(
 /// Returns the limit once the folder exceeds it.
 async fn overfull(folder: Option<(&Path, u64)>) -> u64 {
     let Some((folder, most)) = folder else { return std::future::pending().await };
-    let mut tick = tokio::time::interval(MEASURED_EVERY);
+    let mut tick = tokio::time::interval(SIZE_CHECK_INTERVAL);
     loop {
         tick.tick().await;
         if bytes_in(folder) > most {

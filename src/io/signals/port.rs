@@ -9,7 +9,7 @@ use tokio::time::timeout;
 pub(super) const OPEN: &str = "open";
 pub(super) const CLOSED: &str = "closed";
 /// A machine that is off or still boots does not even refuse a connection.
-const CONNECTS_WITHIN: Duration = Duration::from_secs(2);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Only a name that cannot be resolved is a failure: a port that does not answer is closed.
 pub(super) async fn read(server: &str, port: u16) -> Result<String, String> {
@@ -17,7 +17,7 @@ pub(super) async fn read(server: &str, port: u16) -> Result<String, String> {
     let addresses = addresses.map_err(|why| format!("{server} cannot be resolved: {why}"))?;
     // A name may have an IPv6 and an IPv4 address, of which only one is served.
     for address in addresses.into_iter().take(2).map(|ip| (ip, port)) {
-        if let Ok(Ok(_connection)) = timeout(CONNECTS_WITHIN, TcpStream::connect(address)).await {
+        if let Ok(Ok(_connection)) = timeout(CONNECT_TIMEOUT, TcpStream::connect(address)).await {
             return Ok(OPEN.into());
         }
     }

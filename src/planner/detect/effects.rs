@@ -23,7 +23,7 @@ use crate::ledger::{
 /// So a boot or a shutdown may turn out not to have been manual for this long.
 pub(super) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
-const WATCHES_AFTER: Duration = Duration::from_secs(60);
+const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
 /// PVE's result for a task whose process ended without one, as in a power cut.
 const TASK_DIED: &str = "unexpected status";
 
@@ -42,7 +42,8 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
     match entry {
         Entry::Started { alive, .. } => {
             let last = ledger.noted_at.max(*alive);
-            let watched = ledger.started.is_none_or(|began| last > Some(began + WATCHES_AFTER));
+            let watched =
+                ledger.started.is_none_or(|began| last > Some(began + MIN_OBSERVATION_TIME));
             watched.then_some(Effect::Watched(last)).into_iter().collect()
         }
         Entry::HostLeft { host, leaving, config_version, began, gone, .. } => {

@@ -18,7 +18,7 @@ use spot_model::{
 use super::outcome::{failed_at, gone};
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::{
-    AttemptKind, Entry, FOLLOWS_WITHIN, GuestRecord, GuestState, LastGuestEvent, LeaveCause,
+    AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause,
     Ledger, StopCause,
 };
 use crate::reasons::{Facts, Guest, timed};
@@ -30,7 +30,7 @@ const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
 /// A host that came up has reported its guests by then.
 const FIRST_REPORT: Duration = Duration::from_secs(60);
 /// A failed start at boot that is older than this when it is first seen is left to the owner.
-const RETRIED_WITHIN: Duration = Duration::from_secs(3600);
+const MAX_FAILED_START_AGE: Duration = Duration::from_secs(3600);
 
 impl ChangeDetector<'_> {
     pub(super) fn note_guests(&mut self) {
@@ -341,7 +341,7 @@ impl ChangeDetector<'_> {
             || record.last.as_ref().is_some_and(|last| last.at >= task.started);
         let missed = task.starter == TaskStarter::System
             && task.host == *host
-            && self.at < task.started + RETRIED_WITHIN
+            && self.at < task.started + MAX_FAILED_START_AGE
             && ["storage", "mount"].iter().any(|word| why.contains(*word));
         (missed && !known && record.runs().is_none()).then(|| Entry::GuestStartFailed {
             guest,
@@ -449,7 +449,7 @@ impl ChangeDetector<'_> {
         let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
         let along = observed.ha.is_some()
             && placed.any(|other| {
-                other.from == from && other.to == to && self.at < other.at + FOLLOWS_WITHIN
+                other.from == from && other.to == to && self.at < other.at + HA_FOLLOW_TIMEOUT
             });
         let (bytes, seconds, beside) = (None, None, 0);
         Some(if along {

@@ -20,7 +20,7 @@ pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
 /// A host that is up for this long at the first look is not coming up: one answer is enough.
 const LONG_UP: Duration = Duration::from_secs(600);
 /// How long a host that came up waits for its storages.
-const STORAGES_WITHIN: Duration = Duration::from_secs(180);
+const STORAGE_TIMEOUT: Duration = Duration::from_secs(180);
 /// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
 /// minutes old.)
 const REBOOT_MARGIN: Duration = Duration::from_secs(600);
@@ -245,7 +245,7 @@ impl ChangeDetector<'_> {
         // A missing storage holds back only the guests that need it.
         let since = record.since.unwrap_or(asked);
         let missing = &readiness.storages_missing;
-        let awaits_storage = asked < since + STORAGES_WITHIN
+        let awaits_storage = asked < since + STORAGE_TIMEOUT
             && missing.iter().any(|name| self.is_awaited(record, name));
         if !readiness.api || !readiness.quorate || awaits_storage {
             return;

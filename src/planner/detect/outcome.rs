@@ -25,12 +25,12 @@ const LOOK_UP_AFTER: Duration = Duration::from_secs(35);
 /// starts the real migration only then.
 const EFFECT_WITHIN: Duration = Duration::from_secs(600);
 /// A migration's lock is released with its task (recorded: within 0.1 s).
-const RELEASED_WITHIN: Duration = Duration::from_secs(5);
+const LOCK_RELEASE_TIMEOUT: Duration = Duration::from_secs(5);
 /// The HA manager's task only passes the request on; its migration begins and ends later.
 const RELEASED_BY_HA_WITHIN: Duration = Duration::from_secs(300);
 /// A host that has left for less than this may have lost only a corosync token, so its requests
 /// stay in flight.
-const GONE_FOR: Duration = Duration::from_secs(60);
+const ABSENCE_GRACE: Duration = Duration::from_secs(60);
 
 /// A request in flight, and what its outcome is judged by.
 #[derive(Clone, Copy)]
@@ -142,7 +142,7 @@ fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Optio
 /// Whether a host has been gone long enough that nothing runs on it any more.
 pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
     let since = ledger.host(host).since;
-    seen.is_absent(host) && since.is_none_or(|left| seen.at.civil >= left + GONE_FOR)
+    seen.is_absent(host) && since.is_none_or(|left| seen.at.civil >= left + ABSENCE_GRACE)
 }
 
 /// The state of the task behind a request.
@@ -391,7 +391,7 @@ fn left_locked(
     let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
     let moves = |task: &ObservedTask| task.running() && task.moves() && task.guest == Some(guest);
     let still = seen.tasks.iter().any(moves);
-    let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { RELEASED_WITHIN };
+    let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { LOCK_RELEASE_TIMEOUT };
     let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
     (locked && !still && late)
         .then(|| format!("its task ended ({text}) and left guest {guest} locked (migrate)"))

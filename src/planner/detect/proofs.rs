@@ -15,13 +15,13 @@ use crate::reasons::{Facts, wake_card};
 /// shutting down, or booting.
 pub const SILENT_FOR: Duration = Duration::from_secs(60);
 /// A host that wakes by a packet starts its kernel within this time, even after a long self-test.
-const STARTS_WITHIN: Duration = Duration::from_secs(360);
+const MAX_FIRMWARE_TIME: Duration = Duration::from_secs(360);
 /// A longer `boot_within` extends that, except for this part, which follows the kernel's start.
-const JOINS_WITHIN: Duration = Duration::from_secs(240);
+const CLUSTER_JOIN_TIME: Duration = Duration::from_secs(240);
 
 /// How soon after the first packet a host starts its kernel, if that packet is what wakes it.
 fn kernel_starts_within(settings: &Host) -> Duration {
-    STARTS_WITHIN.max(settings.boot_within.saturating_sub(JOINS_WITHIN))
+    MAX_FIRMWARE_TIME.max(settings.boot_within.saturating_sub(CLUSTER_JOIN_TIME))
 }
 
 /// What a host has proven that `booted` after a wake by `spot`.
@@ -52,7 +52,7 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
         Some(settings) if facts.ledger.test_wakes.contains_key(host) => {
             kernel_starts_within(settings)
         }
-        Some(_) | None => STARTS_WITHIN,
+        Some(_) | None => MAX_FIRMWARE_TIME,
     };
     let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
     was_silent && booted_in_time && !wake.settings_changed
@@ -68,7 +68,8 @@ fn proven_by_abandoned_wake(
     let (record, settings) = (facts.ledger.host(host), facts.policy.host(host)?);
     let given_up = record.failure(AttemptKind::Wake)?.at;
     // A boot after the notice of the failure may be the owner's answer to it.
-    let booted_in_time = booted <= given_up.min(given_up - settings.boot_within + STARTS_WITHIN);
+    let booted_in_time =
+        booted <= given_up.min(given_up - settings.boot_within + MAX_FIRMWARE_TIME);
     let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
         || facts.ledger.policy_in_force_since() > record.last_wake_packet;
     (booted_in_time && !settings_changed).then(|| settings.wake_fingerprint())

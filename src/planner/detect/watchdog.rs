@@ -15,9 +15,9 @@ use crate::reasons::Facts;
 use crate::reasons::votes::has_ha_guests;
 
 /// The watchdog fires after a minute without quorum, but a leave is noticed up to 30 seconds late.
-const FIRES_AFTER: Duration = Duration::from_secs(30);
+const WATCHDOG_DELAY: Duration = Duration::from_secs(30);
 /// Enough for the other host to stop its guests, for the watchdog, and for the firmware.
-const BOOTS_WITHIN: Duration = Duration::from_mins(10);
+const MAX_RESET_TIME: Duration = Duration::from_mins(10);
 
 /// Whether the watchdog probably caused the boot of a host whose arrival is not decided yet.
 pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> bool {
@@ -30,15 +30,15 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     // A failure that is seen only after the boot proves nothing: a power cut takes the QDevice too.
     let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_by);
     if device_failed
-        .is_some_and(|at| booted <= at + BOOTS_WITHIN && needed_the_device(facts, at, host))
+        .is_some_and(|at| booted <= at + MAX_RESET_TIME && needed_the_device(facts, at, host))
     {
         return true;
     }
     departures(facts, off).any(|(other, left)| {
         other != host
             && !facts.seen.is_machine(other)
-            && left + FIRES_AFTER <= down_by
-            && booted <= left + BOOTS_WITHIN
+            && left + WATCHDOG_DELAY <= down_by
+            && booted <= left + MAX_RESET_TIME
             && took_the_quorum(facts, other, left, host)
     })
 }
@@ -51,7 +51,7 @@ fn departures<'a>(
 ) -> impl Iterator<Item = (&'a HostName, Timestamp)> {
     let still_off = facts.ledger.hosts.iter().filter_map(move |(host, record)| {
         let off = record.off?;
-        let failed_first = off.by == LeaveCause::Vanished && off.at + FIRES_AFTER <= crash.at;
+        let failed_first = off.by == LeaveCause::Vanished && off.at + WATCHDOG_DELAY <= crash.at;
         (off.is_manual() || failed_first).then_some((host, off.at))
     });
     // Of a host that is back already, only the task that stopped its guests is left.

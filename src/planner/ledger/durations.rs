@@ -22,7 +22,7 @@ pub const SHORTEST_SLEEP: Duration = Duration::from_mins(30);
 pub const SAVING_LASTS: Duration = Duration::from_hours(2);
 
 /// Guests that the HA manager moves along with one of ours arrive within this time.
-pub const FOLLOWS_WITHIN: Duration = Duration::from_mins(15);
+pub const HA_FOLLOW_TIMEOUT: Duration = Duration::from_mins(15);
 
 /// A host or guest that is back within this time has only been restarted.
 pub const RESTART_WITHIN: Duration = Duration::from_mins(10);

@@ -17,7 +17,7 @@ use spot_model::{CLOCK_SKEW, ObservedTask, TaskKind, TaskStarter};
 /// Older tasks are ignored: a journal may have been lost since.
 const CONCERNS_US: Duration = Duration::from_secs(600);
 /// Kept for longer than that, to allow for clock differences and late answers.
-const KEPT_FOR: Duration = Duration::from_secs(7200);
+const RETENTION: Duration = Duration::from_secs(7200);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct KnownTasks {
@@ -32,7 +32,7 @@ pub struct KnownTasks {
 impl KnownTasks {
     pub(super) fn learn(&mut self, at: Timestamp, upid: &str) {
         self.by_upid.insert(upid.to_owned(), at);
-        self.by_upid.retain(|_, since| *since + KEPT_FOR >= at);
+        self.by_upid.retain(|_, since| *since + RETENTION >= at);
     }
 
     /// Learns from an event of an operation which tasks are ours.
@@ -42,7 +42,7 @@ impl KnownTasks {
                 if let Some(guest) = request.guest() {
                     self.unclear.insert(guest.to_string(), at);
                 }
-                self.unclear.retain(|_, since| *since + KEPT_FOR >= at);
+                self.unclear.retain(|_, since| *since + RETENTION >= at);
             }
             OperationEvent::Answered { request_id, answer } => {
                 let asked = before.in_flight.get(request_id);
@@ -65,7 +65,7 @@ impl KnownTasks {
                     self.unclear.remove(&guest.to_string());
                     self.settled.insert(guest.to_string(), (asked.requested_at, at));
                 }
-                self.settled.retain(|_, (_, until)| *until + KEPT_FOR >= at);
+                self.settled.retain(|_, (_, until)| *until + RETENTION >= at);
             }
             OperationEvent::Ended { .. } => {}
         }

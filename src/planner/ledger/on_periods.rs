@@ -8,7 +8,7 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 
 /// Older periods say little about today.
-const KEPT_FOR: Duration = Duration::from_hours(14 * 24);
+const RETENTION: Duration = Duration::from_hours(14 * 24);
 /// More than a host with the usual `starts_a_day` has in that time.
 const KEPT: usize = 120;
 /// Breaks that began this close to a time of day count for it …
@@ -64,7 +64,7 @@ impl OnPeriods {
 
     pub(super) fn begin(&mut self, at: Timestamp) {
         self.end(at);
-        self.0.retain(|spell| spell.until.is_some_and(|until| at < until + KEPT_FOR));
+        self.0.retain(|spell| spell.until.is_some_and(|until| at < until + RETENTION));
         self.0.drain(..self.0.len().saturating_sub(KEPT));
         self.0.push_back(OnPeriod { from: at, until: None, started: None });
     }

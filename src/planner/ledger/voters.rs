@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::HostName;
 
 /// Older starts and handovers no longer matter.
-const KEPT_FOR: Duration = Duration::from_hours(48);
+const RETENTION: Duration = Duration::from_hours(48);
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
@@ -43,11 +43,11 @@ impl Voters {
     ) {
         let ended = self.called.keys().filter(|host| !called.contains(*host));
         self.starts.extend(ended.filter_map(|host| Some((host.clone(), came_up(host)?))));
-        self.starts.retain(|(_, started)| at < *started + KEPT_FOR);
+        self.starts.retain(|(_, started)| at < *started + RETENTION);
         let since = |host: &HostName| self.called.get(host).copied().unwrap_or(at);
         self.called = called.iter().map(|host| (host.clone(), since(host))).collect();
         self.passed.extend(self.hosts.difference(hosts).map(|host| (host.clone(), at)));
-        self.passed.retain(|host, passed| !hosts.contains(host) && at < *passed + KEPT_FOR);
+        self.passed.retain(|host, passed| !hosts.contains(host) && at < *passed + RETENTION);
         self.hosts.clone_from(hosts);
     }
 }

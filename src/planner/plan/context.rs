@@ -18,8 +18,8 @@ use crate::ledger::{Entry, NotMoved};
 use crate::reasons::in_use::SleepWatch;
 use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
-    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, May, QuorumHosts,
-    Reason, ReasonSource, desires, timed,
+    AnnouncedEnd, Blocked, Blocker, DesiredState, Facts, Guest, GuestScope, PlanResult,
+    QuorumHosts, Reason, ReasonSource, desires, timed,
 };
 
 /// Which answers of the cluster a judgement rests on.
@@ -129,7 +129,7 @@ const MOST_CONFIGURATIONS_PER_TURN: usize = 16;
 /// The last answers are renewed at this age.
 const CACHED_ANSWERS_RENEWED_AFTER: Duration = Duration::from_hours(3);
 /// A host reports its figures within this time after it is ready, or not at all.
-const MEASURED_WITHIN: Duration = Duration::from_secs(60);
+const FIRST_FIGURES_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The [`Facts`], whose fields and methods it offers as its own, and what the stages have found so
 /// far.
@@ -270,7 +270,7 @@ impl<'a> PlanContext<'a> {
     }
 
     /// Whether `at` is in the future; if so, the plan is made again then.
-    pub fn waits_until(&self, at: Timestamp) -> bool {
+    pub fn replan_if_future(&self, at: Timestamp) -> bool {
         let ahead = self.now < at;
         if ahead {
             self.revisit.set(Some(self.revisit.get().map_or(at, |known| known.min(at))));
@@ -279,8 +279,8 @@ impl<'a> PlanContext<'a> {
     }
 
     /// Blocks with `why` while `until` is in the future, and schedules a new plan for that time.
-    pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> May {
-        if self.waits_until(until) { why().until(until).temporary() } else { Ok(()) }
+    pub fn not_before(&self, until: Timestamp, why: impl FnOnce() -> Blocked) -> PlanResult {
+        if self.replan_if_future(until) { why().until(until).temporary() } else { Ok(()) }
     }
 
     /// The collected questions, and the latest time for the next look.
@@ -361,7 +361,7 @@ impl<'a> PlanContext<'a> {
         let ready = self.ledger.host(host).ready;
         !reported
             && !self.seen.is_machine(host)
-            && ready.is_some_and(|ready| self.now < ready + MEASURED_WITHIN)
+            && ready.is_some_and(|ready| self.now < ready + FIRST_FIGURES_TIMEOUT)
     }
 
     /// Whether a reason of `host` brings `guest` there.

@@ -10,7 +10,7 @@ use spot_model::HostName;
 use crate::reasons::Blocked;
 
 /// Longer than another try takes. After that, something else keeps the host on.
-const REMEMBERED_FOR: Duration = Duration::from_mins(30);
+const RETENTION: Duration = Duration::from_mins(30);
 
 /// The last objection to the sleep of each host, and when it was made.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -20,7 +20,7 @@ impl RecentObjections {
     /// Those that count after a turn with these `objections`.
     pub(super) fn after(&self, objections: &BTreeMap<HostName, Blocked>, now: Timestamp) -> Self {
         let mut recent = self.0.clone();
-        recent.retain(|_, (made, _)| now < *made + REMEMBERED_FOR);
+        recent.retain(|_, (made, _)| now < *made + RETENTION);
         recent.extend(objections.iter().map(|(host, block)| (host.clone(), (now, block.clone()))));
         RecentObjections(recent)
     }

@@ -14,11 +14,11 @@ use spot_model::{Answer, HostName, Observation, Question};
 use crate::ledger::{Ledger, Presence};
 
 /// A host that joined this recently and is not ready yet is still coming up.
-const BOOTS_WITHIN: Duration = Duration::from_secs(900);
+const BOOT_GRACE: Duration = Duration::from_secs(900);
 /// Guests that arrive later than this after their host was ready come for a new reason.
-const SETTLES_WITHIN: Duration = Duration::from_secs(1800);
+const SETTLING_TIME: Duration = Duration::from_secs(1800);
 /// How long an answer on whether a host is up is valid.
-const UP_FOR: Duration = Duration::from_secs(90);
+const MAX_UP_ANSWER_AGE: Duration = Duration::from_secs(90);
 
 /// What a plan has decided for hosts that are on.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -164,10 +164,9 @@ impl Transitions {
                 Presence::Off | Presence::On | Presence::Unseen => HostState::Off,
             };
         }
-        let young = record.since.is_none_or(|since| now < since + BOOTS_WITHIN)
-            && observed.and_then(|observed| observed.uptime_seconds)
-                <= Some(BOOTS_WITHIN.as_secs());
-        let settles = record.ready.is_some_and(|ready| now < ready + SETTLES_WITHIN);
+        let young = record.since.is_none_or(|since| now < since + BOOT_GRACE)
+            && observed.and_then(|observed| observed.uptime_seconds) <= Some(BOOT_GRACE.as_secs());
+        let settles = record.ready.is_some_and(|ready| now < ready + SETTLING_TIME);
         // PVE lists a guest at its target before it has arrived.
         let leaves = |it: &Request| it.guest().is_some() && it.hosts()[0] == host;
         let empty = || {
@@ -192,7 +191,7 @@ impl Transitions {
 /// Whether a host is on but not a member: its own API answers, and the others do not see it.
 pub fn is_outside(seen: &Observation, host: &HostName) -> bool {
     seen.is_absent(host)
-        && seen.answer(&Question::Up(host.clone()), UP_FOR) == Some(&Answer::Up(true))
+        && seen.answer(&Question::Up(host.clone()), MAX_UP_ANSWER_AGE) == Some(&Answer::Up(true))
 }
 
 #[cfg(test)]

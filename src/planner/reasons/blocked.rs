@@ -55,7 +55,7 @@ pub struct Blocked {
 }
 
 /// Whether something may be done. `?` passes a refusal on.
-pub type May<T = ()> = Result<T, Blocker>;
+pub type PlanResult<T = ()> = Result<T, Blocker>;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Blocker {
@@ -110,15 +110,15 @@ impl Blocked {
     /// The part of the block of a lost host, if a power cut explains the loss.
     pub const POWER_CUT: &str = "power_cut";
 
-    pub fn temporary<T>(self) -> May<T> {
+    pub fn temporary<T>(self) -> PlanResult<T> {
         Err(Blocker::Temporary(self))
     }
 
-    pub fn lasting<T>(self) -> May<T> {
+    pub fn lasting<T>(self) -> PlanResult<T> {
         Err(Blocker::Lasting(self))
     }
 
-    pub fn intrinsic<T>(self) -> May<T> {
+    pub fn intrinsic<T>(self) -> PlanResult<T> {
         Err(Blocker::Intrinsic(self))
     }
 

@@ -18,11 +18,11 @@ use crate::blocked;
 use crate::ledger::Entry;
 
 /// Hours count as begun this early, because their host is being woken.
-const WAKES_WITHIN: Duration = Duration::from_mins(10);
+const WAKE_LEAD_TIME: Duration = Duration::from_mins(10);
 /// Missing prices are reported this long before the hours begin.
 const REPORTED_BEFORE: Duration = Duration::from_hours(2);
 /// Hours that passed while no service ran are reported for this long after its start.
-const REPORTED_FOR: Duration = Duration::from_hours(1);
+const MISSED_HOURS_RETENTION: Duration = Duration::from_hours(1);
 /// Means that differ by less are equal but for rounding.
 const EQUAL: f64 = 1e-9;
 
@@ -82,7 +82,7 @@ fn passed_unwatched(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
     let (Some(stopped), Some(started)) = (facts.ledger.noted_before, facts.ledger.started) else {
         return false;
     };
-    facts.now < started + REPORTED_FOR
+    facts.now < started + MISSED_HOURS_RETENTION
         && facts.ledger.host(host).since <= Some(stopped)
         && facts.ledger.policy_in_force_since() <= Some(stopped)
         && rule.open_at(stopped).1.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
@@ -114,7 +114,7 @@ fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
     let (needs, signal) = (rule.needs(window)?, facts.seen.signals.get(rule.cheapest.as_ref()?)?);
     let stands = rule.chosen(window);
     let unread = signal.last.is_none() && signal.fault.is_none() && signal.listed.is_none();
-    if unread || stands.is_some_and(|hours| hours.from <= facts.now + WAKES_WITHIN) {
+    if unread || stands.is_some_and(|hours| hours.from <= facts.now + WAKE_LEAD_TIME) {
         return None;
     }
     let hours = |from: Timestamp, price: Option<f64>| Hours {

@@ -16,7 +16,7 @@ use super::outage;
 use crate::ledger::{Entry, Lease};
 
 /// A service takes its doors over within this time after its start.
-const RESUMED_WITHIN: Duration = Duration::from_secs(2);
+const DOOR_TAKEOVER_TIME: Duration = Duration::from_secs(2);
 
 /// When a door's lease ends if there are no further requests.
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
@@ -78,7 +78,7 @@ fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestam
     let is_stale = off.zip(facts.ledger.started).is_some_and(|(off, started)| {
         off.is_unwanted()
             && off.at + door.idle < started
-            && door.asked < Some(started + RESUMED_WITHIN)
+            && door.asked < Some(started + DOOR_TAKEOVER_TIME)
     });
     door.in_use_until().filter(|_| !is_stale)
 }

@@ -21,7 +21,7 @@ use crate::ledger::{Ledger, Presence, WakesInVain};
 /// The owner is told of a client after this many wakes in vain …
 const WAKES_IN_VAIN: u32 = 3;
 /// … until it has woken nothing for this long.
-const IN_VAIN_SHOWN_FOR: Duration = Duration::from_hours(7 * 24);
+const NEEDLESS_WAKE_RETENTION: Duration = Duration::from_hours(7 * 24);
 
 /// A door at the address of its guest or machine, as all interfaces show it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -205,7 +205,7 @@ pub fn woken_in_vain(
         return Vec::new();
     };
     let is_told = |wakes: &&WakesInVain| {
-        let is_recent = now < wakes.last + IN_VAIN_SHOWN_FOR;
+        let is_recent = now < wakes.last + NEEDLESS_WAKE_RETENTION;
         wakes.count >= WAKES_IN_VAIN && is_recent && !door.ignored.has_client(wakes.client)
     };
     let as_block = |wakes: &WakesInVain| {

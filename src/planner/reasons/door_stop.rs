@@ -14,7 +14,7 @@ use crate::ledger::{LastUse, LeaveCause};
 /// A client that was using a guest calls again within this time after it has lost the connection.
 const NOTICES_LOSS_WITHIN: Duration = Duration::from_mins(5);
 /// A guest has stopped within this time after the end of its own window.
-const STOPS_WITHIN: Duration = Duration::from_mins(10);
+const MAX_STOP_TIME: Duration = Duration::from_mins(10);
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct DoorStop {
@@ -106,7 +106,7 @@ fn cut_off_until(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<T
 /// Whether a `rest_when` holds for a guest, or it was stopped at the end of its own window.
 fn is_kept_down(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
     let rule = guest.rule.filter(|_| guest.has_schedule());
-    let window = rule.and_then(|rule| rule.window_at(stopped - STOPS_WITHIN).0);
+    let window = rule.and_then(|rule| rule.window_at(stopped - MAX_STOP_TIME).0);
     window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
         || timed::rested(facts, guest).is_some()
 }

@@ -7,7 +7,7 @@ use spot_model::request::Migration;
 use spot_model::{GuestFacts, GuestKind, LocalVolume, Observation, VolumeKind};
 use spot_policy::LocalDisks;
 
-use super::blocked::{Blocked, May};
+use super::blocked::{Blocked, PlanResult};
 use super::facts::Guest;
 use crate::blocked;
 
@@ -59,7 +59,7 @@ pub fn migration_method(
     guest: Guest<'_>,
     runs: bool,
     facts: &GuestFacts,
-) -> May<(Migration, bool)> {
+) -> PlanResult<(Migration, bool)> {
     let restart = may_restart(guest, runs).err().and_then(|blocker| blocker.blocked().cloned());
     let device =
         facts.devices.iter().find(|device| device.holds).map(|device| {
@@ -228,7 +228,7 @@ fn kept_by_pve(
 }
 
 /// A running container migrates by a restart, which its rule must allow.
-pub fn may_restart(guest: Guest<'_>, runs: bool) -> May {
+pub fn may_restart(guest: Guest<'_>, runs: bool) -> PlanResult {
     if runs && guest.kind == GuestKind::Ct && !guest.rule.is_some_and(|rule| rule.restart) {
         // A rule that stops its guest names no host to move to, and an HA guest is never stopped.
         if guest.ha.is_some() && guest.may_sleep_with_host() {

@@ -29,9 +29,9 @@ use super::{outage, timed, wake_blocks};
 /// Network file systems: a host that has them mounted hangs when their server is off.
 pub const MOUNTED: [&str; 2] = ["nfs", "cifs"];
 /// A host unmounts its storages after it has left the cluster.
-const UNMOUNTS_WITHIN: Duration = Duration::from_secs(120);
+const MAX_UNMOUNT_TIME: Duration = Duration::from_secs(120);
 /// PVE has started the guests of a host within this time after its boot.
-const STARTS_WITHIN: Duration = Duration::from_secs(900);
+const MAX_STARTUP_TIME: Duration = Duration::from_secs(900);
 
 /// The storages for guests that `server` serves, once for each other host that has them.
 pub fn served<'a>(
@@ -186,7 +186,7 @@ fn needed_since(
     if is_on(facts, host) {
         return record.came_up.filter(|_| record.off.is_none()).or(record.since).or(wanted_since);
     }
-    let unmounts = record.since.is_some_and(|left| facts.now < left + UNMOUNTS_WITHIN);
+    let unmounts = record.since.is_some_and(|left| facts.now < left + MAX_UNMOUNT_TIME);
     // That keeps a server on, but wakes none.
     wanted_since.or(record.came_up.filter(|_| unmounts && is_on(facts, server)))
 }
@@ -196,5 +196,5 @@ fn may_be_booting(facts: &Facts<'_>, host: &HostName) -> bool {
     let record = facts.ledger.host(host);
     let reported = facts.seen.hosts.get(host).and_then(|observed| observed.up_since(facts.now));
     let booted = reported.or(record.booted).or(record.since);
-    !is_on(facts, host) || booted.is_none_or(|booted| facts.now < booted + STARTS_WITHIN)
+    !is_on(facts, host) || booted.is_none_or(|booted| facts.now < booted + MAX_STARTUP_TIME)
 }

@@ -31,7 +31,7 @@ const SCRUB_LASTS: Duration = Duration::from_hours(21 * 24);
 const RENEWAL_AT: Time = time(1, 0, 0, 0);
 /// … after a random delay of up to five hours, and takes some minutes. A run that was missed comes
 /// within the same time after any boot.
-const RENEWED_WITHIN: Duration = Duration::from_mins(5 * 60 + 15);
+const MAX_RENEWAL_TIME: Duration = Duration::from_mins(5 * 60 + 15);
 /// PVE would have renewed a certificate some days before this.
 pub(crate) const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 /// So many windows of a host are searched for one that is long enough for a renewal.
@@ -104,7 +104,7 @@ pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
             }
             Chore::Renewal if is_renewed_in_a_window(facts, host, due) => return None,
             Chore::Renewal => {
-                (renewal_begins(settings, record, due, facts.now, &zone)?, RENEWED_WITHIN)
+                (renewal_begins(settings, record, due, facts.now, &zone)?, MAX_RENEWAL_TIME)
             }
         };
         let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
@@ -131,13 +131,15 @@ fn is_renewed_in_a_window(facts: &Facts<'_>, host: &HostName, due: Timestamp) ->
     let renewable = certificates.filter(|certificate| certificate.renewed_from().is_some());
     let Some(ends) = renewable.map(|certificate| certificate.ends).min() else { return false };
     let next = |after| facts.policy.next_opening(host, after, &[]).map(|(_, window)| window);
-    let first = next(due.max(facts.now - RENEWED_WITHIN));
+    let first = next(due.max(facts.now - MAX_RENEWAL_TIME));
     std::iter::successors(first, |window| next(window.opens))
         .take(WINDOWS_SEARCHED)
-        .take_while(|window| window.opens + RENEWED_WITHIN + EXPIRY_WARNED_BEFORE <= ends)
+        .take_while(|window| window.opens + MAX_RENEWAL_TIME + EXPIRY_WARNED_BEFORE <= ends)
         .any(|window| {
             let opens = first_allowed(facts, host, window.opens);
-            opens.zip(window.closes).is_some_and(|(opens, closes)| opens + RENEWED_WITHIN <= closes)
+            opens
+                .zip(window.closes)
+                .is_some_and(|(opens, closes)| opens + MAX_RENEWAL_TIME <= closes)
         })
 }
 
@@ -151,12 +153,12 @@ fn renewal_begins(
 ) -> Option<Timestamp> {
     let last_try = record.upkeep.tries.get(&Chore::Renewal);
     if let Some(tries) = last_try.filter(|tries| due <= now && now < tries.until) {
-        return Some(tries.until - RENEWED_WITHIN);
+        return Some(tries.until - MAX_RENEWAL_TIME);
     }
     let next = |after: &Timestamp| next_timer(Chore::Renewal, *after, zone);
-    let timers = std::iter::successors(next(&due.max(now - DAY - RENEWED_WITHIN)), next);
+    let timers = std::iter::successors(next(&due.max(now - DAY - MAX_RENEWAL_TIME)), next);
     let mut tries = timers.map(|fires| clear_of_quiet_hours(settings, fires));
-    tries.find(|begins| now < *begins + RENEWED_WITHIN)
+    tries.find(|begins| now < *begins + MAX_RENEWAL_TIME)
 }
 
 /// The first time within a day after the timer `fires` from which no quiet hours cut a renewal
@@ -166,7 +168,7 @@ fn clear_of_quiet_hours(settings: &Host, fires: Timestamp) -> Timestamp {
     for quiet in stretches::between(&settings.quiet, fires - settings.boot_within, fires + 2 * DAY)
     {
         match quiet.closes {
-            _ if begins + RENEWED_WITHIN <= quiet.opens => break,
+            _ if begins + MAX_RENEWAL_TIME <= quiet.opens => break,
             Some(closes) if closes < fires + DAY => begins = closes + settings.boot_within,
             Some(_) | None => return fires,
         }
@@ -198,7 +200,7 @@ fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timesta
             // The timer renews all that are due, and the renewal of a pinned one locks `spot` out.
             let pinned = health.certificates.iter().filter(|certificate| certificate.pinned);
             let mut lockouts = pinned.filter_map(Certificate::renewed_from);
-            lockouts.all(|from| due.max(now) + RENEWED_WITHIN < from).then_some(due)
+            lockouts.all(|from| due.max(now) + MAX_RENEWAL_TIME < from).then_some(due)
         }
     }
 }

@@ -6,9 +6,9 @@ use spot_model::HostName;
 use super::facts::Facts;
 use super::order::{Rank, Wish, wins};
 use super::reason::{Reason, Urgency};
-use super::{May, blocked, outage};
+use super::{PlanResult, blocked, outage};
 
-pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> May {
+pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanResult {
     let requests = reasons.iter().filter(|reason| reason.commanded());
     let asked_at = requests.clone().map(|reason| reason.since).max();
     // Any device may send a wake-up packet, so only a command counts against a drain.

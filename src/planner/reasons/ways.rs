@@ -11,7 +11,7 @@ use super::facts::Facts;
 /// has failed.
 pub(crate) const PROOF_WITHIN: Duration = Duration::from_hours(3);
 /// The answers of a turn are at most this much younger than its entries.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+const MAX_ANSWER_LAG: Duration = Duration::from_secs(30);
 
 /// The ways of its policy that can switch `host` on, in their order.
 pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {
@@ -35,7 +35,7 @@ pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
     let record = facts.ledger.host(host);
     // A machine without an uptime counts as booted when it answers, a moment into that turn.
-    let came_up = record.came_up.map(|at| at - ANSWERS_WITHIN);
+    let came_up = record.came_up.map(|at| at - MAX_ANSWER_LAG);
     let last_round = came_up.max(record.power_offs.back().copied());
     let tried_one = record.ways.values().any(|tried| Some(tried.at) >= last_round);
     let ways = usable(facts, host);

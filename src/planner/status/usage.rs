@@ -9,7 +9,7 @@ use spot_model::{HostName, Observation, ObservedHost, Question};
 use spot_policy::{Host, Watts};
 
 use crate::ledger::Ledger;
-use crate::plan::{HostState, MEASURED_FOR};
+use crate::plan::{HostState, MAX_METER_READING_AGE};
 use crate::reasons::watts::figures;
 
 /// Unknown values are `null`.
@@ -45,8 +45,12 @@ pub fn drawing(
         let stamped = seen.answers.get(&Question::Power((*way).clone()));
         stamped.is_some_and(|one| Some(one.asked.civil) >= record.since)
     };
-    let power =
-        settings.watts.from.as_ref().filter(current).and_then(|way| seen.power(way, MEASURED_FOR));
+    let power = settings
+        .watts
+        .from
+        .as_ref()
+        .filter(current)
+        .and_then(|way| seen.power(way, MAX_METER_READING_AGE));
     if let Some(milliwatts) = power.and_then(|power| power.milliwatts) {
         return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }

@@ -27,7 +27,7 @@ pub const DAYS: u32 = 7;
 const LENGTH: SignedDuration = SignedDuration::from_hours(24 * DAYS as i64);
 /// The cause of a host is journaled again at this interval, so that a reader of the last days finds
 /// it.
-pub const RESTATED_EVERY: Duration = Duration::from_hours(23);
+pub const CAUSE_JOURNAL_INTERVAL: Duration = Duration::from_hours(23);
 /// A cause that took less of the week is not worth a change.
 const WORTH_A_CHANGE_SECONDS: u64 = 3600;
 

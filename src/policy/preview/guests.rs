@@ -46,11 +46,11 @@ pub fn guests_matching(matches: &Match) -> String {
         None => "guests".to_owned(),
     };
     if let Some(vmids) = vmids {
-        let _written = write!(said, " {}", list(vmids));
+        let _ = write!(said, " {}", list(vmids));
     }
     for (what, value) in [("with tag", tag), ("named", name), ("of pool", pool)] {
         if let Some(value) = value {
-            let _written = write!(said, " {what} {value}");
+            let _ = write!(said, " {what} {value}");
         }
     }
     if *any && said == "guests" { "all other guests".into() } else { said }

@@ -13,7 +13,7 @@ use url::{Host, Url};
 
 use super::{ControlError, ServerEnvelope, ServerMessage};
 
-const CONNECTS_WITHIN: Duration = Duration::from_secs(10);
+const CONNECT_TIMEOUT: Duration = Duration::from_secs(10);
 /// The service sends its status after every turn, twice a minute or more. A longer silence means
 /// that the connection is dead, as after a laptop's sleep.
 const SILENT_AT_MOST: Duration = Duration::from_secs(120);
@@ -49,7 +49,7 @@ impl RemoteService {
         // A proxy could read the token of a request without TLS.
         let tunnelled = page.scheme() == "https" && !is_loopback(&page);
         let builder = client(if tunnelled { Proxy::FromEnvironment } else { Proxy::Never });
-        let builder = builder.user_agent(USER_AGENT).connect_timeout(CONNECTS_WITHIN);
+        let builder = builder.user_agent(USER_AGENT).connect_timeout(CONNECT_TIMEOUT);
         let client = builder.build().map_err(|fault| unreached(&page, fault))?;
         Ok(RemoteService { page, authorization, client })
     }

@@ -246,7 +246,7 @@ impl ControlServer {
                     ));
                     // The rest of a line that is too long cannot be told from a new one, so the
                     // connection ends.
-                    let _gone_anyway = send_message(&mut write, said).await;
+                    let _ = send_message(&mut write, said).await;
                     return;
                 }
                 Some(ReadLine::End) | None => return,
@@ -517,7 +517,7 @@ async fn send_message(write: &mut OwnedWriteHalf, what: ServerMessage) -> io::Re
 
 async fn turn_away(stream: UnixStream) {
     let (_read, mut write) = stream.into_split();
-    let _gone_anyway = send_message(
+    let _ = send_message(
         &mut write,
         error((
             format!("{PEERS} connections to the service are open already"),

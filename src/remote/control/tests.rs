@@ -71,7 +71,7 @@ fn fixture() -> Fixture {
 async fn raw(fixture: &Fixture, bytes: &[u8]) -> String {
     let mut stream = BufReader::new(UnixStream::connect(&fixture.path).await.unwrap());
     // The server may disconnect before it has read everything; only its answer matters.
-    let _hung_up = stream.get_mut().write_all(bytes).await;
+    let _ = stream.get_mut().write_all(bytes).await;
     let mut line = String::new();
     stream.read_line(&mut line).await.unwrap();
     line

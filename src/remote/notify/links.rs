@@ -15,11 +15,11 @@ use tokio::sync::{mpsc, oneshot, watch};
 use super::{Alert, AlertTopic};
 
 /// The service answers at the end of its next turn, which begins at once.
-const MADE_WITHIN: Duration = Duration::from_secs(20);
+const LINK_REPLY_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// A host of a notice that may get another hour.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct HourOffer {
+pub struct ExtraHourOffer {
     pub host: HostName,
     /// `None` for a host that is lost.
     pub goes_off: Option<Timestamp>,
@@ -27,9 +27,9 @@ pub struct HourOffer {
     pub link: Option<Secret>,
 }
 
-impl HourOffer {
+impl ExtraHourOffer {
     /// For a host that is about to sleep, and for a standalone host that is lost.
-    pub(super) fn of(alert: &Alert, status: &Status) -> Option<HourOffer> {
+    pub(super) fn of(alert: &Alert, status: &Status) -> Option<ExtraHourOffer> {
         let name = alert.key.host.as_deref().filter(|_| status.mode == ModeCode::Act)?;
         let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
         let goes_off = match alert.key.topic {
@@ -37,7 +37,7 @@ impl HourOffer {
             AlertTopic::Lost if status.standalone && host.node.is_some() => None,
             _ => return None,
         };
-        Some(HourOffer { host: host.name.clone(), goes_off, link: None })
+        Some(ExtraHourOffer { host: host.name.clone(), goes_off, link: None })
     }
 
     pub(super) fn label(&self) -> String {
@@ -56,7 +56,7 @@ pub struct LinkMaker {
 }
 
 impl LinkMaker {
-    pub(super) async fn make(&self, offer: &HourOffer) -> Option<Secret> {
+    pub(super) async fn make(&self, offer: &ExtraHourOffer) -> Option<Secret> {
         let page_url = self.page_url.borrow().clone()?;
         let (key, host) = (LinkKey::random(), offer.host.clone());
         let command = Command::MakeLink { host, goes_off: offer.goes_off, digest: key.digest() };
@@ -67,7 +67,7 @@ impl LinkMaker {
             self.mailbox.send(submission).await.ok()?;
             reply.await.ok()
         };
-        let why = match tokio::time::timeout(MADE_WITHIN, answered).await {
+        let why = match tokio::time::timeout(LINK_REPLY_TIMEOUT, answered).await {
             Ok(Some(CommandReply::Accepted { .. })) => return Some(key.link(&page_url)),
             Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
             Ok(_) | Err(_) => "the service did not answer".to_owned(),

@@ -772,7 +772,7 @@ fn only_a_lost_host_that_is_standalone_is_offered_an_hour() {
 
 #[test]
 fn a_link_is_a_button_in_ntfy_and_a_line_elsewhere() {
-    let offer = |number: u8| HourOffer {
+    let offer = |number: u8| ExtraHourOffer {
         host: format!("host{number}").as_str().into(),
         goes_off: Some(at(600)),
         link: Some(Secret::new(format!("https://spot.example.org/hour/key{number}"))),

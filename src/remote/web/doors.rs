@@ -20,7 +20,7 @@ use super::probe::{self, DoorProbe};
 pub(super) const WAITS_AT_MOST: Duration = Duration::from_secs(600);
 /// A waiting client asks for a turn this often at most: a door may stay closed without a refusal,
 /// for example while there is no valid policy.
-const RINGS_EVERY: Duration = Duration::from_secs(3);
+const MIN_TURN_INTERVAL: Duration = Duration::from_secs(3);
 
 #[derive(Clone)]
 pub struct Doors {
@@ -117,7 +117,7 @@ impl Doors {
             let state = shown.as_ref().map(|door| door.state);
             let ring = matches!(state, None | Some(DoorState::Closed)) && auth::now() >= rings;
             if ring {
-                rings = auth::now() + RINGS_EVERY;
+                rings = auth::now() + MIN_TURN_INTERVAL;
             }
             self.visits.record_request(name, ring);
             let silence = self.probe_failure(name, shown.as_ref()).await;

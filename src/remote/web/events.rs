@@ -19,7 +19,7 @@ use tokio::sync::{OwnedSemaphorePermit, watch};
 use super::{Web, auth};
 
 /// A comment at this interval keeps proxies from closing the connection, and detects closed pages.
-const ALIVE_EVERY: Duration = Duration::from_secs(15);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(15);
 
 pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Response {
     if !web.may_read(&headers) {
@@ -31,7 +31,7 @@ pub(super) async fn follow(State(web): State<Web>, headers: HeaderMap) -> Respon
     let mut publications = web.0.feed.published.clone();
     // The first event is sent at once, because a reconnecting page may have missed some.
     publications.mark_changed();
-    let alive = KeepAlive::new().interval(ALIVE_EVERY);
+    let alive = KeepAlive::new().interval(KEEPALIVE_INTERVAL);
     let following = EventSubscriber { web, headers, published: publications, _place: place };
     // nginx would otherwise buffer the stream.
     let unheld = [("x-accel-buffering", "no")];

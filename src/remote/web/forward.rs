@@ -34,8 +34,8 @@ const CLOSED_WAITS: Duration = Duration::from_secs(30);
 const EARLY_BYTES: usize = 16 * 1024;
 /// A peer that has vanished, like a laptop that was closed, must not keep a host on. It is asked
 /// after this silence …
-const ASKED_AFTER: Duration = Duration::from_secs(60);
-const ASKED_EVERY: Duration = Duration::from_secs(10);
+const KEEPALIVE_IDLE_TIME: Duration = Duration::from_secs(60);
+const KEEPALIVE_INTERVAL: Duration = Duration::from_secs(10);
 /// … and this is how often.
 const ASKED_TIMES: u32 = 12;
 
@@ -153,7 +153,7 @@ async fn pass(
     tune(&service);
     // An error from here on means that one of the two has gone.
     if service.write_all(&early).await.is_ok() {
-        let _gone = copy(&mut client, &mut service).await;
+        let _ = copy(&mut client, &mut service).await;
     }
     Ok(())
 }
@@ -164,7 +164,7 @@ async fn pass_if_open(doors: &Doors, door: &str, mut client: TcpStream, to: &str
     if is_open && let Ok(mut service) = probe::connect(to).await {
         tune(&client);
         tune(&service);
-        let _gone = copy(&mut client, &mut service).await;
+        let _ = copy(&mut client, &mut service).await;
     }
 }
 
@@ -191,7 +191,7 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
         }
         answered = &mut down => {
             answered?;
-            timeout(ASKED_AFTER, up).await?.map(drop)
+            timeout(KEEPALIVE_IDLE_TIME, up).await?.map(drop)
         }
     }
 }
@@ -243,16 +243,16 @@ async fn leaves(client: &mut TcpStream, early: &mut Vec<u8>, patience: Duration,
             Err(_) => return,
         }
     }
-    let _either = timeout(patience, crowded.notified()).await;
+    let _ = timeout(patience, crowded.notified()).await;
 }
 
 fn tune(stream: &TcpStream) {
     let alive = TcpKeepalive::new()
-        .with_time(ASKED_AFTER)
-        .with_interval(ASKED_EVERY)
+        .with_time(KEEPALIVE_IDLE_TIME)
+        .with_interval(KEEPALIVE_INTERVAL)
         .with_retries(ASKED_TIMES);
     // These fail only on a connection that has ended.
-    let _ended = (SockRef::from(stream).set_tcp_keepalive(&alive), stream.set_nodelay(true));
+    let _ = (SockRef::from(stream).set_tcp_keepalive(&alive), stream.set_nodelay(true));
 }
 
 #[cfg(test)]

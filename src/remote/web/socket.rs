@@ -31,10 +31,10 @@ const HEAD_WITHIN: Duration = Duration::from_secs(30);
 const HEAD_BYTES: usize = 32 * 1024;
 const HEADERS: usize = 64;
 /// A client that accepts no data for this long is disconnected, so that it frees its slot.
-const TAKES_WITHIN: Duration = Duration::from_secs(60);
+const WRITE_TIMEOUT: Duration = Duration::from_secs(60);
 
 /// The pause before the next attempt to bind an unavailable address.
-const AGAIN_AFTER: Duration = Duration::from_secs(30);
+const BIND_RETRY_DELAY: Duration = Duration::from_secs(30);
 
 /// Opens the page's socket.
 pub async fn bind(listen: SocketAddr) -> Result<TcpListener, ServiceTrouble> {
@@ -77,7 +77,7 @@ pub(super) async fn once_available(
             }
             Err(_) => {}
         }
-        tokio::time::sleep(AGAIN_AFTER).await;
+        tokio::time::sleep(BIND_RETRY_DELAY).await;
     }
 }
 
@@ -99,8 +99,8 @@ pub(super) async fn serve(listener: TcpListener, web: &Web) {
                 }
                 let router = router.clone();
                 // Sends small answers at once.
-                let _only_slower = stream.set_nodelay(true);
-                let _held_longer = let_go_after(&stream, TAKES_WITHIN);
+                let _ = stream.set_nodelay(true);
+                let _ = let_go_after(&stream, WRITE_TIMEOUT);
                 tokio::task::spawn_local(async move {
                     serve_connection(stream, router, from).await;
                     drop((place, client));
@@ -181,7 +181,7 @@ pub(super) async fn serve_connection(
         .max_headers(HEADERS)
         .serve_connection(TokioIo::new(line), TowerToHyperService::new(router));
     // An error here means that the client has disconnected.
-    let _left = serving.await;
+    let _ = serving.await;
 }
 
 /// The kernel closes the connection if the client accepts no data for `patience`.

@@ -112,7 +112,7 @@ fn fixture_with(name: &str, password: bool, private: bool, search: SearchFn) -> 
     listener.set_nonblocking(true).unwrap();
     let address = listener.local_addr().unwrap();
     let listener = tokio::net::TcpListener::from_std(listener).unwrap();
-    let _served = tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
+    tokio::task::spawn_local(Web::new(feed, settings).serve(listener));
     Fixture { address, publications, asks }
 }
 
@@ -140,9 +140,9 @@ impl Fixture {
             head.replace('\n', "\r\n")
         );
         // The server may close the connection while a request that is too long is still being sent.
-        let _cut_off = stream.write_all(whole.as_bytes()).await;
+        let _ = stream.write_all(whole.as_bytes()).await;
         let mut bytes = Vec::new();
-        let _cut_off = tokio::time::timeout(LIMIT, stream.read_to_end(&mut bytes)).await.unwrap();
+        let _ = tokio::time::timeout(LIMIT, stream.read_to_end(&mut bytes)).await.unwrap();
         let text = String::from_utf8_lossy(&bytes).into_owned();
         let (head, body) = text.split_once("\r\n\r\n").unwrap_or((&text, ""));
         let status = head.get(9..12).and_then(|code| code.parse().ok()).unwrap_or(0);
@@ -428,7 +428,7 @@ fn behind_a_proxy_slow_requests_keep_out_only_their_client() {
         let waits = Mutex::new(waits);
         let search = move |_: &HistorySearch| {
             // Until `over` is dropped.
-            let _over = waits.lock().unwrap().recv();
+            let _ = waits.lock().unwrap().recv();
             Ok(SearchResults::default())
         };
         let fixture = Arc::new(fixture_with("host1", false, false, Arc::new(search)));

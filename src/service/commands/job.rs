@@ -15,7 +15,7 @@ use crate::{Command, JobStep};
 /// How long a host stays on at most after the caller was killed.
 const LEASE_LASTS: Duration = Duration::from_hours(1);
 /// Early enough that the half hour of notice before a power-off never begins.
-const EXTENDED_AFTER: Duration = Duration::from_mins(15);
+const LEASE_RENEWAL_INTERVAL: Duration = Duration::from_mins(15);
 
 impl CommandContext<'_> {
     pub(super) fn job(
@@ -96,7 +96,9 @@ impl CommandContext<'_> {
     fn extend_leases(&self, holder: &str) -> Accepted {
         let (mut leases, until) = (self.leases_of(holder), self.now.civil + LEASE_LASTS);
         let follow = leases.iter().map(|(host, lease)| up_id(host, lease.guest, holder)).collect();
-        leases.retain(|(_, lease)| lease.until.is_some_and(|end| end + EXTENDED_AFTER <= until));
+        leases.retain(|(_, lease)| {
+            lease.until.is_some_and(|end| end + LEASE_RENEWAL_INTERVAL <= until)
+        });
         let entries = leases.into_iter().map(|(host, Lease { by, guest, .. })| {
             Entry::LeaseExtended { host: host.clone(), by, guest, until }
         });

@@ -13,7 +13,7 @@ use crate::CommandReply;
 const ONE_LEASE_A: Duration = Duration::from_secs(60);
 /// A packet this close to one of `spot` is its own, if it came from this machine or from the host's
 /// relay.
-const OURS_WITHIN: Duration = Duration::from_secs(5);
+const OWN_PACKET_TOLERANCE: Duration = Duration::from_secs(5);
 
 impl CommandContext<'_> {
     /// The lease that the packet asks for; nothing, if `spot` sent it or it repeats an earlier one.
@@ -57,8 +57,8 @@ impl CommandContext<'_> {
         let settings = self.policy.and_then(|policy| policy.host(host));
         let relayed = settings.is_some_and(|settings| settings.wake.relay.is_some());
         let called = self.ledger.host(host).last_wake_packet;
-        let near =
-            called.is_some_and(|at| at.duration_since(knock.at).unsigned_abs() < OURS_WITHIN);
+        let near = called
+            .is_some_and(|at| at.duration_since(knock.at).unsigned_abs() < OWN_PACKET_TOLERANCE);
         near && (knock.from_here || relayed)
     }
 

@@ -16,7 +16,7 @@ use super::{Accepted, CommandContext, CommandReply, LeaseRequest};
 /// A later lease that begins within this time is asked about in an outage, like one for now.
 const BEGINS_SOON: Duration = Duration::from_mins(30);
 /// How far ahead a booking may begin.
-const BOOKED_WITHIN: Duration = Duration::from_hours(366 * 24);
+const BOOKING_HORIZON: Duration = Duration::from_hours(366 * 24);
 
 impl CommandContext<'_> {
     /// The end of a lease, if the command gives one.
@@ -27,7 +27,7 @@ impl CommandContext<'_> {
         seconds: Option<u64>,
     ) -> Result<Option<Timestamp>, CommandReply> {
         let now = from.unwrap_or(self.now.civil);
-        if now > self.now.civil + BOOKED_WITHIN {
+        if now > self.now.civil + BOOKING_HORIZON {
             return Err(CommandReply::refused(
                 "a booking can begin within a year at most",
                 "write its date into a policy",

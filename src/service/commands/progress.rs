@@ -31,17 +31,17 @@ use crate::journal::StoredEntry;
 /// wait for others to free capacity are planned only then.
 const LOOKS_AGAIN: Duration = Duration::from_millis(500);
 /// An ended command is shown for this long.
-const SHOWN_FOR: Duration = Duration::from_secs(600);
+const ENDED_COMMAND_RETENTION: Duration = Duration::from_secs(600);
 /// While a command waits for a host, the cluster is read this often: PVE reports nothing by itself.
-const WATCHES_EVERY: Duration = Duration::from_secs(1);
+const FAST_POLL_INTERVAL: Duration = Duration::from_secs(1);
 /// After this time the user is probably no longer watching, and the usual intervals apply.
-const WATCHES_FOR: Duration = Duration::from_secs(900);
+const FAST_POLL_DURATION: Duration = Duration::from_secs(900);
 /// Data that is read again because of a command has arrived after this time at the latest.
-const READ_WITHIN: Duration = Duration::from_secs(5);
+const REREAD_TIMEOUT: Duration = Duration::from_secs(5);
 /// A temporary block that lasts this long with nothing in progress counts as a refusal.
-const PAUSES_FOR: Duration = Duration::from_secs(90);
+const STALL_TIMEOUT: Duration = Duration::from_secs(90);
 /// A block with a known end within this time does not count as a refusal; the command waits.
-const WAITS_FOR: Duration = Duration::from_secs(900);
+const MAX_BLOCK_WAIT: Duration = Duration::from_secs(900);
 /// Longer than any drain, shutdown and boot together should take.
 const LONGEST: Duration = Duration::from_secs(4 * 3600);
 
@@ -129,19 +129,19 @@ impl ProgressTracker {
             }
             for (id, gone) in before {
                 if let Some(returning) = turn.while_guests_return(&gone) {
-                    self.look_at(turn.now + READ_WITHIN);
+                    self.look_at(turn.now + REREAD_TIMEOUT);
                     known.entry(id).or_insert(returning);
                     continue;
                 }
                 let gone = if gone.has_ended() { gone } else { turn.ended(gone) };
-                if turn.now < gone.at + SHOWN_FOR {
+                if turn.now < gone.at + ENDED_COMMAND_RETENTION {
                     known.entry(id).or_insert(gone);
                 }
             }
             (self.known, self.busy) = (Some(known), busy);
         }
         let shown = |one: &&CommandView| {
-            one.state != CommandState::Cancelled || turn.now < one.at + SHOWN_FOR
+            one.state != CommandState::Cancelled || turn.now < one.at + ENDED_COMMAND_RETENTION
         };
         let offered = |one: &CommandView| {
             let down = one.want == CommandWant::Down && !one.has_ended();
@@ -162,7 +162,7 @@ impl ProgressTracker {
         one: CommandView,
     ) -> CommandView {
         if let (CommandWant::StopGuest, Some(guest)) = (one.want, one.guest) {
-            self.look_at(turn.now + READ_WITHIN);
+            self.look_at(turn.now + REREAD_TIMEOUT);
             return turn.progress_of_stop(one, guest);
         }
         let calm = !busy.contains(&one.host);
@@ -221,8 +221,8 @@ impl ProgressTracker {
         }
         // A migration needs no polling, because its end triggers a turn.
         let migrates = turn.requests(&one.host).any(|asked| asked.request.migrates());
-        if !migrates && turn.now < one.since + WATCHES_FOR {
-            self.look_at(turn.seen.at.civil + WATCHES_EVERY);
+        if !migrates && turn.now < one.since + FAST_POLL_DURATION {
+            self.look_at(turn.seen.at.civil + FAST_POLL_INTERVAL);
         }
         let sentence = turn.step(&one, self.expected.entry(one.host.clone()).or_default());
         one.with_state(turn.now, CommandState::UnderWay, sentence)
@@ -291,7 +291,7 @@ impl TurnSnapshot<'_> {
         }
         for (guest, record) in &self.ledger.guests {
             if let (Some(stop), Some(last)) = (&record.stop_request, &record.last)
-                && (self.now < stop.since + SHOWN_FOR
+                && (self.now < stop.since + ENDED_COMMAND_RETENTION
                     || self.ledger.operation(&Move::Stop(*guest, last.host.clone())).is_some())
             {
                 let (id, want) = (stop_id(*guest), CommandWant::StopGuest);
@@ -481,11 +481,11 @@ impl TurnSnapshot<'_> {
             // the guest's configuration has been read again.
             let known = blocked.guest.and_then(|it| self.seen.answers.get(&Question::Guest(it)));
             let stale = known.is_some_and(|known| known.asked.civil < one.since);
-            let read = if stale { READ_WITHIN } else { Duration::ZERO };
+            let read = if stale { REREAD_TIMEOUT } else { Duration::ZERO };
             return Some((blocked, one.since + read));
         }
         let since = self.ledger.blocked.get(&blocked.key()).map_or(self.now, |told| told.since);
-        Some((blocked, since.max(one.since) + PAUSES_FOR))
+        Some((blocked, since.max(one.since) + STALL_TIMEOUT))
     }
 
     /// The end of a block or reason, if it lay ahead when the plan was made. It may have passed
@@ -506,7 +506,7 @@ impl TurnSnapshot<'_> {
         let until = self.ahead(until);
         // No user is waiting for the host of a test wake, so it may wait for any known end.
         let patient = one.want == CommandWant::TestWake;
-        let soon = until.is_some_and(|until| patient || until <= self.now + WAITS_FOR);
+        let soon = until.is_some_and(|until| patient || until <= self.now + MAX_BLOCK_WAIT);
         let state = match lasts && !soon {
             true => CommandState::Refused,
             false => CommandState::UnderWay,

@@ -58,7 +58,7 @@ impl fmt::Display for JournalError {
 fn no_room(place: &str) -> bool {
     let temporary = format!("{place}.room");
     let tried = std::fs::write(&temporary, [0; 65_536]);
-    let _gone = std::fs::remove_file(&temporary);
+    let _ = std::fs::remove_file(&temporary);
     tried.is_err_and(|why| why.kind() == std::io::ErrorKind::StorageFull)
 }
 

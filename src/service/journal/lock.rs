@@ -32,7 +32,7 @@ pub fn held(path: &Path) -> Option<JournalError> {
 fn held_by(path: &Path, file: &mut File) -> JournalError {
     let mut by = String::new();
     // The name is only for the sentence and may be missing.
-    let _unnamed = file.take(64).read_to_string(&mut by);
+    let _ = file.take(64).read_to_string(&mut by);
     let by = by.trim();
     let by = (!by.is_empty()).then(|| by.to_owned());
     JournalError::Locked { place: path.display().to_string(), by }

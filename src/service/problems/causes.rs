@@ -5,7 +5,7 @@ use spot_messages::BlockCode;
 use spot_messages::problems::Proof;
 use spot_planner::status::{Problem, Severity};
 
-use super::{RECOVERS_WITHIN, Tracked};
+use super::{RECOVERY_GRACE, Tracked};
 use crate::alerts::AlertKey;
 
 /// The order in which problems are raised: each one after those that may explain it.
@@ -39,7 +39,7 @@ pub(super) fn explains(cause: &Tracked, symptom: &Problem, now: Timestamp) -> bo
         }
         StaysOn | StaysOnDaily => {
             // A cause that was removed stays listed until the host is off, but must hide no other.
-            let is_recent = now < *last_found + RECOVERS_WITHIN;
+            let is_recent = now < *last_found + RECOVERY_GRACE;
             let keeps_on = (is_recent && *proof == Proof::HostOff)
                 || cause.code == Unproven
                 || (*is_found

@@ -16,7 +16,7 @@ use super::host_of;
 use super::symptoms::{is_kept_on_by_policy, is_ready};
 
 /// A count or a single event stays on the list for this long after it last occurred.
-const FORGOTTEN_AFTER: Duration = Duration::from_hours(7 * 24);
+const EVENT_RETENTION: Duration = Duration::from_hours(7 * 24);
 /// If the forecast of a missed backup has ended because it came true, that is known by this time.
 const LOSS_SHOWS_WITHIN: Duration = Duration::from_mins(5);
 
@@ -75,7 +75,7 @@ pub(super) fn ending(
     }
     let is_set_aside =
         host.is_some_and(|host| host.frozen || host.draining || host.tier.is_none()) && !is_retried;
-    let is_long_past = last_found + FORGOTTEN_AFTER <= status.at;
+    let is_long_past = last_found + EVENT_RETENTION <= status.at;
     let (is_solved, is_dropped) = match proof {
         Proof::NotFound if problem.code == BlockCode::BackupMissed && is_in(StateCode::Off) => {
             (last_found + LOSS_SHOWS_WITHIN <= status.at, false)

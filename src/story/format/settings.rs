@@ -14,7 +14,7 @@ use crate::play::ScenarioEvent;
 use crate::times::StoryCalendar;
 
 /// A signal with several values changes to the next one after this time, and repeats.
-const FLIPS_EVERY: Duration = Duration::from_secs(60);
+const VALUE_CHANGE_INTERVAL: Duration = Duration::from_secs(60);
 
 impl StoryDraft {
     pub(super) fn settings(
@@ -96,10 +96,10 @@ impl StoryDraft {
                 _ => vec![values(reader, &at, times)],
             };
             let times = if values.len() > 1 { lasts.saturating_sub(after) } else { Duration::ZERO };
-            let minutes = times.as_secs() / FLIPS_EVERY.as_secs();
+            let minutes = times.as_secs() / VALUE_CHANGE_INTERVAL.as_secs();
             let values = (0..=minutes).zip(values.iter().cycle());
             self.happens.extend(values.map(|(minute, value)| {
-                let at = after + Duration::from_secs(FLIPS_EVERY.as_secs() * minute);
+                let at = after + Duration::from_secs(VALUE_CHANGE_INTERVAL.as_secs() * minute);
                 (at, ScenarioEvent::Signal(name.to_owned(), value.clone()))
             }));
         }

@@ -23,7 +23,7 @@ use crate::terminal::output::{self, Console, Style, plain};
 
 /// After this time without news, by the clock of the person who watches, a line says how far it is;
 /// the next one comes after twice that time.
-const SILENT_FOR: Duration = Duration::from_secs(5);
+const PROGRESS_LINE_DELAY: Duration = Duration::from_secs(5);
 /// The user who acts in the simulated cluster.
 const OWNER: &str = "owner";
 
@@ -119,14 +119,14 @@ impl Narrator {
 
     async fn listen(&mut self, entries: &mut broadcast::Receiver<EntryView>) -> anyhow::Result<()> {
         self.name_guests();
-        let mut patience = SILENT_FOR;
+        let mut patience = PROGRESS_LINE_DELAY;
         loop {
             let Ok(news) = tokio::time::timeout(patience, entries.recv()).await else {
                 self.still_runs();
                 patience *= 2;
                 continue;
             };
-            patience = SILENT_FOR;
+            patience = PROGRESS_LINE_DELAY;
             match news {
                 Ok(entry) => {
                     self.world_until(Some(entry.at))?;

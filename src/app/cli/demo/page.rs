@@ -79,7 +79,7 @@ impl JournalFolder {
 impl Drop for JournalFolder {
     fn drop(&mut self) {
         // If it cannot be removed, a few hundred KiB remain in a folder that the system cleans up.
-        let _left = std::fs::remove_dir_all(&self.0);
+        let _ = std::fs::remove_dir_all(&self.0);
     }
 }
 

@@ -22,10 +22,10 @@ use crate::client::{self, command};
 use crate::terminal::{Exit, output};
 
 /// A program may return before its reboot begins, so its host must be ready for this long.
-const READY_FOR: Duration = Duration::from_mins(2);
-const BACK_WITHIN: Duration = Duration::from_mins(30);
+const MIN_READY_TIME: Duration = Duration::from_mins(2);
+const RETURN_TIMEOUT: Duration = Duration::from_mins(30);
 /// How long the safety check may object, for example to a backup that runs.
-const SAFE_WITHIN: Duration = Duration::from_mins(15);
+const SAFETY_CHECK_TIMEOUT: Duration = Duration::from_mins(15);
 /// How often a host is asked whether its guests are back.
 const GUESTS_CHECKED_EVERY: Duration = Duration::from_secs(2);
 /// How long the command waits for a service that restarts.
@@ -170,13 +170,13 @@ impl RollingDrain<'_> {
     async fn wait_for_guests(&self, host: &HostName, next: &HostName) -> anyhow::Result<()> {
         // The host has been empty for at least this long, so every later start counts.
         let began = self.status().await?.at;
-        let check = JobStep::CheckGuests { host: host.clone(), since: began - READY_FOR };
+        let check = JobStep::CheckGuests { host: host.clone(), since: began - MIN_READY_TIME };
         let mut told = BTreeSet::new();
         while let Some(why) = self.objection(check.clone()).await? {
             anyhow::ensure!(
-                self.status().await?.at < began + BACK_WITHIN,
+                self.status().await?.at < began + RETURN_TIMEOUT,
                 "it was not drained, because the guests of {host} were not back within {}: {why}",
-                about(BACK_WITHIN)
+                about(RETURN_TIMEOUT)
             );
             if told.insert(why.clone()) {
                 remark(&format!("Waiting before {next} is drained, because {why}."));
@@ -205,7 +205,7 @@ impl RollingDrain<'_> {
 
     async fn wait_until_safe(&self, host: &HostName) -> anyhow::Result<()> {
         remark(&format!("Checking that the cluster can do without {host}."));
-        let (limit, mut objection) = (self.status().await?.at + SAFE_WITHIN, None);
+        let (limit, mut objection) = (self.status().await?.at + SAFETY_CHECK_TIMEOUT, None);
         loop {
             let (sentence, remedy) =
                 match self.submit(JobStep::CheckReboot(host.clone()), false).await? {
@@ -230,11 +230,11 @@ impl RollingDrain<'_> {
         ));
         let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
         let mut told = BTreeSet::new();
-        for _ in 0..BACK_WITHIN.as_millis() / POLL_EVERY.as_millis() {
+        for _ in 0..RETURN_TIMEOUT.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
             match self.status_at_once().await {
                 Ok(status) if status.at == before => {}
-                Ok(status) if status.at > before + BACK_WITHIN => break,
+                Ok(status) if status.at > before + RETURN_TIMEOUT => break,
                 Ok(status) => {
                     if !stretch.is_long_enough(status.at, ready_since(&status, host)) {
                         continue;
@@ -252,7 +252,7 @@ impl RollingDrain<'_> {
                 Err(_) => stretch = ReadyStretch::default(),
             }
         }
-        anyhow::bail!("{host} was not ready again within {}", about(BACK_WITHIN))
+        anyhow::bail!("{host} was not ready again within {}", about(RETURN_TIMEOUT))
     }
 
     /// `open` begins with the host at which the command has stopped.
@@ -295,7 +295,7 @@ impl ReadyStretch {
         if ready_since != self.ready_since {
             *self = ReadyStretch { began: at, ready_since };
         }
-        ready_since.is_some() && at >= self.began + READY_FOR
+        ready_since.is_some() && at >= self.began + MIN_READY_TIME
     }
 }
 

@@ -50,7 +50,7 @@ impl Signals {
                 self.next().await;
             }
         };
-        let _elapsed = tokio::time::timeout(SENT_TOGETHER_WITHIN, skip_all).await;
+        let _ = tokio::time::timeout(SENT_TOGETHER_WITHIN, skip_all).await;
     }
 
     /// The result of `work`, unless the command is asked to end before that.
@@ -94,7 +94,7 @@ impl GroupWitness {
 /// only if there is no shell.
 pub fn die_of_sigint() {
     // Safe Rust cannot remove the handler of the signal, but `exec` does.
-    let _no_shell = std::process::Command::new("/bin/sh").args(["-c", "kill -INT $$"]).exec();
+    let _ = std::process::Command::new("/bin/sh").args(["-c", "kill -INT $$"]).exec();
 }
 
 /// Whether a key at the terminal sends this signal to the program too. It must not get it twice:

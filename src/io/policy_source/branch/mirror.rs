@@ -16,9 +16,9 @@ pub(super) const NEWEST: &str = "refs/spot/newest";
 /// recreated; a repository that exceeds it at once is refused.
 const LARGEST_MIRROR_BYTES: u64 = 64 << 20;
 /// The first fetch over a slow connection takes long.
-const FETCHED_WITHIN: Duration = Duration::from_secs(90);
+const FETCH_TIMEOUT: Duration = Duration::from_secs(90);
 /// The time limit of commands that need no network.
-const READ_WITHIN: Duration = Duration::from_secs(20);
+const LOCAL_GIT_TIMEOUT: Duration = Duration::from_secs(20);
 /// The longest subject or name that is kept.
 const WORDS_CHARACTERS: usize = 200;
 
@@ -116,7 +116,7 @@ impl Mirror<'_> {
 
     /// Runs a local git command that prints at most `bytes`.
     pub(super) async fn ask(&self, arguments: &[&str], bytes: u64) -> Result<Vec<u8>, GitError> {
-        let limits = GitLimits { within: READ_WITHIN, output_bytes: bytes, folder: None };
+        let limits = GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: bytes, folder: None };
         self.git(arguments, limits).await
     }
 
@@ -129,7 +129,8 @@ impl Mirror<'_> {
     pub(super) async fn remote_digits(&self) -> Result<usize, MirrorError> {
         let reference = format!("refs/heads/{}", self.branch.name);
         let arguments = ["ls-remote", "--exit-code", "--", &self.branch.url, &reference];
-        let limits = GitLimits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
+        let limits =
+            GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: LISTING_BYTES, folder: None };
         match self.git(&arguments, limits).await {
             Ok(printed) => Ok(printed.iter().take_while(|b| b.is_ascii_hexdigit()).count()),
             Err(GitError::Exited { code: Some(2), .. }) => Err(MirrorError {
@@ -181,7 +182,7 @@ impl Mirror<'_> {
             &lines,
         ];
         let limits = GitLimits {
-            within: FETCHED_WITHIN,
+            within: FETCH_TIMEOUT,
             output_bytes: LISTING_BYTES,
             folder: Some((&self.folder, LARGEST_MIRROR_BYTES)),
         };
@@ -228,7 +229,7 @@ impl Mirror<'_> {
     fn forget_halves(&self) {
         let packs = fs::read_dir(self.folder.join("objects/pack")).into_iter().flatten().flatten();
         for half in packs.filter(|one| one.file_name().to_string_lossy().starts_with("tmp_")) {
-            let _gone = fs::remove_file(half.path());
+            let _ = fs::remove_file(half.path());
         }
     }
 
@@ -300,9 +301,10 @@ impl Mirror<'_> {
             keyring.push(("GNUPGHOME", home.clone().into_os_string()));
         }
         arguments.extend(["verify-commit", &commit.id]);
-        let limits = GitLimits { within: READ_WITHIN, output_bytes: LISTING_BYTES, folder: None };
+        let limits =
+            GitLimits { within: LOCAL_GIT_TIMEOUT, output_bytes: LISTING_BYTES, folder: None };
         let verdict = self.git_with(&arguments, &keyring, limits).await;
-        let _cleared = fs::remove_dir_all(&home);
+        let _ = fs::remove_dir_all(&home);
         match verdict {
             Ok(_) => Ok(true),
             Err(GitError::Exited { complaint, .. }) if !complaint.contains("cannot run") => {
@@ -316,14 +318,14 @@ impl Mirror<'_> {
     async fn import(&self, keys: &Path, home: &Path) -> Result<(), MirrorError> {
         use std::os::unix::fs::DirBuilderExt;
 
-        let _before = fs::remove_dir_all(home);
+        let _ = fs::remove_dir_all(home);
         let trouble = |why: String| MirrorError {
             sentence: format!("the keys of {} cannot be read: {why}", keys.display()),
             remedy: "write them with gpg --export, and install gpg: apt install gpg",
             too_large: false,
         };
         fs::DirBuilder::new().mode(0o700).create(home).map_err(|why| trouble(why.to_string()))?;
-        let import = program::gpg_import(home, keys, READ_WITHIN).await;
+        let import = program::gpg_import(home, keys, LOCAL_GIT_TIMEOUT).await;
         import.map_err(trouble)
     }
 }

@@ -566,7 +566,7 @@ fn a_gpg_keyring_accepts_no_ssh_signatures() {
     let branch = Branch { signers: Some(Signers::Ssh(signers)), ..home.branch() };
     let mut source = home.source_of(branch);
     assert!(refused(&mut source).contains("it is not signed by any of the signers"));
-    let _ended = home.command("gpgconf").env("GNUPGHOME", &gnupg).args(["--kill", "all"]).status();
+    let _ = home.command("gpgconf").env("GNUPGHOME", &gnupg).args(["--kill", "all"]).status();
 }
 
 #[test]

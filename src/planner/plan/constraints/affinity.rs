@@ -11,9 +11,9 @@ use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 
 use super::migratable::migratable;
-use crate::ledger::FOLLOWS_WITHIN;
+use crate::ledger::HA_FOLLOW_TIMEOUT;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocker, Guest, May};
+use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// The running guests that move when this guest does.
 pub fn kept_together<'a>(ctx: &PlanContext<'a>, guest: Guest<'_>) -> Vec<Guest<'a>> {
@@ -61,7 +61,7 @@ pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     asked
         || ctx.ledger.guests.iter().any(|(other, record)| {
             record.placed.as_ref().is_some_and(|placed| {
-                let lately = ctx.now < placed.at + FOLLOWS_WITHIN;
+                let lately = ctx.now < placed.at + HA_FOLLOW_TIMEOUT;
                 let there =
                     ctx.seen.guests.get(other).is_some_and(|observed| observed.host == placed.to);
                 lately && there && placed.from == guest.host && together(*other)
@@ -70,7 +70,7 @@ pub fn follows(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// Whether the partners of a guest can migrate with it.
-pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+pub fn partners_may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let mut all = Ok(());
     for partner in along(ctx, guest, target) {
         match migratable(ctx, partner) {

@@ -12,7 +12,7 @@ use super::needed::may_be_running;
 use crate::ledger::LeaseOrigin;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::reasons::originals::{Original, has_door, original_of, share_a_mac, with_same_mac};
-use crate::reasons::{Blocked, Guest, May, blocked, for_guest};
+use crate::reasons::{Blocked, Guest, PlanResult, blocked, for_guest};
 
 /// Before one start, the configurations of at most this many other guests are read.
 const MOST_GUESTS_COMPARED: usize = 200;
@@ -22,7 +22,7 @@ const SHARED_MAC_READ_EVERY: Duration = Duration::from_mins(10);
 const FAILED_READ_COUNTS_FOR: Duration = Duration::from_mins(1);
 
 /// Whether a guest is no copy, and no running guest has its MAC address.
-pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+pub fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     if is_commanded(ctx, guest.vmid) {
         return Ok(());
     }
@@ -72,7 +72,7 @@ fn is_readable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// Whether everything that [`may_start`] goes by has been read. What is missing is asked for.
-pub fn are_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+pub fn ensure_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     if is_commanded(ctx, guest.vmid) || !is_readable(ctx, guest) {
         return true;
     }
@@ -82,7 +82,7 @@ pub fn are_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let others = ctx.guests().filter(|other| {
         other.kind == guest.kind && other.record.runs().map(|last| last.at) >= stopped_at
     });
-    let mut are_read = stopped_at.is_some() || is_new_guest_read(ctx, guest.vmid);
+    let mut are_read = stopped_at.is_some() || ensure_new_guest_read(ctx, guest.vmid);
     for other in others.take(MOST_GUESTS_COMPARED).filter(|other| other.record.macs.is_empty()) {
         if is_readable(ctx, other) && ctx.seen.age(&Question::Guest(other.vmid)).is_none() {
             ctx.ask_facts(other.vmid);
@@ -93,10 +93,10 @@ pub fn are_macs_read(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 }
 
 /// A restore writes the configuration last, and PVE's report shows the name later still.
-fn is_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
+fn ensure_new_guest_read(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     let tasks = ctx.seen.tasks.iter().filter(|task| task.guest == Some(vmid));
     let changed_at = tasks.filter_map(|task| task.ended_at).filter(|at| *at <= ctx.now).max();
-    if changed_at.is_some_and(|at| ctx.waits_until(at + REPORTED_WITHIN)) {
+    if changed_at.is_some_and(|at| ctx.replan_if_future(at + REPORTED_WITHIN)) {
         return false;
     }
     let is_read = ctx.seen.answers.get(&Question::Guest(vmid)).is_some_and(|read| {

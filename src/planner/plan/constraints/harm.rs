@@ -10,7 +10,7 @@ use super::rules::waits;
 use super::target::read_report_if_older;
 use crate::ledger::{AttemptKind, Harm, LeaseOrigin};
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Guest, May, blocked, for_guest};
+use crate::reasons::{Blocked, Guest, PlanResult, blocked, for_guest};
 
 /// While a move is barred, the guest's configuration is read this often to see whether it changed …
 const CONFIGURATION_READ_EVERY: Duration = Duration::from_mins(30);
@@ -20,7 +20,7 @@ const VERSIONS_READ_EVERY: Duration = Duration::from_hours(6);
 const FAILING_FROM: u32 = 3;
 
 /// Whether no earlier harm stands against moving a guest to `target`.
-pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+pub fn may_repeat(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let Some(harm) = guest.record.harms.get(target) else { return Ok(()) };
     if harm.is_of_live_state() && !guest.status.may_run() {
         return Ok(());
@@ -41,7 +41,7 @@ fn barred(ctx: &PlanContext<'_>, guest: Guest<'_>, to: &HostName, harm: &Harm) -
     let (why, command, guest) = (&harm.why, command_for(guest, to, harm), guest.vmid);
     match harm.retry_at() {
         None => Some(blocked!("guest_waits/harmed_twice", guest, to, why, command)),
-        Some(retry) => ctx.waits_until(retry).then(|| {
+        Some(retry) => ctx.replan_if_future(retry).then(|| {
             let at = format!("{retry:.0}");
             blocked!("guest_waits/harmed", guest, to, why, at, command).until(retry)
         }),

@@ -25,7 +25,7 @@ use super::rules::locked;
 use super::stopped_ha::{keeps_watchdog_armed, must_leave};
 use crate::plan::context::PlanContext;
 use crate::reasons::storage::MOUNTED;
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
 
 /// How long an answer that found nothing is valid …
 pub(in crate::plan) const CLEAR_FOR: Duration = Duration::from_secs(100);
@@ -45,7 +45,7 @@ const WITHOUT_CEPH_FOR: Duration = Duration::from_secs(540);
 /// Ceph's monitors notice the loss of one of them within this time.
 const CEPH_MISSES_AFTER: Duration = Duration::from_secs(30);
 /// How long the HA manager keeps its watchdog after the last service has left a host.
-const ARMED_FOR: Duration = Duration::from_secs(600);
+const WATCHDOG_IDLE_DELAY: Duration = Duration::from_secs(600);
 /// How long a scrub keeps its host on in one boot, and a resilver.
 const SCRUB_HOLDS_FOR: Duration = Duration::from_hours(24);
 const RESILVER_HOLDS_FOR: Duration = Duration::from_hours(72);
@@ -81,8 +81,8 @@ fn inhibitors_of(
 ) -> Vec<Blocker> {
     let is_sleep = absence == Absence::Sleep;
     let machine = ctx.seen.machines.get(host);
-    let mut all: Vec<May> = Vec::new();
-    let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> May| {
+    let mut all: Vec<PlanResult> = Vec::new();
+    let mut check = |inhibitor, applies: bool, check: &dyn Fn() -> PlanResult| {
         all.extend((applies && !settings.uninhibited.contains(&inhibitor)).then(check));
     };
     // Most inhibitors concern PVE only. For a machine, only its own tasks are checked.
@@ -134,8 +134,8 @@ fn asked(
     ctx: &PlanContext<'_>,
     question: Question,
     (host, what, code): (&HostName, &str, BlockCode),
-    judge: impl FnOnce(&Answer) -> May,
-) -> May {
+    judge: impl FnOnce(&Answer) -> PlanResult,
+) -> PlanResult {
     let Some(stamped) = ctx.seen.answers.get(&question) else {
         ctx.ask(question);
         return Err(Blocker::AwaitingData);
@@ -172,7 +172,7 @@ pub(super) fn hook_to_come(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// Waits for an answer that is newer than the last hook of `host`.
-fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question) -> May {
+fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question) -> PlanResult {
     let ended = ctx.ledger.host(host).hooks.ended_at;
     if ctx.seen.answers.get(question).is_none_or(|known| Some(known.asked.civil) >= ended) {
         return Ok(());
@@ -182,21 +182,21 @@ fn read_since_hooks(ctx: &PlanContext<'_>, host: &HostName, question: &Question)
 }
 
 /// What cannot be read counts as active.
-fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> May {
+fn unread(host: &HostName, what: &str, code: BlockCode, why: &str) -> PlanResult {
     Blocked { code, ..blocked!("unread", host, what, why) }.part(&Blocked::UNREAD).lasting()
 }
 
 /// The tag with which an owner keeps a guest, and so its host, where it is.
 pub const STAY_TAG: &str = "spot-stay";
 
-pub fn untagged(ctx: &PlanContext<'_>, host: &HostName) -> May {
+pub fn untagged(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let tagged = ctx.running_on(host).find(|guest| guest.tags.contains(STAY_TAG));
     tagged.map_or(Ok(()), |it| blocked!("spot_stay", host, guest = it.vmid).lasting())
 }
 
 /// A guest locked by another program or person. (Hibernated guests are always locked, and
 /// migrations by `spot` have their own lock.)
-fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn no_lock(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     ctx.guests_on(host).try_for_each(|guest| {
         let Some(lock) = guest.busy_lock() else { return Ok(()) };
         // A running backup has its own sentence.
@@ -212,14 +212,14 @@ fn running<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a ObservedTask> 
     ctx.seen.tasks.iter().filter(|task| task.running()).filter(up)
 }
 
-fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn no_backup(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let here = running(ctx).any(|task| task.kind == TaskKind::Backup && task.host == *host);
     if here { blocked!("backup_running", host).lasting() } else { Ok(()) }
 }
 
 /// Whether a guest that prefers another host may leave before its backup: PVE lists a host's guests
 /// when the backup begins, and a guest that has left before its turn is not backed up at all.
-pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> May {
+pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> PlanResult {
     let host = &guest.host;
     ctx.ask_every(Question::BackupJobs, SELDOM);
     ctx.seen.age(&Question::BackupJobs).ok_or(Blocker::AwaitingData)?;
@@ -241,7 +241,7 @@ pub fn backed_up(ctx: &PlanContext<'_>, vmid: Vmid, guest: &ObservedGuest) -> Ma
 }
 
 /// A backup that begins within half an hour and includes guests that are still there.
-fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn backup_soon(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.guests_on(host).next().is_none() {
         return Ok(());
     }
@@ -331,7 +331,7 @@ fn next_run<'a>(
 
 /// Any task on the host that `spot` did not start. (Backups have their own sentence.) A console
 /// counts for a day.
-fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     // Guests that the HA manager moves along with one of ours are ours too.
     let along = |task: &ObservedTask| {
         let guest = task.guest.and_then(|guest| ctx.guest(guest));
@@ -355,7 +355,7 @@ fn no_foreign_task(ctx: &PlanContext<'_>, host: &HostName) -> May {
     task.map_or(Ok(()), |task| blocked!("task_running", host, task = task.label).lasting())
 }
 
-fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let question = Question::MachineTasks(host.clone());
     ctx.ask_every(question.clone(), TASKS_AGAIN);
     asked(ctx, question, (host, "the task list", BlockCode::TaskRunning), |answer| {
@@ -366,7 +366,7 @@ fn machine_tasks(ctx: &PlanContext<'_>, host: &HostName) -> May {
     })
 }
 
-fn busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> May {
+fn busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> PlanResult {
     let question = Question::Check { host: host.clone(), check: check.to_owned() };
     asked(ctx, question, (host, "a check", BlockCode::BusyWhile), |answer| {
         let busy = matches!(answer, Answer::Check(true));
@@ -374,7 +374,7 @@ fn busy(ctx: &PlanContext<'_>, host: &HostName, check: &str) -> May {
     })
 }
 
-fn replication(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn replication(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let (what, code) = ("the replication", BlockCode::ReplicationRunning);
     asked(ctx, Question::Replications, (host, what, code.clone()), |answer| {
         let Answer::Replications(all) = answer else { return Ok(()) };
@@ -396,7 +396,7 @@ fn replication(ctx: &PlanContext<'_>, host: &HostName) -> May {
 }
 
 /// A running scrub or resilver.
-fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let (record, question) = (ctx.ledger.host(host), Question::Pools(host.clone()));
     let health = record.upkeep.health.updated_by(ctx.seen, host);
     let has_no_pools =
@@ -412,7 +412,7 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
             };
             // A scan that ZFS resumes after a boot keeps the date of its first start.
             let since = record.booted.map_or(since, |booted| booted.max(since));
-            if ctx.waits_until(since + limit) {
+            if ctx.replan_if_future(since + limit) {
                 return blocked!("zfs_scan", host, kind, pool, limit = about(limit)).lasting();
             }
         }
@@ -420,7 +420,7 @@ fn zfs(ctx: &PlanContext<'_>, host: &HostName) -> May {
     })
 }
 
-fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> May {
+fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> PlanResult {
     let (question, unread) = (Question::Ceph(host.clone()), (host, "Ceph", BlockCode::Ceph));
     let serves = |known: &Answer| matches!(known, Answer::Ceph(seen) if !seen.daemons.is_empty());
     if ctx.seen.answer(&question, WITHOUT_CEPH_FOR).is_some_and(|known| !serves(known)) {
@@ -442,7 +442,7 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> May 
     let counts = left.filter_map(|record| record.since).max().map(|at| at + CEPH_MISSES_AFTER);
     let asked = ctx.seen.answers.get(&question).map(|known| known.asked.civil);
     let Some(counts) = counts.filter(|_| asked < counts) else { return Ok(()) };
-    if !ctx.waits_until(counts) {
+    if !ctx.replan_if_future(counts) {
         ctx.ask(question);
     }
     Err(Blocker::AwaitingData)
@@ -450,7 +450,7 @@ fn ceph(ctx: &PlanContext<'_>, host: &HostName, hook_may_set_flag: bool) -> May 
 
 /// HA services whose guests run migrate like any other guest. Those that would remain, and the
 /// watchdog, block the power-off.
-fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> May {
+fn ha(ctx: &PlanContext<'_>, host: &HostName, empty: bool) -> PlanResult {
     if ctx.seen.in_maintenance.contains(host) {
         return blocked!("maintenance", host).lasting();
     }
@@ -513,7 +513,7 @@ fn leaves_with_drain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// When the HA manager closes its watchdog, if a guest has left the host lately.
 fn disarmed_at(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     let last = *ctx.ledger.last_left().get(host)?;
-    Some(last + ARMED_FOR).filter(|until| *until > ctx.now)
+    Some(last + WATCHDOG_IDLE_DELAY).filter(|until| *until > ctx.now)
 }
 
 fn ha_services(host: &HostName, sids: &[&str], sid: &str, policy: Option<&str>) -> Blocked {
@@ -539,7 +539,7 @@ pub(super) fn restores<'a>(ctx: &PlanContext<'a>) -> impl Iterator<Item = &'a Ho
 }
 
 /// Services that the host provides to others, according to the policy.
-fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<May> {
+fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) -> Vec<PlanResult> {
     let mut verdicts = Vec::new();
     for served in &settings.serves {
         match served {
@@ -563,7 +563,7 @@ fn serves(ctx: &PlanContext<'_>, host: &HostName, settings: &Host, empty: bool) 
 
 /// A guest that runs on another host and uses `storage`. One that stops together with `host` delays
 /// only its power-off: it may be waiting for a guest of `host` to stop first.
-fn guests_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str, empty: bool) -> May {
+fn guests_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str, empty: bool) -> PlanResult {
     let elsewhere = ctx.guests().filter(|guest| {
         guest.host != *host && (empty || !ctx.needs.stopping_together.contains(&guest.vmid))
     });
@@ -580,7 +580,7 @@ pub(super) fn storage_user<'a>(
     host: &HostName,
     guests: impl Iterator<Item = Guest<'a>>,
     uses: impl Fn(&GuestFacts) -> bool,
-) -> May<Option<Guest<'a>>> {
+) -> PlanResult<Option<Guest<'a>>> {
     let mut unknown = Vec::new();
     for guest in guests.filter(|guest| guest.status.may_run() && ctx.seen.is_member(&guest.host)) {
         let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
@@ -618,7 +618,7 @@ pub(super) fn storage_user<'a>(
 
 /// PVE does not list the target storage of a running backup, so any backup on another host may use
 /// this one. A backup that is due is known from its job.
-fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
+fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
     let elsewhere = running(ctx).find(|task| task.kind == TaskKind::Backup && task.host != *host);
     if let Some(task) = elsewhere {
         return blocked!("serves_backups", host, storage, on = task.host).lasting();
@@ -638,7 +638,7 @@ fn backups_use(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
 }
 
 /// A network file system that remains enabled on a host that stays on: its mount would hang there.
-fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> May {
+fn mounted(ctx: &PlanContext<'_>, host: &HostName, storage: &str) -> PlanResult {
     if hook_to_come(ctx, host) {
         return Ok(());
     }
@@ -652,8 +652,8 @@ pub(super) fn unmounted_elsewhere(
     ctx: &PlanContext<'_>,
     host: &HostName,
     storage: &str,
-    judge: impl Fn(&HostName, &str) -> May,
-) -> May {
+    judge: impl Fn(&HostName, &str) -> PlanResult,
+) -> PlanResult {
     if ctx.seen.standalone_is_off() {
         return Ok(());
     }

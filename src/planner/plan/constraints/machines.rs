@@ -12,7 +12,7 @@ use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::storage::{is_mounted, served, served_by_guest, servers};
-use crate::reasons::{DesiredState, May, Urgency, blocked, outage};
+use crate::reasons::{DesiredState, PlanResult, Urgency, blocked, outage};
 
 /// How old the configuration of a guest may be that could need a sleeping storage.
 const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
@@ -26,7 +26,7 @@ pub fn may_go_off(
     host: &HostName,
     settings: &Host,
     desired: &DesiredState,
-) -> May {
+) -> PlanResult {
     let Some(machine) = ctx.seen.machines.get(host) else { return Ok(()) };
     let watched = machine.lists_tasks || !settings.busy_while.is_empty();
     let record = ctx.ledger.host(host);
@@ -44,7 +44,7 @@ pub fn may_go_off(
 
 /// A host is woken after the machines that serve its storages, because PVE starts its guests as it
 /// boots. It does not wait for one that fails to wake, nor when the cluster needs its votes.
-pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> May {
+pub fn storage_first(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
     let vital = desired.reasons.iter().any(|one| one.source.urgency() == Urgency::Vital);
     let awaited = |machine: &&HostName| {
         ctx.being_woken.contains(*machine)

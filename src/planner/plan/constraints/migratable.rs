@@ -22,7 +22,7 @@ use super::target::{has_bridges, has_hook_script, has_machine_version, has_same_
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
 use crate::reasons::obstacle::{may_restart, migration_method, needs_replica, or_shut_down};
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// A guest's configuration is valid for planning up to this age. (PVE checks again.)
 const FACTS_VALID_FOR: Duration = Duration::from_secs(300);
@@ -33,7 +33,7 @@ const FACTS_OF_STAYING_GUEST_EVERY: Duration = Duration::from_hours(3);
 
 /// How a guest can leave its host, given its configuration and its rule, and whether its local
 /// disks are copied along.
-pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bool)> {
+pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<(Migration, bool)> {
     let runs = guest.status.may_run();
     if runs && guest.kind == GuestKind::Ct {
         device_allows_stop(ctx, guest.vmid, None)?;
@@ -57,7 +57,11 @@ pub fn migratable(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<(Migration, bo
 
 /// No guest stops that may serve the QDevice while the remaining hosts need its votes. `leaving`:
 /// the host to be powered off.
-pub fn device_allows_stop(ctx: &PlanContext<'_>, guest: Vmid, leaving: Option<&HostName>) -> May {
+pub fn device_allows_stop(
+    ctx: &PlanContext<'_>,
+    guest: Vmid,
+    leaving: Option<&HostName>,
+) -> PlanResult {
     match (ctx.policy.quorum().qnetd, ctx.ledger.device) {
         (Some(Qnetd::Guest(server)), _) if server == guest => {
             blocked!("obstacle/qnetd").guest(guest).intrinsic()
@@ -90,7 +94,7 @@ fn storages_allow(
     guest: Guest<'_>,
     facts: &GuestFacts,
     target: &HostName,
-) -> May {
+) -> PlanResult {
     if let Some(why) = facts.barred.get(target) {
         return Err(Blocker::lasting(format!(
             "PVE does not allow its migration to {target}: {why}"
@@ -129,7 +133,7 @@ const HA_STATUS_RENEWED_AFTER: Duration = Duration::from_secs(20);
 
 /// The HA manager's view. The HA manager silently drops a request to move a guest to a host that it
 /// does not see online, so its view is checked first.
-fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
+fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> PlanResult<&'a HaStatus> {
     let question = Question::HaStatus;
     if ctx.seen.answer(&question, HA_STATUS_RENEWED_AFTER).is_none() {
         ctx.ask(question.clone());
@@ -145,7 +149,7 @@ fn ha_manager_status<'a>(ctx: &PlanContext<'a>) -> May<&'a HaStatus> {
 }
 
 /// Whether the HA manager would leave a guest on `target`.
-fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> May {
+fn ha_leaves_it_there(status: &HaStatus, guest: Guest<'_>, target: &HostName) -> PlanResult {
     if let Some(mode) = status.disarmed_mode() {
         return blocked!("obstacle/disarmed", mode).guest(guest.vmid).intrinsic();
     }
@@ -176,7 +180,7 @@ fn moved_back_obstacle(vmid: Vmid, back: &HaMoveBack) -> Blocked {
 }
 
 /// Whether the HA manager can move a guest to `target` now.
-fn ha_sees_target(status: &HaStatus, target: &HostName) -> May {
+fn ha_sees_target(status: &HaStatus, target: &HostName) -> PlanResult {
     match status.hosts.get(target).map(String::as_str) {
         _ if status.ignores() => Ok(()),
         Some("online") => Ok(()),
@@ -190,7 +194,12 @@ fn ha_sees_target(status: &HaStatus, target: &HostName) -> May {
 }
 
 /// Whether the HA manager, the guest itself and its target allow that it goes there now.
-pub fn may_go(ctx: &PlanContext<'_>, guest: Guest<'_>, how: Migration, target: &HostName) -> May {
+pub fn may_go(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    how: Migration,
+    target: &HostName,
+) -> PlanResult {
     let status = guest.ha.as_ref().map(|_| ha_manager_status(ctx)).transpose()?;
     status.map_or(Ok(()), |status| ha_leaves_it_there(status, guest, target))?;
     target_allows(ctx, guest, how, target)?;
@@ -225,7 +234,7 @@ fn target_allows(
     guest: Guest<'_>,
     how: Migration,
     target: &HostName,
-) -> May {
+) -> PlanResult {
     let vmid = guest.vmid;
     has_same_architecture(ctx, guest, target)?;
     may_arrive(ctx, vmid, how, target)?;
@@ -265,10 +274,15 @@ fn target_allows(
 
 /// After a VM has died in its live migration to a host, no other is sent there for a while unless a
 /// person asks for it: the cause (another QEMU or kernel) is likely still there.
-pub fn may_arrive(ctx: &PlanContext<'_>, vmid: Vmid, how: Migration, target: &HostName) -> May {
+pub fn may_arrive(
+    ctx: &PlanContext<'_>,
+    vmid: Vmid,
+    how: Migration,
+    target: &HostName,
+) -> PlanResult {
     let died = ctx.ledger.host(target).failure(AttemptKind::Arrival);
     let died = died.filter(|died| how == Migration::Live && !asked_since(ctx, vmid, died.at));
-    let died = died.filter(|died| ctx.waits_until(died.until(AttemptKind::Arrival)));
+    let died = died.filter(|died| ctx.replan_if_future(died.until(AttemptKind::Arrival)));
     died.map_or(Ok(()), |_| {
         Err(Blocker::temporary(format!(
             "a VM stopped after its last live migration to {target} (try `qm migrate {vmid} \
@@ -284,7 +298,7 @@ fn processor_allows(
     guest: Guest<'_>,
     facts: &GuestFacts,
     target: &HostName,
-) -> May {
+) -> PlanResult {
     if !processor::matters(facts) {
         return Ok(());
     }

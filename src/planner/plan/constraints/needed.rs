@@ -13,7 +13,7 @@ use super::inhibit::{hook_to_come, restores, storage_user, unmounted_elsewhere};
 use crate::plan::context::PlanContext;
 use crate::reasons::pve_settings::restrict_storage;
 use crate::reasons::storage::{is_mounted, served_by_guest};
-use crate::reasons::{Blocked, Guest, May, blocked};
+use crate::reasons::{Blocked, Guest, PlanResult, blocked};
 
 /// Why a guest is to be interrupted.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -40,13 +40,13 @@ pub fn is_unneeded(
     guest: Guest<'_>,
     interruption: Interruption,
     goes_first: &dyn Fn(Dependent<'_>) -> bool,
-) -> May {
+) -> PlanResult {
     let mut users = active_users(ctx, guest.vmid).peekable();
     // In a circle nobody can go first.
     let in_circle = users.peek().is_some() && ctx.dependencies.is_in_circle(guest.vmid);
     if let Some(user) = users.find(|user| in_circle || !goes_first(Dependent::Guest(*user))) {
         // Its disks may be moved to another storage, so its configuration is read now and then.
-        let _renewed = disk_user(ctx, guest, std::iter::once(user));
+        let _ = disk_user(ctx, guest, std::iter::once(user));
         return needed_by(ctx, guest, user, interruption);
     }
     no_backup_or_restore(ctx, guest, interruption)?;
@@ -62,7 +62,7 @@ fn needed_by(
     guest: Guest<'_>,
     user: Guest<'_>,
     interruption: Interruption,
-) -> May {
+) -> PlanResult {
     let blocked =
         still_needed(guest, interruption, phrase!(CAUSES, "needed/guest", user = user.vmid));
     let blocked = blocked.remedy(phrase!(CAUSES, "remedy/user", user = user.vmid));
@@ -99,7 +99,7 @@ fn disk_user<'a>(
     ctx: &PlanContext<'_>,
     server: Guest<'_>,
     others: impl Iterator<Item = Guest<'a>>,
-) -> May<Option<Guest<'a>>> {
+) -> PlanResult<Option<Guest<'a>>> {
     if !serves_disks(ctx, server) {
         return Ok(None);
     }
@@ -130,7 +130,7 @@ fn no_backup_or_restore(
     ctx: &PlanContext<'_>,
     server: Guest<'_>,
     interruption: Interruption,
-) -> May {
+) -> PlanResult {
     let served = server.served_storages();
     let backups = ctx.ledger.backups.running.values().filter_map(|backup| {
         let storage = served.iter().find(|name| backup.storages.contains(*name))?;
@@ -155,7 +155,7 @@ fn is_unmounted(
     server: Guest<'_>,
     interruption: Interruption,
     goes_first: &dyn Fn(Dependent<'_>) -> bool,
-) -> May {
+) -> PlanResult {
     let host = &server.host;
     // A hook before the sleep may disable the storage, so that is judged after it.
     let is_sleep = interruption == Interruption::Drain && !ctx.drained_by_command(host);

@@ -16,10 +16,12 @@ use crate::reasons::order::Wish;
 use crate::reasons::originals::original_of;
 use crate::reasons::pause::pause_against;
 use crate::reasons::storage::served_by_guest;
-use crate::reasons::{Blocked, Blocker, Facts, Guest, May, blocked, for_guest, outage, timed};
+use crate::reasons::{
+    Blocked, Blocker, Facts, Guest, PlanResult, blocked, for_guest, outage, timed,
+};
 
 /// The owner is told of a needed guest that is not ready this long after its start.
-const READY_WITHIN: Duration = Duration::from_mins(10);
+const READY_TIMEOUT: Duration = Duration::from_mins(10);
 /// Until then, the plan looks at it this often.
 const READINESS_CHECKED_EVERY: Duration = Duration::from_secs(5);
 /// A configuration that could not be read is asked for again after this time.
@@ -32,7 +34,7 @@ pub struct LeftStopped {
 }
 
 /// Whether everything that `user` needs runs and is ready.
-pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
+pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
     if let Some(fault) = fault_of_needs(ctx, user) {
         return fault.lasting();
     }
@@ -45,7 +47,7 @@ pub fn are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
 }
 
 /// A guest whose configuration cannot be read may have a disk on any storage that a guest serves.
-fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> May {
+fn possible_servers_are_ready(ctx: &PlanContext<'_>, user: Guest<'_>) -> PlanResult {
     let configuration = Question::Guest(user.vmid);
     if ctx.seen.answers.get(&configuration).is_none_or(|read| read.answer.is_ok()) {
         return Ok(());
@@ -182,7 +184,7 @@ pub fn why_not_woken(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) 
     }
 }
 
-fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
+fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanResult {
     let vmid = needed.vmid;
     let started = needed.record.runs().filter(|_| runs_on(ctx, needed, user)).map(|last| last.at);
     let Some(started) = started else {
@@ -193,13 +195,13 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> May {
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
     };
-    if !ctx.waits_until(started + READY_WITHIN) {
+    if !ctx.replan_if_future(started + READY_TIMEOUT) {
         let blocked = blocked!("needed_not_ready", guest = user.vmid, needed = vmid, missing);
         return blocked.host(&user.host).temporary();
     }
-    ctx.waits_until(ctx.now + READINESS_CHECKED_EVERY);
+    ctx.replan_if_future(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
-    waits(user.vmid, &user.host, why).until(started + READY_WITHIN).temporary()
+    waits(user.vmid, &user.host, why).until(started + READY_TIMEOUT).temporary()
 }
 
 /// Whether `needed` runs, and is not about to stop.
@@ -232,7 +234,7 @@ fn expected_start(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> 
     let woken = ctx.ledger.waking(&needed.host).map(|wake| wake.since);
     let since =
         Some(waits_since).max(requested).max(woken).max(ctx.ledger.host(&needed.host).ready)?;
-    Some(since + READY_WITHIN).filter(|until| ctx.now < *until)
+    Some(since + READY_TIMEOUT).filter(|until| ctx.now < *until)
 }
 
 /// What is still missing before `needed` is ready for a guest on `user_host`: the storages that it
@@ -242,13 +244,13 @@ pub fn missing_for_readiness(
     needed: Guest<'_>,
     started: Timestamp,
     user_host: &HostName,
-) -> May<Option<String>> {
+) -> PlanResult<Option<String>> {
     let mut storages = Vec::from_iter(served_by_guest(ctx, needed));
     let is_listed_there = storages.iter().any(|storage| storage.host == *user_host);
     let host = if is_listed_there { user_host } else { &needed.host };
     storages.retain(|storage| storage.host == *host);
     // A storage that PVE has not reported yet may pass for active, but not while its server boots.
-    let may_be_booting = ctx.now < started + READY_WITHIN;
+    let may_be_booting = ctx.now < started + READY_TIMEOUT;
     let mut unconfirmed = storages.iter().filter(|storage| !storage.available);
     if let Some(inactive) = unconfirmed.find(|it| may_be_booting || !ctx.seen.is_active(it)) {
         return Ok(Some(phrase!(CAUSES, "storage_inactive", name = inactive.name, target = host)));
@@ -274,5 +276,5 @@ pub fn missing_for_readiness(
     }
     let seconds = ctx.seen.guest_facts(needed.vmid).and_then(|config| config.startup_seconds);
     let over_at = started + Duration::from_secs(seconds.unwrap_or(0).into());
-    Ok(ctx.waits_until(over_at).then(|| "its startup delay is not over".to_owned()))
+    Ok(ctx.replan_if_future(over_at).then(|| "its startup delay is not over".to_owned()))
 }

@@ -77,5 +77,5 @@ fn has_cards(ctx: &PlanContext<'_>, task: &ObservedTask) -> bool {
     };
     task.kind == TaskKind::Start
         && task.succeeded() == Some(true)
-        && ctx.waits_until(ended + REPORTED_WITHIN)
+        && ctx.replan_if_future(ended + REPORTED_WITHIN)
 }

@@ -6,14 +6,14 @@ use super::affinity::along;
 use crate::plan::context::PlanContext;
 use crate::reasons::activity::{use_settings, use_state};
 use crate::reasons::load::UseState;
-use crate::reasons::{Guest, GuestScope, May, ReasonSource, blocked};
+use crate::reasons::{Guest, GuestScope, PlanResult, ReasonSource, blocked};
 
 /// The way back to a preferred host saves nothing, so it waits for the end of a use without any
 /// limit. A move that relieves a full host waits only if the guest's rule says so, and one that a
 /// person asked for does not wait.
 ///
 /// The HA manager moves the partners of a guest along, so their use counts too.
-pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+pub fn use_allows_move(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult {
     let bringing = || ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
     let is_asked_for =
         bringing().any(|it| it.commanded() && it.guests == GuestScope::Only(guest.vmid));

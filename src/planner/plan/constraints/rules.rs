@@ -8,7 +8,7 @@ use spot_policy::{OrElse, Otherwise};
 
 use crate::ledger::{AttemptKind, Failure};
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Facts, Guest, May, blocked, for_guest};
+use crate::reasons::{Blocked, Facts, Guest, PlanResult, blocked, for_guest};
 
 /// Where a guest may go when its host sleeps: the hosts that it prefers, with their rank, then, if
 /// its rule allows it or it has none, any other, the cheapest tier first.
@@ -56,7 +56,7 @@ pub fn waits(guest: Vmid, host: &HostName, why: impl std::fmt::Display) -> Block
 }
 
 /// Whether no lock is in the way.
-pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> May {
+pub fn unlocked(guest: Guest<'_>, lock: Option<&str>) -> PlanResult {
     lock.map_or(Ok(()), |lock| locked(guest, lock).temporary())
 }
 
@@ -66,7 +66,7 @@ pub fn locked(guest: Guest<'_>, lock: &str) -> Blocked {
 }
 
 /// A guest whose last request failed waits, longer after each failure.
-pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> May {
+pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResult {
     let Some(failed) = failed(ctx, guest, AttemptKind::Guest) else { return Ok(()) };
     ctx.not_before(failed.until(AttemptKind::Guest), || {
         let pause = about(failed.pause(AttemptKind::Guest));
@@ -116,7 +116,7 @@ pub fn could_not_stop<'a>(
     };
     let closes = if tried == AttemptKind::Stop { closes() } else { None };
     let until = closes.unwrap_or_else(|| failed.until(tried));
-    let stands = !sent_off_since(ctx, host, failed.at) && ctx.waits_until(until);
+    let stands = !sent_off_since(ctx, host, failed.at) && ctx.replan_if_future(until);
     stands.then_some((failed, until))
 }
 

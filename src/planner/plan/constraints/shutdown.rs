@@ -8,9 +8,9 @@ use super::needed::{Dependent, Interruption, is_being_stopped, is_unneeded};
 use super::rules::{backoff, could_not_stop, ignored_shutdown, unlocked};
 use crate::ledger::AttemptKind;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Guest, May, blocked, timed};
+use crate::reasons::{Guest, PlanResult, blocked, timed};
 
-pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+pub fn may_shut_down(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     let (vmid, host) = (guest.vmid, &guest.host);
     let runs_on = |why: String| blocked!("guest_runs_on", guest = vmid, why).host(host);
     if ctx.ledger.has_request_for(vmid) {

@@ -9,7 +9,7 @@ use spot_model::{Answer, Question};
 use spot_policy::Inhibitor;
 
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked};
 
 /// How often the HA manager is asked while such a guest is on a host that is to sleep.
 const HA_STATUS_READ_EVERY: Duration = Duration::from_mins(5);
@@ -18,7 +18,7 @@ const HA_STATUS_VALID_FOR: Duration = Duration::from_mins(10);
 
 /// Whether a guest has to leave its host although it is stopped. If so, the result is what is
 /// reported when it cannot.
-pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Option<Blocked>> {
+pub fn must_leave(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Option<Blocked>> {
     let is_stopped = guest.ha.as_deref() == Some("stopped") && guest.is_plainly_stopped();
     if !is_stopped || ctx.seen.standalone.is_some() {
         return Ok(None);

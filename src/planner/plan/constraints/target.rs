@@ -13,13 +13,17 @@ use spot_model::{Answer, Equipment, GuestFacts, HostName, Question};
 use crate::ledger::AttemptKind;
 use crate::plan::context::{Freshness, PlanContext, PlannedMove};
 use crate::reasons::obstacle::or_shut_down;
-use crate::reasons::{Blocker, Guest, May, blocked};
+use crate::reasons::{Blocker, Guest, PlanResult, blocked};
 
 /// A host that lacks a bridge or a machine version is asked this often whether it has it now.
 const LACK_READ_EVERY: Duration = Duration::from_mins(30);
 
 /// Whether both hosts have the same architecture.
-pub fn has_same_architecture(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May {
+pub fn has_same_architecture(
+    ctx: &PlanContext<'_>,
+    guest: Guest<'_>,
+    target: &HostName,
+) -> PlanResult {
     let own = ctx.ledger.host(&guest.host).equipment.architecture();
     let other = ctx.ledger.host(target).equipment.architecture();
     if own == other {
@@ -35,7 +39,7 @@ pub fn has_bridges(
     guest: Guest<'_>,
     (facts, how): (&GuestFacts, Migration),
     target: &HostName,
-) -> May {
+) -> PlanResult {
     let Equipment { bridges, bridges_without_vlans, .. } = &ctx.ledger.host(target).equipment;
     if bridges.is_empty() {
         // A live migration that lacks a bridge fails without harm, so it waits for a report only
@@ -72,7 +76,7 @@ pub fn has_machine_version(
     guest: Guest<'_>,
     facts: &GuestFacts,
     target: &HostName,
-) -> May {
+) -> PlanResult {
     let Some(machine) = &facts.machine else { return Ok(()) };
     let question = Question::QemuMachines(target.clone());
     let is_lacking = match ctx.seen.last_answer(&question) {
@@ -95,7 +99,7 @@ pub fn has_machine_version(
 }
 
 /// A request waits for the first report of its target, unless that cannot be read.
-fn await_first_report(ctx: &PlanContext<'_>, target: &HostName) -> May {
+fn await_first_report(ctx: &PlanContext<'_>, target: &HostName) -> PlanResult {
     let question = Question::Evidence(target.clone());
     let was_asked = report_age(ctx, target).is_some() || ctx.seen.age(&question).is_some();
     if was_asked || !ctx.is_for_a_request() || !can_report(ctx, target) {
@@ -126,7 +130,7 @@ pub fn has_hook_script(
     guest: Guest<'_>,
     facts: &GuestFacts,
     target: &HostName,
-) -> May {
+) -> PlanResult {
     let Some(script) = facts.hook_script.as_ref().filter(|script| !script.is_on.is_empty()) else {
         return Ok(());
     };

@@ -22,7 +22,7 @@ use crate::plan::constraints::needed::{Interruption, is_unneeded};
 use crate::plan::constraints::shutdown::is_yielding;
 use crate::plan::context::{PlanContext, PlannedMove};
 use crate::plan::placement::capacity::local_bytes;
-use crate::reasons::{Blocker, Facts, Guest, May};
+use crate::reasons::{Blocker, Facts, Guest, PlanResult};
 
 /// The assumed speed of an unmeasured link: gigabit, as in most homes.
 const UNMEASURED_BYTES_PER_SECOND: u64 = 110 << 20;
@@ -91,7 +91,7 @@ pub fn volume(
 }
 
 /// The request that takes a guest to `target`, if it may go there now.
-pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> May<Request> {
+pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> PlanResult<Request> {
     let (how, local_disks) = migratable(ctx, guest)?;
     may_go(ctx, guest, how, target)?;
     if how == Migration::Restart {
@@ -103,7 +103,7 @@ pub fn migrate(ctx: &PlanContext<'_>, guest: Guest<'_>, target: &HostName) -> Ma
 }
 
 /// The HA manager restarts a container that it moves with another guest, so nothing may need it.
-fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> May {
+fn may_be_taken_along(ctx: &PlanContext<'_>, partner: Guest<'_>) -> PlanResult {
     if partner.kind != GuestKind::Ct {
         return Ok(());
     }

@@ -29,7 +29,7 @@ use crate::plan::placement::capacity::{
     place_all,
 };
 use crate::plan::placement::relief;
-use crate::reasons::{Blocked, Blocker, Guest, May, ReasonSource, blocked};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, ReasonSource, blocked};
 
 /// Guests checked in detail for each target: more than ever begin at once.
 const CHECKED_FOR_EACH_TARGET: usize = 20;
@@ -330,7 +330,7 @@ fn better_placements<'w, 'a>(
     ctx: &PlanContext<'_>,
     promised: &mut Reservations,
     preferences: &'w [Preference<'a>],
-) -> Vec<(&'w Preference<'a>, May<Placement>)> {
+) -> Vec<(&'w Preference<'a>, PlanResult<Placement>)> {
     let candidates: Vec<Candidate<'_>> =
         preferences.iter().map(|preference| candidate(ctx, preference)).collect();
     if let Ok(placements) = place_all(ctx, promised, &candidates) {
@@ -393,7 +393,7 @@ fn migration_request(
     guest: Guest<'_>,
     target: &HostName,
     ahead: usize,
-) -> May<Vec<Request>> {
+) -> PlanResult<Vec<Request>> {
     let vmid = guest.vmid;
     // Guests that `spot` migrates, or that the HA manager moves along, are on their way.
     let others = guest
@@ -429,7 +429,7 @@ fn why_preferred(guest: Guest<'_>, host: &HostName) -> String {
 }
 
 /// Removes hosts to which an earlier move did harm, and says why if none is left.
-fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> May {
+fn drop_failed_targets(ctx: &PlanContext<'_>, preference: &mut Preference<'_>) -> PlanResult {
     let (guest, first) = (preference.guest, preference.better[0].0.clone());
     preference.better.retain(|(host, _)| may_repeat(ctx, guest, host).is_ok());
     match preference.better.first() {

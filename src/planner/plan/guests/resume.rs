@@ -15,7 +15,7 @@ use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Guest, for_guest, outage};
 
 /// A VM is seen suspended at most this long after it fell asleep.
-const SEEN_WITHIN: Duration = Duration::from_secs(60);
+const SUSPEND_DETECTION_LAG: Duration = Duration::from_secs(60);
 
 pub fn resume(ctx: &PlanContext<'_>, guest: Guest<'_>) -> StageOutput {
     let (vmid, host) = (guest.vmid, &guest.host);
@@ -43,7 +43,7 @@ fn is_requested(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     for_guest(ctx, guest.vmid)
         .filter(|lease| outage::suspension(ctx, &guest.host, lease).is_none())
         .filter_map(|lease| last_request(ctx, lease))
-        .any(|at| at + SEEN_WITHIN >= suspended_at && Some(at) > started_at)
+        .any(|at| at + SUSPEND_DETECTION_LAG >= suspended_at && Some(at) > started_at)
 }
 
 /// When the holder of a lease last asked for its guest. A door asks with each of its requests.

@@ -24,7 +24,7 @@ use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::placement::capacity::{Candidate, Reservations, first_cause, has_room, place_all};
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Guest, GuestScope, May, lease, outage, timed,
+    Blocked, Blocker, DesiredState, Guest, GuestScope, PlanResult, lease, outage, timed,
 };
 
 /// A host that has been up for this long without a `startall` task will not run one.
@@ -149,7 +149,7 @@ fn was_stopped_in_vain(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 /// Whether the host of a guest stays on for more than half an hour because a person switched it on
 /// or uses its door. That moves no guest there, but those that `spot` stopped on it run again.
 fn is_host_in_use_again(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.waits_until(at))
+    starts_for_use_at(ctx, guest).is_some_and(|at| !ctx.replan_if_future(at))
 }
 
 fn starts_for_use_at(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
@@ -272,9 +272,9 @@ pub fn start(
         let place = Move::Place(vmid, host.clone());
         // The guest's configuration must be read first: it has the start order and the devices that
         // the guest needs.
-        let are_macs_read = copies::are_macs_read(ctx, pending.guest);
+        let ensure_macs_read = copies::ensure_macs_read(ctx, pending.guest);
         if !is_configuration_read(ctx, vmid, host)
-            || !are_macs_read
+            || !ensure_macs_read
             || !pci_cards::known(ctx, vmid, host)
             || has_just_started(ctx, pending.guest)
         {
@@ -288,7 +288,7 @@ pub fn start(
         match may_start(ctx, pending.guest) {
             Err(blocker) => {
                 // Its memory stays reserved.
-                let _kept = reserve_room(ctx, promised, pending.guest, host);
+                let _ = reserve_room(ctx, promised, pending.guest, host);
                 output.add(StageOutput::objections([&blocker]));
             }
             Ok(()) => {
@@ -352,7 +352,7 @@ fn has_just_started(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     let start = ctx.seen.start_of(guest.vmid, guest.record.last.as_ref().map(|last| last.at));
     let by_task = start.map(|task| task.ended_at.unwrap_or(task.started));
     let by_journal = guest.record.runs().map(|run| run.at);
-    by_task.max(by_journal).is_some_and(|started| ctx.waits_until(started + REPORTED_WITHIN))
+    by_task.max(by_journal).is_some_and(|started| ctx.replan_if_future(started + REPORTED_WITHIN))
 }
 
 /// `startup: up=`: the delay before the next guest starts.
@@ -387,7 +387,7 @@ fn starts_in_turn(
             record.runs().filter(|last| last.host == *host && ctx.now < last.at + LONGEST_DELAY);
         let Some(last) = started else { continue };
         let delay = startup_delay(ctx, *vmid);
-        let waits = delay > Duration::ZERO && ctx.waits_until(last.at + delay);
+        let waits = delay > Duration::ZERO && ctx.replan_if_future(last.at + delay);
         if waits || !is_configuration_read(ctx, *vmid, host) {
             return 0;
         }
@@ -405,7 +405,7 @@ fn missing_storage<'a>(ctx: &'a PlanContext<'_>, vmid: Vmid, host: &HostName) ->
     missing.find(|name| facts.needed.contains(*name))
 }
 
-fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     let (vmid, host) = (guest.vmid, &guest.host);
     // Without quorum PVE starts no guest, so nothing else needs to be checked.
     if ctx.seen.quorate == Some(false) {
@@ -434,7 +434,7 @@ fn reserve_room(
     promised: &mut Reservations,
     guest: Guest<'_>,
     host: &HostName,
-) -> May {
+) -> PlanResult {
     let mut candidate = Candidate::new(guest, vec![(host.clone(), 0)]);
     candidate.along = along(ctx, guest, host);
     if guest.host == *host {
@@ -470,7 +470,7 @@ pub fn startall_runs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let runs = startall_over(ctx, host) == Some(false);
     if runs {
         ctx.ask(Question::Readiness(host.clone()));
-        ctx.waits_until(ctx.now + STARTALL_AGAIN);
+        ctx.replan_if_future(ctx.now + STARTALL_AGAIN);
     }
     runs
 }

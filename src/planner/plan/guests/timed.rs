@@ -20,7 +20,7 @@ use crate::reasons::{Blocker, Guest, timed};
 
 /// The shutdowns, and the guests that no other stage touches meanwhile.
 pub fn stop(ctx: &PlanContext<'_>) -> (StageOutput, BTreeSet<Vmid>) {
-    timed::edges(ctx).for_each(|at| _ = ctx.waits_until(at));
+    timed::edges(ctx).for_each(|at| _ = ctx.replan_if_future(at));
     let mut output = StageOutput::default();
     let mut stopping: Vec<(Guest<'_>, String)> = Vec::new();
     for guest in ctx.guests().filter(|guest| guest.status.can_shut_down()) {

@@ -35,7 +35,7 @@ pub fn retreat(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<HostName> {
     let is_untried_here = !harm.start_failed && guest.ha.is_none();
     if is_untried_here
         && !ctx.takes_in(old_host)
-        && ctx.waits_until(harm.at + STARTS_IN_PLACE_WITHIN)
+        && ctx.replan_if_future(harm.at + STARTS_IN_PLACE_WITHIN)
     {
         return None;
     }
@@ -62,7 +62,7 @@ pub fn may_return(ctx: &PlanContext<'_>, host: &HostName) -> Option<(Vmid, HostN
     let awaited = elsewhere.find(|guest| {
         first_harm(guest.record).is_some_and(|harm| {
             let left_it_running = harm.from == *host && harm.how != Migration::Offline;
-            left_it_running && ctx.waits_until(harm.at + OLD_HOST_WAITS_FOR)
+            left_it_running && ctx.replan_if_future(harm.at + OLD_HOST_WAITS_FOR)
         })
     })?;
     outage::affecting(ctx, host, None).is_none().then(|| (awaited.vmid, awaited.host.clone()))

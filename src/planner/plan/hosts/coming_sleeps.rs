@@ -15,7 +15,7 @@ use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
-use crate::reasons::{Blocked, Blocker, Facts, May, ReasonSource, desires, in_use};
+use crate::reasons::{Blocked, Blocker, Facts, PlanResult, ReasonSource, desires, in_use};
 
 /// The power-off after a use is announced this far ahead.
 const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
@@ -24,7 +24,7 @@ const SHORTEST_WITH_FULL_NOTICE: Duration = Duration::from_hours(1);
 /// A shorter lease ends without a notice.
 const SHORTEST_ANNOUNCED: Duration = Duration::from_mins(20);
 /// The announcement waits this long for missing answers, because it must not be lost.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(30);
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(30);
 const LOOKS_AGAIN: Duration = Duration::from_secs(2);
 /// What stands against a sleep may come and go, so older answers are read again.
 const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
@@ -90,8 +90,8 @@ fn of_host(
         ));
     }
     let asked_at = known.asked_at.unwrap_or(ctx.now);
-    if found.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWERS_WITHIN {
-        ctx.waits_until(ctx.now + LOOKS_AGAIN);
+    if found.contains(&Blocker::AwaitingData) && ctx.now < asked_at + ANSWER_TIMEOUT {
+        ctx.replan_if_future(ctx.now + LOOKS_AGAIN);
         return Some(ComingSleep { asked_at: Some(asked_at), ..known });
     }
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
@@ -112,7 +112,7 @@ fn is_scheduled_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> boo
 }
 
 /// Only the report of a host shows that its network card can no longer wake it.
-fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let report = ctx.seen.report_question(host);
     let is_read = ctx.seen.age(&report).is_some_and(|age| age < READ_AGAIN_AFTER);
     if is_read || ctx.seen.is_machine(host) {

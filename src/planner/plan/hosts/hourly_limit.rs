@@ -6,13 +6,13 @@ use spot_model::HostName;
 
 use crate::plan::constraints::rules::sent_off_since;
 use crate::plan::context::PlanContext;
-use crate::reasons::{May, blocked, outage};
+use crate::reasons::{PlanResult, blocked, outage};
 
 /// `spot` powers a host off by itself at most this many times within an hour.
 const POWER_OFFS_AN_HOUR: usize = 6;
 
 /// A new command does not wait, and neither does a battery.
-pub fn below_hourly_limit(ctx: &PlanContext<'_>, host: &HostName) -> May {
+pub fn below_hourly_limit(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let latest = &ctx.ledger.host(host).power_offs;
     let mut past = latest.iter().rev().copied().filter(|at| *at <= ctx.now);
     let (Some(last), Some(first)) = (past.clone().next(), past.nth(POWER_OFFS_AN_HOUR - 1)) else {

@@ -34,16 +34,18 @@ use crate::plan::placement::capacity::Reservations;
 use crate::plan::placement::evacuation::guests_to_stop;
 use crate::plan::state::HostState;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Blocker, DesiredState, Guest, May, blocked, outage, wake_card};
+use crate::reasons::{
+    Blocked, Blocker, DesiredState, Guest, PlanResult, blocked, outage, wake_card,
+};
 
 /// After the pause that follows a refused power-off, another refusal is expected for this long.
 const REFUSAL_COUNTS_FOR: Duration = Duration::from_mins(30);
 /// A power-off that takes longer is reported.
 const SLOW_STOP: Duration = Duration::from_secs(900);
 /// A host stays on for this long for a stopped guest that should run and does not yet.
-const RETURNS_WITHIN: Duration = Duration::from_secs(600);
+const GUEST_RETURN_TIMEOUT: Duration = Duration::from_secs(600);
 /// The API of a host that has joined the cluster is waited for this long.
-const ANSWERS_WITHIN: Duration = Duration::from_secs(120);
+const API_TIMEOUT: Duration = Duration::from_secs(120);
 
 #[derive(Default)]
 pub struct PowerOffOutput {
@@ -281,7 +283,7 @@ fn was_refused(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 }
 
 /// The last refusal stands until the next try.
-pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> May {
+pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let Some(declined) = &ctx.ledger.host(host).declined else { return Ok(()) };
     // The remedy of several refusals is a line of policy.
     let new_policy = ctx.ledger.policy_in_force_since() > Some(declined.since);
@@ -301,12 +303,12 @@ pub(in crate::plan) fn may_try_again(ctx: &PlanContext<'_>, host: &HostName) -> 
 
 /// A host joins the cluster some seconds before its API answers. The safety check needs the report
 /// of every member, and its refusal would stand for minutes.
-fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let silent = |other: &HostName| {
         let record = ctx.ledger.host(other);
         let awaited = record.answering.is_none() && ctx.seen.hosts[other].has_url;
         let joined = record.since.filter(|_| awaited);
-        joined.is_some_and(|at| ctx.waits_until(at + ANSWERS_WITHIN))
+        joined.is_some_and(|at| ctx.replan_if_future(at + API_TIMEOUT))
     };
     let starting = ctx.seen.members().into_iter().find(silent);
     starting.filter(|_| !ctx.seen.is_machine(host)).map_or(Ok(()), |other| {
@@ -315,7 +317,7 @@ fn members_answer(ctx: &PlanContext<'_>, host: &HostName) -> May {
 }
 
 /// A guest that is being started may keep its host on, so no drain begins before it runs.
-fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn starts_have_ended(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let there =
         |request: &Request| matches!(request, Request::StartGuest { host: on, .. } if on == host);
     let waits = !ctx.ledger.draining(host) && ctx.ledger.requested().any(there);
@@ -350,7 +352,7 @@ fn stopping(ctx: &PlanContext<'_>, host: &HostName) -> Option<StageOutput> {
     let asked = in_flight.find(|(_, _, asked)| asked.request == power_off)?.2.requested_at;
     let mut output =
         StageOutput::moving(Move::PowerOff(host.clone()), "it is shutting down".to_owned(), vec![]);
-    if !ctx.waits_until(asked + SLOW_STOP) {
+    if !ctx.replan_if_future(asked + SLOW_STOP) {
         output.add(StageOutput::blocked(blocked!("slow_stop", host, since = asked)));
     }
     Some(output)
@@ -361,7 +363,7 @@ pub(in crate::plan) fn may_go_off(
     host: &HostName,
     settings: &Host,
     desired: &DesiredState,
-) -> May {
+) -> PlanResult {
     let record = ctx.ledger.host(host);
     let busy = |with: String| blocked!("busy", host, with).temporary();
     match ctx.state(host) {
@@ -408,7 +410,7 @@ pub(in crate::plan) fn may_go_off(
 
 /// A host that is woken for backups sleeps only by jobs that were just read. Waiting for them must
 /// not call off a drain.
-fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     if ctx.policy.backups(host).next().is_none() {
         return Ok(());
     }
@@ -418,7 +420,7 @@ fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> May {
 }
 
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
-fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> May {
+fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let untimed = |job: &BackupJob| {
         let storage = job.storage.as_ref().filter(|_| job.untimed())?;
         let (policy, _) =
@@ -450,12 +452,12 @@ fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
     let guest = ctx.guests_on(host).find(restarts).filter(|_| ctx.open_to_guests(host))?;
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
-    (waits && ctx.waits_until(since + RETURNS_WITHIN)).then_some(guest.vmid)
+    (waits && ctx.replan_if_future(since + GUEST_RETURN_TIMEOUT)).then_some(guest.vmid)
 }
 
 /// A power-off that the votes forbid is not begun. This counts configured votes, and the QDevice as
 /// voting; the gate decides by the votes that count at that moment.
-fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostName>) -> May {
+fn votes_suffice(ctx: &PlanContext<'_>, host: &HostName, going: &BTreeSet<HostName>) -> PlanResult {
     let voteless = ctx.ledger.votes.as_ref().is_some_and(|(_, votes)| votes.get(host) == Some(&0));
     let members = ctx.seen.members();
     let mut stay = &members - going;

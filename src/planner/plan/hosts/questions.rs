@@ -19,7 +19,7 @@ use crate::reasons::{Blocked, GuestScope, blocked, cheapest, knock, wake_card};
 
 /// How often a quorum report is read again if it shows no active QDevice, or nothing: each runs
 /// dozens of commands on the host that writes it.
-const RECOUNTED_AFTER: Duration = Duration::from_secs(300);
+const QUORUM_REPORT_INTERVAL: Duration = Duration::from_secs(300);
 /// How often a host is asked whether it still reaches the QDevice's server. The server's failure
 /// changes neither members nor quorum until a host leaves.
 const DEVICE_AFTER: Duration = Duration::from_secs(240);
@@ -30,7 +30,7 @@ const REPORT_AWAITED: Duration = Duration::from_secs(60);
 /// How often a host is asked about its progress if it was not ready in time.
 const STUCK_AGAIN: Duration = Duration::from_secs(300);
 /// A host that is being woken is first asked after this time whether it is up outside the cluster …
-const CALLED_FOR: Duration = Duration::from_secs(60);
+const FIRST_PROBE_DELAY: Duration = Duration::from_secs(60);
 /// … and then at this interval.
 const UP_AGAIN: Duration = Duration::from_secs(30);
 /// How often PVE's backup jobs are read if there are any, or a policy waits for some …
@@ -95,7 +95,7 @@ fn votes(ctx: &PlanContext<'_>) {
     // This includes a failed or empty report: an immediate retry would not help.
     let lately = ctx.seen.answers.get(&report).is_some_and(|known| {
         let of_this_version = ctx.ledger.config_changed.is_none_or(|at| known.asked.civil >= at);
-        of_this_version && ctx.seen.turn_began.since(known.asked) <= RECOUNTED_AFTER
+        of_this_version && ctx.seen.turn_began.since(known.asked) <= QUORUM_REPORT_INTERVAL
     });
     let connected = ctx.seen.last_answer(&link) == Some(&Answer::Device(DeviceLink::Connected));
     let again = ctx.seen.age(&report).is_some_and(|age| age > REPORT_AWAITED);
@@ -112,7 +112,7 @@ fn before_a_drain(ctx: &PlanContext<'_>) {
         let Some(from) = desired.until().and_then(|end| end.checked_sub(REPORTS_AHEAD).ok()) else {
             continue;
         };
-        if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.waits_until(from) {
+        if !ctx.open_to_guests(host) || ctx.runs_no_guest(host) || ctx.replan_if_future(from) {
             continue;
         }
         let all = ctx.policy.quorum().evidence == EvidencePolicy::Runtime;
@@ -120,7 +120,7 @@ fn before_a_drain(ctx: &PlanContext<'_>) {
             ctx.ask_every(Question::Evidence(member), REPORTS_AHEAD);
         }
         // A question is sent with the next look.
-        ctx.waits_until(from + Duration::from_secs(1));
+        ctx.replan_if_future(from + Duration::from_secs(1));
     }
 }
 
@@ -168,7 +168,7 @@ fn outside(ctx: &PlanContext<'_>) {
         let record = ctx.ledger.host(host);
         let called = ctx.ledger.waking(host);
         let again = match called {
-            Some(wake) if !ctx.waits_until(wake.since + CALLED_FOR) => UP_AGAIN,
+            Some(wake) if !ctx.replan_if_future(wake.since + FIRST_PROBE_DELAY) => UP_AGAIN,
             None if is_outside(ctx.seen, host) => UP_AGAIN,
             None if record.presence() == Presence::Lost => STUCK_AGAIN,
             Some(_) | None => continue,
@@ -182,7 +182,7 @@ fn outside(ctx: &PlanContext<'_>) {
 fn due(ctx: &PlanContext<'_>, host: &HostName, settings: Option<&Host>) -> bool {
     let record = ctx.ledger.host(host);
     if let (Some(answering), None) = (record.answering, record.ready) {
-        return !ctx.waits_until(answering + READY_TWICE_APART);
+        return !ctx.replan_if_future(answering + READY_TWICE_APART);
     }
     let overdue = settings.is_none_or(|settings| overdue(ctx, host, settings));
     if !overdue {

@@ -18,7 +18,7 @@ use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::{
-    DesiredState, Facts, May, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
+    DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
     wake_blocks,
 };
 
@@ -178,7 +178,7 @@ fn up_already(
 ) -> StageOutput {
     let purpose = Move::Wake(host.clone());
     let Some(open) = ctx.ledger.operation(&purpose) else { return StageOutput::default() };
-    if ctx.waits_until(open.since + settings.boot_within) {
+    if ctx.replan_if_future(open.since + settings.boot_within) {
         return StageOutput::moving(purpose, because(desired), vec![]);
     }
     StageOutput::ending(
@@ -264,7 +264,7 @@ fn packets(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeA
         return NextWakeAction::Exhausted;
     }
     let due = open.last_wake_round.map_or(open.since, |last| last + pause_after(open.wake_rounds));
-    if ctx.waits_until(due) { NextWakeAction::Wait } else { send() }
+    if ctx.replan_if_future(due) { NextWakeAction::Wait } else { send() }
 }
 
 fn may_wake(
@@ -272,7 +272,7 @@ fn may_wake(
     host: &HostName,
     settings: &Host,
     desired: &DesiredState,
-) -> May {
+) -> PlanResult {
     let record = ctx.ledger.host(host);
     if !settings.can_wake() {
         return blocked!("no_mac", host).lasting();
@@ -312,13 +312,13 @@ pub(super) fn end_of_min_off(
     Some(off.at + settings.min_off)
 }
 
-fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> May {
+fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResult {
     let times = match failed.times {
         1 => "one attempt".to_owned(),
         many => format!("{many} attempts"),
     };
     let next_try = failed.until(AttemptKind::Wake);
-    if !ctx.waits_until(next_try) {
+    if !ctx.replan_if_future(next_try) {
         return Ok(());
     }
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);

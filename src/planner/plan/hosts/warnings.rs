@@ -26,7 +26,7 @@ const DRAIN_FORGOTTEN_AFTER: Duration = Duration::from_secs(24 * 3600);
 /// The fence of a sleeping host is reported for this long.
 const FENCE_REPORTED_FOR: Duration = Duration::from_hours(24);
 /// The guests of a host stop at most this long before it is off.
-const DRAINS_WITHIN: Duration = Duration::from_mins(20);
+const MAX_DRAIN_TIME: Duration = Duration::from_mins(20);
 
 pub fn report(ctx: &PlanContext<'_>) -> StageOutput {
     let mut blocked = Vec::new();
@@ -68,7 +68,7 @@ fn of_host(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
         blocked.push(blocked!("maintenance", host));
     }
     if let Some(mark) =
-        record.drained().filter(|mark| !ctx.waits_until(mark.since + DRAIN_FORGOTTEN_AFTER))
+        record.drained().filter(|mark| !ctx.replan_if_future(mark.since + DRAIN_FORGOTTEN_AFTER))
     {
         let days = about(ctx.now.duration_since(mark.since).unsigned_abs());
         blocked.push(blocked!("drained_long", host, length = days));
@@ -183,7 +183,7 @@ fn sleeps_with_host(ctx: &PlanContext<'_>, signal: &Signal) -> bool {
     !signal.ups
         && offs.any(|off| {
             let intended = matches!(off.by, LeaveCause::BySpot | LeaveCause::ByOthers);
-            intended && *read <= off.gone.unwrap_or(off.at) && off.at <= *silent + DRAINS_WITHIN
+            intended && *read <= off.gone.unwrap_or(off.at) && off.at <= *silent + MAX_DRAIN_TIME
         })
 }
 
@@ -240,7 +240,7 @@ fn guests(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         }
     }
     for (_, _, asked) in ctx.ledger.in_flight() {
-        let late = !ctx.waits_until(asked.requested_at + SLOW_REQUEST);
+        let late = !ctx.replan_if_future(asked.requested_at + SLOW_REQUEST);
         if let Some(guest) = asked.request.guest().filter(|_| late) {
             let why = format!(
                 "after an hour there is no result yet ({request})",

@@ -29,15 +29,15 @@ pub const FIRST_PACKETS: [Duration; 5] = [
 /// The interval of all later packets, and of the requests to a BMC or plug.
 pub const EVERY: Duration = Duration::from_secs(30);
 /// How often BMCs and meters are read during a wake …
-const READ_EVERY: Duration = Duration::from_secs(10);
+const WAKE_READ_INTERVAL: Duration = Duration::from_secs(10);
 /// … and how long their reading counts.
 const READING_COUNTS: Duration = Duration::from_secs(20);
 /// How often a meter is read for the energy that a host uses …
-const MEASURED_EVERY: Duration = Duration::from_secs(25);
+const METER_READ_INTERVAL: Duration = Duration::from_secs(25);
 /// … or a BMC, which writes every login to its log, …
 const BMC_MEASURED_EVERY: Duration = Duration::from_secs(240);
 /// … and how long its figure stands without a newer one.
-pub const MEASURED_FOR: Duration = Duration::from_secs(600);
+pub const MAX_METER_READING_AGE: Duration = Duration::from_secs(600);
 
 /// What a wake does in this turn.
 pub enum NextWakeAction {
@@ -71,7 +71,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
         return pass_on();
     };
     let kind = ctx.seen.ways.get(&now.way).map(|seen| seen.kind);
-    let minute_after = |at: Timestamp| !ctx.waits_until(at + OFF_PROVEN_AFTER);
+    let minute_after = |at: Timestamp| !ctx.replan_if_future(at + OFF_PROVEN_AFTER);
     let in_vain = now.accepted_at.is_some_and(minute_after);
     if kind == Some(PowerDeviceKind::Plug)
         && in_vain
@@ -84,7 +84,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     // Another way may see the host off a moment before this plug does.
     let may_cut = now.cut.is_none() && kind == Some(PowerDeviceKind::Plug) && sees_off(&&&now.way);
     let failed = unreached || (in_vain && !off.is_empty() && !may_cut);
-    let over = !ctx.waits_until(now.cut.unwrap_or(now.since) + settings.boot_within);
+    let over = !ctx.replan_if_future(now.cut.unwrap_or(now.since) + settings.boot_within);
     if over || (failed && following.is_some()) {
         return pass_on();
     }
@@ -94,7 +94,7 @@ pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWake
     let last = open.and_then(|open| open.last_wake_round).unwrap_or(now.since);
     let still_off = ctx.seen.power(&now.way, READING_COUNTS).is_some_and(|it| it.off_for.is_some());
     match pause(now, kind, still_off) {
-        Some(pause) if !ctx.waits_until(last + pause) => send(&now.way, false),
+        Some(pause) if !ctx.replan_if_future(last + pause) => send(&now.way, false),
         Some(_) | None => NextWakeAction::Wait,
     }
 }
@@ -119,7 +119,7 @@ fn request(host: &HostName, settings: &Host, way: &str, cut: bool) -> Request {
 
 /// Whether `way` has shown its host off for a minute; it is read again in time.
 fn shows_off(ctx: &PlanContext<'_>, way: &str) -> bool {
-    ctx.ask_every(Question::Power(way.to_owned()), READ_EVERY);
+    ctx.ask_every(Question::Power(way.to_owned()), WAKE_READ_INTERVAL);
     ctx.seen.power(way, READING_COUNTS).is_some_and(|power| power.proves_off())
 }
 
@@ -132,7 +132,7 @@ pub fn measure(ctx: &PlanContext<'_>) {
         let bmc = ctx.seen.ways.get(way).is_some_and(|way| way.asks_bmc);
         // The draw changes most when the host has just gone on or off.
         let steady = ctx.ledger.host(host).since.is_none_or(|at| at + BMC_MEASURED_EVERY < ctx.now);
-        let every = if bmc && steady { BMC_MEASURED_EVERY } else { MEASURED_EVERY };
+        let every = if bmc && steady { BMC_MEASURED_EVERY } else { METER_READ_INTERVAL };
         ctx.ask_every(Question::Power(way.clone()), every);
     }
 }

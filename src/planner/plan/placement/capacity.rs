@@ -22,7 +22,7 @@ use crate::plan::constraints::load::{Excess, Margin};
 use crate::plan::constraints::pci_cards::{gives_way, holders};
 use crate::plan::constraints::shutdown::finishes;
 use crate::plan::context::PlanContext;
-use crate::reasons::{Blocker, Guest, May};
+use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// The minimum reserve on a target, if the reserve is given in percent.
 const LEAST_RESERVE_BYTES: u64 = 1 << 30;
@@ -111,7 +111,7 @@ impl Reservations {
 pub fn arriving(ctx: &PlanContext<'_>) -> bool {
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     ctx.ledger.requested().any(Request::migrates)
-        || placed.any(|placed| ctx.waits_until(placed.at + SHOWN_WITHIN))
+        || placed.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
 }
 
 /// Whether `host` may have room for `guest` although its figures show none, because they may count
@@ -123,7 +123,7 @@ pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostNam
     let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     unpromised.is_ok_and(fits)
         && (coming.any(|(_, to)| to == host)
-            || placed.any(|it| it.to == *host && ctx.waits_until(it.at + SHOWN_WITHIN)))
+            || placed.any(|it| it.to == *host && ctx.replan_if_future(it.at + SHOWN_WITHIN)))
 }
 
 /// Whether a block of this kind stands for `guest`. A doubt about the room does not lift it.
@@ -147,7 +147,7 @@ fn room(
     promised: &Reservations,
     host: &HostName,
     (reserves, preempts): (bool, bool),
-) -> May<HostCapacity> {
+) -> PlanResult<HostCapacity> {
     let observed = ctx.seen.hosts.get(host);
     let expected = |total_bytes| Memory { total_bytes, used_bytes: OWN_USE_BYTES };
     let memory = match ctx.seen.is_member(host) {
@@ -270,7 +270,7 @@ pub struct Fit {
 }
 
 /// The rooms of all hosts in question, and what each candidate needs or why it has no place.
-type Needs = (Vec<HostName>, Vec<May<HostCapacity>>, Vec<May<Workload>>);
+type Needs = (Vec<HostName>, Vec<PlanResult<HostCapacity>>, Vec<PlanResult<Workload>>);
 
 fn survey(ctx: &PlanContext<'_>, promised: &Reservations, candidates: &[Candidate<'_>]) -> Needs {
     let wanted = candidates.iter().flat_map(|candidate| {
@@ -281,7 +281,7 @@ fn survey(ctx: &PlanContext<'_>, promised: &Reservations, candidates: &[Candidat
     let reserves = !candidates.iter().all(|candidate| candidate.starts_in_place);
     let preempts = !candidates.iter().any(|candidate| candidate.guest.preemptible());
     let room = |host| room(ctx, promised, host, (reserves, preempts));
-    let known: Vec<May<HostCapacity>> = names.iter().map(room).collect();
+    let known: Vec<PlanResult<HostCapacity>> = names.iter().map(room).collect();
     let taken = companions(ctx, promised, candidates);
     let needs = |candidate| workload(ctx, promised, candidate, (&names, &known), &taken);
     let workloads = candidates.iter().map(needs).collect();
@@ -360,7 +360,7 @@ pub fn place_all(
 }
 
 /// The memory of a guest and of its partners.
-fn needs(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> May<u64> {
+fn needs(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> PlanResult<u64> {
     let own = ctx
         .memory(candidate.guest)
         .ok_or_else(|| Blocker::temporary("its memory size is not known".to_owned()))?;
@@ -380,9 +380,9 @@ fn workload(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     candidate: &Candidate<'_>,
-    (names, known): (&[HostName], &[May<HostCapacity>]),
+    (names, known): (&[HostName], &[PlanResult<HostCapacity>]),
     taken: &BTreeMap<String, BTreeSet<HostName>>,
-) -> May<Workload> {
+) -> PlanResult<Workload> {
     let memory_bytes = if candidate.had_capacity { 0 } else { needs(ctx, candidate)? };
     let all = candidate.along.iter().chain([&candidate.guest]);
     let millicores = all.filter_map(|observed| observed.cpu).map(|cpu| cpu.used_millicores).sum();
@@ -478,7 +478,7 @@ fn sentences(
     short: &Shortfall,
     candidates: &[Candidate<'_>],
     workloads: &[Workload],
-    (names, known): (&[HostName], &[May<HostCapacity>]),
+    (names, known): (&[HostName], &[PlanResult<HostCapacity>]),
 ) -> Unplaced {
     let beside = if candidates.len() > 1 { " beside the others" } else { "" };
     let lacks = |index: &usize| {

@@ -47,10 +47,10 @@ use crate::plan::constraints::shutdown::stops_anyway;
 use crate::plan::constraints::stopped_ha::must_leave;
 use crate::plan::context::PlanContext;
 use crate::reasons::schedule::kept_off;
-use crate::reasons::{Blocked, Blocker, Guest, May, blocked, outage};
+use crate::reasons::{Blocked, Blocker, Guest, PlanResult, blocked, outage};
 
 /// After this, a host's report counts as missing instead of still to come.
-const REPORTS_WITHIN: Duration = Duration::from_secs(300);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(300);
 /// The number of hosts named, each with the reason why it cannot take a guest.
 const MOST_REASONS_NAMED: usize = 3;
 
@@ -106,7 +106,7 @@ impl Departure {
 
 /// What becomes of a guest. It is undecided while an answer is missing or a request for it is in
 /// flight; one that never leaves keeps its host on.
-pub type GuestEvacuation<'a> = (Guest<'a>, May<Departure>);
+pub type GuestEvacuation<'a> = (Guest<'a>, PlanResult<Departure>);
 
 /// A guest with those of `hosts` that it may go to when its own sleeps.
 pub fn reachable<'a>(
@@ -156,7 +156,7 @@ fn is_halted(guest: Guest<'_>) -> bool {
 }
 
 /// What becomes of a guest that no other host takes.
-pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
+pub fn otherwise(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     apply_otherwise(ctx, guest, keeps_host_on(guest, "", String::new()), NotMoved::OtherHostsOff)
 }
 
@@ -411,7 +411,7 @@ fn apply_place(
     departure: Departure,
     place: FoundPlace,
     goal: PlacementGoal,
-) -> May<Departure> {
+) -> PlanResult<Departure> {
     let Departure::Unassigned { how, local_disks, hosts, if_unplaced } = departure else {
         return Ok(departure);
     };
@@ -484,7 +484,7 @@ fn without_target(
     guest: Guest<'_>,
     if_unplaced: Blocker,
     unplaced: Option<Blocker>,
-) -> May<Departure> {
+) -> PlanResult<Departure> {
     match (if_unplaced, unplaced) {
         (Blocker::AwaitingData, _) => Err(Blocker::AwaitingData),
         (Blocker::Intrinsic(obstacle), _) => {
@@ -545,7 +545,7 @@ fn held_by_its_state(guest: Guest<'_>) -> Blocked {
 }
 
 /// What becomes of one guest, before the room on other hosts is shared out.
-fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
+fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     let vmid = guest.vmid;
     if ctx.ledger.has_request_for(vmid) || ctx.stopping.contains(&vmid) {
         return Err(Blocker::AwaitingData);
@@ -581,7 +581,7 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<Departure> {
 }
 
 /// Whether neither a failure, a lock nor its state keeps a guest where it is.
-fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
+fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     backoff(ctx, guest.vmid, &guest.host)?;
     unlocked(guest, guest.lock.as_deref())?;
     match &guest.status {
@@ -599,7 +599,7 @@ fn may_leave_now(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May {
 fn unreported(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocker {
     let host = &guest.host;
     ctx.ask(Question::LiveGuests(host.clone()));
-    let late = ctx.ledger.host(host).ready.is_some_and(|ready| ctx.now >= ready + REPORTS_WITHIN);
+    let late = ctx.ledger.host(host).ready.is_some_and(|ready| ctx.now >= ready + REPORT_TIMEOUT);
     let why = if late {
         format!("{host} has not reported its state for 5 minutes (pvestatd)")
     } else {
@@ -670,7 +670,7 @@ fn apply_otherwise(
     guest: Guest<'_>,
     if_it_stays: Blocked,
     not_moved: NotMoved,
-) -> May<Departure> {
+) -> PlanResult<Departure> {
     let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return if_it_stays.lasting() };
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
@@ -714,7 +714,7 @@ fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> N
 }
 
 /// The same as [`pve_hibernates`], by a configuration that is up to date.
-fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> May<bool> {
+fn can_hibernate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<bool> {
     let facts = facts(ctx, guest).ok_or_else(|| unread(ctx, guest))?;
     Ok(pve_hibernates(guest, Some(facts)))
 }

@@ -39,11 +39,11 @@ use crate::reasons::schedule::kept_off;
 use crate::reasons::{Blocked, CarriedGuests, GuestScope, Reason, ReasonSource, blocked, storage};
 
 /// While hosts carry guests, they are chosen again at this interval …
-const CHOSEN_EVERY: Duration = Duration::from_secs(60);
+const CHOICE_INTERVAL: Duration = Duration::from_secs(60);
 /// … and the outlook for the night at this one.
-const FORESEEN_EVERY: Duration = Duration::from_mins(5);
+const OUTLOOK_INTERVAL: Duration = Duration::from_mins(5);
 /// While guests move or hosts come up, both stand for this long at most.
-const MOVES_WITHIN: Duration = Duration::from_mins(30);
+const MAX_CHOICE_AGE: Duration = Duration::from_mins(30);
 
 /// What the pool passes from turn to turn. Without it, only its short waits begin anew.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -168,8 +168,8 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     }
     let choice_is_outdated = changes_now || predates_change(ctx, pool.chosen, pool.changed);
     let is_steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !choice_is_outdated;
-    let choice_stands = (in_motion && is_recent(ctx, pool.chosen, MOVES_WITHIN))
-        || (is_steady && is_recent(ctx, pool.chosen, CHOSEN_EVERY));
+    let choice_stands = (in_motion && is_recent(ctx, pool.chosen, MAX_CHOICE_AGE))
+        || (is_steady && is_recent(ctx, pool.chosen, CHOICE_INTERVAL));
     let without_reason = hosts_without_reason(ctx);
     if without_reason.is_empty() {
         (pool.choice, pool.chosen) = (PoolChoice::default(), Some(ctx.now));
@@ -180,10 +180,10 @@ fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
         (pool.choice, pool.chosen) = (PoolChoice { without_reason, ..choice }, Some(ctx.now));
     }
     let outlook_stands = if in_motion {
-        is_recent(ctx, pool.foreseen, MOVES_WITHIN)
+        is_recent(ctx, pool.foreseen, MAX_CHOICE_AGE)
     } else {
         let is_outdated = changes_now || predates_change(ctx, pool.foreseen, pool.changed);
-        is_recent(ctx, pool.foreseen, FORESEEN_EVERY) && !is_outdated
+        is_recent(ctx, pool.foreseen, OUTLOOK_INTERVAL) && !is_outdated
     };
     if !outlook_stands {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
@@ -220,7 +220,7 @@ fn is_measured(ctx: &PlanContext<'_>) -> bool {
 /// Whether the service has started while guests move. Until they have arrived, the hosts that the
 /// journal names stay chosen.
 fn begins_in_motion(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
-    let lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MOVES_WITHIN);
+    let lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MAX_CHOICE_AGE);
     before.chosen.is_none() && lately && arriving(ctx)
 }
 

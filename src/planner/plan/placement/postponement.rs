@@ -33,10 +33,10 @@ use crate::reasons::{
 /// by its schedule.
 const HANDOVER_WITHIN: Duration = Duration::from_mins(30);
 /// The pool makes its choice at least this often while it keeps a host for a guest in use.
-const KEPT_FOR: Duration = Duration::from_mins(2);
+const POOL_REVIEW_INTERVAL: Duration = Duration::from_mins(2);
 /// A postponement is over when nothing has waited for this long. A later sleep gets limits of its
 /// own.
-const FORGOTTEN_AFTER: Duration = Duration::from_mins(30);
+const POSTPONEMENT_EXPIRY: Duration = Duration::from_mins(30);
 
 /// How close a host is to its sleep.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -105,7 +105,7 @@ pub fn keeps_its_place(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let waits = waits_of(ctx, host, postponement(ctx, host, ctx.now));
     let keeps = waits.iter().any(|wait| {
         wait.is_in_use
-            && ctx.waits_until(wait.limit - NOTICE_BEFORE_SLEEP)
+            && ctx.replan_if_future(wait.limit - NOTICE_BEFORE_SLEEP)
             && ctx.guest(wait.guest).is_some_and(|guest| never_migrates_live(ctx, guest))
     });
     if keeps {
@@ -182,7 +182,7 @@ fn is_for_use_of_guest(reason: &Reason) -> bool {
 
 /// Whether the pool or the vote keeps `host` on only because a guest is in use.
 fn is_kept(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    watch_of(ctx, host).kept_at.is_some_and(|at| ctx.now < at + KEPT_FOR)
+    watch_of(ctx, host).kept_at.is_some_and(|at| ctx.now < at + POOL_REVIEW_INTERVAL)
 }
 
 fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
@@ -289,7 +289,7 @@ fn while_uncertain(
     let is_too_late = stops.any(|request| request.hosts() == [host])
         || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
     let watched = burst_watch(ctx, guest, load_record(ctx, guest));
-    let text = match watched.filter(|(until, _)| ctx.waits_until(*until)).map(|(_, why)| why) {
+    let text = match watched.filter(|(until, _)| ctx.replan_if_future(*until)).map(|(_, why)| why) {
         Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
         Some(Unwatched::BackedUp) => coded!(REASONS, "at_work/backed_up", guest = guest.vmid),
         None => coded!(REASONS, "at_work/may", guest = guest.vmid),
@@ -375,7 +375,7 @@ fn beginning(
 fn ending(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
     ctx.ledger.uses.postponed.get(host)?;
     let contested_at = watch_of(ctx, host).contested_at;
-    let is_forgotten = contested_at.is_none_or(|at| at + FORGOTTEN_AFTER <= ctx.now)
+    let is_forgotten = contested_at.is_none_or(|at| at + POSTPONEMENT_EXPIRY <= ctx.now)
         && ctx.seen.is_complete()
         && (sleep_of(ctx, host) == Sleep::Far || loaded_guests(ctx, host).is_empty());
     let is_over = has_own_reason(ctx, host) || is_forgotten;

@@ -50,7 +50,7 @@ fn next(
     let records = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
     let mut left = records.filter(|placed| placed.from == *host);
     if !Excess::of(ctx, host, when, Margin::NONE).full()
-        || left.any(|placed| ctx.waits_until(placed.at + SHOWN_WITHIN))
+        || left.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
     {
         return None;
     }
@@ -120,5 +120,5 @@ fn moves(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
 
 /// Whether a guest has moved too recently to move again for the pool.
 pub fn moved_recently(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.record.placed.as_ref().is_some_and(|placed| ctx.waits_until(placed.at + RESTS))
+    guest.record.placed.as_ref().is_some_and(|placed| ctx.replan_if_future(placed.at + RESTS))
 }

@@ -20,7 +20,7 @@ use crate::reasons::backup_needs::servers_for;
 use crate::reasons::{Blocked, blocked, paused};
 
 /// PVE repeats a missed run within this time after a boot, unless its start-up still goes on.
-const REPEATED_WITHIN: Duration = Duration::from_mins(10);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// The entries for the jobs of which more is known than the ledger has.
 pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
@@ -110,7 +110,7 @@ impl<'a> Run<'a> {
             }
             HostResult::Lost(_) | HostResult::Excused | HostResult::Pending => ALL_BEGUN_WITHIN,
         };
-        !self.ctx.waits_until(self.due + after)
+        !self.ctx.replan_if_future(self.due + after)
     }
 
     /// The hosts that take part, if `spot` switches one of them or a storage of the job.
@@ -174,7 +174,7 @@ impl<'a> Run<'a> {
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
         let is_open = task.is_none() && (job.repeats || is_unknown);
-        if is_open || ctx.waits_until(record.since? + ALL_BEGUN_WITHIN) {
+        if is_open || ctx.replan_if_future(record.since? + ALL_BEGUN_WITHIN) {
             return None;
         }
         // The owner's wish to have it off does not excuse a run that its crash has cut short.
@@ -207,9 +207,9 @@ impl<'a> Run<'a> {
             delays.map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
         let mut begun_by = ends.fold(due, Timestamp::max) + ALL_BEGUN_WITHIN;
         if job.repeats {
-            begun_by = begun_by.max(ctx.ledger.host(host).ready? + REPEATED_WITHIN);
+            begun_by = begun_by.max(ctx.ledger.host(host).ready? + CATCH_UP_TIMEOUT);
         }
-        if ctx.waits_until(begun_by) {
+        if ctx.replan_if_future(begun_by) {
             return None;
         }
         let question = Question::Tasks { host: host.clone(), guest: None, since: due - CLOCK_SKEW };

@@ -13,9 +13,9 @@ use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
 
 /// A guest without obstacles starts within this time.
-const STARTS_WITHIN: Duration = Duration::from_secs(600);
+const GUEST_START_TIMEOUT: Duration = Duration::from_secs(600);
 /// A host with a reason to be on should be ready within this time.
-const READY_WITHIN: Duration = Duration::from_secs(900);
+const HOST_READY_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// The blocks for overdue guests. `known` has the blocks and moves of the other stages.
 pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
@@ -67,10 +67,10 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
     let stopped = guest.record.last_event_at().max(opened)?;
     let ready = ctx.ledger.host(&host).ready;
     let due = match ready {
-        Some(ready) => since.max(ready).max(stopped) + STARTS_WITHIN,
-        None => since.max(stopped) + READY_WITHIN,
+        Some(ready) => since.max(ready).max(stopped) + GUEST_START_TIMEOUT,
+        None => since.max(stopped) + HOST_READY_TIMEOUT,
     };
-    if ctx.waits_until(due) {
+    if ctx.replan_if_future(due) {
         return None;
     }
     let (why, remedy) = if ctx.ledger.host(&host).drained().is_some() {

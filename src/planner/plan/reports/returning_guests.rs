@@ -13,7 +13,7 @@ use crate::plan::guests::start;
 use crate::reasons::Guest;
 
 /// A guest that was started needs this long to boot and to rejoin its peers.
-const SETTLES_FOR: Duration = Duration::from_mins(2);
+const GUEST_SETTLING_TIME: Duration = Duration::from_mins(2);
 
 /// Says which guest is not back on `host` since it was undrained. `moves` are those of this turn.
 pub fn first_missing(
@@ -47,7 +47,7 @@ fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -
     // A container is restarted by its migration.
     let restarted = guest.record.arrived().filter(|_| guest.kind == GuestKind::Ct);
     let started = Some(run.at).max(restarted).filter(|started| *started >= undrained)?;
-    if ctx.now < started + SETTLES_FOR {
+    if ctx.now < started + GUEST_SETTLING_TIME {
         return Some(format!("guest {vmid} has run on {host} for less than two minutes"));
     }
     match missing_for_readiness(ctx, guest, started, host) {

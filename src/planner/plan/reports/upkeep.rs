@@ -17,9 +17,9 @@ use crate::reasons::{Blocked, ReasonSource, blocked};
 /// By then a pool has missed two monthly scrubs.
 const SCRUB_OVERDUE_AFTER: Duration = Duration::from_hours(70 * 24);
 /// Pools and certificates are read this often while their host is on …
-const READ_EVERY: Duration = Duration::from_hours(24);
+const READ_INTERVAL: Duration = Duration::from_hours(24);
 /// … and this often while a change is expected, or after a failure.
-const WATCHED_EVERY: Duration = Duration::from_mins(10);
+const SHORT_READ_INTERVAL: Duration = Duration::from_mins(10);
 /// The start of a host's guests comes first.
 const READ_AFTER_READY: Duration = Duration::from_mins(2);
 
@@ -42,7 +42,7 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// The next windows of all hosts. The plan is made again when one opens.
 pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
     let windows = ctx.policy.hosts().keys().flat_map(|host| next_windows(ctx, host));
-    windows.inspect(|window| _ = ctx.waits_until(window.opens)).collect()
+    windows.inspect(|window| _ = ctx.replan_if_future(window.opens)).collect()
 }
 
 fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
@@ -61,7 +61,7 @@ fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
         (Question::Certificates(host.clone()), awaits_renewal),
     ] {
         let is_watched = is_awaited || ctx.seen.gap(&question).is_some();
-        ctx.ask_every(question, if is_watched { WATCHED_EVERY } else { READ_EVERY });
+        ctx.ask_every(question, if is_watched { SHORT_READ_INTERVAL } else { READ_INTERVAL });
     }
 }
 

@@ -20,7 +20,7 @@ use crate::control::{ClientMessage, ServerEnvelope, ServerMessage, VERSION};
 use crate::web::{PeerAddress, Web, auth};
 
 /// Wrong tokens are logged this often at most, so that they cannot fill the log.
-const LOGGED_EVERY: Duration = Duration::from_secs(60);
+const MIN_LOG_INTERVAL: Duration = Duration::from_secs(60);
 
 /// One token of `page.tokens`.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -55,7 +55,7 @@ impl ApiTokens {
 
     fn log_wrong(&self, from: IpAddr) {
         let (mut state, now) = (self.state(), auth::now());
-        if state.logged.is_none_or(|at| now >= at + LOGGED_EVERY) {
+        if state.logged.is_none_or(|at| now >= at + MIN_LOG_INTERVAL) {
             state.logged = Some(now);
             tracing::warn!("{from} gave a wrong API token");
         }

@@ -14,9 +14,9 @@ use spot_planner::status::{CommandState, CommandView, CommandWant};
 use super::TurnSnapshot;
 
 /// How long a command waits for a start that has not begun.
-const STARTS_WITHIN: Duration = Duration::from_mins(5);
+const START_TIMEOUT: Duration = Duration::from_mins(5);
 /// A host that is ready reports its guests and its memory within this time.
-const REPORTS_WITHIN: Duration = Duration::from_secs(30);
+const REPORT_TIMEOUT: Duration = Duration::from_secs(30);
 /// How long a test wake that has passed waits for its guests.
 const RETURN_WITHIN: Duration = Duration::from_mins(30);
 
@@ -31,7 +31,7 @@ impl TurnSnapshot<'_> {
             self.seen.tasks.iter().any(|task| {
                 task.host == *host && task.kind == TaskKind::StartAll && task.running()
             });
-        self.now < ready.max(command.since) + STARTS_WITHIN
+        self.now < ready.max(command.since) + START_TIMEOUT
             && (pve_starts || self.not_running(host).any(|guest| self.is_coming(guest, host)))
     }
 
@@ -69,7 +69,7 @@ impl TurnSnapshot<'_> {
                 && guest.runs().is_none_or(|run| run.host != *host)
         });
         let is_unreported =
-            self.now < record.ready.unwrap_or(self.now).max(passed) + REPORTS_WITHIN;
+            self.now < record.ready.unwrap_or(self.now).max(passed) + REPORT_TIMEOUT;
         let waits = record.member
             && self.now < passed + RETURN_WITHIN
             && absent.any(|(guest, _)| is_unreported || self.is_coming(*guest, host));
@@ -84,7 +84,7 @@ impl TurnSnapshot<'_> {
         let has_failed = self.ledger.guest(*guest).failures.contains_key(&AttemptKind::Guest);
         operation.in_flight.is_empty()
             && self.plan.moves.iter().all(|planned| planned.purpose != operation.purpose)
-            && (has_failed || operation.since + STARTS_WITHIN <= self.now)
+            && (has_failed || operation.since + START_TIMEOUT <= self.now)
     }
 
     fn not_running(&self, host: &HostName) -> impl Iterator<Item = Vmid> {
@@ -104,7 +104,7 @@ impl TurnSnapshot<'_> {
         let since = self.ledger.host(host).ready.map_or(since, |ready| ready.max(since));
         let failure = record.failures.get(&AttemptKind::Guest);
         failure.is_none_or(|failure| failure.until(AttemptKind::Guest) <= self.now)
-            && self.now < since + STARTS_WITHIN
+            && self.now < since + START_TIMEOUT
     }
 
     fn is_planned(&self, guest: Vmid, host: &HostName) -> bool {

@@ -13,7 +13,7 @@ use self::Outcome::{Hibernates, KeepsHostOn, Moves, ShutsDown, Undecided};
 use super::{Departure, Reservations, departures, otherwise};
 use crate::ledger::{AttemptKind, Failure, GuestRecord, Ledger};
 use crate::plan::{PlanContext, PreviousTurn, build_context};
-use crate::reasons::{Blocker, May};
+use crate::reasons::{Blocker, PlanResult};
 
 const VMID: Vmid = Vmid(201);
 
@@ -80,7 +80,7 @@ fn vm_that_failed(attempt: AttemptKind, minutes_ago: u64) -> TestGuest {
 fn outcome(
     guest: &TestGuest,
     rule: &str,
-    decide: impl Fn(&PlanContext<'_>) -> May<Departure>,
+    decide: impl Fn(&PlanContext<'_>) -> PlanResult<Departure>,
 ) -> Outcome {
     let quorum = if guest.serves_qdevice { "quorum: { qnetd: 201 }" } else { "" };
     let policy = spot_policy::text::must_read(&format!(

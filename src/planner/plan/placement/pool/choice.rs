@@ -31,7 +31,7 @@ const LASTING_BLOCK: Duration = Duration::from_mins(30);
 /// A host that is going off, or was told to, stays only if no other set is enough.
 const COST_OF_GOING_OFF: u64 = 1 << 40;
 /// Hosts are exchanged at most once in this time.
-const EXCHANGED_EVERY: Duration = Duration::from_hours(12);
+const MIN_EXCHANGE_INTERVAL: Duration = Duration::from_hours(12);
 
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PoolChoice {
@@ -205,7 +205,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
                 !ctx.wanted(host) && !soon && is_uninhibited(ctx, host)
             }
             (false, true) if !ctx.seen.is_member(host) => {
-                let since = ctx.now.checked_sub(EXCHANGED_EVERY).unwrap_or(ctx.now);
+                let since = ctx.now.checked_sub(MIN_EXCHANGE_INTERVAL).unwrap_or(ctx.now);
                 ctx.ledger.host(host).on_periods.starts_since(since) == 0
             }
             (false, true) | (true, true) | (false, false) => true,

@@ -101,7 +101,7 @@ fn while_needed(
         PoolNeed::Room if !is_on => Some(EXCHANGE_AFTER),
         PoolNeed::Full | PoolNeed::Room | PoolNeed::Lost | PoolNeed::Past => None,
     };
-    if delay.is_some_and(|delay| ctx.waits_until(since + delay)) {
+    if delay.is_some_and(|delay| ctx.replan_if_future(since + delay)) {
         let exchange_at = (need == PoolNeed::Room).then(|| since + EXCHANGE_AFTER);
         return PoolVerdict { exchange_at, ..PoolVerdict::default() };
     }
@@ -129,9 +129,9 @@ fn while_spare(
     let is_helper = ctx.policy.when_full_rules(host).next().is_some();
     let may_linger = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
     let until = Some(gathers_at(ctx, host, room_since))
-        .filter(|until| may_linger && ctx.waits_until(*until));
+        .filter(|until| may_linger && ctx.replan_if_future(*until));
     let period_ends = period.until.is_none()
-        && (until.is_none() || !ctx.waits_until(room_since + ROOM_COUNTS_AFTER));
+        && (until.is_none() || !ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER));
     // If the host has been off since that period, it is now on for another reason.
     let since = period.from;
     let until = until.filter(|_| period.until.is_none() || is_on_for_pool(ctx, host));

@@ -98,7 +98,7 @@ fn stay_for(
     handover_takes: Duration,
 ) -> ExpectedStay {
     let end = fixed_end(reason);
-    let outlasts_handover = end.is_none_or(|end| ctx.waits_until(end - handover_takes));
+    let outlasts_handover = end.is_none_or(|end| ctx.replan_if_future(end - handover_takes));
     let outlasts_turn = end.is_none_or(|end| end >= ctx.now + TURN_LASTS) && reason.lasts(ctx.now);
     if is_manual(reason) || was_rebooted_in(ctx, host, reason) {
         if outlasts_handover { ExpectedStay::PowerButton } else { ExpectedStay::Briefly }
@@ -115,7 +115,7 @@ fn stay_for(
 fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
     let period = ctx.ledger.host(host).on_periods.open()?;
     helper_rules(ctx, host).next()?;
-    Some(match ctx.waits_until(period.from + TURN_LASTS) {
+    Some(match ctx.replan_if_future(period.from + TURN_LASTS) {
         true => ExpectedStay::BeyondHandover,
         false => ExpectedStay::TwoHoursOrMore,
     })
@@ -129,7 +129,7 @@ fn fixed_end(reason: &Reason) -> Option<Timestamp> {
 /// A reason that may end at any time is trusted once it has held for two hours.
 fn is_trusted(ctx: &PlanContext<'_>, reason: &Reason) -> bool {
     let is_open = reason.until.is_none() || may_end_early(&reason.code);
-    !is_open || !ctx.waits_until(reason.since + TURN_LASTS)
+    !is_open || !ctx.replan_if_future(reason.since + TURN_LASTS)
 }
 
 /// Whether a reason holds whichever host has the vote, and may earn its host a turn with it.
@@ -207,6 +207,6 @@ fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
             Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort | ZfsScan
         );
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
-        inhibits && !ctx.waits_until(block.since + TURN_LASTS)
+        inhibits && !ctx.replan_if_future(block.since + TURN_LASTS)
     })
 }
