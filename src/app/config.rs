@@ -298,13 +298,13 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
 /// paste the secret beside the token's name or in place of a file name.
 fn redacted(sentence: &str) -> String {
     let mut rest = sentence;
-    let mut told = String::new();
+    let mut rendered = String::new();
     while let Some(at) = (0..rest.len()).find(|at| begins_with_uuid(&rest.as_bytes()[*at..])) {
-        told += &rest[..at];
-        told += "(a secret, not shown)";
+        rendered += &rest[..at];
+        rendered += "(a secret, not shown)";
         rest = &rest[at + UUID_LENGTH..];
     }
-    told + rest
+    rendered + rest
 }
 
 /// `11111111-2222-3333-4444-555555555555`: every secret that PVE generates is a UUID.

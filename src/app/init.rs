@@ -366,7 +366,7 @@ async fn first_endpoint(
     }
 }
 
-/// The token's name and secret, once the host behind `door` has accepted them.
+/// The token's name and secret, once the host behind `endpoint` has accepted them.
 async fn token(
     args: &AccessArgs,
     endpoint: Option<&(String, Fingerprint)>,

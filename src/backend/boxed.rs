@@ -13,7 +13,9 @@ use spot_model::request::{Request, RequestResult};
 use spot_model::upkeep::CertificateIssuer;
 use spot_model::{ClockState, HostName, Moment, Observation, Question, WolTarget};
 
-use crate::{Backend, Call, Clock, Reply, Transport, TransportError, Waker, WorkGuard};
+use crate::{
+    Backend, Call, Clock, Reply, SentPackets, Transport, TransportError, Waker, WorkGuard,
+};
 
 type BoxFuture<'a, T> = Pin<Box<dyn Future<Output = T> + 'a>>;
 
@@ -138,7 +140,7 @@ impl Waker for AnyWaker {
         self.0.has_wake_only()
     }
 
-    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
         self.0.send_wake_packets(targets).await
     }
 }
@@ -148,7 +150,7 @@ trait DynWaker {
     fn send_wake_packets<'a>(
         &'a self,
         targets: &'a [WolTarget],
-    ) -> BoxFuture<'a, Result<(u32, Vec<String>), String>>;
+    ) -> BoxFuture<'a, Result<SentPackets, String>>;
 }
 
 impl<T: Waker> DynWaker for T {
@@ -159,7 +161,7 @@ impl<T: Waker> DynWaker for T {
     fn send_wake_packets<'a>(
         &'a self,
         targets: &'a [WolTarget],
-    ) -> BoxFuture<'a, Result<(u32, Vec<String>), String>> {
+    ) -> BoxFuture<'a, Result<SentPackets, String>> {
         Box::pin(Waker::send_wake_packets(self, targets))
     }
 }

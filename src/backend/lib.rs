@@ -178,6 +178,13 @@ pub trait Transport: Clone + 'static {
     }
 }
 
+/// How many magic packets were sent, and through which interfaces.
+#[derive(Debug)]
+pub struct SentPackets {
+    pub count: u32,
+    pub interfaces: Vec<String>,
+}
+
 /// Sends magic packets: by sockets, or to the simulated cluster.
 pub trait Waker: Clone + 'static {
     /// Whether packets may go only to named addresses; then no relay may send any for `spot`
@@ -186,12 +193,11 @@ pub trait Waker: Clone + 'static {
         false
     }
 
-    /// Sends one packet per target. Returns the number of packets and the interfaces used, or why
-    /// none could be sent.
+    /// Sends one packet per target. The error says why none could be sent.
     fn send_wake_packets(
         &self,
         targets: &[spot_model::WolTarget],
-    ) -> impl Future<Output = Result<(u32, Vec<String>), String>>;
+    ) -> impl Future<Output = Result<SentPackets, String>>;
 }
 
 /// How long a synchronised clock counts as such …

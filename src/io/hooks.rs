@@ -218,8 +218,8 @@ mod tests {
     #[tokio::test]
     async fn a_program_succeeds_by_0_and_otherwise_shows_the_end_of_its_output() {
         let (run, long) = (run("host3", "drain"), Duration::from_secs(20));
-        let told = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
-        assert_eq!(call(&script(told, long), &run).await, Ok(()));
+        let shell_test = "test \"$SPOT_HOST $SPOT_HOOK {host}\" = 'host3 before_off host3'";
+        assert_eq!(call(&script(shell_test, long), &run).await, Ok(()));
         let folder = tempfile::tempdir().unwrap();
         let file = |text: &str, limit| {
             let path = folder.path().join("hook");

@@ -84,8 +84,8 @@ impl MachineState {
         (self.asking, self.fault) = (false, None);
         match found {
             ProbeResult::Serves(uptime) => {
-                let told = uptime.map(|seconds| (asked, seconds));
-                self.up = told.or(self.up).or(Some((asked, 0)));
+                let reported_uptime = uptime.map(|seconds| (asked, seconds));
+                self.up = reported_uptime.or(self.up).or(Some((asked, 0)));
                 (self.serves, self.silent_since) = (Some(true), None);
             }
             ProbeResult::Silent(_) => {

@@ -22,7 +22,7 @@ use std::rc::Rc;
 use nix::ifaddrs::getifaddrs;
 use nix::net::if_::InterfaceFlags;
 use raw::{EthernetLink, FrameSocket};
-use spot_backend::Waker;
+use spot_backend::{SentPackets, Waker};
 use spot_model::{Mac, WolTarget};
 use tokio::net::UdpSocket;
 
@@ -179,7 +179,7 @@ impl Waker for NetworkWaker {
         !self.wake_only.is_empty()
     }
 
-    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, targets: &[WolTarget]) -> Result<SentPackets, String> {
         if targets.is_empty() {
             return Err("no hardware address is known to send packets to".into());
         }
@@ -223,7 +223,7 @@ impl SendReport {
     }
 
     /// One sent packet counts as success; without any, the error gives the reason.
-    fn result(self) -> Result<(u32, Vec<String>), String> {
+    fn result(self) -> Result<SentPackets, String> {
         let faults: Vec<String> = self.faults.into_iter().collect();
         if self.packets.is_empty() {
             return Err(if faults.is_empty() {
@@ -234,7 +234,10 @@ impl SendReport {
                 format!("no packet could be sent ({})", faults.join("; "))
             });
         }
-        Ok((self.packets.values().sum(), self.packets.into_keys().collect()))
+        Ok(SentPackets {
+            count: self.packets.values().sum(),
+            interfaces: self.packets.into_keys().collect(),
+        })
     }
 }
 
@@ -397,8 +400,11 @@ mod tests {
         second.broadcast = Some(Ipv4Addr::new(127, 255, 255, 255));
         second.password_credential = Some("wol-host3".into());
         let targets = [target("a8:a1:59:00:00:03"), second];
-        let (packets, by) = sockets.send_wake_packets(&targets).await.unwrap();
-        assert_eq!((packets, by), (2, vec![format!("wake_only {}", here.local_addr().unwrap())]));
+        let sent = sockets.send_wake_packets(&targets).await.unwrap();
+        assert_eq!(
+            (sent.count, sent.interfaces),
+            (2, vec![format!("wake_only {}", here.local_addr().unwrap())])
+        );
         let mut bytes = [0; 200];
         let (first, _) = here.recv_from(&mut bytes).await.unwrap();
         assert_eq!(bytes[..first], magic_packet(targets[0].mac)[..]);

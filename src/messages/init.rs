@@ -4,7 +4,7 @@ use super::Row;
 
 pub const ROWS: &[Row] = &[
     // The cluster.
-    ("door/unknown", "the cluster does not know the certificate of {host}", ""),
+    ("certificate/unknown", "the cluster does not know the certificate of {host}", ""),
     // Questions in general, and the end.
     ("ended", "the input ended before all questions were answered", ""),
 ];

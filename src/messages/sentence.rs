@@ -9,7 +9,7 @@ use std::fmt::Display;
 use super::Row;
 use super::text::{SuggestedCommand, Text, TextParts, Value, Verb};
 
-/// A row with its values, or only its sentence.
+/// Fills the placeholders of a row that offers no command. Only the macros below call it.
 #[macro_export]
 macro_rules! filled {
     ($part:ident, $rows:ident, $name:literal $(, $field:ident $(= $value:expr)?)* $(,)?) => {{
@@ -43,7 +43,8 @@ macro_rules! offered {
     }};
 }
 
-/// A sentence with the commands that it offers: `text!(CAUSES, "remedy/undrain", host)`.
+/// Like `phrase!`, but returns a [`Text`], whose commands the web UI can show as buttons:
+/// `text!(CAUSES, "remedy/undrain", host)`.
 #[macro_export]
 macro_rules! text {
     ($($row:tt)*) => { $crate::offered!(fill_text, sentence, $($row)*) };
@@ -79,7 +80,10 @@ macro_rules! coded {
     }};
 }
 
-/// A sentence: `phrase!(PAGE, "stopping")`.
+/// Returns the sentence of a row as a `String`, with its placeholders filled as by `format!`.
+///
+/// `phrase!(SETUP, "edit", file = path.display())` takes the row `edit` of this crate's `setup.rs`.
+/// The row and its placeholders are checked when the program is built.
 #[macro_export]
 macro_rules! phrase {
     ($($row:tt)*) => { $crate::filled!(sentence, $($row)*).1 };

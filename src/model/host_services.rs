@@ -126,7 +126,10 @@ impl HaStatus {
         guest: Vmid,
         host: &HostName,
     ) -> Option<HaMoveBack> {
-        let place = self.places.get(&kind.service_id(guest)).filter(|_| !self.ignores())?;
+        let place = self.places.get(&kind.service_id(guest))?;
+        if self.ignores() {
+            return None;
+        }
         // Unlisted hosts come last, or are not allowed.
         let priority = |host: &HostName| match place.hosts.get(host) {
             Some(priority) => Some(i64::from(*priority)),

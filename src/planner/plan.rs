@@ -159,7 +159,10 @@ impl Plan {
 
     /// The entry that says why `request` stops a guest instead of migrating it.
     pub fn cause_of_stop(&self, request: &Request) -> Option<Entry> {
-        let guest = request.guest().filter(|_| request.stops_guest())?;
+        let guest = request.guest()?;
+        if !request.stops_guest() {
+            return None;
+        }
         Some(Entry::GuestNotMoved { guest, why: self.not_moved.get(&guest)?.clone() })
     }
 

@@ -201,7 +201,7 @@ mod tests {
             // Deeper keys have a table of their own.
             let inner = mapping["properties"].as_object().filter(|_| path != "rest_when.");
             let inner = inner.into_iter().flatten();
-            let (told, plain): (Vec<_>, Vec<_>) =
+            let (documented, plain): (Vec<_>, Vec<_>) =
                 inner.partition(|(_, one)| one["description"].is_string());
             let mut help = said["description"].as_str().expect("each key is explained").to_owned();
             if !plain.is_empty() {
@@ -216,7 +216,7 @@ mod tests {
                 value => format!("`{value}`"),
             };
             rows += &format!("| `{path}{key}` | {help} | {default} |\n").replace("|  |", "| |");
-            for (inner, _) in told {
+            for (inner, _) in documented {
                 rows += &self::rows(&[inner.as_str()], mapping, &format!("{path}{key}."));
             }
         }

@@ -57,7 +57,7 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
     let mut look = PollResult::blank(began);
     let context = asking.context();
     let client = &context.client;
-    let mut told = Vec::new();
+    let mut errors = Vec::new();
     let mut refused = Vec::new();
     let hosts = context.likeliest(look.began);
     for host in hosts {
@@ -79,7 +79,7 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
                 let everywhere = matches!(trouble, ReadError::Refused { status: 403, .. });
                 look.unanswered = client.standalone.get()
                     && matches!(trouble, ReadError::Unreached(_) | ReadError::Lost(_));
-                told.push(trouble.to_string());
+                errors.push(trouble.to_string());
                 if matches!(trouble, ReadError::Refused { status: 401, .. }) {
                     context.cache.borrow_mut().refused.push(trouble.to_string());
                     refused.push(host.clone());
@@ -101,10 +101,10 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
         // Keep asking hosts that reject the token, so that the message stays the same and the same
         // host gives it first.
         look.silent.retain(|(host, _)| !refused.contains(host));
-        if told.is_empty() {
-            told.push("spot.yaml names no host with an address".into());
+        if errors.is_empty() {
+            errors.push("spot.yaml names no host with an address".into());
         }
-        look.gap(ObservationPart::Status, told.join("; "));
+        look.gap(ObservationPart::Status, errors.join("; "));
         look.gap(ObservationPart::Resources, "no host answered".into());
         look.gap(ObservationPart::Tasks, "no host answered".into());
         return look;

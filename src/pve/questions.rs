@@ -400,7 +400,7 @@ impl<'a> ApiJob<'a> {
     /// Asks for a cluster-wide fact at the host most likely to answer, then at the next, because
     /// the first host in spot.yaml may be off.
     async fn anywhere(&mut self, question: &Question) -> Result<Answer, String> {
-        let mut told = Vec::new();
+        let mut errors = Vec::new();
         for host in self.context.likeliest(self.now()) {
             let found = match question {
                 Question::Permissions => self.permissions(&host).await,
@@ -413,15 +413,15 @@ impl<'a> ApiJob<'a> {
                 Ok(answer) => return Ok(answer),
                 // The host has lost the cluster's files, and with them all tokens. Ask the next
                 // one.
-                Err(why @ ReadError::Refused { status: 401, .. }) => told.push(why.to_string()),
+                Err(why @ ReadError::Refused { status: 401, .. }) => errors.push(why.to_string()),
                 // The host is up, and the others would give the same answer.
                 Err(why @ (ReadError::Refused { .. } | ReadError::Unreadable(_))) => {
                     return Err(why.to_string());
                 }
-                Err(why) => told.push(why.to_string()),
+                Err(why) => errors.push(why.to_string()),
             }
         }
-        match told.as_slice() {
+        match errors.as_slice() {
             [] => Err("spot.yaml names no host with an address".into()),
             whys => Err(whys.join("; ")),
         }

@@ -1,7 +1,7 @@
 //! The live site with replies recorded from real servers, on a clock that jumps.
 
 use jiff::Timestamp;
-use spot_backend::{Call, Method, Reply, TransportError};
+use spot_backend::{Call, Method, Reply, SentPackets, TransportError};
 use spot_model::{Answer, ClockState, ReportedStatus, RunState, Vmid, WolTarget};
 #[cfg(test)]
 use spot_sim::{LeapClock, SimClock};
@@ -53,8 +53,8 @@ impl Transport for Recorded {
 struct Mute;
 
 impl Waker for Mute {
-    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
-        Ok((ways.len() as u32, vec!["vmbr0".into()]))
+    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
+        Ok(SentPackets { count: ways.len() as u32, interfaces: vec!["vmbr0".into()] })
     }
 }
 

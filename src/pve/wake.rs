@@ -19,7 +19,7 @@ impl PveBackend {
     pub(super) async fn wake(&self, host: &HostName, targets: &[WolTarget]) -> RequestResult {
         let (mut packets, mut via, mut failures) = match self.waker.send_wake_packets(targets).await
         {
-            Ok((packets, via)) => (packets, via, Vec::new()),
+            Ok(sent) => (sent.count, sent.interfaces, Vec::new()),
             Err(why) => (0, Vec::new(), vec![why]),
         };
         let relays: BTreeSet<&HostName> =

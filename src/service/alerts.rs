@@ -453,7 +453,10 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         && (is_sent_off || !has_bad_card)
         && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
         && !host.draining;
-    let end = host.reasons_end().filter(|_| goes_off)?;
+    let end = host.reasons_end()?;
+    if !goes_off {
+        return None;
+    }
     // The limit of a use has a warning of its own.
     let mut guests = status.guests.iter().filter(|guest| guest.host == host.name);
     if guests.any(|guest| use_limit_alert(guest, status).is_some()) {
@@ -559,7 +562,10 @@ fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.
 fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
-    let in_use = guest.in_use.filter(|_| status.mode == ModeCode::Act)?;
+    let in_use = guest.in_use?;
+    if status.mode != ModeCode::Act {
+        return None;
+    }
     let limit = in_use.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)?;
     if in_use.over_at.is_some_and(|over_at| over_at <= limit) {
         return None;

@@ -274,7 +274,7 @@ impl<S: Backend> Service<S> {
         let missed = missed_backups(&plan, &submission.command);
         let effect = |host| {
             let mut effect = CommandPreview::of(policy, seen, &ledger, now, (&before, &plan), host);
-            effect.needed.retain(|sentence| !missed.iter().any(|told| told == sentence));
+            effect.needed.retain(|sentence| !missed.iter().any(|miss| miss == sentence));
             effect.reading_card = awaited_card_report(&submission.command, seen).is_some();
             effect
         };

@@ -82,7 +82,7 @@ struct OpenAlert {
     gone: Option<Timestamp>,
     /// It has gone because the thing was seen to work.
     is_solved: bool,
-    told: Option<SentAlert>,
+    notified: Option<SentAlert>,
 }
 
 /// An alert as the owner has read it.
@@ -151,15 +151,15 @@ impl Outbox {
     pub fn sent(&self) -> SentProblems {
         let problems = self.open.iter().filter(|(_, open)| !open.alert.is_event);
         let sent = problems
-            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.told.clone()?)));
+            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.notified.clone()?)));
         SentProblems(sent.collect())
     }
 
     /// Takes over what this channel had sent before a restart.
     pub fn resume(&mut self, sent: SentProblems) {
-        for (key, kind, told) in sent.0 {
-            self.incidents = self.incidents.max(told.incident);
-            let SentAlert { at: since, severity, sentence, .. } = told.clone();
+        for (key, kind, notified) in sent.0 {
+            self.incidents = self.incidents.max(notified.incident);
+            let SentAlert { at: since, severity, sentence, .. } = notified.clone();
             let (remedy, after, is_event, is_forecast) = Default::default();
             let alert = Alert {
                 key: key.clone(),
@@ -174,7 +174,7 @@ impl Outbox {
             };
             self.open.insert(
                 key,
-                OpenAlert { alert, since, gone: None, is_solved: false, told: Some(told) },
+                OpenAlert { alert, since, gone: None, is_solved: false, notified: Some(notified) },
             );
         }
     }
@@ -217,7 +217,7 @@ impl Outbox {
         let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
         let is_observed = status.is_complete();
         for (key, one) in &mut self.open {
-            let owed = one.alert.is_event && !one.alert.is_forecast && one.told.is_none();
+            let owed = one.alert.is_event && !one.alert.is_forecast && one.notified.is_none();
             if standing.contains_key(key) || owed {
                 continue;
             }
@@ -232,7 +232,7 @@ impl Outbox {
         self.open.retain(|key, one| {
             let settled = settled(one, now);
             if settled && one.is_solved {
-                over.extend(one.told.take().map(|told| (key.clone(), (told, now))));
+                over.extend(one.notified.take().map(|notified| (key.clone(), (notified, now))));
             }
             !settled
         });
@@ -240,13 +240,13 @@ impl Outbox {
             if let Some(one) = self.open.get_mut(&key) {
                 (one.gone, one.is_solved) = (None, false);
                 if key.topic == AlertTopic::PolicyRefused && one.alert.sentence != alert.sentence {
-                    (one.since, one.told) = (now, None);
+                    (one.since, one.notified) = (now, None);
                 }
                 one.alert = alert;
             } else if self.open.len() < ALERTS_AT_MOST {
                 self.open.insert(
                     key,
-                    OpenAlert { alert, since: now, gone: None, is_solved: false, told: None },
+                    OpenAlert { alert, since: now, gone: None, is_solved: false, notified: None },
                 );
             }
         }
@@ -258,7 +258,9 @@ impl Outbox {
             if let Some(raised) = problem.raised.filter(|raised| *raised <= status.at)
                 && let Some(open) = self.open.get_mut(&problem.into())
             {
-                open.told.take_if(|told| told.at < raised && told.sentence != problem.sentence);
+                open.notified.take_if(|notified| {
+                    notified.at < raised && notified.sentence != problem.sentence
+                });
             }
         }
     }
@@ -266,28 +268,31 @@ impl Outbox {
     /// The ends of incidents, and the ends that have waited long enough for the rest of theirs.
     fn ended(&mut self, now: Timestamp, quiet: bool) -> Vec<NoticeContent> {
         let stands = self.open.values().filter(|one| !one.alert.is_event);
-        let told = stands.filter_map(|one| one.told.as_ref());
-        let standing: BTreeSet<u64> = told.map(|told| told.incident).collect();
+        let notified = stands.filter_map(|one| one.notified.as_ref());
+        let standing: BTreeSet<u64> = notified.map(|notified| notified.incident).collect();
         // An alert that has returned is not over, even before it is due again.
         let is_over = |key: &AlertKey| !self.open.contains_key(key);
-        let due = self.over.iter().filter(|(key, (told, since))| {
-            is_over(key) && (!standing.contains(&told.incident) || *since + TAKEN_ALONG <= now)
+        let due = self.over.iter().filter(|(key, (notified, since))| {
+            is_over(key) && (!standing.contains(&notified.incident) || *since + TAKEN_ALONG <= now)
         });
-        let ended: BTreeSet<u64> = due.map(|(_, (told, _))| told.incident).collect();
+        let ended: BTreeSet<u64> = due.map(|(_, (notified, _))| notified.incident).collect();
         let mut contents = Vec::new();
         for incident in ended {
-            let its = |key: &AlertKey, told: &SentAlert| told.incident == incident && is_over(key);
-            let parts = self.over.iter().filter(|(key, (told, _))| its(key, told));
+            let its = |key: &AlertKey, notified: &SentAlert| {
+                notified.incident == incident && is_over(key)
+            };
+            let parts = self.over.iter().filter(|(key, (notified, _))| its(key, notified));
             let ended = parts.clone().map(|(key, _)| key.clone()).collect();
-            let parts = parts.map(|(_, (told, _))| told);
-            let Some(severity) = parts.clone().map(|told| told.severity).max() else {
+            let parts = parts.map(|(_, (notified, _))| notified);
+            let Some(severity) = parts.clone().map(|notified| notified.severity).max() else {
                 continue;
             };
             if quiet && severity < Severity::Urgent {
                 continue;
             }
-            let sentences = parts.map(|told| (told.sentence.clone(), String::new())).collect();
-            self.over.retain(|key, (told, _)| !its(key, told));
+            let sentences =
+                parts.map(|notified| (notified.sentence.clone(), String::new())).collect();
+            self.over.retain(|key, (notified, _)| !its(key, notified));
             contents.push(NoticeContent {
                 over: true,
                 ended,
@@ -300,7 +305,8 @@ impl Outbox {
     /// One notice with all new alerts, if any of them is due.
     fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
         let due = |one: &OpenAlert, within: Duration| {
-            let news = one.told.as_ref().is_none_or(|told| one.alert.severity > told.severity);
+            let news =
+                one.notified.as_ref().is_none_or(|notified| one.alert.severity > notified.severity);
             let loud = !quiet || one.alert.severity == Severity::Urgent;
             let stood = now.duration_since(one.since);
             let left = jiff::SignedDuration::try_from(one.alert.after).unwrap_or_default() - stood;
@@ -312,36 +318,41 @@ impl Outbox {
         }
         self.incidents += 1;
         let incident = self.incidents;
-        let mut told: Vec<&Alert> = Vec::new();
+        let mut notified: Vec<&Alert> = Vec::new();
         for one in self.open.values_mut() {
             if due(one, TAKEN_ALONG) {
                 let (severity, sentence) = (one.alert.severity, one.alert.sentence.clone());
-                one.told = Some(SentAlert { at: now, incident, severity, sentence });
+                one.notified = Some(SentAlert { at: now, incident, severity, sentence });
                 self.over.remove(&one.alert.key);
-                told.push(&one.alert);
+                notified.push(&one.alert);
             }
         }
         // The most severe first, then in order of their keys.
-        told.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
-        let severity = told.iter().map(|alert| alert.severity).max()?;
-        let sentences =
-            told.iter().map(|alert| (alert.sentence.clone(), alert.remedy.to_string())).collect();
-        let alerts = told.into_iter().cloned().collect();
+        notified.sort_by_key(|alert| std::cmp::Reverse(alert.severity));
+        let severity = notified.iter().map(|alert| alert.severity).max()?;
+        let sentences = notified
+            .iter()
+            .map(|alert| (alert.sentence.clone(), alert.remedy.to_string()))
+            .collect();
+        let alerts = notified.into_iter().cloned().collect();
         Some(NoticeContent { alerts, ..NoticeContent::new(severity, sentences) })
     }
 
     /// The weekly message, once a warning has been open and unmentioned for that long.
     fn reminder(&mut self, status: &Status) -> Option<NoticeContent> {
-        let told = |problem: &Problem| self.open.get(&problem.into())?.told.as_ref();
+        let notified = |problem: &Problem| self.open.get(&problem.into())?.notified.as_ref();
         let warnings = status.problems.iter().filter(|problem| problem.needs_attention());
-        let warnings = Vec::from_iter(warnings.filter(|problem| told(problem).is_some()));
-        let oldest =
-            warnings.iter().filter_map(|problem| told(problem)).map(|told| told.at).min()?;
+        let warnings = Vec::from_iter(warnings.filter(|problem| notified(problem).is_some()));
+        let oldest = warnings
+            .iter()
+            .filter_map(|problem| notified(problem))
+            .map(|notified| notified.at)
+            .min()?;
         if status.at < oldest + REMINDER_INTERVAL {
             return None;
         }
-        for told in self.open.values_mut().filter_map(|open| open.told.as_mut()) {
-            told.at = status.at;
+        for notified in self.open.values_mut().filter_map(|open| open.notified.as_mut()) {
+            notified.at = status.at;
         }
         let sentences = warnings.iter().copied().map(still_open).collect();
         let reminded = warnings.into_iter().map(Alert::from).collect();

@@ -95,7 +95,10 @@ impl<S: Backend> Service<S> {
 
     /// The power cut that the last boot of this machine shows, unless it is known already.
     pub(super) fn own_outage(&self) -> Option<Entry> {
-        let booted = self.backend.booted().filter(|_| self.settings.here == Here::Outside)?;
+        let booted = self.backend.booted()?;
+        if self.settings.here != Here::Outside {
+            return None;
+        }
         let power_back = self.store.ledger().power_back;
         let alive = self.restart.previous_alive.filter(|alive| power_back <= Some(*alive))?;
         spot_planner::detect::own_outage(self.restart.was_killed, alive, booted)

@@ -53,10 +53,10 @@ impl World {
             Some((*at, what))
         };
         let due: Vec<_> = self.due.iter().filter_map(due).collect();
-        let told = (&self.tasks_frozen, &self.wall, &self.last_crash);
+        let history = (&self.tasks_frozen, &self.wall, &self.last_crash);
         let faults = (&self.answer_faults, &self.task_faults, &self.ha_blind);
         let settings = (&self.storages, &self.tokens, &self.in_maintenance, self.noout);
-        let rest = (&self.devices, &self.replicating, self.ceph_needed, settings, faults, told);
+        let rest = (&self.devices, &self.replicating, self.ceph_needed, settings, faults, history);
         format!("{hardware}\n{hosts:?}\n{:?}\n{tasks:?}\n{due:?}\n{rest:?}", self.guests)
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::Serialize;
-use spot_backend::{Call, Method, Reply, Transport, TransportError, Waker};
+use spot_backend::{Call, Method, Reply, SentPackets, Transport, TransportError, Waker};
 use spot_model::upkeep::CertificateIssuer;
 use spot_model::{HostName, WolTarget};
 
@@ -208,7 +208,7 @@ impl MemoryWaker {
 }
 
 impl Waker for MemoryWaker {
-    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<(u32, Vec<String>), String> {
+    async fn send_wake_packets(&self, ways: &[WolTarget]) -> Result<SentPackets, String> {
         let mut world = self.world.lock().expect("no code panics while it holds the world");
         let mut sent = 0;
         for way in ways {
@@ -225,7 +225,7 @@ impl Waker for MemoryWaker {
             sent += 1;
         }
         let by = ways.iter().filter_map(|way| way.interface.clone()).next();
-        Ok((sent, vec![by.unwrap_or_else(|| "memory".into())]))
+        Ok(SentPackets { count: sent, interfaces: vec![by.unwrap_or_else(|| "memory".into())] })
     }
 }
 

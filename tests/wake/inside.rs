@@ -98,7 +98,7 @@ fn send_wake_packets(ways: &str, only: &[&str]) -> Outcome {
     let sockets = NetworkWaker::new(only, |_| Ok("01:02:03:04:05:06".into()));
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build()?;
     match runtime.block_on(sockets.send_wake_packets(&ways)) {
-        Ok((packets, by)) => println!("{packets} by {}", by.join(", ")),
+        Ok(sent) => println!("{} by {}", sent.count, sent.interfaces.join(", ")),
         Err(why) => println!("none: {why}"),
     }
     Ok(())

@@ -301,8 +301,8 @@ impl OfflineState {
     }
 
     fn holds(&self, host: Option<&HostName>) -> Vec<BlockView> {
-        let told = self.ledger.blocked.iter();
-        let ours = told.filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
+        let recorded_blocks = self.ledger.blocked.iter();
+        let ours = recorded_blocks.filter(|(key, _)| host.is_none() || key.host.as_ref() == host);
         ours.map(|(key, standing)| BlockView {
             part: None,
             code: key.code.clone(),

@@ -428,8 +428,8 @@ fn spared(console: &Console, status: &Status) -> String {
     };
     let currency = status.savings.currency.as_deref().map(plain).unwrap_or_default();
     let row = |name: &str, one: &Savings| {
-        let told = |spared: &PeriodSavings| spared_briefly(spared, &currency);
-        vec![format!("  {name}"), told(&one.day), told(&one.week), told(&one.total)]
+        let rendered = |spared: &PeriodSavings| spared_briefly(spared, &currency);
+        vec![format!("  {name}"), rendered(&one.day), rendered(&one.week), rendered(&one.total)]
     };
     let since = console.local(since).strftime("%Y-%m-%d");
     let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
@@ -719,8 +719,8 @@ mod tests {
             "purpose": "wake nas", "requests": [], "since": "2026-11-23T18:00:00Z" }]))
         .unwrap();
         let console = Console::stdout(now).in_zone(jiff::tz::TimeZone::UTC);
-        let told = why(&console, &all.why(&"nas".into()).unwrap());
-        assert!(told.lines().next().unwrap().ends_with(" since 18:00."), "{told}");
+        let rendered = why(&console, &all.why(&"nas".into()).unwrap());
+        assert!(rendered.lines().next().unwrap().ends_with(" since 18:00."), "{rendered}");
         assert!(!status(&console, &all).contains("09:00"));
     }
 

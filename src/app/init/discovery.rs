@@ -262,7 +262,7 @@ impl DiscoveredCluster {
                  {known}",
                 host = node.node
             )),
-            None => Err(phrase!(INIT, "door/unknown", host = node.node)),
+            None => Err(phrase!(INIT, "certificate/unknown", host = node.node)),
         }
     }
 

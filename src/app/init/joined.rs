@@ -45,8 +45,9 @@ impl KnownCluster {
         let url = url_of(&self.0, node, args, ask).await?;
         ask.all_answered()?;
         let url = url.expect("answered");
-        let pin =
-            node.fingerprint.with_context(|| phrase!(INIT, "door/unknown", host = node.node))?;
+        let pin = node
+            .fingerprint
+            .with_context(|| phrase!(INIT, "certificate/unknown", host = node.node))?;
         let shown = spot_pve::presented_certificate(&url).await.map_err(anyhow::Error::msg)?;
         let is_issued_by_cluster = config.access.addresses.values().any(|api| {
             matches!(api.trust, Trust::Authority(_) | Trust::Either(..))

@@ -325,7 +325,7 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
 /// Instructions for every step: the procedure of PVE's manual for changes of corosync.conf, and
 /// known pitfalls.
 fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
-    let steps: Vec<&AdviceStepView> = advised.flat_map(|told| &told.steps).collect();
+    let steps: Vec<&AdviceStepView> = advised.flat_map(|advice_view| &advice_view.steps).collect();
     if steps.is_empty() {
         return Vec::new();
     }
@@ -427,21 +427,21 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     out
 }
 
-fn section(console: &Console, title: &str, told: &AdviceView) -> String {
+fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
     let mut out = format!("\n{}\n", console.style(Style::Bold, title));
-    out += &format!("{}\n", console.wrapped("", "", &plain(&told.sentence)));
-    if let Some(cost) = &told.cost {
+    out += &format!("{}\n", console.wrapped("", "", &plain(&advice_view.sentence)));
+    if let Some(cost) = &advice_view.cost {
         out += &format!("{}\n", console.wrapped("", "", &plain(cost)));
     }
-    if matches!(told.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
+    if matches!(advice_view.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
         let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
         let row = |one: &AdvisedVotes| vec![plain(one.name.as_str()), one.votes.to_string()];
         let rows: Vec<Vec<String>> =
-            [titles].into_iter().chain(told.hosts.iter().map(row)).collect();
+            [titles].into_iter().chain(advice_view.hosts.iter().map(row)).collect();
         out += &table(console, &rows);
     }
-    for (number, step) in (1..).zip(&told.steps) {
-        let mark = if told.steps.len() > 1 { format!("{number}. ") } else { String::new() };
+    for (number, step) in (1..).zip(&advice_view.steps) {
+        let mark = if advice_view.steps.len() > 1 { format!("{number}. ") } else { String::new() };
         let indent = " ".repeat(mark.len());
         out += &format!("\n{}\n", console.wrapped(&mark, &indent, &plain(&step.sentence)));
         if let Some(command) = &step.command {

@@ -45,7 +45,10 @@ impl<L: MachineLink> IpmiBmc<'_, L> {
         let report = self.run("dcmi power reading").await.ok()?;
         let mut lines = report.lines().map(str::trim);
         let line = lines.find_map(|line| line.strip_prefix("Instantaneous power reading:"))?;
-        let watts = line.split_whitespace().next().filter(|_| !report.contains("deactivated"))?;
+        let watts = line.split_whitespace().next()?;
+        if report.contains("deactivated") {
+            return None;
+        }
         web::milliwatts(&watts.into())
     }
 

@@ -144,8 +144,8 @@ impl Branch {
         let user = place.split('/').next().and_then(|host| host.rsplit_once('@'));
         // The user name or the query may contain a token, and the URL is shown in many places.
         let web = url.starts_with("http://") || url.starts_with("https://");
-        let told = user.is_some_and(|(user, _)| web || user.contains(':'));
-        if told || (web && url.contains('?')) {
+        let has_login = user.is_some_and(|(user, _)| web || user.contains(':'));
+        if has_login || (web && url.contains('?')) {
             return Err(
                 "the address contains a password; remove it and use git's credential helper".into(),
             );

@@ -69,7 +69,10 @@ fn time(rest: &str) -> Option<(usize, Span)> {
 
 fn guest(before: &str, rest: &str) -> Option<(usize, Span)> {
     let digits = leading(rest, char::is_alphanumeric);
-    let number = digits.parse().ok().filter(|_| ends_with_guest_noun(before))?;
+    let number = digits.parse().ok()?;
+    if !ends_with_guest_noun(before) {
+        return None;
+    }
     Some((digits.len(), Span::Guest(number)))
 }
 

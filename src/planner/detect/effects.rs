@@ -239,7 +239,10 @@ fn end_of(lease: &Lease) -> Timestamp {
 /// Whoever asks for a running guest without naming an end has brought it up anew.
 fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
     let is_open_request = !matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::Start);
-    let guest = lease.guest.filter(|_| is_open_request)?;
+    let guest = lease.guest?;
+    if !is_open_request {
+        return None;
+    }
     let record = ledger.guest(guest);
     let used = record.brought_up.is_some_and(|it| it.used);
     record.runs().map(|_| Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))

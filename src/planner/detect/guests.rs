@@ -356,7 +356,10 @@ impl ChangeDetector<'_> {
         let host_stays_on = self.seen.is_member(host)
             && self.boot_is_decided(host)
             && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
-        let bulk = self.bulk_stop(host, up_since..=by).filter(|_| host_stays_on)?;
+        let bulk = self.bulk_stop(host, up_since..=by)?;
+        if !host_stays_on {
+            return None;
+        }
         (!self.rebooted_after(bulk)).then_some(&bulk.label)
     }
 
@@ -648,11 +651,12 @@ fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
 fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
     let upid = asked.upid()?;
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let told = match seen.last_answer(&Question::Task(upid.clone())) {
+    let reported_by_host = match seen.last_answer(&Question::Task(upid.clone())) {
         Some(Answer::Task(task)) => task.as_ref(),
         Some(_) | None => None,
     };
-    let over = [listed, told].into_iter().flatten().find(|task| task.ended_at.is_some())?;
+    let over =
+        [listed, reported_by_host].into_iter().flatten().find(|task| task.ended_at.is_some())?;
     // An HA task only passes the request on.
     let moved = over.moves() && !over.ha;
     moved.then(|| whole_seconds(over.ended_at.unwrap_or(over.started), over.started))

@@ -173,7 +173,10 @@ fn task_of(pending: PendingRequest<'_>, host: &HostName) -> TaskState {
 /// it on, so this one has the outcome and the cause of a failure. Both run on the same host.
 pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&'a ObservedTask> {
     let PendingRequest { asked, seen, .. } = pending;
-    let upid = asked.upid().filter(|_| asked.request.migrates())?;
+    let upid = asked.upid()?;
+    if !asked.request.migrates() {
+        return None;
+    }
     let request = seen.tasks.iter().find(|task| task.upid == *upid && task.ha)?;
     let migrations = seen.tasks.iter().filter(|task| task.moves() && !task.ha);
     migrations

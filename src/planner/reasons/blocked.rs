@@ -6,8 +6,10 @@ use spot_model::{HostName, Vmid};
 
 use crate::ledger::{BlockKey, DeclinedPowerOff};
 
-/// A row of the table `blocked`, with the host and the guest that it is about:
-/// `blocked!("spot_stay", host, guest)`. Another table is named first.
+/// Builds a [`Blocked`] from a row of `messages/blocked.rs`, which has its code, sentence and remedy.
+///
+/// In `blocked!("spot_stay", host, guest)`, the arguments fill the placeholders of the row, and
+/// `host` and `guest` also become the subject of the block. Another table is named first.
 #[macro_export]
 macro_rules! blocked {
     ($name:literal $($fields:tt)*) => { $crate::blocked!(BLOCKED, $name $($fields)*) };

@@ -37,7 +37,10 @@ pub(crate) fn chosen(facts: &Facts<'_>) -> Vec<Entry> {
 /// Policies of `host` whose hours begin soon, or have begun, without prices.
 pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     let unpriced = |rule: &Rule| {
-        let signal = rule.cheapest.as_ref().filter(|_| rule.hosts.contains(host))?;
+        let signal = rule.cheapest.as_ref()?;
+        if !rule.hosts.contains(host) {
+            return None;
+        }
         let mut chosen = windows(facts, rule).filter_map(|window| rule.chosen(window));
         let near =
             |hours: &&Hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until;

@@ -87,7 +87,10 @@ fn booked(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
 /// A manual shutdown lasts until the next window or backup, or until the host is on again.
 pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     let record = facts.ledger.host(host);
-    let since = record.manual_shutdown().filter(|_| !facts.enforced(host))?;
+    let since = record.manual_shutdown()?;
+    if facts.enforced(host) {
+        return None;
+    }
     let drops_at = since + LEFT_OFF;
     // A booking and `tier: low` have the host on again at a time that is known now.
     let booked = record.bookings.iter().filter_map(|booked| wake_for(facts, host, booked.since));

@@ -79,7 +79,10 @@ impl GuestPreview {
     }
 
     fn possible_loss(&self) -> Option<String> {
-        let to = self.to.as_ref().filter(|_| !self.optional_mounts.is_empty())?;
+        let to = self.to.as_ref()?;
+        if self.optional_mounts.is_empty() {
+            return None;
+        }
         Some(phrase!(
             CAUSES,
             "without_mounts",

@@ -1,4 +1,4 @@
-//! The links for another hour: which notices get one, and how it is made.
+//! Links in notifications that wake a host, or keep it on, for one more hour.
 //!
 //! The service journals the digest of a link before the link is sent, so it also works after a
 //! restart. A notice is sent without its link if that fails.
@@ -30,7 +30,10 @@ pub struct ExtraHourOffer {
 impl ExtraHourOffer {
     /// For a host that is about to sleep, and for a standalone host that is lost.
     pub(super) fn of(alert: &Alert, status: &Status) -> Option<ExtraHourOffer> {
-        let name = alert.key.host.as_deref().filter(|_| status.mode == ModeCode::Act)?;
+        let name = alert.key.host.as_deref()?;
+        if status.mode != ModeCode::Act {
+            return None;
+        }
         let host = status.hosts.iter().find(|host| host.name.as_str() == name)?;
         let goes_off = match alert.key.topic {
             AlertTopic::Sleeps => host.reasons_end(),

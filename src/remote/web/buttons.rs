@@ -192,7 +192,10 @@ pub(super) fn release_guest(guest: spot_model::Vmid) -> String {
 
 /// The address that starts what a refused door is for.
 pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
-    let host = door.host.as_ref().filter(|_| door.state == DoorState::Refused)?;
+    let host = door.host.as_ref()?;
+    if door.state != DoorState::Refused {
+        return None;
+    }
     Some(format!("/ask/up/{}?door={}", encoded(host.as_str()), encoded(&door.name)))
 }
 

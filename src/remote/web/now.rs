@@ -19,11 +19,12 @@ const SHOWN: usize = 12;
 pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let status = ctx.status();
     let carded = status.hosts.len() <= CARDS;
-    let told = |hold: &&BlockView| {
+    let is_shown_elsewhere = |hold: &&BlockView| {
         carded
             && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
     };
-    let holds: Vec<&BlockView> = status.current_blocks().filter(|hold| !told(hold)).collect();
+    let holds: Vec<&BlockView> =
+        status.current_blocks().filter(|hold| !is_shown_elsewhere(hold)).collect();
     let open: Vec<&OperationView> = status.operations.iter().collect();
     let begun =
         |planned: &&MoveView| status.operations.iter().any(|one| one.purpose == planned.purpose);

@@ -120,7 +120,7 @@ pub(super) struct ClientLimits(Arc<Mutex<BTreeMap<IpAddr, ClientUsage>>>);
 struct ClientUsage {
     count: usize,
     /// Whether the log says that it reached its limit.
-    told: bool,
+    is_logged: bool,
 }
 
 /// Counts for a client until it is dropped.
@@ -138,7 +138,7 @@ impl ClientLimits {
         let mut all = self.all();
         let known = all.entry(client).or_default();
         if known.count >= AT_ONCE {
-            if !std::mem::replace(&mut known.told, true) {
+            if !std::mem::replace(&mut known.is_logged, true) {
                 tracing::warn!(
                     "{client} has {AT_ONCE} connections to the page, and further ones are refused; \
                      if it is a proxy, add `proxies: {client}` under `page:` in spot.yaml"

@@ -484,7 +484,8 @@ impl TurnSnapshot<'_> {
             let read = if stale { REREAD_TIMEOUT } else { Duration::ZERO };
             return Some((blocked, one.since + read));
         }
-        let since = self.ledger.blocked.get(&blocked.key()).map_or(self.now, |told| told.since);
+        let since =
+            self.ledger.blocked.get(&blocked.key()).map_or(self.now, |recorded| recorded.since);
         Some((blocked, since.max(one.since) + STALL_TIMEOUT))
     }
 

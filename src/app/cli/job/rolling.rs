@@ -171,14 +171,14 @@ impl RollingDrain<'_> {
         // The host has been empty for at least this long, so every later start counts.
         let began = self.status().await?.at;
         let check = JobStep::CheckGuests { host: host.clone(), since: began - MIN_READY_TIME };
-        let mut told = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         while let Some(why) = self.objection(check.clone()).await? {
             anyhow::ensure!(
                 self.status().await?.at < began + RETURN_TIMEOUT,
                 "it was not drained, because the guests of {host} were not back within {}: {why}",
                 about(RETURN_TIMEOUT)
             );
-            if told.insert(why.clone()) {
+            if reported.insert(why.clone()) {
                 remark(&format!("Waiting before {next} is drained, because {why}."));
             }
             pause(GUESTS_CHECKED_EVERY).await;
@@ -229,7 +229,7 @@ impl RollingDrain<'_> {
             "Waiting until {host} has been ready for two minutes, in case it reboots."
         ));
         let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
-        let mut told = BTreeSet::new();
+        let mut reported = BTreeSet::new();
         for _ in 0..RETURN_TIMEOUT.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
             match self.status_at_once().await {
@@ -243,7 +243,7 @@ impl RollingDrain<'_> {
                     let Some(why) = self.objection(JobStep::CheckApi(host.clone())).await? else {
                         return Ok(());
                     };
-                    if told.insert(why.clone()) {
+                    if reported.insert(why.clone()) {
                         remark(&format!("Still waiting, because {why}."));
                     }
                     stretch = ReadyStretch::default();

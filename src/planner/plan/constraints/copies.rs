@@ -1,6 +1,6 @@
 //! Keeps `spot` from starting a copy of a guest, or two guests with one MAC address.
 //!
-//! `reasons/identity.rs` says what a copy is. This file has the configurations read that show the
+//! `reasons/identity.rs` says what a copy is. This file requests guest configurations for their
 //! MAC addresses. A guest that a person asks for with a command is started in any case.
 
 use std::time::Duration;
@@ -126,7 +126,10 @@ pub fn start_one_for_each_mac(ctx: &PlanContext<'_>, moves: &mut [PlannedMove]) 
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let stopped = ctx.guests().filter(|guest| guest.record.runs().is_none());
     let copies = stopped.filter(|guest| looks_startable(ctx, *guest)).filter_map(|guest| {
-        let original = original_of(ctx, guest).filter(|_| !is_commanded(ctx, guest.vmid))?;
+        let original = original_of(ctx, guest)?;
+        if is_commanded(ctx, guest.vmid) {
+            return None;
+        }
         Some(stays_off(ctx, guest.vmid, original))
     });
     copies.collect()

@@ -151,7 +151,10 @@ pub(super) fn announced(
     host: &HostName,
     settings: &Host,
 ) -> Option<WakeEstimate> {
-    let estimate = estimate(ctx, host, settings).filter(|_| settings.can_wake())?;
+    let estimate = estimate(ctx, host, settings)?;
+    if !settings.can_wake() {
+        return None;
+    }
     let record = ctx.ledger.host(host);
     if estimate.begun.is_some() {
         return Some(estimate);

@@ -251,12 +251,13 @@ fn next_step(
     let record = ctx.ledger.host(host);
     let explains = record.pause.as_ref().is_none_or(|pause| Some(pause.since) >= record.came_up);
     // A drain alone switches nothing off, so it is not named as the cause.
-    let told = DesiredState { drained: None, ..desired.clone() }
+    let main_cause = DesiredState { drained: None, ..desired.clone() }
         .texts()
         .into_iter()
         .next()
         .filter(|_| explains);
-    let because = told.map_or_else(|| phrase!(REASONS, "nothing"), |told| told.sentence);
+    let because =
+        main_cause.map_or_else(|| phrase!(REASONS, "nothing"), |main_cause| main_cause.sentence);
     *promised = with_guests;
     let output = match drain.requests {
         None => StageOutput::moving(rest, because, vec![Request::PowerOff { host: host.clone() }]),
@@ -422,7 +423,10 @@ fn backup_jobs_are_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 /// A host that is on for PVE's backups stays on while their schedule is unknown.
 fn backups_known(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let untimed = |job: &BackupJob| {
-        let storage = job.storage.as_ref().filter(|_| job.untimed())?;
+        let storage = job.storage.as_ref()?;
+        if !job.untimed() {
+            return None;
+        }
         let (policy, _) =
             ctx.policy.backups(host).find(|(_, wanted)| wanted.storage == *storage)?;
         Some(blocked!("backups_unseen/untimed", host, policy, id = job.id))
@@ -449,7 +453,10 @@ fn to_be_restarted(ctx: &PlanContext<'_>, host: &HostName) -> Option<Vmid> {
             && !guest.preemptible()
             && ctx.should_run(*guest)
     };
-    let guest = ctx.guests_on(host).find(restarts).filter(|_| ctx.open_to_guests(host))?;
+    let guest = ctx.guests_on(host).find(restarts)?;
+    if !ctx.open_to_guests(host) {
+        return None;
+    }
     let since = ctx.ledger.host(host).ready.max(ctx.ends.get(host).and_then(|end| end.at))?;
     let waits = !kept_off(ctx, host) && !ctx.ledger.power_off_progress(host).has_begun();
     (waits && ctx.replan_if_future(since + GUEST_RETURN_TIMEOUT)).then_some(guest.vmid)

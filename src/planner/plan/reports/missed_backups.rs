@@ -224,7 +224,10 @@ fn server_asleep(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    let storage = job.storage.as_ref().filter(|_| sleeps_with_storage(ctx, host, job))?;
+    let storage = job.storage.as_ref()?;
+    if !sleeps_with_storage(ctx, host, job) {
+        return None;
+    }
     let time = format!("{at:.0}");
     Some(blocked!(MACHINES, "backup_missed", host, job = job.id, time, storage))
 }

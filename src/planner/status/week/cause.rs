@@ -1,4 +1,4 @@
-//! Attributes the time in which a host is on to one cause, for the weekly report.
+//! Attributes the time in which a host is on to one cause, for the report of the week.
 
 use spot_messages::{ReasonCode, Text, ends_by, text};
 use spot_model::{HostName, Mode};

@@ -42,7 +42,10 @@ struct Follower {
 
 /// `None` when the service stops, or the token is no longer in force.
 async fn next_line(mut follower: Follower) -> Option<(Result<String, Infallible>, Follower)> {
-    let what = follower.feed.next().await.filter(|_| follower.caller.still_valid())?;
+    let what = follower.feed.next().await?;
+    if !follower.caller.still_valid() {
+        return None;
+    }
     let line = serde_json::to_string(&ServerEnvelope { v: VERSION, what }).expect("always JSON");
     Some((Ok(line + "\n"), follower))
 }

@@ -100,7 +100,8 @@ impl TurnSnapshot<'_> {
             return self.is_planned(guest, host)
                 || (record.should_run() && status == Some(&RunState::Unknown));
         };
-        let since = self.ledger.blocked.get(&block.key()).map_or(self.now, |told| told.since);
+        let since =
+            self.ledger.blocked.get(&block.key()).map_or(self.now, |recorded| recorded.since);
         let since = self.ledger.host(host).ready.map_or(since, |ready| ready.max(since));
         let failure = record.failures.get(&AttemptKind::Guest);
         failure.is_none_or(|failure| failure.until(AttemptKind::Guest) <= self.now)

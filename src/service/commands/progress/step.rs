@@ -22,10 +22,10 @@ const STOP_TAKES: Duration = Duration::from_secs(30);
 const WRITTEN_A_SECOND: u64 = 100 << 20;
 
 impl TurnSnapshot<'_> {
-    /// What is being done for a command. The end time that was `told` before is kept while the new
+    /// What is being done for a command. The end time that was announced before is kept while the new
     /// estimate is within a minute of it, so that the command line does not print the same step
     /// again.
-    pub(super) fn step(&self, one: &CommandView, told: &mut Timestamp) -> String {
+    pub(super) fn step(&self, one: &CommandView, announced_end: &mut Timestamp) -> String {
         let host = &one.host;
         if let Some(run) = &self.ledger.host(host).hooks.running {
             return format!("hook {hook} of {host} runs", hook = run.hook);
@@ -74,12 +74,14 @@ impl TurnSnapshot<'_> {
         };
         let ends = self.requests(host).filter_map(|asked| self.end_of(asked));
         let end = minute(ends.max().unwrap_or(self.now + REPORTS_TAKE));
-        if *told < minute(self.now) || told.duration_since(end).unsigned_abs() > SHOWN_PRECISION {
-            *told = end;
+        if *announced_end < minute(self.now)
+            || announced_end.duration_since(end).unsigned_abs() > SHOWN_PRECISION
+        {
+            *announced_end = end;
         }
-        match *told < minute(self.now) {
+        match *announced_end < minute(self.now) {
             true => format!("{step}; that takes longer than usual"),
-            false => format!("{step}, until about {told}"),
+            false => format!("{step}, until about {announced_end}"),
         }
     }
 
