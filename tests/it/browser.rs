@@ -412,13 +412,13 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.script(&later.replace("30 *", "31 *")).await;
         // The first press only shows what happens at that time.
         browser.click("button.primary").await;
-        browser.until("document.body.innerText.includes('host3 is booked to be on from')").await;
+        browser.until("document.body.innerText.includes('this books host3 to be on from')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
         let ends = "a[href^='/ask/cancel/host3']";
         browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
         browser.click(ends).await;
-        browser.until("document.body.innerText.includes('is cancelled')").await;
+        browser.until("document.body.innerText.includes('this cancels')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/week'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
@@ -482,7 +482,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
 
         browser.click("#ahead a[href^='/ask/book-off/host3']").await;
-        says("host3 is booked to be off").await;
+        says("this books host3 to be off").await;
         enter("from", "2026-11-20T00:00").await;
         says("The beginning is in the past").await;
         enter("from", "2026-11-26T00:00").await;
@@ -493,7 +493,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         skipped(3).await;
 
         browser.click("#bookings a.button").await;
-        says("is cancelled").await;
+        says("this cancels").await;
         browser.click("button.primary").await;
         skipped(2).await;
     });

@@ -190,9 +190,7 @@ fn a_lease_is_booked_for_later_and_released() {
     let later = ["up", "host3", "--from", "tomorrow 23:00", "--until", "01:00"];
     let (code, _, err) = home.spot(&later);
     assert!(code == 2 && err.contains("no service runs"), "{code}: {err}");
-    // A time of day is typed by the real clock.
-    let mut service = Running::start(&mut home.command(&["run"]));
-    service.says("host1 is ready");
+    let _service = home.service();
     let (code, out, err) = home.spot(&later);
     assert_eq!(code, 0, "{out}{err}");
     let status = home.json(&["status", "--json"]);
