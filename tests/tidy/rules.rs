@@ -83,7 +83,6 @@ const CIRCLES: &[(&str, &[&str])] = &[
 struct Source {
     path: PathBuf,
     text: String,
-    code: String,
     /// The code without what is compiled only for tests.
     own: String,
 }
@@ -96,7 +95,7 @@ impl Source {
         let only_tests =
             path.ends_with("tests.rs") || path.iter().skip(1).any(|part| part == "tests");
         let own = if only_tests { String::new() } else { without_tests(&code) };
-        Source { path, text, code, own }
+        Source { path, text, own }
     }
 
     /// Its crate, and in `app`, `planner` and `remote` also its module: `gate`, `remote/web`.
