@@ -79,8 +79,9 @@ fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
 }
 
 fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    let over =
-        facts.ledger.host(host).off_bookings.iter().filter(|off| facts.has_expired(off.until));
+    // The entry gets the time of the observation. Before the end, it would mean a cancellation.
+    let has_run_out = |until| facts.has_expired(until) && until <= facts.seen.at.civil;
+    let over = facts.ledger.host(host).off_bookings.iter().filter(|off| has_run_out(off.until));
     let ended = |booking| Entry::OffBookingEnded {
         host: host.clone(),
         booking,
