@@ -552,7 +552,12 @@ impl World {
 
     fn run_timers(&mut self, name: &HostName) {
         let Some(host) = self.hosts.get_mut(name) else { return };
-        for line in host.upkeep.run(self.now, REPORT_EVERY, host.boot, &self.habits.zone) {
+        let scrubs_before = host.upkeep.scrubs;
+        let log = host.upkeep.run(self.now, REPORT_EVERY, host.boot, &self.habits.zone);
+        if host.upkeep.scrubs > scrubs_before {
+            self.circles.outside_reason(self.now);
+        }
+        for line in log {
             self.tell(name.as_str(), line);
             self.changes += 1;
         }
