@@ -15,7 +15,9 @@ use crate::ledger::NOTICE_BEFORE_SLEEP;
 use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
-use crate::reasons::{Blocked, Blocker, Facts, PlanResult, ReasonSource, desires, in_use};
+use crate::reasons::{
+    Blocked, Blocker, DesiredState, Facts, PlanResult, ReasonSource, desires, in_use,
+};
 
 /// The power-off after a use is announced this far ahead.
 const END_OF_USE_ANNOUNCED: Duration = Duration::from_mins(10);
@@ -75,7 +77,9 @@ fn of_host(
         return Some(known);
     }
     let mut found = inhibitors(ctx, host, settings, false);
-    found.extend(may_go_off(ctx, host, settings, desired).err());
+    // By then its reasons are over, and a lease no longer counts as a command of the owner.
+    let afterwards = DesiredState { reasons: Vec::new(), ..desired.clone() };
+    found.extend(may_go_off(ctx, host, settings, &afterwards).err());
     found.extend(backup_soon_at(ctx, host, end));
     found.extend(may_try_again(ctx, host).err());
     found.extend(may_evict_again(ctx, host).err());
