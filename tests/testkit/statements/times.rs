@@ -164,10 +164,12 @@ fn is_kept(
         Claim::GoesOffAt | Claim::NotifiedOffAt => goes_off.then_some(is_near),
         Claim::StaysOffUntil => (is_near || is_woken).then_some(is_near),
         Claim::RetriesWakeAt => (is_woken || is_on).then_some(true),
-        // A try can fail before its first request, and then the next one is announced.
+        // A try can fail before its first request, and then the status names the next one or
+        // what it has run into.
         Claim::RetriesSleepAt => {
             let has_failed = view.holds.iter().any(|it| it.is_retried() && it.until > Some(time));
-            (goes_off || has_failed).then_some(true)
+            let is_blocked = time <= now && view.holds.iter().any(|it| it.until != Some(time));
+            (goes_off || has_failed || is_blocked).then_some(true)
         }
     };
     verdict.or((time + TOLERANCE < now).then_some(false))
