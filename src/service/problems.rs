@@ -69,7 +69,7 @@ struct Tracked {
     #[serde(skip)]
     is_found: bool,
     /// When a raised warning last explained it.
-    #[serde(skip)]
+    #[serde(default)]
     explained: Option<Timestamp>,
     #[serde(skip)]
     ended: Option<(Timestamp, Ending)>,
