@@ -94,7 +94,7 @@ impl Preview<'_> {
     fn stopped_guests(&self) -> Vec<String> {
         let Preview { facts, host, .. } = *self;
         let stopped = facts.guests_on(host).filter(|guest| {
-            (guest.record.runs().is_some() || guest.record.should_run())
+            (guest.status.may_run() || guest.record.should_run())
                 && self.is_down_with_host(guest.vmid)
         });
         let guests = list(stopped.map(|guest| format!("guest {}", guest.vmid)));
@@ -229,7 +229,7 @@ impl Preview<'_> {
     fn is_down_with_host(&self, vmid: Vmid) -> bool {
         self.facts.guest(vmid).filter(|guest| guest.host == *self.host).is_some_and(|guest| {
             let has_no_other = guest.preferred_hosts().iter().all(|host| host == self.host);
-            guest.record.runs().is_none()
+            !guest.status.may_run()
                 || guest.pinned()
                 || (has_no_other && guest.may_sleep_with_host())
                 || self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
