@@ -92,8 +92,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "clock_unsure",
-        "the clock may be wrong; spot still wakes hosts and starts guests, but stops nothing, not \
-         even on battery",
+        "the clock may be wrong; spot starts hosts and guests, but stops nothing, even on battery",
         "start time synchronisation (chrony) where spot runs; `timedatectl` shows whether it works",
     ),
     (

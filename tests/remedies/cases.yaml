@@ -721,6 +721,8 @@ not_played:
   causes remedy/up_server: *steps
   # This takes several rounds.
   blocked sleep_undone: the story the-ha-balancer-moves-it-back carries it out
+  # This is no line of a policy.
+  refusals not_here/unknown: its line belongs in spot.yaml, which a story does not have
   # These are no blocks, and other tests carry them out.
   blocked door_unusable/unread: a story knows the cards of its guests; tests/wake carries it out
   causes remedy/up_first: it is part of a reply; tests/it/commands.rs carries it out

@@ -679,7 +679,7 @@ mod tests {
             .in_zone(jiff::tz::TimeZone::UTC);
         let hold = |sentence: &str| BlockView {
             part: None,
-            code: "config_settled".into(),
+            code: "min_on".into(),
             host: Some("host2".into()),
             guest: None,
             sentence: sentence.into(),

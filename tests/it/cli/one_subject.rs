@@ -17,7 +17,7 @@ fn status_and_why_show_one_host_or_guest() {
     Shape::named("why-guest").holds(&router);
     assert_eq!(router["guest"]["vmid"], 100);
     let (_, out, err) = home.spot(&["why", "201"]);
-    for part in ["runs on host1", "prefers host3 and host1", "host3 is off", "host1 is on"] {
+    for part in ["runs on host1", "prefers host3, then host1", "host3 is off", "host1 is on"] {
         assert!(out.contains(part) && !out.contains('\u{1b}'), "{part}: {out}{err}");
     }
     for command in ["status", "why"] {

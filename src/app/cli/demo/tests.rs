@@ -172,7 +172,8 @@ fn the_setup_the_agenda_and_the_week_give_the_hours_that_then_come() {
     }
     let drawn = agenda::draw(&Console::stdout(now).in_zone(zone.clone()), &agenda);
     assert!(drawn.contains("Tue 11-24  ▒·······██████████▒▒▒▒▒▒"), "{drawn}");
-    assert!(drawn.contains("18:00-Tue 00:30 vote"), "{drawn}");
+    let unwrapped = Vec::from_iter(drawn.split_whitespace()).join(" ");
+    assert!(unwrapped.contains("18:00-Tue 00:30 vote"), "{drawn}");
 
     // The setup shows the hours of its advice, and at its end the next sleep.
     assert_eq!(

@@ -221,7 +221,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
             Some((blocked!("min_on", host = host3()), Some(600))),
             200,
             CommandState::UnderWay,
-            "goes off at",
+            "cannot go off before",
         ),
         (
             HostState::On,
@@ -229,7 +229,7 @@ fn down_ends_at_once_or_says_when_or_why_not() {
             Some((blocked!("min_on", host = host3()), Some(9_000))),
             200,
             CommandState::Refused,
-            "goes off at",
+            "cannot go off before",
         ),
         (
             HostState::On,
