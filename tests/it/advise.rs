@@ -64,6 +64,7 @@ fn without_gpu() -> String {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn unasked_it_only_reads_and_stops_no_guest() {
     let home = Home::without_policy(WORLD, SPEED);
     let advice = advise(&home, &[]);
@@ -94,6 +95,7 @@ fn unasked_it_only_reads_and_stops_no_guest() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn the_written_policy_keeps_what_the_owner_said_and_saves_what_was_forecast() {
     let home = Home::without_policy(WORLD, SPEED);
     let old = "timezone: UTC
@@ -147,6 +149,7 @@ policies:
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_policy_that_closes_too_early_is_shown_with_every_use_that_it_misses() {
     let home = Home::without_policy(WORLD, SPEED);
     let early = "timezone: UTC
@@ -163,6 +166,7 @@ policies: [{ name: early, hosts: [host2], run: [{ from: 'Mon-Thu 08:00', for: 10
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn keeping_the_voter_on_is_not_priced_as_if_it_could_sleep() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03', memory_gib: 128 }\nstorages:";
     let home =
@@ -180,6 +184,7 @@ hosts:
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn too_little_history_gives_no_hours_and_no_shutdown() {
     let home = Home::without_policy(&format!("history_days: 3{WORLD}"), SPEED);
     let advice = advise(&home, &["--choose", "stop"]);
@@ -190,6 +195,7 @@ fn too_little_history_gives_no_hours_and_no_shutdown() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn quiet_guests_are_not_stopped_for_good() {
     let quiet = WORLD.replace("    habits: [{ days: Mon-Fri, from: '09:00', for: 8h }]\n", "");
     let home = Home::without_policy(&quiet, SPEED);
@@ -205,6 +211,7 @@ policies: [{ name: by-day, hosts: [host2], run: [{ from: '08:00', for: 14h }] }]
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
     let folder = tempfile::tempdir().expect("a folder");
     let world = fs::read_to_string(root().join("src/app/cli/demo/habits.yaml")).expect("there");
@@ -224,6 +231,7 @@ fn the_demo_advises_a_home_with_default_votes_on_both_versions_of_pve() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
     let home = Home::without_policy(&without_gpu(), SPEED);
     let (code, out, err) = typed(&home, &[""]);
@@ -263,6 +271,7 @@ fn enter_accepts_the_screen_and_a_second_run_shows_it_and_changes_one_line() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen() {
     let home = Home::without_policy(&format!("history_days: 2{WORLD}"), SPEED);
     let (code, out, err) = typed(&home, &["23:30-06:00", "3", "1", ""]);
@@ -277,6 +286,7 @@ fn without_a_week_of_history_it_asks_for_the_hours_and_stops_only_what_is_chosen
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn on_a_standalone_host_dns_is_named_and_stopped_only_by_its_owner() {
     let world =
         without_gpu().replace("votes: 2, ", "").replace("hosts:", "standalone: true\nhosts:");
@@ -303,6 +313,7 @@ guests: [{ match: { any: true }, otherwise: shutdown }]
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
     let world = without_gpu()
         .replace("for: 8h }]", "for: 8h }, { from: '03:00', for: 25m, network: 80 MB/s }]")
@@ -318,6 +329,7 @@ fn a_backup_gets_no_window_and_a_mount_is_called_by_its_real_path() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_policy_that_would_mean_something_else_as_one_file_is_not_saved() {
     let home = Home::without_policy(&without_gpu(), SPEED);
     home.write("policies/a.yaml", "timezone: UTC\nhosts: { host1: { tier: low } }\n");
@@ -333,6 +345,7 @@ hosts: { host2: { tier: high, mac: 'a8:a1:59:00:00:02', quiet: [{ from: '22:00',
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_guest_is_not_moved_away_from_the_nas_that_it_would_keep_running() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, disks: [{ storage: local-zfs }] }
@@ -349,6 +362,7 @@ tokens:";
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_nas_a_player_and_a_recorder_get_their_rules_commands_and_door() {
     let guests = "
   - { vmid: 110, kind: vm, name: truenas, host: host2, onboot: true, hostpci: ['0000:02:00.0'], disks: [{ storage: local-zfs }] }
@@ -390,6 +404,7 @@ tokens:";
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_history_too_short_to_show_habits_gets_a_door() {
     let player = "
   - vmid: 112
@@ -413,6 +428,7 @@ tokens:";
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
     let films = "{ from: '19:00', for: 3h }, { from: '21:30', for: 2h, chance: 10% }";
     let home = Home::without_policy(
@@ -427,6 +443,7 @@ fn an_evening_that_ran_late_lengthens_no_window_because_use_is_waited_for() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn no_move_is_offered_to_a_host_without_the_bridge_and_each_report_is_read_once() {
     // Without PVE's own setting, only the report of a host shows its MAC address.
     let world = without_gpu()
@@ -456,6 +473,7 @@ guests: [{ match: { any: true }, restart: true, local_disks: move }]
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
     let home = Home::without_policy(&without_gpu(), SPEED);
     let is_assumed = |advice: Value| advice["assumed"].to_string().contains("host2 draws");
@@ -473,6 +491,7 @@ fn assumed_watts_are_saved_and_called_assumed_until_the_owner_corrects_them() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn assumed_watts_do_not_make_the_host_of_the_higher_tier_the_cheaper_one() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
     let home = Home::without_policy(&WORLD.replace("storages:", third), SPEED);
@@ -490,6 +509,7 @@ hosts:
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn guests_that_a_tag_stops_get_their_own_limits_and_their_host_a_window() {
     let guests = "
   - { vmid: 111, kind: ct, name: frigate, host: host2, tags: [spot-stop], disks: [{ storage: local-zfs }], habits: [{ from: '00:00', for: 24h }] }
@@ -519,6 +539,7 @@ tokens:";
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
     let third = "  - { name: host3, version: '9.2.11', mac: 'a8:a1:59:00:00:03' }\nstorages:";
     let games = "  - { vmid: 104, kind: vm, name: games, host: host3, disks: [{ storage: local-zfs }], habits: [{ from: '19:00', for: 3h }] }\ntokens:";
@@ -534,6 +555,7 @@ fn equal_hosts_both_take_the_vote_unless_one_of_them_is_kept_on() {
 }
 
 #[test]
+#[ignore = "slow; tests/run advise runs it"]
 fn a_stopped_guest_that_starts_at_boot_is_decided_like_one_that_runs() {
     let wiki = "  - { vmid: 104, kind: ct, name: wiki, host: host2, state: stopped, onboot: true, disks: [{ storage: local-zfs }] }\ntokens:";
     let home = Home::without_policy(&without_gpu().replace("tokens:", wiki), SPEED);

@@ -847,6 +847,7 @@ fn in_an_outage_a_script_wakes_a_host_with_a_warning() {
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn up_and_down_work_without_the_service() {
     let home = Home::new();
     // This service uses the real clock; the cluster still runs forty times as fast.
@@ -860,6 +861,7 @@ fn up_and_down_work_without_the_service() {
 
 /// Only an orderly stop switches a socket on again that the wake has switched off.
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn without_the_service_a_signal_does_not_kill_a_command() {
     for (signal, expected, words) in [("TERM", 1, "Stopped."), ("HUP", 0, "host3 is on and ready")]
     {
@@ -873,6 +875,7 @@ fn without_the_service_a_signal_does_not_kill_a_command() {
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn the_demo_shows_a_day_without_a_violation() {
     let folder = tempfile::tempdir().expect("a folder");
     let requests = folder.path().join("requests.jsonl");
@@ -907,6 +910,7 @@ fn the_demo_shows_a_day_without_a_violation() {
 
 /// A guest that stays keeps its host on for months.
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn hosts_are_left_in_peace_while_a_guest_keeps_one_on() {
     let folder = TempDir::new().expect("a folder");
     let at = |name: &str| folder.path().join(name);

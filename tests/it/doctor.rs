@@ -167,6 +167,7 @@ fn a_renewed_certificate_is_reported_with_the_line_to_add() {
 }
 
 #[test]
+#[ignore = "slow; tests/run doctor runs it"]
 fn a_refused_token_is_reported_once_for_all_hosts() {
     let home = faulty_home(WORLD);
     let wrong = [("SPOT_TOKEN", "11111111-2222-3333-4444-000000000000")];
@@ -184,6 +185,7 @@ fn a_refused_token_is_reported_once_for_all_hosts() {
 /// An entry on a path replaces the inherited ones, so the lines must include every right needed
 /// there. They must not change an account that can do more than `spot`.
 #[test]
+#[ignore = "slow; tests/run doctor runs it"]
 fn the_commands_that_grant_rights_fit_the_existing_roles() {
     let home = faulty_home(WORLD);
     let on_guests = |token: &str| -> (String, String) {
@@ -253,6 +255,7 @@ fn repository_checks(home: &Home, policies: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow; tests/run doctor runs it"]
 fn a_repository_that_cannot_be_fetched_is_reported_with_a_remedy() {
     let home = faulty_home(WORLD);
     assert!(home.config.contains("policies: policies\n"), "{}", home.config);

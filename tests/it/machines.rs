@@ -70,6 +70,7 @@ fn played(name: &str, (old, new): (&str, &str), lasts: Duration) -> (Simulation,
 }
 
 #[test]
+#[ignore = "slow; tests/run machines runs it"]
 fn thirty_nights_miss_no_backup_and_waste_no_time() {
     let (stage, _) = played("machine-backup-server", ("", ""), 30 * DAY);
     let (world, backup) = (stage.world(), HostName::from("backup"));

@@ -66,6 +66,7 @@ fn a_read_that_fails_is_not_blamed_on_a_permission() {
 }
 
 #[test]
+#[ignore = "slow; tests/run notified runs it"]
 fn a_host_that_stays_on_is_reported_with_its_cause() {
     for (story, cause) in [
         ("a-vm-that-ignores-its-shutdown", "ignored its shutdown"),
@@ -123,6 +124,7 @@ fn the_end_of_a_window_is_no_all_clear_for_a_host_that_was_shut_down() {
 }
 
 #[test]
+#[ignore = "slow; tests/run notified runs it"]
 fn the_qdevice_is_not_called_back_while_one_host_lacks_its_vote() {
     let story = "the-qdevice-daemon-stops-on-the-host-that-stays";
     assert_eq!(lines(story, "the QDevice has 1 vote").len(), 2);

@@ -296,6 +296,7 @@ fn checked_within(memory_kib: u32, name: &str, text: &str) -> Option<i32> {
 }
 
 #[test]
+#[ignore = "slow; tests/run odd_inputs runs it"]
 fn no_file_needs_more_than_64_mib() {
     let many = |start: &str, piece: &str| {
         let room = (MIB - start.len()) / piece.len();

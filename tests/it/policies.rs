@@ -106,6 +106,7 @@ fn every_example_has_allowed_votes_with_which_each_host_can_sleep() {
 }
 
 #[test]
+#[ignore = "slow; tests/run policies runs it"]
 fn the_demo_names_the_rules_that_match_none_of_its_guests() {
     let folder = tempfile::tempdir().expect("a folder");
     let policy = "hosts: { host1: { tier: low } }\nguests:\n\
@@ -119,6 +120,7 @@ fn the_demo_names_the_rules_that_match_none_of_its_guests() {
 }
 
 #[test]
+#[ignore = "slow; tests/run policies runs it"]
 fn every_example_runs_in_the_demo_without_a_violation() {
     for (policies, world) in HOMES {
         let output = spot()

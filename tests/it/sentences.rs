@@ -296,6 +296,7 @@ fn a_storage_that_the_hook_script_of_its_job_enables_is_no_block() {
 }
 
 #[test]
+#[ignore = "slow; tests/run sentences runs it"]
 fn only_a_client_that_wakes_a_guest_in_vain_three_times_in_a_row_is_named() {
     let path = spot_testkit::files::path("door-woken-in-vain");
     let story = std::fs::read_to_string(path).expect("the story exists");

@@ -26,6 +26,7 @@ fn demo(folder: &TempDir) -> Talking {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut talk = demo(&folder);
@@ -70,6 +71,7 @@ fn a_person_gets_from_nothing_to_an_armed_service_in_the_demo() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn ctrl_c_at_a_question_ends_the_demo_and_leaves_nothing() {
     let folder = tempfile::tempdir().expect("a folder");
     let mut talk = demo(&folder);
@@ -225,6 +227,7 @@ fn certificate_of(url: &str) -> String {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
     let host = Host::new();
     let (code, said, ran) = host.setup(&[]);
@@ -269,6 +272,7 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
     let host = Host::of(WORLD_WITH_GUESTS);
     // The first run knows it from the advice, and the second from the policy.
@@ -313,6 +317,7 @@ fn ups_on_battery() -> SocketAddr {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn the_question_about_a_test_wake_names_an_outage() {
     let host = Host::of(WORLD_WITH_GUESTS);
     let answers = ["--yes", "--test-wake=no", "--arm=no"];
@@ -335,6 +340,7 @@ fn the_question_about_a_test_wake_names_an_outage() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn the_policy_of_init_is_not_armed_without_the_advice() {
     let host = Host::of(WORLD_WITH_GUESTS);
     let mut init = vec!["init", "--yes", "--token-file=secret", "--here=host1", &host.fingerprint];
@@ -353,6 +359,7 @@ fn the_policy_of_init_is_not_armed_without_the_advice() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
     const DROP_IN: &str = "units/spot.service.d/spot-setup-raw-frames.conf";
     let host = Host::of(WORLD_WITH_GUESTS);
@@ -379,6 +386,7 @@ fn a_door_at_the_address_of_a_guest_gets_its_capability_after_a_yes() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn on_a_standalone_host_nothing_is_changed() {
     let host = Host::new();
     host.home.write("pve/.members", r#"{ "nodename": "pve", "version": 0 }"#);
@@ -388,6 +396,7 @@ fn on_a_standalone_host_nothing_is_changed() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn on_another_machine_the_commands_are_only_printed() {
     let host = Host::new();
     let fingerprint = host.fingerprint.clone();
@@ -403,6 +412,7 @@ fn on_another_machine_the_commands_are_only_printed() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn in_a_guest_the_risk_of_a_power_cut_is_shown_before_the_question_about_arming() {
     let guest = "guests:\n  - { vmid: 100, kind: ct, name: spot, host: host1 }";
     let host =
@@ -419,6 +429,7 @@ const POLICY_FILE: &str = "etc/policies/home.yaml";
 const UNTESTED: [&str; 2] = ["--yes", "--test-wake=no"];
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
     const ZONE: &str = "timezone: America/Los_Angeles";
     let host = Host::of(&format!("\n{ZONE}{WORLD}"));
@@ -441,6 +452,7 @@ fn a_first_policy_has_the_time_zone_of_the_hosts_on_a_machine_in_utc() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_host_that_has_joined_is_added_and_one_that_has_left_is_named() {
     let host = Host::of(WORLD_WITH_GUESTS);
     host.setup(&["--connect=yes", "--accept=no"]);
@@ -479,6 +491,7 @@ policies:
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     let host = Host::of(&WORLD.replace("wol: disarmed", "wakeonlan: ''"));
     let (code, said, ran) = host.setup(&["--yes", "--test-wake=no", "--off=Mon-Fri 18:00-08:00"]);
@@ -505,6 +518,7 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
     let host = Host::of(&WORLD.replace("wol: disarmed", "state: off"));
     let (code, said, _) = host.setup(&["--yes", "--allow-off"]);
@@ -522,6 +536,7 @@ fn without_a_mac_nothing_is_promised_and_the_next_run_fills_it_in() {
 }
 
 #[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk() {
     let guest = "guests:\n  - { vmid: 100, kind: vm, host: host1, ha: started }";
     let host =

@@ -194,6 +194,7 @@ const TOLD_AT_MOST: usize = 40;
 /// every set of running hosts and every set of stops: if the conservative rule calls a stop safe,
 /// all remaining hosts stay quorate.
 #[test]
+#[ignore = "slow; tests/run votequorum runs it"]
 fn stops_that_the_cautious_rule_allows_leave_all_survivors_quorate() {
     let mut count = Count::default();
     let plain = QuorumConf::default();
@@ -218,6 +219,7 @@ fn stops_that_the_cautious_rule_allows_leave_all_survivors_quorate() {
 
 /// The same with every option of the quorum section; the rule relies on none of them.
 #[test]
+#[ignore = "slow; tests/run votequorum runs it"]
 fn no_quorum_option_makes_a_safe_stop_lose_quorum() {
     let mut count = Count::default();
     for hosts in 1..=4 {

@@ -27,6 +27,7 @@ fn a_guest_that_was_shut_down_needs_no_announcement() {
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn the_end_of_a_voters_lease_is_announced_once() {
     let sent = announcements("votes-return-as-soon-as-a-lease-ends");
     let expected = "(remark) host3 will be powered off at 12:00";

@@ -72,6 +72,7 @@ fn a_closed_pipe_is_no_success_of_a_program_that_did_not_run() {
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn no_program_runs_for_a_host_that_does_not_wake_or_whose_vote_is_needed() {
     let home = Home::of(WORLD, &POLICY.replace("00:03',", "00:99', boot_within: 2m,"));
     let _service = home.service();
@@ -159,6 +160,7 @@ guests:
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn a_test_wake_and_up_return_only_when_the_guests_of_the_host_run_again() {
     let more = "guests:
   - { vmid: 202, kind: ct, name: wiki, host: host2 }
@@ -193,6 +195,7 @@ guests:
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
     let home = etcd_home("ready_when: etcd = open", 120);
     let closed = spot_testkit::ports::free_address();
@@ -205,6 +208,7 @@ fn a_rolling_drain_gives_up_if_a_guest_is_not_ready_within_half_an_hour() {
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn a_rolling_drain_waits_until_the_guests_of_the_last_host_have_run_for_two_minutes() {
     let home = etcd_home("", super::SPEED);
     let _service = home.service();
@@ -271,6 +275,7 @@ trap exit USR1; while '$0' --config spot.yaml status > /dev/null; do kill -USR1 
 }
 
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn a_rolling_drain_goes_on_after_a_restart_of_the_service() {
     let home = Home::of(WORLD, POLICY);
     let service = home.service();

@@ -71,6 +71,7 @@ backups:
 
 /// In this morning host3 takes the vote and gives it back.
 #[test]
+#[ignore = "slow; tests/run cli runs it"]
 fn a_quiet_turn_on_a_stock_cluster_needs_three_requests() {
     let world = story::shaped(json!({ "shape": "stock" })).to_string();
     let policy = story::policy(&spot_testkit::root().join("tests/testkit/policies/stock.yaml"));
