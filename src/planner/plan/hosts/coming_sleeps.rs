@@ -118,7 +118,9 @@ fn is_scheduled_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> boo
 /// Only the report of a host shows that its network card can no longer wake it.
 fn wake_card_is_read(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
     let report = ctx.seen.report_question(host);
-    let is_read = ctx.seen.age(&report).is_some_and(|age| age < READ_AGAIN_AFTER);
+    // A reboot may have brought another driver.
+    let since = ctx.ledger.host(host).answering.max(Some(ctx.now - READ_AGAIN_AFTER));
+    let is_read = ctx.seen.answers.get(&report).is_some_and(|it| Some(it.asked.civil) >= since);
     if is_read || ctx.seen.is_machine(host) {
         return Ok(());
     }
