@@ -333,7 +333,10 @@ fn is_woken_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
         // These end by themselves, at a time that is not known.
         None => {
             !reason.for_backups()
-                && !matches!(reason.code, ReasonCode::Storage | ReasonCode::NeededGuest)
+                && !matches!(
+                    reason.code,
+                    ReasonCode::Storage | ReasonCode::NeededGuest | ReasonCode::NextVoter
+                )
         }
     });
     let then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
