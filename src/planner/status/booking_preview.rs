@@ -10,7 +10,7 @@ use spot_policy::Serves;
 
 use super::Agenda;
 use super::backup_runs::later_runs;
-use crate::ledger::{OffBooking, OnKind};
+use crate::ledger::OffBooking;
 use crate::plan::{Ending, Plan, VoteOutlook};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
@@ -104,11 +104,11 @@ impl Preview<'_> {
     }
 
     fn obstacle(&self) -> Vec<String> {
-        let outlook = self.plan.vote_outlook.hosts.get(self.host);
-        let Some((OnKind::Guests, why)) = outlook.and_then(|it| it.obstacle.as_ref()) else {
-            return Vec::new();
-        };
-        vec![format!("once {} is on, it cannot go off as long as {why}", self.host)]
+        let Preview { plan, host, .. } = *self;
+        let obstacle = plan.vote_outlook.kept_on_by_guests(host);
+        Vec::from_iter(
+            obstacle.map(|why| format!("once {host} is on, it cannot go off as long as {why}")),
+        )
     }
 
     fn leases(&self) -> Vec<String> {

@@ -411,7 +411,15 @@ impl TurnSnapshot<'_> {
             Some(_) => reason.sentence.clone(),
             None => format!("{host} stays on: {why}", why = reason.sentence),
         };
-        Some(self.held(one, &why, ends_by(&reason.code, host), until, true))
+        let held = self.held(one, &why, ends_by(&reason.code, host), until, true);
+        Some(match self.plan.vote_outlook.kept_on_by_guests(host).filter(|_| until.is_some()) {
+            Some(obstacle) => {
+                let sentence =
+                    format!("{}. After that it stays on as long as {obstacle}", held.sentence);
+                CommandView { sentence, until: None, ..held }
+            }
+            None => held,
+        })
     }
 
     fn its_blocks(&self, one: &CommandView) -> impl Iterator<Item = &Blocked> {

@@ -78,6 +78,12 @@ enum Rank {
 }
 
 impl VoteOutlook {
+    /// Why the guests of `host` will not let it go off, if that is so.
+    pub fn kept_on_by_guests(&self, host: &HostName) -> Option<&str> {
+        let (kind, why) = self.hosts.get(host)?.obstacle.as_ref()?;
+        (*kind == OnKind::Guests).then_some(why)
+    }
+
     /// The hosts that have the vote in place of a cheaper one only because they cannot go off.
     pub fn stuck_voters(&self) -> impl Iterator<Item = &HostName> {
         self.candidates.iter().filter(|voter| voter.is_stuck).map(|voter| &voter.host)
