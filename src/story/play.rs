@@ -528,7 +528,9 @@ impl ScenarioRun {
         loop {
             backend.wait_until(began.plus(waited)).await;
             let (now, changes) = (stage.clock.now().monotonic, stage.world().changes());
-            if std::mem::replace(&mut self.changes, changes) != changes {
+            // What falls due may take a further turn before it leaves a trace in the journal.
+            let is_due = plan.revisit_at.is_some_and(|edge| edge <= stage.clock.now().civil);
+            if std::mem::replace(&mut self.changes, changes) != changes || is_due {
                 self.stirred = now;
                 return;
             }
