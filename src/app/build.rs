@@ -13,7 +13,6 @@ fn main() {
     println!("cargo::rustc-env=SPOT_VERSION={}{named}", env!("CARGO_PKG_VERSION"));
 }
 
-/// Cargo also calls the profile `long` of the tests "release", because it inherits from that one.
 /// Only the profiles that are shipped optimise for size.
 fn is_release() -> bool {
     std::env::var_os("OPT_LEVEL").is_some_and(|level| level == "s")
