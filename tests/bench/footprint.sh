@@ -1,16 +1,15 @@
 #!/usr/bin/env bash
 # What the service costs its host: the program's size, its memory, and the requests of a quiet turn,
 # over one quiet hour of the simulated reference home (sixty times as fast as real time). Prints one
-# line of JSON at the end.
+# line of JSON at the end. `SPOT=PROGRAM` measures a program that is already built.
 
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 SPEED=60
 QUIET_TURNS=120 # one hour of a turn each 30 s
 
-cargo build --locked --profile dist >&2
-spot=$(pwd)/target/dist/spot
-if [ -n "${CARGO_TARGET_DIR:-}" ]; then spot=$CARGO_TARGET_DIR/dist/spot; fi
+if [ -z "${SPOT:-}" ]; then cargo build --locked --profile dist >&2; fi
+spot=$(realpath "${SPOT:-${CARGO_TARGET_DIR:-target}/dist/spot}")
 
 folder=$(mktemp -d)
 cluster= service=
