@@ -15,6 +15,7 @@ use spot_model::{
     REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid, shutting_down,
 };
 
+use super::hosts::LONG_UP;
 use super::outcome::{failed_at, gone};
 use super::{ChangeDetector, whole_seconds};
 use crate::ledger::{
@@ -682,7 +683,13 @@ fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &Obse
             (task.kind == TaskKind::Start || task.moves()) && task.started + REPORTED_WITHIN >= came
         })
     };
-    let old_report = ledger.host(&observed.host).since.is_some_and(|came| {
+    let host = ledger.host(&observed.host);
+    // A host that `spot` finds running at its first start has not come back.
+    let was_found_running = |came: Timestamp| {
+        ledger.guest(guest).last.is_none() && host.booted.is_some_and(|at| at + LONG_UP <= came)
+    };
+    let came_back = host.since.filter(|came| !was_found_running(*came));
+    let old_report = came_back.is_some_and(|came| {
         seen.at.civil < came + FIRST_REPORT && !(began >= Some(came) && started(came))
     });
     observed.status == RunState::Running && up && !old_report

@@ -18,7 +18,7 @@ use crate::reasons::{Facts, outage, storage};
 /// Two answers this far apart must both find a host ready.
 pub const READY_TWICE_APART: Duration = Duration::from_millis(2_500);
 /// A host that is up for this long at the first look is not coming up: one answer is enough.
-const LONG_UP: Duration = Duration::from_secs(600);
+pub(super) const LONG_UP: Duration = Duration::from_secs(600);
 /// How long a host that came up waits for its storages.
 const STORAGE_TIMEOUT: Duration = Duration::from_secs(180);
 /// A host whose reported uptime is this much shorter than expected has rebooted. (Reports may be 5
