@@ -1,7 +1,7 @@
 //! Whether a host can go off when its last reason ends. That is read once before the power-off is
 //! announced, so that the owner is not told a time that `spot` could know to be wrong.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -16,7 +16,7 @@ use crate::plan::constraints::inhibit::{backup_soon_at, inhibitors};
 use crate::plan::context::PlanContext;
 use crate::reasons::load::SPIKES_DELAY_AT_MOST;
 use crate::reasons::{
-    Blocked, Blocker, DesiredState, Facts, PlanResult, ReasonSource, desires, in_use,
+    Blocked, Blocker, DesiredState, Facts, PlanResult, Reason, ReasonSource, desires, in_use,
 };
 
 /// The power-off after a use is announced this far ahead.
@@ -58,20 +58,28 @@ pub enum SleepVerdict {
 pub type ComingSleeps = BTreeMap<HostName, ComingSleep>;
 
 pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> ComingSleeps {
-    let hosts = ctx.policy.hosts().keys();
-    hosts.filter_map(|host| Some((host.clone(), of_host(ctx, host, before.get(host))?))).collect()
+    // Looking ahead goes through the whole cluster, so hosts with the same end share the result.
+    let mut scheduled = BTreeMap::new();
+    let sleeps = ctx.policy.hosts().keys().filter_map(|host| {
+        let end = announced_end(ctx, host)?;
+        let needed_again = scheduled.entry(end).or_insert_with(|| scheduled_at(ctx, end));
+        let sleep = if needed_again.contains(host) {
+            ComingSleep::new(SleepVerdict::NeededAgain, ctx.now)
+        } else {
+            of_host(ctx, host, end, before.get(host))?
+        };
+        Some((host.clone(), sleep))
+    });
+    sleeps.collect()
 }
 
 fn of_host(
     ctx: &PlanContext<'_>,
     host: &HostName,
+    end: Timestamp,
     before: Option<&ComingSleep>,
 ) -> Option<ComingSleep> {
-    let (end, desired) = (announced_end(ctx, host)?, ctx.desired_state(host)?);
-    let settings = ctx.policy.host(host)?;
-    if is_scheduled_at(ctx, host, end) {
-        return Some(ComingSleep::new(SleepVerdict::NeededAgain, ctx.now));
-    }
+    let (settings, desired) = (ctx.policy.host(host)?, ctx.desired_state(host)?);
     let known = before.cloned().unwrap_or(ComingSleep::new(SleepVerdict::Unread, ctx.now));
     if ctx.now < known.next_read {
         return Some(known);
@@ -101,18 +109,20 @@ fn of_host(
     Some(ComingSleep::new(SleepVerdict::Free, ctx.now + NOTICE_BEFORE_SLEEP))
 }
 
-/// Whether a window, a booking or upkeep will keep `host` on `at` that time, as things stand.
-fn is_scheduled_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+/// The hosts that a window, a booking or upkeep will keep on `at` that time, as things stand.
+fn scheduled_at(ctx: &PlanContext<'_>, at: Timestamp) -> BTreeSet<HostName> {
     let mut then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
     then.leads.clone_from(&ctx.leads);
     let (desired, ..) = desires(&then, &ctx.ends);
-    desired.get(host).into_iter().flat_map(|state| &state.reasons).any(|reason| {
+    let is_scheduled = |reason: &Reason| {
         reason.code == ReasonCode::Ahead
             || matches!(
                 reason.source,
                 ReasonSource::Window | ReasonSource::Upkeep | ReasonSource::Signal { holds: true }
             )
-    })
+    };
+    let scheduled = desired.into_iter().filter(|(_, state)| state.reasons.iter().any(is_scheduled));
+    scheduled.map(|(host, _)| host).collect()
 }
 
 /// Only the report of a host shows that its network card can no longer wake it.
