@@ -47,6 +47,8 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
                 @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }
                 @match status.blocked_actions() {
                     0 => {},
+                    // The count would include the fault that the title has just named.
+                    _ if worst.is_some() => {},
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }
                 }
