@@ -6,6 +6,7 @@
 
 use std::fs;
 use std::io::Write;
+use std::panic::{AssertUnwindSafe, catch_unwind, resume_unwind};
 use std::path::Path;
 use std::process::{Command, Stdio};
 use std::sync::Mutex;
@@ -254,11 +255,12 @@ fn browsed(story: impl AsyncFnOnce(&Browser)) {
     let _alone = ALONE.lock().unwrap_or_else(|poisoned| poisoned.into_inner());
     let runtime =
         tokio::runtime::Builder::new_current_thread().enable_all().build().expect("a runtime");
-    runtime.block_on(async {
-        let browser = Browser::new().await;
-        story(&browser).await;
-        browser.client.clone().close().await.expect("the browser closes");
-    });
+    let browser = runtime.block_on(Browser::new());
+    // Chromium outlives its driver, so it is closed after a failure too.
+    let outcome = catch_unwind(AssertUnwindSafe(|| runtime.block_on(story(&browser))));
+    let closed = runtime.block_on(browser.client.clone().close());
+    outcome.unwrap_or_else(|panic| resume_unwind(panic));
+    closed.expect("the browser closes");
 }
 
 fn host(name: &str) -> String {
