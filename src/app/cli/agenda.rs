@@ -49,8 +49,9 @@ pub async fn agenda(config: &ConfigPath, args: &AgendaArgs) -> anyhow::Result<Ex
     if args.look.json {
         output::json(&agenda)?
     } else {
+        // A time without a date means today, even if the agenda begins on another day.
+        let console = Console::stdout(if args.from.is_some() { crate::now() } else { agenda.at });
         // Times are shown in the zone of the policies, which is the owner's.
-        let console = Console::stdout(agenda.at);
         let console = match zone {
             Some(zone) => console.in_zone(zone),
             None => console,
@@ -254,7 +255,10 @@ fn periods_outside_windows(
             let notice = next(last).filter(|it| it.kind == OnKind::Switching && next(it).is_none());
             let last = notice.unwrap_or(last);
             let until = Some(last.until).filter(|until| *until < end && !last.open);
-            named.push((first.from, until, kind_name(first.kind)));
+            // Times are shown in minutes, so a shorter period would end when it begins.
+            if until.is_none_or(|until| first.from + Duration::from_mins(1) <= until) {
+                named.push((first.from, until, kind_name(first.kind)));
+            }
         }
     }
     named
@@ -376,6 +380,17 @@ policies:
         agenda.hours.push(HostHours { host: "host2".into(), periods });
         let drawn = draw(&Console::stdout(from).in_zone(TimeZone::UTC), &agenda);
         assert!(drawn.contains("it stays on: guest 130 cannot leave"), "{drawn}");
+    }
+
+    #[test]
+    fn a_period_of_seconds_is_not_listed() {
+        let from: Timestamp = "2026-11-23T08:00:00Z".parse().unwrap();
+        let end = from + Duration::from_hours(24);
+        for (seconds, listed) in [(20, 0), (60, 1)] {
+            let (until, sentence) = (from + Duration::from_secs(seconds), String::new());
+            let period = WeekPeriod { from, until, kind: OnKind::Person, sentence, open: false };
+            assert_eq!(periods_outside_windows(&[], &[period], end).len(), listed, "{seconds} s");
+        }
     }
 
     #[test]

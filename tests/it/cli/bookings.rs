@@ -26,6 +26,8 @@ fn a_booking_is_shown_and_cancelled_by_the_command_in_its_reply() {
         assert_eq!(home.spot(&[command]).1.matches("host2 off from").count(), 2, "{command}");
         Shape::named(command).holds(&home.json(&[command, "--json"]));
     }
+    let (_, later, _) = home.spot(&["agenda", "--from", "2026-11-24"]);
+    assert!(later.contains("19:30 until") && !later.contains("off from 19:30"), "{later}");
     let cancel_tomorrow = || home.spot(&["undo", "host2", "--from", "2026-11-24"]).0;
     assert_eq!(cancel_tomorrow(), 1, "two bookings begin on that day");
     let (_, beginning) = reply.trim().rsplit_once("undo host2 --from ").expect(&reply);
