@@ -86,7 +86,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     if let Some(path) = args.path.as_deref().filter(|path| config_file::is_one(path, config)) {
         return check_config(path, args);
     }
-    let (origin, state) = place(config, args.path.as_deref())?;
+    let (origin, state) = place(config, args.path.as_deref(), "spot check PATH")?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
         anyhow::ensure!(path.exists(), format!("there is no {shown}"));
@@ -204,7 +204,7 @@ pub fn load_policy(path: &Path) -> anyhow::Result<Policy> {
 
 /// The policy of the given path, of `spot.yaml`, or of the present folder.
 pub fn find_policy(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<Policy> {
-    let (origin, state) = place(config, named)?;
+    let (origin, state) = place(config, named, "--policies PATH")?;
     let files = origin.in_force(&state);
     whole(&origin, files)
 }
@@ -233,8 +233,12 @@ fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy>
 }
 
 /// The source of the policies: the given path, the one in `spot.yaml`, or the present folder; and
-/// the state folder, which only a branch needs.
-fn place(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<(PolicyOrigin, PathBuf)> {
+/// the state folder, which only a branch needs. `usage` shows how the command takes a path.
+fn place(
+    config: &ConfigPath,
+    named: Option<&Path>,
+    usage: &str,
+) -> anyhow::Result<(PolicyOrigin, PathBuf)> {
     let folder = |path: &Path| Ok((PolicyOrigin::Folder(path.to_owned()), PathBuf::new()));
     if let Some(path) = named {
         return folder(path);
@@ -249,9 +253,10 @@ fn place(config: &ConfigPath, named: Option<&Path>) -> anyhow::Result<(PolicyOri
         folder(Path::new(HERE))
     } else {
         let config = config.path.display();
-        anyhow::bail!(format!(
-            "which policies? There is no {config} and no ./{HERE}: name a file or folder"
-        ))
+        anyhow::bail!(
+            "which policies? There is no {config} and no ./{HERE}: name a file or folder with \
+             `{usage}`"
+        )
     }
 }
 

@@ -547,6 +547,8 @@ fn policies_are_checked_and_their_windows_listed_without_a_cluster() {
     assert!(code == 2 && err.contains("host4"), "{code}: {err}");
     let (code, _, err) = run(&["check", "--config", "none.yaml"]);
     assert!(code == 2 && err.contains("which policies"), "{code}: {err}");
+    let (code, _, err) = run(&["agenda", "--config", "none.yaml"]);
+    assert!(code == 2 && err.contains("--policies"), "{code}: {err}");
 }
 
 /// Three equal votes; host2 has another MAC address than its owner believes, and a container that
