@@ -106,11 +106,12 @@ fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
     for (host, hours) in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
         let guests = list(guests.map(|guest| &guest.label));
-        lines.extend(
-            (!guests.is_empty()).then(|| {
-                format!("spot stops {guests} whenever {host} sleeps; that host is {hours}.")
-            }),
-        );
+        lines.extend((!guests.is_empty()).then(|| {
+            format!(
+                "spot stops {guests} whenever {host} sleeps. In an ordinary week, that host \
+                     is {hours}."
+            )
+        }));
     }
     for once in advice.moves_once.iter().filter(|it| it.by_spot) {
         lines.push(format!(
