@@ -338,7 +338,7 @@ pub struct DemoArgs {
     /// Simulate this cluster instead of the built-in one
     #[arg(long, value_name = "FILE")]
     pub world: Option<PathBuf>,
-    /// Number of days to simulate. The default is one; with --page, the demo runs until Ctrl-C
+    /// Number of days to simulate. The default is one, or 30 with --page
     #[arg(long, value_name = "N")]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=30))]
     pub days: Option<u16>,

@@ -17,7 +17,7 @@ const CODE_HELP: &str = "write the code of the problem, such as `stays_on`";
 section! {
     /// A problem that you accept: spot still lists it, but sends no notification.
     pub struct AcceptedProblem {
-        /// The code of the problem, as the weekly notification names it.
+        /// The code of the problem, as `spot why` and the web UI show it.
         "problem" code: String = CODE, String::new(), needs CODE_HELP;
         /// The host, VMID, door or backup job that the problem is about. Leave it out if the
         /// problem names none.

@@ -118,7 +118,7 @@ section! {
     /// How a host is woken, if a plain magic packet is not enough.
     pub struct WakeHints {
         /// The ways to switch it on, tried one after the other: `packet` (Wake-on-LAN), or the name
-        /// of a BMC, smart plug or URL under `ways:` in `spot.yaml`.
+        /// of a BMC, smart plug, URL or program under `ways:` in `spot.yaml`.
         "by" by: Vec<String> = WAYS, Vec::new();
         /// The broadcast address of its network, such as 192.168.1.255.
         "broadcast" broadcast: Option<Ipv4Addr> = BROADCAST, None;

@@ -153,7 +153,7 @@ pub const FILE: Section = Section {
         key("clock", Words(&["check", "trust"]), "`check`", "With `check` nothing is powered off unless systemd says that the clock is synchronised.").restart(),
         key("wake_only", OneOrMore(&ADDRESS), "", "Wake-on-LAN packets go to these addresses and nowhere else. This is meant for tests with a simulated cluster."),
         key("machines", Named(&Keys(&MACHINE)), "", "Machines outside the cluster that spot switches too, such as a NAS or a backup server."),
-        key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs and URLs that switch a host on or measure its power draw. A policy names them in `wake.by` and `watts.from`."),
+        key("ways", Named(&Keys(&WAY)), "", "BMCs, smart plugs, URLs and programs that switch a host on or measure its power draw. A policy names them in `wake.by` and `watts.from`."),
         key("page", Keys(&PAGE), "", "The web UI and the metrics. Without this key both are disabled."),
         key("doors", Named(&Keys(&DOOR)), "", "A door starts a guest or wakes a host when a client connects, and keeps it on while requests arrive."),
         key("signals", Named(&Keys(&SIGNAL)), "", "Values that spot reads from other systems, such as the state of a UPS, for `when`, `rest_when` and `cheapest` in policies."),

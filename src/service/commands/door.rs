@@ -2,8 +2,7 @@
 //! user's command forbids that.
 //!
 //! If a user shut down the host or guest, or ended its lease, while the door was in use, further
-//! requests do not undo that. The door must first have been idle. A host that was shut down
-//! manually stays off for as long as its schedule is paused.
+//! requests do not undo that. The door must first have been idle.
 
 use jiff::Timestamp;
 use spot_messages::about;
