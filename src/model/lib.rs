@@ -79,10 +79,11 @@ pub const REPORTED_WITHIN: Duration = Duration::from_secs(15);
 /// started). Only `civil` is valid across a restart. If the two diverge, the clock was changed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Moment {
+    /// Time since this run started; never adjusted. It comes first, so that moments keep their
+    /// order when the wall clock is set back.
+    pub monotonic: Duration,
     /// The wall clock.
     pub civil: Timestamp,
-    /// Time since this run started; never adjusted.
-    pub monotonic: Duration,
 }
 
 impl Moment {
