@@ -126,11 +126,10 @@ impl BlockCode {
                 MINOR.with(&[KeepsOn, AwaitsTask])
             }
             BackupSoon | BusyWhile | ServesGuests => MINOR.with(&[KeepsOn, IntendedWait]),
-            Ceph | GuestCannotCome | Ha | Unread => MINOR.with(&[KeepsOn]),
-            Door | Evidence | FrozenUnknown | GuestLocked | KnockUnread | Maintenance | NoOff
-            | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost | Unwatched | WayUnknown => {
-                MINOR
-            }
+            Ceph | Ha | Unread => MINOR.with(&[KeepsOn]),
+            Door | Evidence | FrozenUnknown | GuestCannotCome | GuestLocked | KnockUnread
+            | Maintenance | NoOff | Obstacle | PoolExchange | PowerOffsAnHour | UnknownHost
+            | Unwatched | WayUnknown => MINOR,
             GuestInUse => MINOR.with(&[IntendedWait]),
             GuestNeeded => MINOR.with(&[KeepsOn, Need, Lasting, IntendedWait]),
             GuestStays | StorageMounted => MINOR.with(&[KeepsOn, Lasting]),

@@ -195,17 +195,15 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
 
 /// Whether an inhibitor has kept a host on for two hours.
 fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    use BlockCode::{Busy, GuestCannotCome, GuestStays, RestInVain, VotesShort, ZfsScan};
+    use BlockCode::{Busy, GuestStays, RestInVain, VotesShort, ZfsScan};
     // A host whose API fails only seems inhibited, and a vote would hide that fault.
     let own_reads = [Question::Ceph(host.clone()), Question::Pools(host.clone())];
     if own_reads.iter().all(|question| ctx.seen.gap(question).is_some()) {
         return false;
     }
     ctx.ledger.blocked.iter().any(|(key, block)| {
-        let is_no_inhibitor = matches!(
-            key.code,
-            Busy | GuestCannotCome | GuestStays | RestInVain | VotesShort | ZfsScan
-        );
+        let is_no_inhibitor =
+            matches!(key.code, Busy | GuestStays | RestInVain | VotesShort | ZfsScan);
         let inhibits = key.host.as_ref() == Some(host) && key.code.keeps_on() && !is_no_inhibitor;
         inhibits && !ctx.replan_if_future(block.since + TURN_LASTS)
     })
