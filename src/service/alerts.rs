@@ -416,10 +416,15 @@ fn event_alerts(
 /// status must show that time before the notification is sent.
 pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestamp, Duration)> {
     let alert = power_off_alert(host, status)?;
-    let stays =
-        status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
+    let stays = carries_guests(host, status)
+        || status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
     let end = host.reasons_end().filter(|_| !stays && delay_of_sleep(host, status).is_none())?;
     Some((end, alert.after))
+}
+
+/// Whether its guests will have no other place once all windows and leases have ended.
+fn carries_guests(host: &HostView, status: &Status) -> bool {
+    status.night.iter().any(|carrier| carrier.host == host.name)
 }
 
 fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
@@ -522,6 +527,12 @@ fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
         said.1 = format!(
             "{}; with `in_use: wait` in its rule, a guest is not stopped while it is in use",
             said.1
+        );
+    }
+    if carries_guests(host, status) {
+        said.0 = format!(
+            "{name} is due to be powered off at {until}, but it may have to stay on for guests \
+             that no other host can take"
         );
     }
     let severity = match delay_of_sleep(host, status) {

@@ -2,12 +2,18 @@
 
 use super::{exit_and_output, spot};
 
-/// The notifications of a story that announce a power-off of host3.
-fn announcements(story: &str) -> Vec<String> {
+/// The log of a story, with its notifications.
+fn play(story: &str) -> String {
     let file = spot_testkit::files::path(story);
     let played = spot().args(["demo", "-v", "--story"]).arg(file).output().expect("it runs");
     let (code, out, err) = exit_and_output(&played);
     assert_eq!(code, 0, "{out}{err}");
+    out
+}
+
+/// The notifications of a story that announce a power-off of host3.
+fn announcements(story: &str) -> Vec<String> {
+    let out = play(story);
     let sent = out.lines().filter_map(|line| Some(line.split_once("notification ")?.1));
     sent.filter(|one| one.contains("host3 will be powered off")).map(str::to_owned).collect()
 }
@@ -32,4 +38,11 @@ fn the_end_of_a_voters_lease_is_announced_once() {
     let sent = announcements("votes-return-as-soon-as-a-lease-ends");
     let expected = "(remark) host3 will be powered off at 12:00";
     assert!(matches!(&sent[..], [one] if one.starts_with(expected)), "{sent:?}");
+}
+
+#[test]
+fn a_host_that_carries_guests_is_not_said_to_go_off() {
+    let log = play("a-guest-that-cannot-come-does-not-end-the-need-for-a-helper");
+    assert!(log.contains("at 08:30, but it may have to stay on for guests"), "{log}");
+    assert!(!log.contains("host2 is no longer needed"), "{log}");
 }
