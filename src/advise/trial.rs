@@ -19,7 +19,7 @@ use spot_policy::{InUse, Policy, Qnetd};
 use spot_service::PolicyUpdate;
 use spot_sim::{MissedUse, Tally, World};
 use spot_story::copy::{self, Original};
-use spot_story::play::{CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation, play};
+use spot_story::play::{CompletedTurn, Hooks, Pace, Scenario, ScenarioEvent, Simulation, play};
 
 use super::home::Home;
 use super::jobs::longest_backup;
@@ -416,8 +416,8 @@ impl Hooks for CauseCounter {
         Some(STRIDE)
     }
 
-    fn is_in_haste(&self) -> bool {
-        true
+    fn pace(&self) -> Pace {
+        Pace::InHaste
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {

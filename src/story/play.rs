@@ -53,10 +53,25 @@ const CALM: Duration = Duration::from_secs(300);
 /// The same for a run in haste: PVE has reported what happened, and a turn has seen that.
 const CALM_IN_HASTE: Duration = Duration::from_secs(40);
 
-/// While work is under way, [`Hooks::turns_on_change`] looks at the cluster in these steps …
+/// While work is under way, [`Pace::OnChange`] looks at the cluster in these steps …
 const BUSY_STEP: Duration = Duration::from_secs(2);
 /// … and lets at most this time pass without a turn.
 const BUSY_PAUSE: Duration = Duration::from_secs(30);
+
+/// How soon turns are skipped, if [`Hooks::turn_interval`] allows it. The closest pace comes first.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Pace {
+    /// Five minutes after the last change, and after the last read for which a turn came early.
+    Close,
+    /// Five minutes after the last change.
+    #[default]
+    Usual,
+    /// As soon as nothing is under way. Some steps then come minutes late.
+    InHaste,
+    /// Soon after each change, and also while `spot` waits for a boot or a task. A step may come
+    /// some seconds late.
+    OnChange,
+}
 
 /// The input of a run: a simulated cluster, its policy, and the requests to the service.
 pub struct Scenario {
@@ -149,16 +164,8 @@ pub trait Hooks: 'static {
         None
     }
 
-    /// Whether turns are skipped as soon as nothing is under way. Some steps then come minutes
-    /// late.
-    fn is_in_haste(&self) -> bool {
-        false
-    }
-
-    /// Whether turns are skipped also while `spot` waits for a boot or a task, and soon after each
-    /// change. That is for runs of weeks; a step may come some seconds late.
-    fn turns_on_change(&self) -> bool {
-        false
+    fn pace(&self) -> Pace {
+        Pace::default()
     }
 
     /// Called before each turn, for people who react to what they see. Returns what they do now.
@@ -454,7 +461,7 @@ impl ScenarioRun {
             if at >= self.lasts {
                 return None;
             }
-            if hooks.turns_on_change() {
+            if hooks.pace() == Pace::OnChange {
                 self.wait_for_change(stage, service.backend(), &report, &**hooks).await;
             } else {
                 self.wait_for_next_turn(stage, service.backend(), &report, &**hooks).await;
@@ -561,13 +568,13 @@ impl ScenarioRun {
         // Turns with work in progress are not skipped: after a leap, every answer would be
         // outdated.
         let planned = !report.published.plan.moves.is_empty();
-        let (is_busy, in_haste) = (until < began.monotonic + QUIET, hooks.is_in_haste());
-        if planned || !report.entries.is_empty() || is_busy && !in_haste {
+        let is_busy = until < began.monotonic + QUIET;
+        if planned || !report.entries.is_empty() || is_busy && hooks.pace() == Pace::Close {
             self.stirred = began.monotonic;
         }
         wait(until).await;
         let Some(stride) = hooks.turn_interval().filter(|_| !is_busy) else { return };
-        let calm = if in_haste { CALM_IN_HASTE } else { CALM };
+        let calm = if hooks.pace() == Pace::InHaste { CALM_IN_HASTE } else { CALM };
         let edge = report.published.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
         let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
         let latest = (began.monotonic + edge.min(stride)).min(next);

@@ -17,10 +17,10 @@ use spot_service::alerts::{Alert, AlertKey, Severity};
 use spot_service::journal::{JournalStore, StoredEntry};
 use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, Submission, entry_view};
-use spot_sim::{LoggedEvent, Tally};
+use spot_sim::{LoggedEvent, Tally, World};
 
 use super::format::Story;
-use super::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+use super::play::{self, CompletedTurn, Hooks, Pace, Scenario, ScenarioEvent, Simulation};
 use super::truth::GroundTruth;
 
 /// The interval of turns while nothing happens: ten times as long as in real use, with the same
@@ -75,6 +75,7 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
         interrupted: Cell::default(),
         lines: RefCell::default(),
         backups: RefCell::default(),
+        backups_read_at: Cell::default(),
         asked: RefCell::default(),
         shown: RefCell::default(),
         notices: RefCell::default(),
@@ -142,6 +143,8 @@ struct RecordingHooks<K> {
     interrupted: Cell<bool>,
     lines: RefCell<Vec<LogLine>>,
     backups: RefCell<BTreeSet<(Timestamp, Vmid)>>,
+    /// The simulated cluster's count of changes when its backup logs were last read.
+    backups_read_at: Cell<Option<u64>>,
     asked: RefCell<Vec<(Duration, Request)>>,
     shown: RefCell<Vec<(Duration, CodesBySubject)>>,
     notices: RefCell<Vec<(Duration, BTreeSet<String>)>>,
@@ -149,6 +152,16 @@ struct RecordingHooks<K> {
     ended: RefCell<Vec<(Duration, AlertKey)>>,
     /// When the current turn began.
     now: Cell<Duration>,
+}
+
+impl<K> RecordingHooks<K> {
+    /// The end of a backup is a change of the cluster, so its logs are read only after a change.
+    fn note_backups(&self, world: &World) {
+        let changes = Some(world.changes());
+        if self.backups_read_at.replace(changes) != changes {
+            self.backups.borrow_mut().extend(world.completed_backups());
+        }
+    }
 }
 
 impl<K: Hooks> Hooks for RecordingHooks<K> {
@@ -163,6 +176,10 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
 
     fn turn_interval(&self) -> Option<Duration> {
         self.other.turn_interval()
+    }
+
+    fn pace(&self) -> Pace {
+        self.other.pace()
     }
 
     fn sends(&self, call: &Call) {
@@ -216,7 +233,7 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             LogLine { at: kept.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
-        self.backups.borrow_mut().extend(stage.world().completed_backups());
+        self.note_backups(&stage.world());
         let status = turn.report.status();
         let about = problems(status);
         let mut shown = self.shown.borrow_mut();

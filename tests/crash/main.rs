@@ -20,9 +20,10 @@ use std::sync::{Arc, Mutex};
 
 use libtest_mimic::{Arguments, Failed, Trial};
 use spot_story::Story;
+use spot_story::play::Pace;
 use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
-use spot_testkit::{files, home, log, sample, storm};
+use spot_testkit::{files, home, log, pace, sample, storm};
 
 /// How many storms of each home are tested, and at how many of their requests each is stopped.
 const STORMS: [(&str, usize); 5] =
@@ -67,7 +68,9 @@ fn main() {
         if STORIES.contains(&file.name.as_str()) {
             Trial::test(file.name.clone(), move || survives_every_stop(&file))
         } else {
-            Trial::test(file.name.clone(), move || ends_as_expected(&file))
+            Trial::test(file.name.clone(), move || {
+                pace::check(&file, |pace| ends_as_expected(&file, pace))
+            })
         }
     };
     let files = files::all().into_iter().filter(|file| !file.pending);
@@ -107,8 +110,8 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 /// Plays a story without a stop, and judges it as the suite `stories` does.
-fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
-    let (played, verdicts) = home::play_story(story, None);
+fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
+    let (played, verdicts) = home::play_story(story, pace, None);
     let faults = [
         files::failed(&verdicts),
         played.unexpected_warnings.clone(),
@@ -120,9 +123,9 @@ fn play_undisturbed(story: &Story) -> Result<Played, Failed> {
 }
 
 /// Stops a story at some of its requests, evenly distributed: its expectations must still be met.
-fn ends_as_expected(file: &File) -> Result<(), Failed> {
+fn ends_as_expected(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(&story)?;
+    let undisturbed = play_undisturbed(&story, pace)?;
     let worth = worth_stopping_at(&undisturbed);
     let step = worth.len().div_ceil(STOPS_OF_A_STORY).max(1);
     // `Unmeant` is left out: without its journal entry, a host may stay on for half an hour after a
@@ -134,7 +137,7 @@ fn ends_as_expected(file: &File) -> Result<(), Failed> {
     stops.rotate_left(first);
     stops.truncate(usize::try_from(setting("SPOT_CRASH_STOPS").unwrap_or(1))?);
     for ((request, words, _), stop) in stops {
-        let (played, verdicts) = home::play_story(&story, Some(Halt { request, stop }));
+        let (played, verdicts) = home::play_story(&story, pace, Some(Halt { request, stop }));
         let timed = TIMED_TO_THE_SECOND.contains(&file.name.as_str());
         let mut faults = if timed { Vec::new() } else { files::failed(&verdicts) };
         faults.extend(played.kept_its_promises().err());
@@ -172,7 +175,7 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
 
 fn survives_every_stop(file: &File) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(&story)?;
+    let undisturbed = play_undisturbed(&story, Pace::Close)?;
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
         for stop in [Stop::Unmeant, Stop::Unasked, Stop::Unanswered] {
@@ -180,7 +183,7 @@ fn survives_every_stop(file: &File) -> Result<(), Failed> {
             if stop == Stop::Unmeant && !first {
                 continue;
             }
-            let (played, _) = home::play_story(&story, Some(Halt { request, stop }));
+            let (played, _) = home::play_story(&story, Pace::Close, Some(Halt { request, stop }));
             if let Err(fault) = same_end(&undisturbed, &played) {
                 faults.push(format!("stopped at request {request} ({words}), {stop:?}: {fault}"));
             }

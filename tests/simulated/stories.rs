@@ -12,12 +12,13 @@ mod remedies;
 use std::rc::Rc;
 
 use libtest_mimic::{Arguments, Failed, Trial};
+use spot_story::play::Pace;
 use spot_story::{
     Story, block_on_local, judge, record_beside, unexpected_warnings, vacuous_expectations,
 };
 use spot_testkit::files::File;
 use spot_testkit::statements::Statements;
-use spot_testkit::{files, sample};
+use spot_testkit::{files, pace, sample};
 
 /// The sample has every twelfth story, and those that have changed since the last commit.
 const SAMPLE_EVERY: usize = 12;
@@ -68,15 +69,21 @@ fn with_other_doors(file: File) -> Option<Trial> {
 }
 
 fn ends_as_it_should(file: &File, story: &Story) -> Result<(), Failed> {
-    let statements = Rc::new(Statements::default());
+    match pace::check(file, |pace| play(story, pace)) {
+        Ok(()) if file.pending => {
+            Err("it ends well: take its name off tests/stories/PENDING".into())
+        }
+        Err(_) if file.pending => Ok(()),
+        verdict => verdict,
+    }
+}
+
+fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
+    let statements = Rc::new(Statements::at_pace(pace));
     let (record, _) = block_on_local(record_beside(story, &statements));
     let mut failed = files::failed(&judge(story, &record));
     failed.extend(unexpected_warnings(story, &record));
     failed.extend(statements.failures(story));
     failed.extend(vacuous_expectations(story, &record));
-    match (failed.is_empty(), file.pending) {
-        (true, false) | (false, true) => Ok(()),
-        (true, true) => Err("it ends well: take its name off tests/stories/PENDING".into()),
-        (false, false) => Err(failed.join("\n").into()),
-    }
+    if failed.is_empty() { Ok(()) } else { Err(failed.join("\n").into()) }
 }

@@ -24,7 +24,7 @@ use spot_service::{
 };
 use spot_sim::guests::Guest;
 use spot_sim::{Tally, World};
-use spot_story::play::{self, CompletedTurn, Hooks, Simulation};
+use spot_story::play::{self, CompletedTurn, Hooks, Pace, Simulation};
 use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use tokio::sync::Notify;
 
@@ -260,7 +260,7 @@ pub fn play_until_calm(home: Home, halt: Option<Halt>, earliest: Duration) -> Pl
 }
 
 /// Plays a story file, and returns the verdicts on its expectations.
-pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
+pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     let policies = match story.home().policy {
         PolicyUpdate::Valid { policy, .. } | PolicyUpdate::Remembered { policy, .. } => {
             [("policy.yaml".to_owned(), Ok(*policy))].into()
@@ -269,7 +269,8 @@ pub fn play_story(story: &Story, halt: Option<Halt>) -> (Played, Vec<Verdict>) {
     };
     let (name, turn_interval) = (story.name.clone(), Some(STRIDE));
     let statements = halt.is_none().then(Statements::default);
-    let recorder = Recorder { name, policies, turn_interval, statements, ..Recorder::new(halt) };
+    let recorder =
+        Recorder { name, policies, turn_interval, pace, statements, ..Recorder::new(halt) };
     let recorder = Rc::new(recorder);
     let (record, stage) = block_on_local(record_beside(story, &recorder));
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
@@ -332,6 +333,7 @@ struct Recorder {
     halt: Option<Halt>,
     calm_from: Option<Duration>,
     turn_interval: Option<Duration>,
+    pace: Pace,
     journal: PathBuf,
     _folder: tempfile::TempDir,
     asked: RefCell<Vec<Asked>>,
@@ -380,6 +382,7 @@ impl Recorder {
             halt,
             calm_from: None,
             turn_interval: None,
+            pace: Pace::default(),
             statements: None,
             watch: Watch::new(&journal),
             journal,
@@ -583,6 +586,10 @@ impl Hooks for Recorder {
 
     fn turn_interval(&self) -> Option<Duration> {
         self.turn_interval
+    }
+
+    fn pace(&self) -> Pace {
+        self.pace
     }
 
     /// Records every call that changes something.

@@ -3,6 +3,7 @@
 pub mod files;
 pub mod home;
 pub mod log;
+pub mod pace;
 pub mod ports;
 pub mod running;
 pub mod sample;

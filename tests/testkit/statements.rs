@@ -16,14 +16,17 @@ use std::time::Duration;
 use events::{Home, Input};
 use monitors::Monitors;
 use spot_model::request::{Request, RequestResult};
-use spot_story::play::{CompletedTurn, Hooks, ScenarioEvent, Simulation};
+use spot_story::play::{CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story};
 use successes::Successes;
 use times::AnnouncedTimes;
 
 /// Observes one play, either as its hooks or as a part of other hooks.
 #[derive(Default)]
-pub struct Statements(RefCell<Checks>);
+pub struct Statements {
+    checks: RefCell<Checks>,
+    pace: Pace,
+}
 
 #[derive(Default)]
 struct Checks {
@@ -38,13 +41,17 @@ struct Checks {
 }
 
 impl Statements {
+    pub fn at_pace(pace: Pace) -> Statements {
+        Statements { pace, ..Statements::default() }
+    }
+
     pub fn note_request(&self, request: &Request) {
-        self.0.borrow_mut().requests.push(request.clone());
+        self.checks.borrow_mut().requests.push(request.clone());
     }
 
     /// The false statements since the last call, each with the time at which it proved false.
     pub fn take_false(&self) -> Vec<(Duration, String)> {
-        std::mem::take(&mut self.0.borrow_mut().found)
+        std::mem::take(&mut self.checks.borrow_mut().found)
     }
 
     /// The same as lines for the report about `story`.
@@ -59,6 +66,10 @@ impl Hooks for Statements {
         Some(STRIDE)
     }
 
+    fn pace(&self) -> Pace {
+        self.pace
+    }
+
     async fn asks(
         &self,
         request: &Request,
@@ -69,12 +80,12 @@ impl Hooks for Statements {
     }
 
     fn happens(&self, _stage: &Simulation, event: &ScenarioEvent) {
-        self.0.borrow_mut().inputs.extend(Input::all_of(event));
+        self.checks.borrow_mut().inputs.extend(Input::all_of(event));
     }
 
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let Checks { successes, times, monitors, requests, inputs, found } =
-            &mut *self.0.borrow_mut();
+            &mut *self.checks.borrow_mut();
         let (mut world, published) = (stage.world(), &turn.report.published);
         let events = world.take_events();
         let home = Home { world: &world, published };

@@ -20,7 +20,7 @@ use spot_service::journal::{Journal, JournalStore};
 use spot_service::outbox::{NoticeContent, Outbox};
 use spot_service::{Command, CommandReply, PolicyUpdate, entry_view};
 use spot_story::block_on_local;
-use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
+use spot_story::play::{self, CompletedTurn, Hooks, Pace, Scenario, ScenarioEvent, Simulation};
 use spot_testkit::statements::Statements;
 
 use crate::costs::Meter;
@@ -232,8 +232,8 @@ impl Hooks for Run {
         self.meter.as_ref().is_none_or(|meter| meter.skips_turns).then_some(STRIDE)
     }
 
-    fn turns_on_change(&self) -> bool {
-        true
+    fn pace(&self) -> Pace {
+        Pace::OnChange
     }
 
     fn reactions(&self, stage: &Simulation) -> Vec<ScenarioEvent> {

@@ -1,5 +1,6 @@
 # Somebody opens the app in the minute in which the server is shut down, and tries again every few minutes. The film
 # starts within a quarter of an hour.
+# This is a race.
 home: reference
 hosts:
   - { name: host3, state: on }

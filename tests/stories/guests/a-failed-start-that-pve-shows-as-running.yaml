@@ -1,5 +1,6 @@
 # A container cannot start. PVE lists it as running for some seconds during each attempt.
 # spot does not take that for a start and a shutdown from inside. It tries again, and warns the owner.
+# This is a race.
 home: reference
 hosts:
   - { name: host2, state: off }

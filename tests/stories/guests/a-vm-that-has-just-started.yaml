@@ -1,5 +1,6 @@
 # VM 150 prefers host1, which has no room for its 8 GiB. Its owner starts it on host2 at 10:00. While it boots it uses a
 # twentieth of that, and three minutes later all: it must not have moved to host1 meanwhile.
+# This is a race.
 home: reference
 guests:
   - { vmid: 110, kind: vm, name: photos, host: host1, memory_mib: 9216, disks: [{ storage: nas }] }

@@ -1,4 +1,5 @@
 # PVE starts a guest at boot that spot had shut down. Its report shows that seconds later, and spot sends no start of its own.
+# This is a race.
 home: reference
 hosts:
   - { name: host2, state: off }

@@ -2,6 +2,7 @@
 # Meanwhile the owner starts the work VM there: he needs it.
 # It was started manually, so it keeps running. host2 stays on, and the build VM runs again.
 # At nine he shuts the work VM down. host2 sleeps, and on Tuesday only the build VM is started.
+# This is a race.
 home: reference
 guests:
   - { vmid: 201, kind: vm, name: work, host: host2, state: stopped, tags: [office], disks: [{ storage: nas }] }

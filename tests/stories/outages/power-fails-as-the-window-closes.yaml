@@ -2,6 +2,7 @@
 # No guest is migrated from a lost host, and none is started elsewhere.
 # anna requests the desktop by number. It is on host2, so host2 is woken; the power returns at 18:03.
 # The desktop runs for her. Then both guests move to host1, and host2 sleeps.
+# This is a race.
 home: reference
 guests:
   - { vmid: 102, onboot: true }

@@ -1,4 +1,5 @@
 # A container with the same hours as the host that it prefers runs there every day.
+# This is a race.
 home: reference
 hosts: [{ name: host2, state: off }]
 guests: [{ vmid: 130, kind: ct, name: work, host: host1, state: stopped, disks: [{ storage: nas }] }]

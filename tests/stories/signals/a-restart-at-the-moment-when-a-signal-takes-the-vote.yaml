@@ -1,5 +1,6 @@
 # spot is restarted when host3 has been on for builds for exactly two hours. host3 takes the vote as it would have,
 # and that is a reason to start the batch work of host2 again on host1.
+# This is a race.
 home: stock
 policy:
   timezone: Europe/Berlin
