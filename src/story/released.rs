@@ -10,7 +10,7 @@ use std::time::Duration;
 use serde::Serialize;
 use spot_model::{Door, DoorTarget, Here, Mode, Vmid};
 use spot_planner::ledger::Ledger;
-use spot_planner::status::Status;
+use spot_planner::status::{BookingView, Status};
 use spot_policy::text::{self, PolicyFile};
 use spot_service::PolicyUpdate;
 use spot_service::journal::{Journal, JournalStore};
@@ -227,6 +227,63 @@ fn what_version_0_4_0_left_in_force_is_in_force_again() {
         ("certificate_ends", "2030-01-07T04:45:36.977185541Z", false),
         ("scrub_overdue", "2030-01-07T04:45:36.977185541Z", true),
         ("wake_failing", "2030-01-07T04:25:02.637982535Z", false),
+    ] {
+        let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
+        let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
+        assert_eq!(found, Some((since.to_owned(), accepted)), "{code}");
+    }
+}
+
+#[test]
+fn what_version_0_5_0_left_in_force_is_in_force_again() {
+    let (status, ledger) = reopen("journal-6");
+    let own = [
+        "host2 awake for phone until 2030-05-01T12:00:00Z: music",
+        "ledger: host2 has 3 leases",
+        "host3 awake for anna until 2030-04-01T12:00:00Z, guest 222",
+        "host3 awake for ben (job 63480372) until 2030-01-07T07:58:18.110814641Z: sh",
+        "host8 awake for 127.0.0.1 until 2030-11-03T06:06:51.522056258Z, guest 208: games",
+        "host17 is awake: at_work",
+        "host18 is resting: nothing",
+        "host19 is awake: guest_by_hand",
+        "host21 is resting: booked_off",
+        "guest 218 will be started again: shut_down",
+    ];
+    let replaced = ["ledger: host2 has", "host8 awake for"];
+    let same =
+        IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|old| line.starts_with(old)));
+    assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
+
+    let bookings = status.bookings.iter().map(|booking| {
+        let BookingView { host, by, from, until, .. } = booking;
+        format!("{host} {} for {by} from {from} until {until}", booking.state())
+    });
+    assert_eq!(
+        Vec::from_iter(bookings),
+        [
+            "host21 off for anna from 2030-01-07T06:20:00Z until 2030-04-01T00:00:00Z",
+            "host21 off for ben from 2030-05-06T00:00:00Z until 2030-05-07T00:00:00Z",
+            "host21 off for phone from 2030-06-03T00:00:00Z until 2030-06-17T00:00:00Z",
+            "host13 on for anna from 2030-07-01T10:00:00Z until 2030-07-01T12:00:00Z",
+        ]
+    );
+    let requested = status.guests.iter().filter(|guest| guest.started_on_request);
+    assert_eq!(Vec::from_iter(requested.map(|guest| guest.vmid.0)), [208, 209, 222]);
+
+    let host = |name: &str| ledger.host(&name.into());
+    for (name, watt_hours) in [("filer", 41), ("host1", 17), ("host16", 46), ("host7", 19)] {
+        let (month, used) = host(name).energy.months().next().unwrap();
+        let counted = used.all().millijoules / 3_600_000;
+        assert!(month == "2030-01" && counted.abs_diff(watt_hours) <= 1, "{name}: {counted} Wh");
+    }
+    assert_eq!((host("host4").boots.back(), host("host7").boots.back()), (Some(&77), Some(&122)));
+    assert!(host("host4").hooks.prepared.is_some(), "the hook after its wake is still owed");
+    assert!(host("host20").unproven_because.is_some(), "its wake has failed");
+
+    for (code, since, accepted) in [
+        ("certificate_ends", "2030-01-07T04:45:32.720871254Z", false),
+        ("scrub_overdue", "2030-01-07T04:45:32.720871254Z", true),
+        ("wake_failing", "2030-01-07T04:25:15.719548796Z", false),
     ] {
         let problem = status.problems.iter().find(|problem| problem.code.as_str() == code);
         let found = problem.map(|problem| (problem.since.to_string(), problem.accepted));
