@@ -1,0 +1,260 @@
+//! Compares what the laws say must be equal. It knows no wishes, and looks at no log and no power.
+
+use std::collections::BTreeSet;
+use std::time::Duration;
+
+use serde::Serialize;
+use spot_model::Vmid;
+
+use crate::play::{Exchange, play};
+use crate::sequence::{Order, SPARE_GUEST, Sequel, Sequence, Step, USUAL_GUEST, Verb, clock_time};
+use crate::standing::{Instruction, Kind};
+
+/// A command is taken this much before or after the time of the status that shows it.
+const TURN_TAKES: Duration = Duration::from_secs(10);
+
+/// Law 4, that a booking keeps its times, has stories instead.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Law {
+    #[serde(rename = "1")]
+    UndoTakesBackOne = 1,
+    #[serde(rename = "2")]
+    RepeatingCountsOnce = 2,
+    #[serde(rename = "3")]
+    NothingEndsInSilence = 3,
+    #[serde(rename = "5")]
+    UsualHoursStay = 5,
+}
+
+pub const LAWS: [Law; 4] = [
+    Law::UndoTakesBackOne,
+    Law::RepeatingCountsOnce,
+    Law::NothingEndsInSilence,
+    Law::UsualHoursStay,
+];
+
+#[derive(Clone, Debug)]
+pub struct Breach {
+    pub law: Law,
+    pub what: String,
+    /// What a story can expect, so that it fails too.
+    pub expectation: Option<String>,
+}
+
+#[derive(Default)]
+pub struct Verdict {
+    /// The law of each comparison.
+    pub compared: Vec<Law>,
+    pub breaches: Vec<Breach>,
+}
+
+/// Plays the sequence. Law 5 takes further days, so it is judged only if it is among the `laws`.
+pub fn judge(sequence: &Sequence, laws: &[Law]) -> Verdict {
+    let has_requests = sequence.steps.iter().any(|step| step.order.requests_guest());
+    let waits_for_window = has_requests && laws.contains(&Law::UsualHoursStay);
+    let ends = if waits_for_window { sequence.undisturbed_at() } else { sequence.ends() };
+    let played = play(sequence, ends);
+    let mut verdict = Verdict::default();
+    let mut guests = BTreeSet::new();
+    let mut counts_as_started = false;
+    let mut exchanges = played.exchanges.as_slice();
+    for (place, step) in sequence.steps.iter().enumerate() {
+        let own;
+        (own, exchanges) = exchanges.split_at(step.orders().len());
+        verdict.judge_step(sequence, place, own);
+        if step.order.requests_guest() && own[0].reply.is_some() {
+            guests.extend(step.order.guest);
+            counts_as_started |= step.order.guest == Some(SPARE_GUEST) && is_a_start(step, own);
+        }
+    }
+    if counts_as_started {
+        guests.remove(&SPARE_GUEST);
+    }
+    if waits_for_window && !guests.is_empty() {
+        guests.insert(USUAL_GUEST);
+        let usual = play(&sequence.without_requests(), ends).running;
+        verdict.judge_usual_hours(&guests, [&usual, &played.running], &clock_time(ends));
+    }
+    verdict
+}
+
+/// A request without `--for` counts as a start in PVE, unless it is taken back.
+fn is_a_start(step: &Step, exchanges: &[Exchange]) -> bool {
+    let is_taken_back = exchanges.len() > 1 && exchanges[exchanges.len() - 1].reply.is_some();
+    step.order.length.is_none() && !is_taken_back
+}
+
+impl Verdict {
+    fn note(&mut self, law: Law, breach: Option<String>) {
+        self.compared.push(law);
+        self.breaches.extend(breach.map(|what| Breach { law, what, expectation: None }));
+    }
+
+    fn judge_step(&mut self, sequence: &Sequence, place: usize, exchanges: &[Exchange]) {
+        let step = &sequence.steps[place];
+        let known = self.breaches.len();
+        for ((_, order), exchange) in step.orders().iter().zip(exchanges) {
+            self.judge_reply(order, exchange);
+        }
+        // The undo of a repeated command takes back the earlier one too.
+        let is_new = !sequence.steps[..place].iter().any(|it| step.order.repeats(&it.order));
+        let can_be_undone = is_new && !shares_beginning(&step.order, &exchanges[0]);
+        match (step.sequel, exchanges) {
+            (_, [command, ..]) if command.reply.is_none() => {}
+            (Sequel::Undo, [command, undo]) if can_be_undone => {
+                self.judge_undo(Law::UndoTakesBackOne, command, undo);
+            }
+            (Sequel::UndoTwice, [command, undo, second_undo]) if can_be_undone => {
+                self.judge_undo(Law::UndoTakesBackOne, command, undo);
+                self.judge_second_undo(command, second_undo);
+            }
+            (Sequel::RepeatAndUndo, [once, twice, undo]) if twice.reply.is_some() => {
+                self.judge_repetition(once, twice);
+                if can_be_undone {
+                    self.judge_undo(Law::RepeatingCountsOnce, once, undo);
+                }
+            }
+            _ => {}
+        }
+        let command =
+            format!("{} {{ {} }}", clock_time(step.at), step.order.written(sequence.home));
+        for breach in &mut self.breaches[known..] {
+            breach.what = format!("{command}: {}", breach.what);
+        }
+    }
+
+    /// Afterwards the same instructions stand as before the command. Only the undo of a `down`
+    /// whose host is still on must bring the leases back.
+    fn judge_undo(&mut self, law: Law, command: &Exchange, undo: &Exchange) {
+        let found = undo.after.now();
+        let mut expected = command.before.as_of(undo.after.at);
+        if !undo.before.host_is_on || !command.before.host_is_on {
+            let ended = ended_by(command);
+            let is_down = command.after.now().iter().any(|it| it.kind == Kind::Pause);
+            let may_stay_ended = |it: &Instruction| {
+                is_down && it.kind == Kind::Lease && ended.contains(it) && !found.contains(it)
+            };
+            expected.retain(|instruction| !may_stay_ended(instruction));
+        }
+        if undo.reply.is_some() || expected != found {
+            self.note(law, difference("after the undo", &expected, &found));
+        }
+    }
+
+    /// A second undo ends no lease that the first has restored.
+    fn judge_second_undo(&mut self, down: &Exchange, second_undo: &Exchange) {
+        let now = second_undo.after.at;
+        let taken = &down.before.as_of(now) - &down.after.as_of(now);
+        let mut restored = &taken & &second_undo.before.as_of(now);
+        restored.retain(|instruction| instruction.kind == Kind::Lease);
+        if !restored.is_empty() {
+            let found = &restored & &second_undo.after.now();
+            self.note(Law::RepeatingCountsOnce, difference("after two undos", &restored, &found));
+        }
+    }
+
+    /// A length counts from the repetition, so ends may be later by the time in between.
+    fn judge_repetition(&mut self, once: &Exchange, twice: &Exchange) {
+        let delay = twice.after.at.duration_since(once.before.at).unsigned_abs() + TURN_TAKES;
+        let (expected, found) = (once.after.as_of(twice.after.at), twice.after.now());
+        let is_same = expected.len() == found.len()
+            && found.iter().zip(&expected).all(|(later, earlier)| later.renews(earlier, delay));
+        let breach = if is_same { None } else { difference("after twice", &expected, &found) };
+        self.note(Law::RepeatingCountsOnce, breach);
+    }
+
+    fn judge_reply(&mut self, order: &Order, exchange: &Exchange) {
+        let law = Law::NothingEndsInSilence;
+        let Some(reply) = &exchange.reply else {
+            let (expected, found) =
+                (exchange.before.as_of(exchange.after.at), exchange.after.now());
+            let changed = difference("after a refusal", &expected, &found);
+            self.breaches.extend(changed.map(|what| Breach { law, what, expectation: None }));
+            return;
+        };
+        let preview = exchange.preview.as_deref().unwrap_or_default();
+        let breach = ended_by(exchange).into_iter().find_map(|ended| {
+            let is_time_off = matches!(ended.kind, Kind::Pause | Kind::BookedOff);
+            if order.verb == Verb::Down && is_time_off && ended.by != order.by {
+                return Some(format!("{ended} no longer stands"));
+            }
+            let silent =
+                [reply.as_slice(), preview].into_iter().find(|it| !names(it, &ended, order))?;
+            Some(format!("{:?} ends {ended}, and says only {silent:?}", order.verb))
+        });
+        self.note(law, breach);
+    }
+
+    fn judge_usual_hours(
+        &mut self,
+        guests: &BTreeSet<Vmid>,
+        [usual, running]: [&BTreeSet<Vmid>; 2],
+        at: &str,
+    ) {
+        let law = Law::UsualHoursStay;
+        self.compared.push(law);
+        let Some(guest) = guests.iter().find(|it| usual.contains(it) != running.contains(it))
+        else {
+            return;
+        };
+        let state = if usual.contains(guest) { "running" } else { "stopped" };
+        self.breaches.push(Breach {
+            law,
+            what: format!("{at}: without the requests, guest {guest} would be {state}"),
+            expectation: Some(format!("{{ at: \"{at}\", {state}: [{guest}] }}")),
+        });
+    }
+}
+
+/// Whether the author of a booking has another that may begin at the same time. `undo --from`
+/// could mean either.
+fn shares_beginning(order: &Order, exchange: &Exchange) -> bool {
+    let earlier = exchange.before.now();
+    let booked = &exchange.after.now() - &earlier;
+    order.from.is_some()
+        && earlier.iter().any(|other| {
+            other.by == order.by
+                && other.from.is_some()
+                && booked.iter().all(|booking| booking.from == other.from)
+        })
+}
+
+/// The instructions that a command has ended, shortened or replaced.
+fn ended_by(exchange: &Exchange) -> BTreeSet<Instruction> {
+    let standing = exchange.after.now();
+    let mut ended = exchange.before.as_of(exchange.after.at);
+    ended.retain(|earlier| !standing.iter().any(|instruction| instruction.covers(earlier)));
+    ended
+}
+
+/// Whether the sentences tell an instruction from the others: one of them has its kind, and its
+/// author unless that is the reader; and its guest or its end is there too.
+fn names(sentences: &[String], ended: &Instruction, order: &Order) -> bool {
+    let nouns: &[&str] = match ended.kind {
+        Kind::Lease => &["lease", "request", "booking"],
+        Kind::Pause => &["pause", "time off", "spot down", "follows its schedule"],
+        Kind::BookedOff => &["booking"],
+        Kind::Drain => &["drain"],
+    };
+    // A host has only one drain.
+    let needs_author = ended.by != order.by && ended.kind != Kind::Drain;
+    let has_kind_and_author = sentences.iter().any(|sentence| {
+        nouns.iter().any(|noun| sentence.contains(noun))
+            && (!needs_author || sentence.contains(&ended.by))
+    });
+    let says = |words: String| sentences.iter().any(|sentence| sentence.contains(&words));
+    let has_time = ended.from.into_iter().chain(ended.until).any(|at| says(format!("{at:.0}")));
+    let has_guest = ended.guest.is_none_or(|guest| says(format!("guest {guest}")));
+    has_kind_and_author && (has_guest || has_time)
+}
+
+fn difference(
+    when: &str,
+    expected: &BTreeSet<Instruction>,
+    found: &BTreeSet<Instruction>,
+) -> Option<String> {
+    let missing = expected.difference(found).map(|it| format!("{it} is missing"));
+    let extra = found.difference(expected).map(|it| format!("{it} stands"));
+    let all = Vec::from_iter(missing.chain(extra));
+    (!all.is_empty()).then(|| format!("{when}, {}", all.join(", and ")))
+}

@@ -1,0 +1,86 @@
+//! Gives drawn sequences of commands to the real service, and checks the laws of commands
+//! (docs/contributing/testing.md).
+//!
+//! `tests/run laws` passes its options on as `SPOT_LAWS_FROM` and `_SEEDS`. The first sequence that
+//! breaks each law leaves a short story in `target/tmp/laws`.
+
+mod judge;
+mod play;
+#[path = "../household/seeds.rs"]
+mod seeds;
+mod sequence;
+mod shrink;
+mod standing;
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::{fs, thread};
+
+use judge::{LAWS, Law, Verdict, judge};
+use libtest_mimic::{Arguments, Failed, Trial};
+use sequence::Sequence;
+use serde_json::json;
+use shrink::Case;
+use spot_testkit::sample;
+
+fn main() {
+    let arguments = Arguments::from_args();
+    let cores = thread::available_parallelism().map_or(1, usize::from);
+    let threads = arguments.test_threads.unwrap_or(cores);
+    let trials = vec![Trial::test("commands keep their laws", move || laws_hold(threads))];
+    libtest_mimic::run(&arguments, trials).exit();
+}
+
+fn laws_hold(threads: usize) -> Result<(), Failed> {
+    let from = sample::size("SPOT_LAWS_FROM", 1, 1);
+    let seeds = from..from + sample::size("SPOT_LAWS_SEEDS", 4, 150);
+    let played = seeds::play_each(seeds, threads, |seed| Some((seed, play_seed(seed))), || None);
+    let sequences = played.len();
+    let verdicts: BTreeMap<u64, Verdict> = played.into_iter().flatten().collect();
+    for law in LAWS {
+        write_first_breach(law, &verdicts);
+    }
+    let compared = count(verdicts.values().flat_map(|verdict| verdict.compared.iter().copied()));
+    let breaches = verdicts.values().flat_map(|verdict| &verdict.breaches);
+    let broken = count(breaches.map(|breach| breach.law));
+    let figures =
+        json!({ "from": from, "sequences": sequences, "compared": compared, "broken": broken });
+    println!("\n{figures}");
+    if verdicts.len() < sequences {
+        Err("a sequence panicked".into())
+    } else if broken.values().any(|times| *times > 0) {
+        Err("a law was broken".into())
+    } else {
+        Ok(())
+    }
+}
+
+fn play_seed(seed: u64) -> Verdict {
+    let verdict = judge(&Sequence::draw(seed), &LAWS);
+    for breach in &verdict.breaches {
+        eprintln!("seed {seed}, law {}: {}", breach.law as u8, breach.what);
+    }
+    verdict
+}
+
+fn count(laws: impl Iterator<Item = Law>) -> BTreeMap<Law, usize> {
+    let mut counts = BTreeMap::from(LAWS.map(|law| (law, 0)));
+    for law in laws {
+        *counts.entry(law).or_default() += 1;
+    }
+    counts
+}
+
+fn write_first_breach(law: Law, verdicts: &BTreeMap<u64, Verdict>) {
+    let first = verdicts.iter().find_map(|(seed, verdict)| {
+        Some((*seed, verdict.breaches.iter().find(|breach| breach.law == law)?.clone()))
+    });
+    let Some((seed, breach)) = first else { return };
+    let case = Case { sequence: Sequence::draw(seed), breach }.shrink();
+    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("laws");
+    let path = folder.join(format!("{seed}-law-{}.yaml", law as u8));
+    fs::create_dir_all(&folder)
+        .and_then(|()| fs::write(&path, case.story()))
+        .expect("the target folder can be written");
+    eprintln!("See {} for a short story that breaks law {}.", path.display(), law as u8);
+}

@@ -1,0 +1,129 @@
+//! Gives a sequence to the real service, and keeps each reply with the instructions around it.
+
+use std::cell::RefCell;
+use std::collections::{BTreeSet, VecDeque};
+use std::rc::Rc;
+use std::time::Duration;
+
+use spot_model::Vmid;
+use spot_policy::text::{PolicyFile, render};
+use spot_service::{Command, CommandReply};
+use spot_sim::guests::GuestRunState;
+use spot_story::play::{self, CompletedTurn, Hooks, ScenarioEvent, Simulation};
+use spot_story::{Story, block_on_local, no_bundles};
+
+use crate::sequence::Sequence;
+use crate::standing::Standing;
+
+/// The longest time between two turns while nothing happens.
+const STRIDE: Duration = Duration::from_mins(14);
+
+/// One command and what came of it.
+pub struct Exchange {
+    pub before: Standing,
+    /// The sentences of its preview; `None` if that was refused.
+    pub preview: Option<Vec<String>>,
+    /// The sentences of its reply; `None` if it was refused or needs a confirmation.
+    pub reply: Option<Vec<String>>,
+    pub after: Standing,
+}
+
+pub struct Played {
+    /// In the order of the commands.
+    pub exchanges: Vec<Exchange>,
+    /// The guests that run in the end.
+    pub running: BTreeSet<Vmid>,
+}
+
+pub fn play(sequence: &Sequence, ends: Duration) -> Played {
+    let file = PolicyFile { name: "laws.yaml".into(), text: sequence.story(ends, "") };
+    let reading = Story::read(&file, &no_bundles);
+    let story = reading.story.unwrap_or_else(|| panic!("{}", render(&reading.faults, &[file])));
+    let mut scenario = story.home();
+    let mut log = Log::default();
+    for (_, event) in &mut scenario.events {
+        let command = event.clone();
+        if let ScenarioEvent::Command { ask, .. } = event {
+            *ask = Command::Preview { of: Box::new(ask.clone()) };
+            log.to_come.push_back(command);
+        }
+    }
+    let person = Rc::new(Person { host: sequence.home.host(), log: RefCell::new(log) });
+    let stage = block_on_local(play::play(scenario, &person));
+    let world = stage.world();
+    let running = world.guests().filter(|guest| guest.run == GuestRunState::Running);
+    Played {
+        exchanges: person.log.take().exchanges,
+        running: running.map(|guest| guest.vmid).collect(),
+    }
+}
+
+/// Looks at the preview of each command, as the command line does, and gives it in the next turn.
+struct Person {
+    host: &'static str,
+    log: RefCell<Log>,
+}
+
+#[derive(Default)]
+struct Log {
+    to_come: VecDeque<ScenarioEvent>,
+    /// The command whose preview has just been shown.
+    due: Option<ScenarioEvent>,
+    /// What was asked and answered in this turn.
+    answered: Option<(Command, CommandReply)>,
+    before: Standing,
+    preview: Option<Vec<String>>,
+    exchanges: Vec<Exchange>,
+}
+
+impl Hooks for Person {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn turns_on_change(&self) -> bool {
+        true
+    }
+
+    fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
+        Vec::from_iter(self.log.borrow_mut().due.take())
+    }
+
+    fn next_reaction(&self) -> Duration {
+        if self.log.borrow().due.is_some() { Duration::ZERO } else { Duration::MAX }
+    }
+
+    fn says(&self, _stage: &Simulation, _by: &str, ask: &Command, said: &CommandReply) {
+        let earlier = self.log.borrow_mut().answered.replace((ask.clone(), said.clone()));
+        assert!(earlier.is_none(), "each command has a turn of its own");
+    }
+
+    fn turned(&self, _stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let mut log = self.log.borrow_mut();
+        let Some((command, reply)) = log.answered.take() else { return lasts };
+        let standing = Standing::read(turn.report.status(), self.host);
+        if matches!(command, Command::Preview { .. }) {
+            log.before = standing;
+            log.preview = sentences(reply);
+            log.due = log.to_come.pop_front();
+        } else {
+            let exchange = Exchange {
+                before: log.before.clone(),
+                preview: log.preview.take(),
+                reply: sentences(reply),
+                after: standing,
+            };
+            log.exchanges.push(exchange);
+        }
+        lasts
+    }
+}
+
+fn sentences(reply: CommandReply) -> Option<Vec<String>> {
+    match reply {
+        CommandReply::Accepted { sentences, .. } | CommandReply::Preview { sentences, .. } => {
+            Some(sentences.iter().map(ToString::to_string).collect())
+        }
+        CommandReply::Refused { .. } | CommandReply::Confirm { .. } => None,
+    }
+}

@@ -1,0 +1,320 @@
+//! Draws a short sequence of commands, and writes it as a story.
+
+use std::time::Duration;
+
+use fastrand::Rng;
+use spot_model::Vmid;
+
+/// This guest runs in every window of its host …
+pub const USUAL_GUEST: Vmid = Vmid(130);
+/// … and this one in none.
+pub const SPARE_GUEST: Vmid = Vmid(131);
+const PEOPLE: [&str; 2] = ["anna", "ben"];
+
+// All times count from Monday at 00:00.
+const DAY: Duration = Duration::from_hours(24);
+/// By the end of this first window, `spot` has seen what usually runs.
+const STORY_BEGINS: Duration = Duration::from_mins(18 * 60 + 50);
+const WINDOW_OPENS: Duration = Duration::from_hours(17);
+/// In the window, shortly before its end, while the host is off, and shortly before the next one.
+const FIRST_COMMAND_AT_MINUTE: [u64; 4] = [19 * 60, 22 * 60 + 40, 35 * 60, 39 * 60 + 30];
+
+/// The time between a command and what follows it at once.
+const MOMENT: Duration = Duration::from_secs(30);
+const RESTART_TAKES: Duration = Duration::from_secs(20);
+/// How long a requested guest runs before `down --guest`.
+const GUEST_RUNS_FOR: Duration = Duration::from_mins(10);
+/// A step with a restart and two undos is over after this time.
+const STEP_TAKES: Duration = Duration::from_mins(3);
+/// The length of a lease without `--for`.
+const DEFAULT_LEASE: Duration = Duration::from_hours(4);
+/// A host whose last instruction ends this long before its window sleeps in between.
+const SLEEP_BEFORE_WINDOW: Duration = Duration::from_mins(90);
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Verb {
+    Up,
+    Down,
+    Undo,
+    Release,
+    Drain,
+    Undrain,
+}
+
+/// A command for the sleeping host of the home, or for a guest on it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Order {
+    pub verb: Verb,
+    pub by: &'static str,
+    pub guest: Option<Vmid>,
+    pub from: Option<Duration>,
+    pub length: Option<Duration>,
+    pub yes: bool,
+}
+
+/// What the same person does right after a command.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Sequel {
+    Nothing,
+    Undo,
+    UndoTwice,
+    RepeatAndUndo,
+    StopGuest,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Step {
+    pub at: Duration,
+    pub order: Order,
+    pub sequel: Sequel,
+    /// The commands of the sequel have `--yes`, except a repetition, which is the same command.
+    pub confirms_sequel: bool,
+    /// The service restarts between the command and its sequel.
+    pub restarts: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Home {
+    Single,
+    Reference,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Sequence {
+    pub home: Home,
+    pub steps: Vec<Step>,
+}
+
+impl Order {
+    fn plain(verb: Verb, by: &'static str) -> Order {
+        Order { verb, by, guest: None, from: None, length: None, yes: false }
+    }
+
+    fn draw(rng: &mut Rng, at: Duration) -> Order {
+        use Verb::{Down, Drain, Release, Undo, Up};
+        let verb = choose(rng, &[Up, Up, Up, Up, Up, Up, Down, Down, Down, Undo, Release, Drain]);
+        let mut order = Order { yes: rng.bool(), ..Order::plain(verb, choose(rng, &PEOPLE)) };
+        let percent_for_guests = match verb {
+            Up => 50,
+            Down => 15,
+            _ => return order,
+        };
+        if rng.u8(..100) < percent_for_guests {
+            order.guest = Some(choose(rng, &[USUAL_GUEST, SPARE_GUEST]));
+        }
+        if order.stops_guest() {
+            return order;
+        }
+        // Whole hours, so that two bookings sometimes begin together.
+        if rng.u8(..100) < 20 {
+            order.from = Some(Duration::from_hours(at.as_secs() / 3600 + rng.u64(2..=3)));
+        }
+        if rng.u8(..100) < 65 || (verb == Down && order.from.is_some()) {
+            order.length = Some(Duration::from_mins(choose(rng, &[20, 60, 180, 480])));
+        }
+        order
+    }
+
+    /// Whether it is an `up`, a `down` or a `drain` that leaves an instruction.
+    pub fn instructs(&self) -> bool {
+        matches!(self.verb, Verb::Up | Verb::Down | Verb::Drain) && !self.stops_guest()
+    }
+
+    pub fn requests_guest(&self) -> bool {
+        self.verb == Verb::Up && self.guest.is_some()
+    }
+
+    pub fn stops_guest(&self) -> bool {
+        self.verb == Verb::Down && self.guest.is_some()
+    }
+
+    /// Whether the same person typed the same command, with or without `--yes`.
+    pub fn repeats(&self, earlier: &Order) -> bool {
+        *self == Order { yes: self.yes, ..*earlier }
+    }
+
+    /// As an event of a story, without its time.
+    pub fn written(&self, home: Home) -> String {
+        let verb = format!("{:?}", self.verb).to_lowercase();
+        let target = self.guest.map_or(home.host().to_owned(), |guest| guest.to_string());
+        let mut words = vec![format!("{verb}: {target}")];
+        words.extend(self.from.map(|from| format!("from: \"{}\"", clock_time(from))));
+        words.extend(self.length.map(|length| format!("for: {}m", length.as_secs() / 60)));
+        words.push(format!("by: {}", self.by));
+        words.extend(self.yes.then(|| "yes: true".to_owned()));
+        words.join(", ")
+    }
+}
+
+impl Step {
+    fn draw(rng: &mut Rng, at: Duration) -> Step {
+        let order = Order::draw(rng, at);
+        let mut sequels = vec![Sequel::Nothing; 3];
+        if order.instructs() {
+            sequels.extend([Sequel::Undo, Sequel::Undo, Sequel::RepeatAndUndo]);
+        }
+        if order.from.is_none() && order.requests_guest() {
+            sequels.extend([Sequel::StopGuest, Sequel::StopGuest]);
+        } else if order.from.is_none() && order.instructs() && order.verb == Verb::Down {
+            sequels.push(Sequel::UndoTwice);
+        }
+        let sequel = choose(rng, &sequels);
+        let confirms_sequel = rng.bool() && sequel != Sequel::UndoTwice;
+        Step { at, order, sequel, confirms_sequel, restarts: rng.u8(..4) == 0 }
+    }
+
+    /// Its command and those of its sequel, each with its time.
+    pub fn orders(&self) -> Vec<(Duration, Order)> {
+        let Order { by, guest, from, .. } = self.order;
+        let yes = self.confirms_sequel;
+        let undo = Order { from, yes, ..Order::plain(Verb::Undo, by) };
+        let next = self.at + if self.restarts { MOMENT * 3 } else { MOMENT };
+        let sequel = match self.sequel {
+            Sequel::Nothing => vec![],
+            Sequel::Undo => vec![(next, undo)],
+            Sequel::UndoTwice => vec![(next, undo), (next + MOMENT, undo)],
+            Sequel::RepeatAndUndo => vec![(next, self.order), (next + MOMENT, undo)],
+            Sequel::StopGuest => {
+                let stop = Order { guest, yes, ..Order::plain(Verb::Down, by) };
+                vec![(self.at + GUEST_RUNS_FOR, stop)]
+            }
+        };
+        [vec![(self.at, self.order)], sequel].concat()
+    }
+
+    fn ends(&self) -> Duration {
+        let waits = if self.sequel == Sequel::StopGuest { GUEST_RUNS_FOR } else { Duration::ZERO };
+        self.at + waits + STEP_TAKES
+    }
+}
+
+impl Home {
+    /// The host that sleeps.
+    pub fn host(self) -> &'static str {
+        match self {
+            Home::Single => "host1",
+            Home::Reference => "host2",
+        }
+    }
+
+    fn written(self) -> String {
+        let host = self.host();
+        let (shape, storage, hosts) = match self {
+            Home::Single => ("single", "local-lvm", SINGLE_HOSTS),
+            Home::Reference => ("reference", "nas", REFERENCE_HOSTS),
+        };
+        let guest = format!("kind: vm, host: {host}, disks: [{{ storage: {storage} }}]");
+        format!(
+            r#"home: {shape}
+guests:
+  - {{ vmid: {USUAL_GUEST}, {guest} }}
+  - {{ vmid: {SPARE_GUEST}, {guest}, state: stopped }}
+policy:
+  timezone: Europe/Berlin
+  hosts:{hosts}
+  guests: [{{ match: {{ any: true }}, otherwise: shutdown }}]
+  policies: [{{ name: evening, hosts: [{host}], run: [{{ from: "17:00", to: "23:00" }}] }}]
+"#
+        )
+    }
+}
+
+const SINGLE_HOSTS: &str = r#"
+    host1: { tier: medium, mac: "a8:a1:59:00:00:01", wake: { proven: true } }"#;
+const REFERENCE_HOSTS: &str = r#"
+    host1: { tier: low }
+    host2: { tier: medium, mac: "a8:a1:59:00:00:02", wake: { proven: true } }
+    host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }"#;
+
+impl Sequence {
+    pub fn draw(seed: u64) -> Sequence {
+        let rng = &mut Rng::with_seed(seed);
+        let home = choose(rng, &[Home::Single, Home::Reference]);
+        let mut at = Duration::from_mins(choose(rng, &FIRST_COMMAND_AT_MINUTE));
+        let mut steps = Vec::new();
+        for _ in 0..rng.usize(3..=7) {
+            let step = Step::draw(rng, clear_of_opening(at));
+            at = step.ends() + Duration::from_mins(choose(rng, &[0, 0, 0, 5, 25, 70]));
+            steps.push(step);
+        }
+        Sequence { home, steps }
+    }
+
+    /// The same without the commands for guests.
+    pub fn without_requests(&self) -> Sequence {
+        let steps = self.steps.iter().filter(|step| step.order.guest.is_none());
+        Sequence { home: self.home, steps: steps.copied().collect() }
+    }
+
+    /// When the last command has been answered.
+    pub fn ends(&self) -> Duration {
+        self.steps.last().map_or(STORY_BEGINS, Step::ends)
+    }
+
+    fn drains(&self) -> bool {
+        self.steps.iter().any(|step| step.order.verb == Verb::Drain)
+    }
+
+    /// Half an hour into the first window that follows a sleep after all instructions have ended.
+    /// A drain restores what ran, so it disturbs the window after it too.
+    pub fn undisturbed_at(&self) -> Duration {
+        let ends = self.steps.iter().map(|Step { at, order, .. }| {
+            order.from.unwrap_or(*at) + order.length.unwrap_or(DEFAULT_LEASE)
+        });
+        let asleep = ends.fold(self.ends(), Duration::max) + SLEEP_BEFORE_WINDOW;
+        let mut opens = WINDOW_OPENS;
+        while opens < asleep {
+            opens += DAY;
+        }
+        if self.drains() {
+            opens += DAY;
+        }
+        opens + Duration::from_mins(30)
+    }
+
+    /// The text of a story that `ends` then, with this list of expectations.
+    pub fn story(&self, ends: Duration, expect: &str) -> String {
+        let mut events = Vec::new();
+        for step in &self.steps {
+            let orders = step.orders().into_iter();
+            events.extend(orders.map(|(at, order)| (at, order.written(self.home))));
+            if step.restarts {
+                let restart = format!("service_down: {}s", RESTART_TAKES.as_secs());
+                events.push((step.at + MOMENT, restart));
+            }
+        }
+        // Only a drain has no end of its own.
+        if self.drains() && ends > self.ends() {
+            events.push((self.ends(), Order::plain(Verb::Undrain, PEOPLE[0]).written(self.home)));
+        }
+        events.sort();
+        let mut text = self.home.written();
+        text += &format!("begins: {}\n", clock_time(STORY_BEGINS));
+        text += if events.is_empty() { "events: []\n" } else { "events:\n" };
+        for (at, event) in events {
+            text += &format!("  - {{ at: \"{}\", {event} }}\n", clock_time(at));
+        }
+        text + &format!("ends: {}\nexpect: [{expect}]\n", clock_time(ends))
+    }
+}
+
+/// A plain `down` ends when its host is woken for the window. The status does not publish that
+/// time as its end, so no step is under way then.
+fn clear_of_opening(at: Duration) -> Duration {
+    let opens =
+        DAY * u32::try_from(at.as_secs() / DAY.as_secs()).expect("a few days") + WINDOW_OPENS;
+    let avoided = opens - Duration::from_mins(20)..opens + Duration::from_mins(1);
+    if avoided.contains(&at) { avoided.end } else { at }
+}
+
+/// `Tue 17:30:00`
+pub fn clock_time(at: Duration) -> String {
+    const DAYS: [&str; 7] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
+    let seconds = at.as_secs();
+    let day = DAYS[usize::try_from(seconds / DAY.as_secs()).expect("a few days")];
+    format!("{day} {:02}:{:02}:{:02}", seconds / 3600 % 24, seconds / 60 % 60, seconds % 60)
+}
+
+fn choose<T: Copy>(rng: &mut Rng, choices: &[T]) -> T {
+    choices[rng.usize(..choices.len())]
+}
