@@ -284,6 +284,10 @@ impl World {
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
             | Event::SuspendGuest(_)
+            | Event::CrashGuest(_)
+            | Event::RebootGuest { .. }
+            | Event::Snapshot { .. }
+            | Event::Rollback { .. }
             | Event::Backup { .. } => self.apply_guest_event(event),
         }
     }
@@ -384,7 +388,13 @@ impl World {
                 }
             }
             Event::DeleteGuest(guest) => self.delete_manually(*guest),
-            Event::Backup { host, guests, lasting } => {
+            Event::CrashGuest(guest) => self.crash_guest(*guest),
+            Event::RebootGuest { guest, lasting } => self.reboot_guest(*guest, lasting.0),
+            Event::Snapshot { guest, lasting } => self.snapshot(*guest, lasting.0),
+            Event::Rollback { guest, lasting, starts } => {
+                self.roll_back(*guest, lasting.0, *starts)
+            }
+            Event::Backup { host, mode, guests, lasting } => {
                 let there: Vec<Vmid> = guests
                     .iter()
                     .filter(|vmid| self.guests.get(vmid).is_some_and(|guest| guest.host == *host))
@@ -392,7 +402,7 @@ impl World {
                     .collect();
                 if self.hosts[host].phase.api_answers() && !there.is_empty() {
                     let each = lasting.0 / u32::try_from(there.len()).expect("few guests");
-                    self.back_up(host, there, each);
+                    self.back_up(host, there, *mode, each);
                 }
             }
             _ => {}

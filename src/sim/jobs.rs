@@ -15,6 +15,7 @@ use serde_json::{Map, Value, json};
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{HostName, Vmid};
 
+use super::interruptions::BackupMode;
 use super::world::{QueuedEvent, World};
 
 /// How long a run takes for all guests of one host, unless the world file says (`lasts`).
@@ -68,6 +69,14 @@ impl Job {
 
     pub fn text(&self, key: &str) -> Option<&str> {
         self.entry.get(key).and_then(Value::as_str)
+    }
+
+    fn mode(&self) -> BackupMode {
+        match self.text("mode") {
+            Some("stop") => BackupMode::Stop,
+            Some("suspend") => BackupMode::Suspend,
+            Some(_) | None => BackupMode::Snapshot,
+        }
     }
 
     fn flag(&self, key: &str) -> Option<bool> {
@@ -189,7 +198,7 @@ impl World {
                     self.machine_works(server, "backup", job.lasts);
                 }
                 self.tally.backups += 1;
-                self.back_up(host, guests, job.lasts / many);
+                self.back_up(host, guests, job.mode(), job.lasts / many);
             }
             Some(storage) => {
                 let name = storage.file.name.clone();

@@ -92,6 +92,7 @@ mod fork;
 pub mod guests;
 mod habit;
 pub mod hardware;
+mod interruptions;
 mod jobs;
 mod load_changes;
 mod machines;

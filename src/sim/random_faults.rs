@@ -12,7 +12,9 @@ use jiff::SignedDuration;
 use spot_model::{HostName, Vmid};
 
 use super::file::GuestFile;
-use super::script::{AnswerFault, ClockWord, DeviceState, Event, Scripted, Span, Wrong};
+use super::script::{
+    AnswerFault, BackupMode, ClockWord, DeviceState, Event, Scripted, Span, Wrong,
+};
 use super::world::World;
 
 /// A fault that does not end by itself is repaired within this many seconds.
@@ -245,16 +247,20 @@ fn with_guest(random: &mut Rng, guest: Vmid, host: HostName) -> Vec<Event> {
         12 => vec![Event::MoveGuest { guest, to: host }],
         13 => vec![Event::Relocate { guest, to: host }],
         14 => vec![Event::Replicate { guest, to: host, lasting }],
-        15 => vec![Event::Backup { host, guests: BTreeSet::from([guest]), lasting }],
+        15 => vec![backup(host, guest, lasting)],
         16 => {
             let vmid = Vmid(FIRST_NEW_GUEST + random.u32(0..5));
             vec![Event::CreateGuest(Box::new(made(vmid, host))), Event::DeleteGuest(vmid)]
         }
         _ => match random.u8(0..4) {
             0 => vec![Event::DeleteGuest(guest)],
-            _ => vec![Event::Backup { host, guests: BTreeSet::from([guest]), lasting }],
+            _ => vec![backup(host, guest, lasting)],
         },
     }
+}
+
+fn backup(host: HostName, guest: Vmid, lasting: Span) -> Event {
+    Event::Backup { host, mode: BackupMode::Snapshot, guests: BTreeSet::from([guest]), lasting }
 }
 
 /// A small guest without disks.

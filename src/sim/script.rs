@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{ClockState, HostName, Mac, Vmid};
 
 use super::file::{CardSetting, GuestFile};
+pub use super::interruptions::BackupMode;
 use super::notations::span;
 pub use super::notations::{Rate, Share, Span};
 use super::qemu::QemuVersion;
@@ -334,9 +335,33 @@ pub enum Event {
     PauseGuest(Vmid),
     /// A running VM suspends itself to its memory, as Windows may.
     SuspendGuest(Vmid),
+    /// The process of a guest ends, without a task.
+    CrashGuest(Vmid),
+    /// A reboot through PVE, in which the guest is stopped for this long.
+    RebootGuest {
+        guest: Vmid,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// A snapshot of a running guest, of a VM with its memory.
+    Snapshot {
+        guest: Vmid,
+        #[serde(rename = "for")]
+        lasting: Span,
+    },
+    /// A rollback of a running guest, which runs again afterwards if it `starts`.
+    Rollback {
+        guest: Vmid,
+        #[serde(rename = "for")]
+        lasting: Span,
+        #[serde(default)]
+        starts: bool,
+    },
     /// A backup of the guests on one host, one at a time.
     Backup {
         host: HostName,
+        #[serde(default)]
+        mode: BackupMode,
         guests: BTreeSet<Vmid>,
         #[serde(rename = "for")]
         lasting: Span,
@@ -577,6 +602,10 @@ impl Event {
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
             | Event::SuspendGuest(_)
+            | Event::CrashGuest(_)
+            | Event::RebootGuest { .. }
+            | Event::Snapshot { .. }
+            | Event::Rollback { .. }
             | Event::Qdevice(_)
             | Event::ExpectedVotes(_)
             | Event::RaiseConfig(_)

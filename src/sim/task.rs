@@ -13,6 +13,7 @@ use spot_model::{GuestKind, HostName, Vmid};
 
 use super::flapping::GuestAction;
 use super::guests::{GuestRunState, HaRequested};
+use super::interruptions::{BackupMode, GuestChange};
 use super::world::{QueuedEvent, World};
 
 pub(crate) type TaskId = u64;
@@ -122,6 +123,7 @@ pub(crate) enum TaskAction {
     Resume,
     Hibernate,
     Backup {
+        mode: BackupMode,
         each: Duration,
         left: Vec<Vmid>,
     },
@@ -182,6 +184,7 @@ pub(crate) enum Step {
     StartOne(Vmid),
     /// vzdump continues with its next guest.
     Next,
+    Change(Vmid, GuestChange),
     Done,
     Fail(String),
     /// A container had to stop for its migration, but still runs.
@@ -621,6 +624,7 @@ impl World {
                 self.start_for(&host, guest, &Caller::root());
             }
             Step::Next => self.next_backup(id),
+            Step::Change(guest, change) => self.change_guest(guest, change),
             Step::Done => self.done(id),
             Step::Fail(text) => self.abort(id, &text),
             Step::Runs => {
@@ -937,7 +941,7 @@ impl World {
 
     /// Continues with the next guest of a backup, or ends it.
     fn next_backup(&mut self, id: TaskId) {
-        let Some(TaskAction::Backup { each, left }) =
+        let Some(TaskAction::Backup { mode, each, left }) =
             self.tasks.get(&id).map(|task| task.aim.clone())
         else {
             return;
@@ -947,9 +951,11 @@ impl World {
             self.unlock(finished, "backup");
         }
         let Some(next) = left.next() else {
-            return self.end(id, "OK");
+            let has_failed = self.tasks[&id].log.iter().any(|line| line.starts_with("ERROR: "));
+            return self.end(id, if has_failed { "job errors" } else { "OK" });
         };
         let now = self.now;
+        let takes = self.interrupt_for_backup(id, next, mode, each);
         if let Some(there) = self.guests.get_mut(&next).filter(|there| there.lock.is_none()) {
             there.lock = Some("backup".into());
             // vzdump starts a stopped VM itself, paused and without a task of its own.
@@ -962,17 +968,26 @@ impl World {
             }
         }
         self.log(id, format!("INFO: Starting Backup of VM {next}"));
+        if takes.is_none() {
+            self.log(id, format!("ERROR: Backup of VM {next} failed - it cannot be stopped"));
+        }
         let task = self.tasks.get_mut(&id).expect("it runs");
         task.guest = Some(next);
-        task.aim = TaskAction::Backup { each, left: left.collect() };
-        self.then(id, each, Step::Next);
+        task.aim = TaskAction::Backup { mode, each, left: left.collect() };
+        self.then(id, takes.unwrap_or(SHORT), Step::Next);
     }
 
     /// Backs up several guests of one host, one at a time.
-    pub(crate) fn back_up(&mut self, host: &HostName, guests: Vec<Vmid>, each: Duration) {
+    pub(crate) fn back_up(
+        &mut self,
+        host: &HostName,
+        guests: Vec<Vmid>,
+        mode: BackupMode,
+        each: Duration,
+    ) {
         let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
         let task = self.tasks.get_mut(&id).expect("just begun");
-        task.aim = TaskAction::Backup { each, left: guests };
+        task.aim = TaskAction::Backup { mode, each, left: guests };
         if let [one] = task_subject(&task.aim) {
             task.subject = one.to_string();
         }

@@ -140,6 +140,9 @@ fn is_ordinary(event: &Event) -> bool {
             | Event::StopGuest(_)
             | Event::PauseGuest(_)
             | Event::SuspendGuest(_)
+            | Event::RebootGuest { .. }
+            | Event::Snapshot { .. }
+            | Event::Rollback { .. }
             | Event::CreateGuest(_)
             | Event::DeleteGuest(_)
             | Event::Migrate { .. }
