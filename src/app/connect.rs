@@ -4,9 +4,10 @@
 use std::collections::BTreeMap;
 use std::os::unix::net::UnixStream;
 use std::path::{Path, PathBuf};
+use std::sync::LazyLock;
 
 use anyhow::Context;
-use spot_backend::Clock;
+use spot_backend::{Clock, ClockOffset};
 use spot_io::wol::NetworkWaker;
 use spot_model::{HostName, Observation};
 use spot_planner::detect;
@@ -20,6 +21,10 @@ use crate::terminal::output;
 
 /// The journal's name in the state folder.
 const JOURNAL: &str = "journal.db";
+
+/// How far the system clock is behind, as the service of this process estimates it. Connections are
+/// prepared before the service exists, and again at a reload.
+pub static CLOCK_OFFSET: LazyLock<ClockOffset> = LazyLock::new(ClockOffset::default);
 
 /// Reads `spot.yaml`; reports all errors, each with its line.
 pub fn read_config(path: &Path) -> anyhow::Result<Config> {
@@ -110,7 +115,7 @@ pub fn counted_backend<C: Clock>(
     policy: Option<&Policy>,
     clock: C,
 ) -> anyhow::Result<(PveBackend, CallCounts)> {
-    let transport = TlsTransport::new(config)
+    let transport = TlsTransport::with_clock_offset(config, &CLOCK_OFFSET)
         .map_err(anyhow::Error::msg)
         .context("cannot prepare the connections to the cluster")?;
     let transport = CountingTransport::new(transport);

@@ -126,6 +126,7 @@ pub fn build_service<S: Backend>(
     let doors =
         config.doors.iter().map(|(name, entry)| (name.clone(), entry.door.clone())).collect();
     service.set_doors(&doors);
+    service.share_clock_offset(connect::CLOCK_OFFSET.clone());
     service.set_price_signal(config.price_signal.clone());
     parts::name_signals(&service.signals(), config.signals.iter());
     Ok(service)

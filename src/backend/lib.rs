@@ -9,6 +9,7 @@
 //! **Does not know:** PVE, policies, the gate.
 
 mod boxed;
+mod clock_offset;
 pub mod connection_error;
 pub mod link;
 pub mod revision;
@@ -19,6 +20,7 @@ use std::future::Future;
 use std::time::Duration;
 
 pub use boxed::{AnyBackend, AnyClock, AnyTransport, AnyWaker};
+pub use clock_offset::ClockOffset;
 use jiff::Timestamp;
 pub use secret::Secret;
 use spot_model::request::{Request, RequestResult};

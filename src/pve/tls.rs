@@ -8,6 +8,7 @@
 //! The token's secret is sent in one header, marked as sensitive, and appears in no error, log line
 //! or `Debug` output.
 
+mod estimate;
 mod public;
 
 use std::collections::BTreeMap;
@@ -17,6 +18,7 @@ use std::str::FromStr;
 use std::sync::Arc;
 use std::time::Duration;
 
+use estimate::{WithEstimatedTime, is_not_valid_yet};
 use http::header::{
     AUTHORIZATION, CONTENT_LENGTH, CONTENT_TYPE, DATE, HeaderValue, TRANSFER_ENCODING,
 };
@@ -32,7 +34,7 @@ use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use rustls::{CertificateError, DigitallySignedStruct, OtherError, RootCertStore, SignatureScheme};
 pub use spot_backend::Secret;
 use spot_backend::connection_error::{certificate, find};
-use spot_backend::{Call, Method, Reply, Transport, TransportError};
+use spot_backend::{Call, ClockOffset, Method, Reply, Transport, TransportError};
 use spot_model::HostName;
 use spot_model::upkeep::CertificateIssuer;
 
@@ -175,6 +177,15 @@ impl fmt::Debug for TlsTransport {
 impl TlsTransport {
     /// Prepares a client per host; sends nothing.
     pub fn new(access: impl AsRef<Access>) -> Result<TlsTransport, String> {
+        TlsTransport::with_clock_offset(access, &ClockOffset::default())
+    }
+
+    /// The same for a service: a certificate that is not valid yet by the system clock is verified
+    /// again at the time that `offset` gives.
+    pub fn with_clock_offset(
+        access: impl AsRef<Access>,
+        offset: &ClockOffset,
+    ) -> Result<TlsTransport, String> {
         let access = access.as_ref();
         let text = format!("PVEAPIToken={}={}", access.token, access.secret.reveal());
         let mut authorization = HeaderValue::from_str(&text).map_err(|_| {
@@ -183,7 +194,7 @@ impl TlsTransport {
         authorization.set_sensitive(true);
         let line = |(host, address): (&HostName, &ApiAddress)| {
             let refused = |why: String| format!("{host}: {why}");
-            let tls = tls_config(&address.trust).map_err(refused)?;
+            let tls = client_config(&address.trust, offset.clone()).map_err(refused)?;
             let reads = client(tls.clone(), usize::MAX).map_err(refused)?;
             let requests = client(tls, 0).map_err(refused)?;
             let url = address.url.trim_end_matches('/').to_owned();
@@ -256,8 +267,13 @@ pub fn unpinned(error: &reqwest::Error) -> Option<Fingerprint> {
 
 /// The settings of a client that accepts only the certificates that `trust` names.
 pub fn tls_config(trust: &Trust) -> Result<rustls::ClientConfig, String> {
+    client_config(trust, ClockOffset::default())
+}
+
+fn client_config(trust: &Trust, offset: ClockOffset) -> Result<rustls::ClientConfig, String> {
     let provider = Arc::new(rustls::crypto::ring::default_provider());
     let verifier = verifier(trust, provider.clone())?;
+    let verifier = Arc::new(WithEstimatedTime { verifier, offset });
     let config = rustls::ClientConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()
         .map_err(|why| format!("cannot prepare TLS: {why}"))?
@@ -356,12 +372,13 @@ impl ServerCertVerifier for PinVerifier {
             return Ok(ServerCertVerified::assertion());
         }
         let mismatch = || refusal(Mismatch { expected: self.pins.clone(), shown });
+        let is_about_dates = |error: &rustls::Error| has_expired(error) || is_not_valid_yet(error);
         match &self.authority {
             Some(Issuer::Own(authority)) => authority
                 .verify_server_cert(end_entity, intermediates, server_name, ocsp, now)
-                .map_err(|error| if has_expired(&error) { error } else { mismatch() }),
+                .map_err(|error| if is_about_dates(&error) { error } else { mismatch() }),
             Some(Issuer::Public(authorities, name)) => {
-                authorities.verify(end_entity, intermediates, name, now).map_err(refusal)
+                authorities.verify(end_entity, intermediates, name, now)
             }
             None => Err(mismatch()),
         }
@@ -509,6 +526,11 @@ impl Failure {
         if find::<rustls::Error>(&why).is_some_and(has_expired) {
             return TransportError::Untrusted(format!(
                 "{host} ({url}) shows a certificate that has expired. To renew it, run `pvecm updatecerts --force && systemctl restart pveproxy` on {host}"
+            ));
+        }
+        if find::<rustls::Error>(&why).is_some_and(is_not_valid_yet) {
+            return TransportError::Untrusted(format!(
+                "{host} ({url}) shows a certificate that is not valid yet, so the clock of spot's machine is probably behind. Check it with `date`, and set it"
             ));
         }
         if let Some(refused) = find::<NotPublic>(&why) {

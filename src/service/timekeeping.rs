@@ -12,7 +12,7 @@ use std::time::Duration;
 pub(crate) use adjusted::AdjustedTime;
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
-use spot_backend::Backend;
+use spot_backend::{Backend, ClockOffset};
 use spot_model::{ClockState, GuestActivity, Here, HostName, Moment, Observation, Question};
 use spot_planner::ledger::{ClockCorrection, Entry, QUICK_RESTART};
 
@@ -56,6 +56,8 @@ pub(super) struct Timekeeping {
     hosts_disagree: bool,
     /// The latest time that the clock has shown.
     latest: Option<Timestamp>,
+    /// Tells the connections to the cluster the estimate, for the dates of certificates.
+    shared_offset: ClockOffset,
 }
 
 impl Timekeeping {
@@ -86,6 +88,7 @@ impl Timekeeping {
             was_right: record.was_synchronised && doubted_since.is_none(),
             hosts_disagree: false,
             latest: store.last_alive(),
+            shared_offset: ClockOffset::default(),
         }
     }
 
@@ -133,6 +136,12 @@ impl Timekeeping {
 }
 
 impl<S: Backend> Service<S> {
+    /// Keeps `offset` at the difference between the time of the service and the system clock.
+    pub fn share_clock_offset(&mut self, offset: ClockOffset) {
+        offset.set(self.backend.offset());
+        self.time.shared_offset = offset;
+    }
+
     /// Judges the clock, journals a change of the verdict, and dates `seen` by the time that
     /// applies from now on.
     pub(super) fn check_clock(&mut self, seen: &mut Observation) -> Result<(), JournalError> {
@@ -175,6 +184,7 @@ impl<S: Backend> Service<S> {
         self.time.last_check = now;
         self.time.record.offset_seconds = civil.duration_since(system.civil).as_secs();
         self.signals.set_clock_offset(self.backend.offset());
+        self.time.shared_offset.set(self.backend.offset());
         correction.map_or(Ok(()), |correction| self.correct_timers(correction))
     }
 

@@ -504,7 +504,11 @@ pub fn plan(console: &Console, plan: &PlanView) -> String {
             .to_owned();
         out += &format!("{}\n\n", styled(console, Style::Yellow, &console.wrapped("", "", &text)));
     }
+    let is_blind = plan.holds.iter().any(|block| block.code == BlockCode::Unseen);
     match plan.moves.as_slice() {
+        [] if is_blind => {
+            out += "Nothing is planned, because spot does not see the whole cluster.\n"
+        }
         [] => out += "Nothing to do.\n",
         moves => {
             for one in moves {

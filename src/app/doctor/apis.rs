@@ -125,6 +125,21 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
             how_to_renew(host),
         ));
     }
+    if let Some((begins, _)) = shown.holds
+        && crate::now() < begins
+        && known.is_none_or(|known| known == new)
+        && !matches!(endpoint.trust, Trust::Pins(_))
+    {
+        return Some((
+            "endpoint",
+            format!(
+                "the certificate of {host} is valid only from {date}, so the clock of this machine \
+                 is probably behind",
+                date = begins.strftime("%F")
+            ),
+            "check the clock with `date`, and set it".to_owned(),
+        ));
+    }
     Some(match (known, shown.public_name(node), &endpoint.trust) {
         (Some(known), _, _) if known != new => (
             "endpoint",

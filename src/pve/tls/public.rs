@@ -11,6 +11,8 @@ use rustls::client::danger::{ServerCertVerified, ServerCertVerifier};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
 use spot_backend::connection_error::certificate;
 
+use super::{is_not_valid_yet, refusal};
+
 /// The CAs that vouch for public certificates.
 #[derive(Debug)]
 pub(super) struct PublicAuthorities(Arc<WebPkiServerVerifier>);
@@ -43,10 +45,11 @@ impl PublicAuthorities {
         issuers: &[CertificateDer<'_>],
         name: &str,
         now: UnixTime,
-    ) -> Result<ServerCertVerified, NotPublic> {
-        let refused = |why| NotPublic { name: name.to_owned(), why };
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        let refused = |why| refusal(NotPublic { name: name.to_owned(), why });
         let server = ServerName::try_from(name).map_err(|_| refused("cannot have such a name"))?;
         self.0.verify_server_cert(shown, issuers, &server, &[], now).map_err(|error| match error {
+            _ if is_not_valid_yet(&error) => error,
             rustls::Error::InvalidCertificate(why) => refused(certificate(&why)),
             _ => refused("cannot be verified"),
         })
@@ -79,6 +82,7 @@ pub fn public_name(
 #[cfg(test)]
 mod tests {
     use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, DnType, IsCa, KeyPair};
+    use spot_backend::connection_error::find;
 
     use super::*;
 
@@ -106,7 +110,11 @@ mod tests {
             assert_eq!(trusted.name_of(&shown, &chain, "pve2").unwrap(), "pve2.example.org");
             assert_eq!(trusted.name_of(&shown, &[], "pve2"), None);
             let refused = trusted.verify(&shown, &chain, "pve2.example.net", now).unwrap_err();
+            let refused = find::<NotPublic>(&refused).unwrap();
             assert!(refused.to_string().contains("is for another name"), "{refused}");
+            let early = UnixTime::since_unix_epoch(std::time::Duration::from_secs(1));
+            let refused = trusted.verify(&shown, &chain, "pve2.example.org", early).unwrap_err();
+            assert!(is_not_valid_yet(&refused), "{refused}");
         }
         assert!(PublicAuthorities::of(Vec::new()).unwrap_err().contains("ca-certificates"));
     }

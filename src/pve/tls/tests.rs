@@ -210,10 +210,14 @@ async fn request(stream: &mut (impl AsyncReadExt + Unpin)) -> Option<String> {
 }
 
 fn transport(url: &str, trust: Trust) -> TlsTransport {
+    TlsTransport::new(access(url, trust)).unwrap()
+}
+
+fn access(url: &str, trust: Trust) -> Access {
     let address = ApiAddress { url: url.to_owned(), trust };
     let addresses = BTreeMap::from([(HostName::from("host1"), address)]);
     let (token, secret) = ("spot@pve!spot".to_owned(), Secret::new(SECRET));
-    TlsTransport::new(Access { addresses, token, secret }).unwrap()
+    Access { addresses, token, secret }
 }
 
 fn call(method: Method, path: &str, params: &[(&str, &str)]) -> Call {
@@ -479,10 +483,15 @@ struct Shown {
 impl Shown {
     /// A certificate for 127.0.0.1 that expired in 2001, and its key.
     fn expired() -> Shown {
+        Shown::valid_in(2000..2001)
+    }
+
+    /// The same for any span of years.
+    fn valid_in(years: std::ops::Range<i32>) -> Shown {
         let key = rcgen::KeyPair::generate().unwrap();
         let mut params = rcgen::CertificateParams::new(vec!["127.0.0.1".to_owned()]).unwrap();
-        params.not_before = rcgen::date_time_ymd(2000, 1, 1);
-        params.not_after = rcgen::date_time_ymd(2001, 1, 1);
+        params.not_before = rcgen::date_time_ymd(years.start, 1, 1);
+        params.not_after = rcgen::date_time_ymd(years.end, 1, 1);
         let certificate = params.self_signed(&key).unwrap().der().clone();
         Shown { certificate, key: signing(&key) }
     }
@@ -549,6 +558,51 @@ fn a_pinned_certificate_may_be_expired_and_one_of_a_ca_may_not() {
             assert!(why.contains("has expired. To renew it, run `pvecm updatecerts"), "{why}");
         }
         assert_eq!(requests.borrow().len(), 1, "nothing was sent");
+    });
+}
+
+/// The status of a read by a service that estimates that `year` is half over, or why it failed.
+async fn read_in(year: i64, url: &str, trust: &Trust) -> Result<u16, String> {
+    const SECONDS_A_YEAR: i64 = 31_556_952;
+    let estimate = (year - 1970) * SECONDS_A_YEAR + SECONDS_A_YEAR / 2;
+    let offset = ClockOffset::default();
+    let transport = TlsTransport::with_clock_offset(access(url, trust.clone()), &offset).unwrap();
+    let system = UnixTime::now().as_secs().cast_signed();
+    offset.set(jiff::SignedDuration::from_secs(estimate - system));
+    let reply = transport.send(call(Method::Get, "/x", &[])).await;
+    reply.map(|reply| reply.status).map_err(|fault| fault.to_string())
+}
+
+#[test]
+fn only_a_certificate_that_is_not_valid_yet_is_verified_again_at_the_estimated_time() {
+    let trusts = |shown: &Shown| {
+        let pem = pem(&shown.certificate).into_bytes();
+        [Trust::Authority(pem.clone()), Trust::Either(vec![Fingerprint([7; 32])], pem)]
+    };
+    alone(async {
+        let future = Shown::valid_in(2200..2202);
+        let (url, requests) = future.serve(&BOTH).await;
+        let (other_url, other_requests) = Shown::valid_in(2200..2202).serve(&BOTH).await;
+        let other_name = url.replace("127.0.0.1", "localhost");
+        for trust in trusts(&future) {
+            assert_eq!(read_in(2201, &url, &trust).await, Ok(200));
+            let early = read_in(2199, &url, &trust).await.unwrap_err();
+            assert!(early.contains("not valid yet, so the clock"), "{early}");
+            let late = read_in(2202, &url, &trust).await.unwrap_err();
+            assert!(late.contains("has expired"), "{late}");
+            for stranger in [&other_url, &other_name] {
+                let refused = read_in(2201, stranger, &trust).await.unwrap_err();
+                assert!(refused.contains("another machine answers"), "{refused}");
+            }
+        }
+        assert_eq!((requests.borrow().len(), other_requests.borrow().len()), (2, 0));
+
+        let expired = Shown::expired();
+        let (url, _) = expired.serve(&BOTH).await;
+        for trust in trusts(&expired) {
+            let refused = read_in(2000, &url, &trust).await.unwrap_err();
+            assert!(refused.contains("has expired"), "{refused}");
+        }
     });
 }
 

@@ -1,0 +1,21 @@
+//! How far the time that the service goes by is ahead of the system clock.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicI64, Ordering};
+
+use jiff::SignedDuration;
+
+/// The service sets it, and its clones tell the code that cannot ask the service. It is zero while
+/// the system clock is trusted.
+#[derive(Clone, Debug, Default)]
+pub struct ClockOffset(Arc<AtomicI64>);
+
+impl ClockOffset {
+    pub fn set(&self, offset: SignedDuration) {
+        self.0.store(offset.as_secs(), Ordering::Relaxed);
+    }
+
+    pub fn get(&self) -> SignedDuration {
+        SignedDuration::from_secs(self.0.load(Ordering::Relaxed))
+    }
+}
