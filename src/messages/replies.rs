@@ -7,7 +7,7 @@ pub const ROWS: &[Row] = &[
     ("up", "{host} stays on for {length} (until {until}){guests}", ""),
     (
         "up/longer",
-        "your earlier lease keeps {host} on until {until}; to end it sooner: [spot undo {host}]",
+        "your earlier lease keeps {host} on until {until}; to end both sooner: spot release {host}",
         "",
     ),
     (
@@ -32,10 +32,15 @@ pub const ROWS: &[Row] = &[
     ("others/end", "this ends {leases}", ""),
     ("others/stand", "{host} stays on for {leases}", ""),
     ("others/drain", "this also affects {leases}", ""),
-    ("others/lease", "{by}'s lease of {host}{until}{because}", ""),
     ("others/button", "the lease{until} that began when it was switched on outside spot", ""),
     ("others/found", "the lease{until} that began when spot found it on", ""),
+    ("replaces", "this replaces {earlier}", ""),
     ("undo/lease", "{host} stays on for {lease}", ""),
+    (
+        "undo/lease_lost",
+        "{lease} does not come back, because {host} has not stayed on; to take a new one: [spot up {host}]",
+        "",
+    ),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),
     (
         "drain/off",
@@ -50,7 +55,6 @@ pub const ROWS: &[Row] = &[
     ("drain/own", "spot itself runs in {kind} {guest} and does not move it; move it yourself", ""),
     ("undrain", "{host} is no longer drained; guests may return", ""),
     ("release/pause", "{host} follows its schedule again", ""),
-    ("release/lease", "your lease of {host} is over", ""),
     ("freeze", "{host} and its guests stay exactly as they are [until spot unfreeze {host}]", ""),
     (
         "prove",

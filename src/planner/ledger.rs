@@ -39,10 +39,12 @@ mod off_booking;
 mod off_times;
 mod on_cause;
 mod on_periods;
+mod pause;
 mod plugs;
 mod sentences;
 #[cfg(test)]
 mod tests;
+mod undo_log;
 pub mod upkeep;
 mod uses;
 mod voters;
@@ -75,24 +77,25 @@ pub use guest::{
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};
 pub use host::{
-    BY_HAND, EndedLease, HoldRecord, HostHold, HostRecord, OffRecord, Pause, PausedBy, Presence,
-    WayAttempt,
+    DrainCommand, EndedLease, HoldRecord, HostHold, HostRecord, OffRecord, Presence, WayAttempt,
 };
 pub use inventory::{Inventory, ListedGuest, ListedStorage};
 use jiff::Timestamp;
 pub use learned::{ExpectedWake, LastMigration};
-pub use lease::{Lease, LeaseOrigin, job_holder};
+pub use lease::{BY_HAND, CommandNumber, CommandTag, Lease, LeaseOrigin, job_holder};
 pub use links::{HourLink, HourLinks};
 pub use not_moved::NotMoved;
 pub use off_booking::OffBooking;
 pub use off_times::OffTimes;
 pub use on_cause::{OnCause, OnKind};
+pub use pause::{Pause, PausedBy};
 pub use plugs::{CutPlug, CutPlugs};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
 use spot_model::operation::{Operation, OperationId, RequestId};
 use spot_model::request::{Move, Request};
 use spot_model::{CowArc, HostName, Hours, Vmid};
+pub use undo_log::{Replaced, UndoLog};
 pub use uses::{LastUse, Uses};
 pub use voters::Voters;
 
@@ -188,6 +191,8 @@ pub struct Ledger {
     #[serde(rename = "last_undertaking")]
     pub last_operation: OperationId,
     pub last_request: RequestId,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_command: Option<CommandNumber>,
     pub config_version: Option<u64>,
     /// When config_version last changed; `None` if never since the journal began.
     pub config_changed: Option<Timestamp>,

@@ -35,6 +35,7 @@ pub mod schedule;
 pub mod sending;
 pub mod signal;
 pub mod storage;
+pub mod time_off;
 pub mod timed;
 pub mod upkeep;
 pub mod votes;

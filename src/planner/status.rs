@@ -29,7 +29,7 @@ pub mod week;
 use std::collections::BTreeSet;
 
 pub use agenda::{Agenda, QuietView, WindowView};
-pub use booking_preview::booking_effects;
+pub use booking_preview::{booking_effects, settled_end};
 pub use bookings::BookingView;
 pub use cluster_history::ClusterHistory;
 pub use command_preview::{CommandPreview, GuestPreview, OutcomeCode};

@@ -93,9 +93,9 @@ struct HostFacts<'a> {
 }
 
 impl HostFacts<'_> {
-    /// The `spot down` that is in force.
+    /// The latest `spot down` that is in force.
     fn down_command(&self) -> Option<&Pause> {
-        self.record.pause.as_ref().filter(|pause| pause.asked())
+        self.record.pauses.iter().filter(|pause| pause.asked()).max_by_key(|pause| pause.since)
     }
 
     fn was_sent_down_after(&self, moment: Timestamp) -> bool {
@@ -142,7 +142,7 @@ impl HostFacts<'_> {
 
     /// Idleness pauses the schedule, and so do a booking and a `rest_when` while it holds.
     fn schedule_is_suspended(&self) -> bool {
-        self.record.pause.is_some()
+        !self.record.pauses.is_empty()
             || self
                 .record
                 .off_bookings

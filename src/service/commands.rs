@@ -15,35 +15,38 @@ macro_rules! refused {
 
 mod another_hour;
 mod booking;
+mod button;
 mod door;
+mod down;
 mod drain_freeze;
 mod failed_hooks;
 mod guest;
+mod instructions;
 mod job;
 mod knock;
 mod lease;
+mod numbering;
 mod progress;
+mod release;
 mod stop_guest;
 mod undo;
 
 use std::collections::BTreeSet;
 
+use instructions::describe_lease;
 use jiff::Timestamp;
 use progress::host_id;
 pub(super) use progress::{ProgressTracker, TurnSnapshot, confirmations};
+use release::ReleaseScope;
 use spot_messages::{Text, text};
 use spot_model::request::Request;
 use spot_model::{
     Here, HostName, Mode, Moment, Observation, Question, Tier, Vmid, WakeCard, WolState,
 };
-use spot_planner::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Ledger};
-use spot_planner::reasons::pause::window_after;
-use spot_planner::reasons::votes::stand_in;
+use spot_planner::ledger::{Entry, Lease, LeaseOrigin, Ledger};
 use spot_planner::reasons::{Facts, active};
 use spot_planner::status::CommandWant;
 use spot_policy::{Host, Policy};
-pub(super) use undo::UndoLog;
-use undo::Undoable;
 
 use super::{Command, CommandReply, GuestRef};
 
@@ -61,7 +64,6 @@ pub(super) struct CommandContext<'a> {
     pub mode: Mode,
     pub here: &'a Here,
     pub now: Moment,
-    pub downs: &'a UndoLog,
 }
 
 /// The user, and whether they confirmed the effect on others.
@@ -69,17 +71,6 @@ pub(super) struct CommandContext<'a> {
 pub(super) struct Requester<'a> {
     pub by: &'a str,
     pub confirmed: bool,
-}
-
-/// Whose drain, pause and test wake a `release` ends.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum ReleaseScope {
-    All,
-    Own {
-        repeatable: bool,
-    },
-    /// `spot undo`: only this one thing, if there is any. It cancels no booking.
-    Undo(Option<Undoable>),
 }
 
 /// The entries to journal, and the sentences of the reply.
@@ -93,8 +84,6 @@ pub(super) struct Accepted {
     pub afterwards: Vec<Text>,
     /// The commands whose end can be waited for.
     pub follow: Vec<String>,
-    /// What can be undone once the entries are journaled.
-    pub downs: UndoLog,
 }
 
 impl Accepted {
@@ -122,7 +111,6 @@ impl Accepted {
         self.sentences.extend(more.sentences);
         self.others.extend(more.others);
         self.afterwards.extend(more.afterwards);
-        self.downs.extend(more.downs);
     }
 }
 
@@ -180,7 +168,7 @@ impl CommandContext<'_> {
                         granted
                     })?);
                 }
-                granted
+                self.with_command_number(granted)
             }
             Command::Down { hosts, until, for_seconds, leave_others } => {
                 let end = self.end(None, *until, *for_seconds)?;
@@ -195,6 +183,8 @@ impl CommandContext<'_> {
             }
             Command::StopGuest { guest } => self.stop_guest(self.number(guest)?, asker)?,
             Command::Undo { host } => self.undo(host, asker)?,
+            Command::UndoDown { host } => self.undo_down(host, asker)?,
+            Command::EndOnly { command, shown } => self.end_only_shown(command, shown, asker)?,
             Command::Undrain { host } => self.undrain(host, by, |_| true)?,
             Command::Release { host } => self.release(host, asker, ReleaseScope::All)?,
             Command::ReleaseOwn { host, repeatable } => {
@@ -231,7 +221,10 @@ impl CommandContext<'_> {
                 | Command::Drain { .. }
                 | Command::TestWake { .. }
         );
-        let restores_leases = matches!(ask, Command::Undo { host } if self.downs.undoable(host, self.ledger).is_some());
+        let restores_leases = granted
+            .entries
+            .iter()
+            .any(|entry| matches!(entry, Entry::LeaseOrPause { tag, .. } if tag.is_restored));
         if self.mode == Mode::DryRun && (acts || restores_leases) && !asker.confirmed {
             let what = granted.sentences.join("; ");
             return Err(CommandReply::Confirm { sentence: text!(REPLIES, "dry", what).into() });
@@ -374,222 +367,16 @@ impl CommandContext<'_> {
         let (started, asked): (Vec<&Lease>, Vec<&Lease>) =
             leases.iter().partition(|lease| lease.origin == LeaseOrigin::Start);
         let mut descriptions =
-            Vec::from_iter(asked.into_iter().map(|lease| described(name, lease)));
+            Vec::from_iter(asked.into_iter().map(|lease| describe_lease(name, lease, by)));
         let guests = BTreeSet::from_iter(started.iter().filter_map(|lease| lease.guest));
         if guests.len() > 1 {
             let guests = spot_messages::list(guests.iter().map(|guest| format!("guest {guest}")));
             descriptions
                 .push(Text::from(format!("the leases of {guests}, which were started manually")));
         } else {
-            descriptions.extend(started.first().map(|lease| described(name, lease)));
+            descriptions.extend(started.first().map(|lease| describe_lease(name, lease, by)));
         }
         (leases, descriptions.join(" and "))
-    }
-
-    fn down(
-        &self,
-        name: &HostName,
-        host: &Host,
-        until: Option<Timestamp>,
-        asker: Requester<'_>,
-        leave_others: bool,
-    ) -> Result<Accepted, CommandReply> {
-        self.not_low(name, host)?;
-        self.unfrozen(name)?;
-        self.not_here(name)?;
-        let by = asker.by;
-        let (others, descriptions) = self.others(name, by, true);
-        let mut granted = Accepted::default();
-        if !others.is_empty() && !asker.confirmed && !leave_others {
-            return Err(CommandReply::Confirm {
-                sentence: text!(REPLIES, "others/end", leases = descriptions).into(),
-            });
-        }
-        let ends_others = asker.confirmed && !leave_others;
-        let spared = |lease: &Lease| !ends_others && others.contains(lease);
-        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
-        let leases = self.ledger.host(name).leases.iter().chain(arriving);
-        let leases = leases.filter(|lease| !spared(lease));
-        granted.entries.extend(leases.map(|lease| self.end_lease(name, lease, by)));
-        let taken = self.active_leases(name).into_iter().filter(|lease| !spared(lease));
-        granted.downs = self.undo_record(name, taken.collect(), by);
-        let next = self.facts().and_then(|facts| window_after(&facts, name, self.now.civil));
-        // No window wakes a drained host.
-        let is_drained = self.ledger.host(name).drained().is_some();
-        let opens = if is_drained { None } else { next.as_ref().map(|(_, opening)| opening.opens) };
-        granted.entries.push(Entry::pause(name, by, until, opens));
-        let off = match (until, next) {
-            _ if is_drained => text!(REPLIES, "down/drained", host = name),
-            (Some(until), _) => text!(REPLIES, "down", host = name, until = format!("{until:.0}")),
-            (None, Some((policy, opening))) => {
-                let until = format!("{:.0}", opening.opens);
-                text!(REPLIES, "down/window", host = name, policy, until)
-            }
-            (None, None) => text!(REPLIES, "down/open", host = name),
-        };
-        if others.is_empty() || ends_others {
-            granted.sentences.push(off);
-        } else {
-            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
-            granted.sentences.push(text!(REPLIES, "down/then", off));
-        }
-        granted.sentences.extend(self.interrupted_scans(name));
-        let bookings = &self.ledger.host(name).bookings;
-        let off_until = until.or(opens).or(bookings.iter().map(|booked| booked.since).min());
-        for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
-            let from = format!("{:.0}", booked.since);
-            granted.sentences.push(text!(
-                REPLIES,
-                "down/booked",
-                by = booked.by,
-                from,
-                host = name
-            ));
-        }
-        if ends_others && !others.is_empty() {
-            granted.names(text!(REPLIES, "others/end", leases = descriptions));
-        }
-        if self.seen.is_member(name) && !self.seen.clock_is_trusted() {
-            granted
-                .sentences
-                .push(format!("{name} stays on for as long as spot's clock may be wrong").into());
-        }
-        if let Some(other) = self.facts().and_then(|facts| stand_in(&facts, name)) {
-            granted.sentences.push(text!(REPLIES, "down/voter", voter = name, host = other));
-        }
-        if !self.facts().is_some_and(|facts| facts.proven(name)) {
-            granted.sentences.push(Text::from(format!(
-                "{name} has not passed a test wake; you may have to switch it on manually"
-            )));
-        }
-        Ok(granted.followed(host_id(CommandWant::Down, name)))
-    }
-
-    /// Ends a drain; if there is none, a `down`, a test wake and the user's own leases. Leases of
-    /// others end only after a confirmation.
-    fn release(
-        &self,
-        name: &HostName,
-        asker: Requester<'_>,
-        scope: ReleaseScope,
-    ) -> Result<Accepted, CommandReply> {
-        let (record, by) = (self.ledger.host(name), asker.by);
-        let host = || name.clone();
-        let is_undo = matches!(scope, ReleaseScope::Undo(_));
-        let is_meant = |what| !is_undo || scope == ReleaseScope::Undo(Some(what));
-        let ends_all = scope == ReleaseScope::All || (is_undo && asker.confirmed);
-        let may_end = |what, began: &str| is_meant(what) && (ends_all || began == by);
-        if record.drained().is_some_and(|drain| may_end(Undoable::Drain, &drain.by)) {
-            return self.undrain(name, by, |began| may_end(Undoable::Pause, began));
-        }
-        let why = format!("{by} ended it");
-        let mut granted = Accepted::default();
-        if record
-            .pause
-            .as_ref()
-            .is_some_and(|pause| may_end(Undoable::Pause, &String::from(pause.by.clone())))
-        {
-            let ended = Entry::ScheduleResumed { host: host(), why: why.clone() };
-            let stays_off =
-                record.drained().is_some() || (is_undo && record.manual_shutdown().is_some());
-            let sentence = if stays_off {
-                format!("the pause of {name} is over").into()
-            } else {
-                text!(REPLIES, "release/pause", host = name)
-            };
-            granted.add(Accepted::one(ended, sentence));
-        }
-        if record.manual_shutdown().is_some() && may_end(Undoable::ManualShutdown, BY_HAND) {
-            granted.entries.push(Entry::ShutdownEnded { host: host(), why: why.clone() });
-            if granted.sentences.is_empty() {
-                granted.sentences.push(text!(REPLIES, "release/pause", host = name));
-            }
-        }
-        let tester = record.tested_by.as_deref().unwrap_or_default();
-        if self.ledger.test_wakes.contains_key(name) && may_end(Undoable::TestWake, tester) {
-            let ended = Entry::TestWakeEnded { host: host(), why };
-            granted.add(Accepted::one(
-                ended,
-                Text::from(format!("the test wake of {name} is cancelled")),
-            ));
-        }
-        let (others, descriptions) = self.others(name, by, true);
-        let own: Vec<&Lease> = record.leases.iter().filter(|lease| lease.by == by).collect();
-        if !own.is_empty() && is_meant(Undoable::Leases) {
-            granted.entries.extend(own.iter().map(|lease| self.end_lease(name, lease, by)));
-            granted.sentences.push(text!(REPLIES, "release/lease", host = name));
-        }
-        if granted.entries.is_empty() && scope == (ReleaseScope::Own { repeatable: true }) {
-            self.known_host(name)?;
-            return Ok(Accepted::said(Text::from(format!(
-                "{by} has no lease of {name} now, and has neither paused nor drained it"
-            ))));
-        }
-        if granted.entries.is_empty() && !record.bookings.is_empty() && !is_undo {
-            let own = record.bookings.iter().any(|one| one.by == by);
-            if own || others.is_empty() {
-                return self.cancel_later_leases(name, asker, own);
-            }
-        }
-        granted.sentences.extend(self.standing_bookings(name));
-        if !others.is_empty() && asker.confirmed && is_meant(Undoable::Leases) {
-            granted.entries.extend(others.iter().map(|lease| self.end_lease(name, lease, by)));
-            granted.names(text!(REPLIES, "others/end", leases = descriptions));
-        } else if !others.is_empty() && granted.entries.is_empty() {
-            return Err(refused!("only_others", host = name, leases = descriptions));
-        } else if !others.is_empty() {
-            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
-        }
-        if granted.entries.is_empty() {
-            self.known_host(name)?;
-            self.unfrozen(name)?;
-            let is_testing = self.ledger.test_wakes.contains_key(name);
-            if record.drained().is_some() || record.is_paused() || is_testing {
-                return Err(refused!("not_yours", by, host = name));
-            }
-            if let Some(remedy) = self.standing_bookings(name).into_iter().next() {
-                let sentence = format!(
-                    "{name} has only bookings, which are cancelled one by one; spot status \
-                     lists them"
-                );
-                return Err(CommandReply::Refused { sentence, remedy });
-            }
-            return Err(CommandReply::refused(
-                format!(
-                    "{name} has no lease of yours, its schedule is not paused, and it is not \
-                     drained"
-                ),
-                format!("spot why {name} shows what keeps it on or off"),
-            ));
-        }
-        Ok(granted)
-    }
-
-    /// Ends the leases that begin later: the user's `own`, or after a confirmation those of others.
-    fn cancel_later_leases(
-        &self,
-        name: &HostName,
-        asker: Requester<'_>,
-        own: bool,
-    ) -> Result<Accepted, CommandReply> {
-        let mut granted = Accepted::default();
-        for booked in
-            self.ledger.host(name).bookings.iter().filter(|one| !own || one.by == asker.by)
-        {
-            let (host, by, from) = (name, &booked.by, format!("{:.0}", booked.since));
-            if !own && !asker.confirmed {
-                return Err(refused!(
-                    "only_others",
-                    host,
-                    leases = text!(REPLIES, "others/later", by, host, from)
-                ));
-            }
-            let ended = booked.unbooked(name, format!("{by} ended it", by = asker.by));
-            let said = text!(REPLIES, "release/booking", by, host, from);
-            granted.others.extend((!own).then(|| said.clone()));
-            granted.add(Accepted::one(ended, said));
-        }
-        Ok(granted)
     }
 
     /// The scrubs and resilvers that run on `host`. A command does not wait for them.
@@ -674,25 +461,6 @@ pub(super) fn questions_to_refresh(ask: &Command, seen: &Observation) -> BTreeSe
         questions.extend([Question::Replications, Question::Storages]);
     }
     questions
-}
-
-/// A lease as the object of a sentence: `anna's lease of host3 until 18:00`.
-fn described(host: &HostName, lease: &Lease) -> Text {
-    let by = &lease.by;
-    let guest = lease.guest.map_or(String::new(), |guest| guest.to_string());
-    let until = lease.until.map_or(String::new(), |until| format!(" until {until:.0}"));
-    let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
-    match lease.origin {
-        LeaseOrigin::Start => {
-            Text::from(format!("the lease of guest {guest} on {host}, which was started manually"))
-        }
-        LeaseOrigin::Door => Text::from(format!("the use of {by} on {host}")),
-        LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength | LeaseOrigin::Knock => {
-            text!(REPLIES, "others/lease", by, host, until, because)
-        }
-        LeaseOrigin::Button => text!(REPLIES, "others/button", until),
-        LeaseOrigin::Found | LeaseOrigin::CameBack => text!(REPLIES, "others/found", until),
-    }
 }
 
 /// A reason on one line, without control characters, which could corrupt a terminal.

@@ -72,10 +72,21 @@ pub enum Command {
     StopGuest {
         guest: GuestRef,
     },
-    /// Takes back the user's commands for a host, but no booking. While the host is still on, it
-    /// restores what the last `Down` took away.
+    /// Takes back the user's latest `Up`, `Down` or `Drain` for a host, but no booking that is still
+    /// to begin.
     Undo {
         host: HostName,
+    },
+    /// The same for the `Down` of a host that is still on. Only the web UI gives it.
+    #[serde(skip)]
+    UndoDown {
+        host: HostName,
+    },
+    /// Gives `command`, provided that it ends no other instructions than a preview has `shown`.
+    #[serde(skip)]
+    EndOnly {
+        command: Box<Command>,
+        shown: BTreeSet<String>,
     },
     /// Drains a host and keeps it on until the drain ends.
     #[serde(rename = "empty")]
@@ -199,6 +210,8 @@ impl Command {
             | Command::CancelBooking { .. }
             | Command::StopGuest { .. }
             | Command::Undo { .. }
+            | Command::UndoDown { .. }
+            | Command::EndOnly { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
@@ -226,6 +239,8 @@ impl Command {
             | Command::CancelBooking { .. }
             | Command::StopGuest { .. }
             | Command::Undo { .. }
+            | Command::UndoDown { .. }
+            | Command::EndOnly { .. }
             | Command::Undrain { .. }
             | Command::Release { .. }
             | Command::ReleaseOwn { .. }
@@ -276,6 +291,9 @@ pub enum CommandReply {
         #[serde(default)]
         effects: Vec<CommandPreview>,
         plan: Box<PlanView>,
+        /// The names of the instructions that it would end, for [`Command::EndOnly`].
+        #[serde(skip)]
+        ends: BTreeSet<String>,
     },
 }
 

@@ -125,7 +125,6 @@ impl<S: Backend> Service<S> {
             mode: self.settings.mode,
             here: &self.settings.here,
             now,
-            downs: &self.commands.downs,
         }
     }
 
@@ -143,12 +142,11 @@ impl<S: Backend> Service<S> {
             granted
         });
         let said = match judged {
-            Ok(Accepted { entries, mut sentences, afterwards, follow, downs, .. }) => {
+            Ok(Accepted { entries, mut sentences, afterwards, follow, .. }) => {
                 sentences.extend(afterwards);
                 match self.store.record(now, &entries) {
                     Ok(()) => {
                         end_now(&mut self.previous_turn.ends, &entries, now.civil);
-                        self.commands.downs.extend(downs);
                         let hosts = entries.iter().filter_map(host_to_confirm);
                         self.questions.extend(hosts.flat_map(|host| confirmations(host, seen)));
                         CommandReply::Accepted { sentences, follow }
@@ -264,10 +262,11 @@ impl<S: Backend> Service<S> {
         }
         let now = self.backend.now();
         let Accepted { entries, mut sentences, others, .. } = self.judge(submission, seen, now)?;
+        let ends = self.context(seen, now).names_ended_by(&entries);
         let (Some(policy), Some(after)) = (self.policy(), self.foresee(&entries, seen, now)?)
         else {
             let (effects, plan) = Default::default();
-            return Ok(CommandReply::Preview { sentences, others, effects, plan });
+            return Ok(CommandReply::Preview { sentences, others, effects, plan, ends });
         };
         let Foreseen { ledger, before, plan } = after;
         let status = Status::of(Some(policy), seen, &ledger, &plan, &self.service_state());
@@ -283,7 +282,7 @@ impl<S: Backend> Service<S> {
         // The missing guest configurations are read with the next look, for the next preview.
         self.questions.extend(plan.questions.iter().cloned());
         let plan = Box::new(PlanView::of(&plan, &status));
-        Ok(CommandReply::Preview { sentences, others, effects, plan })
+        Ok(CommandReply::Preview { sentences, others, effects, plan, ends })
     }
 
     /// Plans as if `entries` were journaled; `None` without a policy.
@@ -395,7 +394,7 @@ fn host_to_confirm(entry: &Entry) -> Option<&HostName> {
 /// The host that a command will drain.
 fn host_to_drain(entry: &Entry) -> Option<&HostName> {
     match entry {
-        Entry::LeaseOrPause { host, wants: Wants::Off, .. }
+        Entry::LeaseOrPause { host, wants: Wants::Off, restored_since: None, .. }
         | Entry::DrainRequested { host, .. }
         | Entry::TestWakeRequested { host, .. } => Some(host),
         _ => None,

@@ -8,6 +8,7 @@ mod jobs;
 mod plugs;
 mod problems;
 mod replies;
+mod undo;
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeMap;
@@ -313,7 +314,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         let leases: Vec<Lease> = home.host3().leases.iter().map(timeless).collect();
         (
             leases,
-            home.host3().pause.as_ref().map(|pause| (String::from(pause.by.clone()), pause.until)),
+            home.host3().pauses.first().map(|pause| (String::from(pause.by.clone()), pause.until)),
         )
     };
     for paused in [false, true] {
@@ -578,10 +579,10 @@ async fn up_overrides_down_until_release() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(down("host3")).await;
     home.ask(up("host3")).await;
-    assert!(home.host3().pause.is_some());
+    assert!(!home.host3().pauses.is_empty());
     assert_eq!(home.holders(), ["anna"]);
     home.ask(Command::Release { host: "host3".into() }).await;
-    assert!(home.host3().pause.is_none() && home.holders().is_empty());
+    assert!(home.host3().pauses.is_empty() && home.holders().is_empty());
 }
 
 #[tokio::test]
@@ -636,7 +637,7 @@ async fn a_lease_expires() {
 async fn down_without_an_end_lasts_until_the_next_window() {
     let mut home = Try::begun(Mode::Act).await;
     home.ask(down("host2")).await;
-    let paused = |home: &Try| home.ledger().host(&"host2".into()).pause.is_some();
+    let paused = |home: &Try| !home.ledger().host(&"host2".into()).pauses.is_empty();
     // The clock shows 06:00; the window opens at 08:00, and a first wake begins five minutes ahead.
     home.later(6800).await;
     assert!(paused(&home));
@@ -844,7 +845,7 @@ fn a_host_powers_off_only_without_a_reason_to_be_on() {
     let proven = Entry::WakeProven { host: host.clone(), print };
     let by = || "anna".to_owned();
     let frozen = Entry::Frozen { host: host.clone(), by: by(), keeps_drain: true };
-    let drained = Entry::DrainRequested { host: host.clone(), by: by() };
+    let drained = Entry::DrainRequested { host: host.clone(), by: by(), command: None };
     let proving = Entry::TestWakeRequested { host: host.clone(), by: by() };
     let is_manual = Entry::HostUp {
         host: host.clone(),

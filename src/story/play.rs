@@ -495,7 +495,7 @@ impl ScenarioRun {
             let booked_off = host.off_bookings.iter().flat_map(|off| [off.from, off.until]);
             let ends = ends.chain(booked_off);
             let beginnings = host.bookings.iter().map(|lease| lease.since);
-            ends.chain(beginnings).chain(host.pause.as_ref().and_then(|pause| pause.until))
+            ends.chain(beginnings).chain(host.pauses.iter().filter_map(|pause| pause.until))
         });
         let ahead = edges.filter(|edge| now < *edge).collect();
         std::mem::replace(&mut self.edges, ahead).iter().any(|edge| *edge <= now)

@@ -315,7 +315,7 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         lines.insert(format!("ledger: {name} has {leases} leases"));
         lines.extend(
             record
-                .pause
+                .pauses
                 .iter()
                 .map(|one| format!("ledger: {name} pauses for {}", String::from(one.by.clone()))),
         );

@@ -120,6 +120,8 @@ impl Watch {
             Command::Up { .. }
             | Command::Drain { .. }
             | Command::Undrain { .. }
+            | Command::UndoDown { .. }
+            | Command::EndOnly { .. }
             | Command::ReleaseOwn { .. }
             | Command::AnotherHour { .. }
             | Command::ReleaseGuest { .. }

@@ -448,9 +448,11 @@ impl Bundle {
             by: by(),
             keeps_drain: true,
         }));
-        entries.extend(
-            emptying.iter().map(|host| Entry::DrainRequested { host: host.clone(), by: by() }),
-        );
+        entries.extend(emptying.iter().map(|host| Entry::DrainRequested {
+            host: host.clone(),
+            by: by(),
+            command: None,
+        }));
         entries.extend(leases.iter().map(|BundleLease { host, wants, until, guest, origin }| {
             let until = until.map(|until| until + later);
             let (guest, origin) = (*guest, *origin);

@@ -175,7 +175,7 @@ pub async fn preview(
     }
     let mut seen = None;
     for _ in 0..LOOKS {
-        let CommandReply::Preview { mut sentences, effects, plan, others } =
+        let CommandReply::Preview { mut sentences, effects, plan, others, .. } =
             submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         else {
             // The command itself will be refused with the same sentence.

@@ -182,10 +182,11 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
                 end_earlier_leases(facts, host, |lease| lease.origin != LeaseOrigin::Start);
             entries.push(host_up(host, booted, cause, lease_end));
             // The power button ends the pause of a `spot down` that named no end.
-            let is_open_ended = record.down_since().is_some() && !record.pause_has_named_end();
-            if cause == BootCause::ByHand && lease.is_some() && is_open_ended {
-                let why = "it was switched on manually".to_owned();
-                entries.push(Entry::ScheduleResumed { host: host.clone(), why });
+            if cause == BootCause::ByHand && lease.is_some() {
+                let why = "it was switched on manually";
+                entries.extend(
+                    record.end_pauses(host, why, |pause| pause.asked() && pause.until.is_none()),
+                );
             }
             entries
         }
@@ -251,7 +252,7 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
 /// How long a manual start keeps a host on. With `enforce` it does not count, and `spot down` ends
 /// earlier reasons.
 fn manual_lease(record: &HostRecord, settings: &Host, booted: Timestamp) -> Option<Duration> {
-    let paused_since_boot = record.pause.as_ref().is_some_and(|pause| pause.since >= booted);
+    let paused_since_boot = record.paused_since() >= Some(booted);
     (!settings.enforce && !paused_since_boot).then_some(settings.lease)
 }
 

@@ -82,6 +82,8 @@ fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
                 .collect()
         }
         Entry::PowerWasOut { from, until } => effects_of_outage(ledger, *from, *until),
+        // A restored lease replaces no other, and is no new request.
+        Entry::LeaseOrPause { restored_since: Some(_), .. } => Vec::new(),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
             let Some(lease) = entry.lease(at) else { return Vec::new() };
             let asked = brought_up_by_lease(ledger, &lease);
@@ -222,14 +224,22 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     let longest = of_holder
         .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
         .max_by_key(|lease| end_of(lease));
-    let kept = record.leases.iter();
+    // One entry ends all leases of a holder, so a booking that is over may still be here.
+    let is_spent_booking = |lease: &Lease| {
+        lease.tag.booked_from.is_some()
+            && (&lease.by, lease.guest) == (&new.by, new.guest)
+            && end_of(lease) <= new.since
+    };
+    let kept = record.leases.iter().filter(|lease| !is_spent_booking(lease));
     let kept = kept.filter(|lease| !has_same_holder(lease, &new) || Some(*lease) == longest);
     Effect::Leases(host.clone(), kept.chain([&new]).cloned().collect())
 }
 
 /// Whether the same person or program took both leases, in the same way and for the same guest.
+/// Each booking can be cancelled by itself, so it counts as a way of its own.
 fn has_same_holder(lease: &Lease, other: &Lease) -> bool {
     (&lease.by, lease.origin, lease.guest) == (&other.by, other.origin, other.guest)
+        && lease.tag.booked_from == other.tag.booked_from
 }
 
 fn end_of(lease: &Lease) -> Timestamp {

@@ -7,7 +7,7 @@ use spot_messages::{about, phrase};
 use spot_model::{HostName, Tier};
 
 use super::effects::SAME_OUTAGE_WITHIN;
-use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin};
+use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Pause};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, door, outage, pause, ways};
 
@@ -16,7 +16,7 @@ pub(super) fn endings(facts: &Facts<'_>) -> Vec<Entry> {
     let quiet_doors: Vec<String> = entries.iter().filter_map(quiet_door).collect();
     for host in facts.ledger.hosts.keys() {
         entries.extend(ended_leases(facts, host, &quiet_doors));
-        entries.extend(ended_pause(facts, host));
+        entries.extend(ended_pauses(facts, host));
         entries.extend(ended_shutdown(facts, host));
         entries.extend(ended_bookings(facts, host));
     }
@@ -73,9 +73,9 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
     lease.ended(host, why, None)
 }
 
-fn ended_pause(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
-    (facts.ledger.host(host).pause.is_some() && pause::down_or_idle(facts, host).is_none())
-        .then(|| Entry::ScheduleResumed { host: host.clone(), why: "its time is over".to_owned() })
+fn ended_pauses(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
+    let is_over = |pause: &Pause| pause::down_or_idle(facts, host, pause).is_none();
+    facts.ledger.host(host).end_pauses(host, "its time is over", is_over)
 }
 
 fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {

@@ -36,6 +36,7 @@ impl Ledger {
         effects: &[Effect],
     ) -> Result<(), OutOfOrder> {
         let last = self.noted_at.replace(at);
+        self.last_command = self.last_command.max(entry.command());
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
         self.door_clients.apply(at, entry);
@@ -224,8 +225,14 @@ impl Ledger {
             }
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
-                let its = |lease: &Lease| lease.guest == Some(*guest);
-                self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
+                let is_for_another = |lease: &Lease| lease.guest != Some(*guest);
+                for record in self.hosts.values_mut() {
+                    record.leases.retain(is_for_another);
+                    record.bookings.retain(is_for_another);
+                    for replaced in record.undo_log.records_mut() {
+                        replaced.leases.retain(is_for_another);
+                    }
+                }
             }
             Entry::GuestKnown { guest, name, memory_bytes } => {
                 let record = self.guest_mut(*guest);

@@ -36,8 +36,16 @@ impl super::Ledger {
                 correction.shift_with(&mut lease.since, &mut lease.until);
                 self.claims.move_end(name, old_end, lease.until);
             }
-            if let Some(pause) = &mut host.pause {
+            for pause in &mut host.pauses {
                 correction.shift_with(&mut pause.since, &mut pause.until);
+            }
+            for replaced in host.undo_log.records_mut() {
+                for lease in &mut replaced.leases {
+                    correction.shift_with(&mut lease.since, &mut lease.until);
+                }
+                if let Some(pause) = &mut replaced.pause {
+                    correction.shift_with(&mut pause.since, &mut pause.until);
+                }
             }
             if let Some(answering) = &mut host.answering {
                 correction.shift_with(answering, &mut host.booted);

@@ -9,8 +9,9 @@ use spot_model::{HostName, Vmid};
 
 use super::failure::AttemptKind;
 use super::guest::BroughtUp;
-use super::host::{OffRecord, Pause};
+use super::host::OffRecord;
 use super::lease::Lease;
+use super::pause::Pause;
 
 /// Each gives the new value of what it names.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -21,10 +21,12 @@ use super::backup_results::JobResult;
 use super::declined::DeclinedPowerOff;
 use super::harm::Harm;
 use super::inventory::Inventory;
-use super::lease::{Lease, LeaseOrigin};
+use super::lease::{CommandNumber, CommandTag, Lease, LeaseOrigin};
 use super::links::HourLink;
 use super::not_moved::NotMoved;
 use super::off_booking::OffBooking;
+use super::pause::PausedBy;
+use super::undo_log::Replaced;
 
 /// What a lease or a pause asks for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -170,6 +172,14 @@ pub enum Entry {
         /// The end of an earlier lease of the same holder, if that lasts longer.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         longer: Option<Timestamp>,
+        #[serde(default, skip_serializing_if = "is_default")]
+        tag: CommandTag,
+        /// It stands again after an undo, and had begun then.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        restored_since: Option<Timestamp>,
+        /// What an undo of its command brings back.
+        #[serde(default, skip_serializing_if = "is_default")]
+        replaces: Box<Replaced>,
     },
     /// The program that holds a lease still runs. Only the end of the lease changes.
     LeaseExtended {
@@ -279,6 +289,9 @@ pub enum Entry {
     ScheduleResumed {
         host: HostName,
         why: String,
+        /// Only the pause of this author has ended.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        only: Option<PausedBy>,
     },
     /// A manual shutdown no longer keeps its host off.
     ShutdownEnded {
@@ -309,11 +322,16 @@ pub enum Entry {
     DrainRequested {
         host: HostName,
         by: String,
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        command: Option<CommandNumber>,
     },
     #[serde(rename = "emptying_released")]
     DrainReleased {
         host: HostName,
         by: String,
+        /// Only this command is taken back, and another one keeps the host drained.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        only: Option<CommandNumber>,
     },
     Frozen {
         host: HostName,
@@ -865,36 +883,35 @@ fn is_default<T: Default + PartialEq>(value: &T) -> bool {
 }
 
 impl Entry {
-    /// The lease that it grants, if it is written at `since`.
-    pub fn lease(&self, since: Timestamp) -> Option<Lease> {
-        let Entry::LeaseOrPause { until, because, by, guest, origin, alone, .. } = self.clone()
-        else {
-            return None;
-        };
-        Some(Lease { by, origin, since, until, because, guest, alone })
-    }
-
-    /// Keeps `host` off, whatever its schedule. Without an end of its own, the pause lasts until
-    /// the next window `opens`.
-    pub fn pause(
-        host: &HostName,
-        by: impl Into<String>,
-        until: Option<Timestamp>,
-        opens: Option<Timestamp>,
-    ) -> Entry {
-        let (host, by, wants) = (host.clone(), by.into(), Wants::Off);
-        let (because, guest, origin, alone) = Default::default();
-        Entry::LeaseOrPause {
-            host,
-            wants,
+    /// The lease that it grants, if it is written `at` that time.
+    pub fn lease(&self, at: Timestamp) -> Option<Lease> {
+        let Entry::LeaseOrPause {
             until,
             because,
             by,
             guest,
             origin,
             alone,
-            opens,
-            longer: None,
+            tag,
+            restored_since,
+            ..
+        } = self.clone()
+        else {
+            return None;
+        };
+        let since = restored_since.unwrap_or(at);
+        Some(Lease { by, origin, since, until, because, guest, alone, tag })
+    }
+
+    /// The number of the command that it carries out.
+    #[expect(clippy::wildcard_enum_match_arm, reason = "no other command can be undone")]
+    pub fn command(&self) -> Option<CommandNumber> {
+        match self {
+            Entry::LeaseOrPause { tag, .. } => tag.command,
+            Entry::LeaseBooked { lease, .. } => lease.tag.command,
+            Entry::OffBooked { booking, .. } => booking.command,
+            Entry::DrainRequested { command, .. } => *command,
+            _others => None,
         }
     }
 }

@@ -18,17 +18,14 @@ use super::entry::{BootCause, Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::hooks::HookRecord;
 use super::learned::{ExpectedWake, keep};
-use super::lease::Lease;
+use super::lease::{BY_HAND, CommandNumber, CommandTag, Lease};
 use super::off_booking::OffBooking;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
+use super::pause::{Pause, PausedBy, one_or_many};
+use super::undo_log::{Replaced, UNDO_STEPS, UndoLog};
 use super::upkeep::UpkeepRecord;
 use super::wake_card::WakeCardRecord;
-
-/// The holder of the lease of a host that was switched on manually.
-pub const BY_HAND: &str = "by hand";
-/// Who paused the schedule of a host that was idle.
-const IDLE: &str = "its idleness";
 
 /// The last known state of a host.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Default)]
@@ -76,19 +73,30 @@ impl OffRecord {
 impl Lease {
     /// The entry that grants this lease.
     pub fn granted(self, host: &HostName) -> Entry {
-        let Lease { by, origin, since: _, until, because, guest, alone } = self;
-        let (host, wants, opens) = (host.clone(), Wants::On, None);
+        self.entry(host, None)
+    }
+
+    /// The entry by which it stands again, with its original beginning.
+    pub fn restored(self, host: &HostName) -> Entry {
+        let since = self.since;
+        self.entry(host, Some(since))
+    }
+
+    fn entry(self, host: &HostName, restored_since: Option<Timestamp>) -> Entry {
         Entry::LeaseOrPause {
-            host,
-            wants,
-            until,
-            because,
-            by,
-            guest,
-            origin,
-            alone,
-            opens,
+            host: host.clone(),
+            wants: Wants::On,
+            until: self.until,
+            because: self.because,
+            by: self.by,
+            guest: self.guest,
+            origin: self.origin,
+            alone: self.alone,
+            opens: None,
             longer: None,
+            tag: self.tag,
+            restored_since,
+            replaces: Box::default(),
         }
     }
 
@@ -116,6 +124,58 @@ impl Lease {
     }
 }
 
+impl Pause {
+    /// The entry that begins this pause. Without an end of its own, it lasts until the next window
+    /// `opens`.
+    pub fn begun(self, host: &HostName, opens: Option<Timestamp>, replaces: Replaced) -> Entry {
+        self.entry(host, opens, None, replaces)
+    }
+
+    /// The entry by which it stands again, with its original beginning.
+    pub fn restored(self, host: &HostName) -> Entry {
+        let since = self.since;
+        self.entry(host, None, Some(since), Replaced::default())
+    }
+
+    fn entry(
+        self,
+        host: &HostName,
+        opens: Option<Timestamp>,
+        restored_since: Option<Timestamp>,
+        replaces: Replaced,
+    ) -> Entry {
+        Entry::LeaseOrPause {
+            host: host.clone(),
+            wants: Wants::Off,
+            until: self.until,
+            because: None,
+            by: self.by.into(),
+            guest: None,
+            origin: Default::default(),
+            alone: false,
+            opens,
+            longer: None,
+            tag: CommandTag { command: self.command, ..CommandTag::default() },
+            restored_since,
+            replaces: Box::new(replaces),
+        }
+    }
+}
+
+impl Entry {
+    /// A pause that no command made. It takes the place of all other pauses of `host`.
+    pub fn pause(
+        host: &HostName,
+        by: impl Into<String>,
+        until: Option<Timestamp>,
+        opens: Option<Timestamp>,
+    ) -> Entry {
+        // A pause begins when its entry is written.
+        let pause = Pause { by: by.into().into(), since: Timestamp::MIN, until, command: None };
+        pause.begun(host, opens, Replaced::default())
+    }
+}
+
 /// A lease that another person or program ended, so that its holder can be notified.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndedLease {
@@ -124,60 +184,19 @@ pub struct EndedLease {
     pub ended_by: String,
 }
 
-/// `spot down`: the schedule of the host does not apply.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Pause {
-    pub by: PausedBy,
-    pub since: Timestamp,
-    /// `None`: until its next window opens.
-    pub until: Option<Timestamp>,
-}
-
-/// The journal and the JSON have it in the place of a user's name.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(from = "String", into = "String")]
-pub enum PausedBy {
-    /// `spot down` of this user.
-    Command(String),
-    /// `spot down --from` of this user. It is never stored as a pause.
-    Booking(String),
-    /// It was shut down manually.
-    Shutdown,
-    Idleness,
-}
-
-impl From<String> for PausedBy {
-    fn from(by: String) -> PausedBy {
-        match by.as_str() {
-            BY_HAND => PausedBy::Shutdown,
-            IDLE => PausedBy::Idleness,
-            _user => PausedBy::Command(by),
-        }
-    }
-}
-
-impl From<PausedBy> for String {
-    fn from(by: PausedBy) -> String {
-        match by {
-            PausedBy::Command(user) | PausedBy::Booking(user) => user,
-            PausedBy::Shutdown => BY_HAND.into(),
-            PausedBy::Idleness => IDLE.into(),
-        }
-    }
-}
-
-impl Pause {
-    pub fn asked(&self) -> bool {
-        matches!(self.by, PausedBy::Command(_))
-    }
-}
-
 /// A host that its owner has set aside.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HoldRecord {
     pub what: HostHold,
     pub by: String,
     pub since: Timestamp,
+}
+
+/// One `spot drain`. A host stays drained until each of them is undone, or until `spot undrain`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrainCommand {
+    pub by: String,
+    pub number: CommandNumber,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -222,7 +241,17 @@ pub struct HostRecord {
     pub last_booked_off: Option<Timestamp>,
     /// Leases that others ended, as of the last time that happened.
     pub ended: Vec<EndedLease>,
-    pub pause: Option<Pause>,
+    /// One for each author, the newest last.
+    #[serde(alias = "pause", deserialize_with = "one_or_many")]
+    pub pauses: Vec<Pause>,
+    /// When the last pause with a named end ran out.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub last_timed_pause: Option<Timestamp>,
+    #[serde(skip_serializing_if = "UndoLog::is_empty")]
+    pub undo_log: UndoLog,
+    /// Read it through [`HostRecord::drain_commands`].
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub drains: Vec<DrainCommand>,
     /// The manual shutdown in `off` no longer keeps it off.
     pub shutdown_ended: bool,
     /// Its freeze, or else its drain.
@@ -339,7 +368,7 @@ impl HostRecord {
 
     /// Whether `spot down`, idleness or a manual shutdown has paused its schedule.
     pub fn is_paused(&self) -> bool {
-        self.pause.is_some() || self.manual_shutdown().is_some()
+        !self.pauses.is_empty() || self.manual_shutdown().is_some()
     }
 
     pub(super) fn went_off(&mut self, off: OffRecord) {
@@ -360,14 +389,59 @@ impl HostRecord {
         beginnings.filter(|from| *from > at).fold(end, Timestamp::min)
     }
 
-    /// When a person paused its schedule with `spot down`.
+    /// The pauses of `spot down`.
+    pub fn downs(&self) -> impl Iterator<Item = &Pause> {
+        self.pauses.iter().filter(|pause| pause.asked())
+    }
+
+    pub fn latest_down(&self) -> Option<&Pause> {
+        self.downs().max_by_key(|pause| pause.since)
+    }
+
+    /// When a person last paused its schedule with `spot down`.
     pub fn down_since(&self) -> Option<Timestamp> {
-        self.pause.as_ref().filter(|pause| pause.asked()).map(|pause| pause.since)
+        self.latest_down().map(|pause| pause.since)
+    }
+
+    /// When its schedule was last paused, by a person or by idleness.
+    pub fn paused_since(&self) -> Option<Timestamp> {
+        self.pauses.iter().map(|pause| pause.since).max()
     }
 
     /// Whether its schedule is paused until a time that a person named.
     pub fn pause_has_named_end(&self) -> bool {
-        self.pause.as_ref().is_some_and(|pause| pause.until.is_some())
+        self.pauses.iter().any(|pause| pause.until.is_some())
+    }
+
+    /// Whether it has been on ever since this `spot down`. Only then can anybody undo it, and only
+    /// then do the leases come back that it ended.
+    pub fn has_stayed_on_since(&self, down: &Pause) -> bool {
+        self.member && self.since <= Some(down.since)
+    }
+
+    /// The entries that end those of its pauses for which `ends` is true.
+    pub fn end_pauses(
+        &self,
+        host: &HostName,
+        why: &str,
+        ends: impl Fn(&Pause) -> bool,
+    ) -> Vec<Entry> {
+        let entry = |only| Entry::ScheduleResumed { host: host.clone(), why: why.to_owned(), only };
+        let ended = Vec::from_iter(self.pauses.iter().filter(|pause| ends(pause)));
+        if !ended.is_empty() && ended.len() == self.pauses.len() {
+            return vec![entry(None)];
+        }
+        ended.into_iter().map(|pause| entry(Some(pause.by.clone()))).collect()
+    }
+
+    /// The commands behind its drain. A drain from before schema 7 counts as one.
+    pub fn drain_commands(&self) -> Vec<DrainCommand> {
+        match self.drained() {
+            Some(drain) if self.drains.is_empty() => {
+                vec![DrainCommand { by: drain.by.clone(), number: CommandNumber::at(drain.since) }]
+            }
+            Some(_) | None => self.drains.clone(),
+        }
     }
 
     /// How often `spot` has powered it off since then.
@@ -436,10 +510,19 @@ impl HostRecord {
         match entry {
             // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
             Entry::LeaseOrPause { wants: Wants::Off, by, .. } if by == BY_HAND => {}
-            Entry::LeaseOrPause { wants: Wants::Off, until, by, .. } => {
-                self.pause = Some(Pause { by: by.clone().into(), since: at, until: *until });
+            Entry::LeaseOrPause { wants: Wants::Off, until, by, tag, restored_since, .. } => {
+                let by = PausedBy::from(by.clone());
+                // Up to schema 6, a new pause replaced that of any author.
+                let spares_others = tag.command.is_some() || restored_since.is_some();
+                self.pauses.retain(|pause| spares_others && pause.by != by);
+                let since = restored_since.unwrap_or(at);
+                self.pauses.push(Pause { by, since, until: *until, command: tag.command });
+                self.note_command(entry);
             }
-            Entry::LeaseOrPause { .. } => self.leases.extend(entry.lease(at)),
+            Entry::LeaseOrPause { .. } => {
+                self.leases.extend(entry.lease(at));
+                self.note_command(entry);
+            }
             Entry::HostJoined { same_boot, .. } => {
                 (self.member, self.since) = (true, Some(at));
                 (self.answering, self.ready) = (None, None);
@@ -466,7 +549,7 @@ impl HostRecord {
             }
             Entry::LeaseEnded { by: None, guest: None, .. } => {
                 self.leases.clear();
-                self.pause = None;
+                self.pauses.clear();
             }
             Entry::LeaseEnded { by, guest, ended_by, .. } => {
                 let its = |lease: &Lease| {
@@ -497,22 +580,22 @@ impl HostRecord {
             Entry::BookingEnded { by, from, guest, .. } => {
                 self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
             }
-            Entry::ScheduleResumed { .. } if self.pause.is_some() => self.pause = None,
+            Entry::ScheduleResumed { only, .. } if !self.pauses.is_empty() => {
+                self.resume_schedule(at, only.as_ref());
+            }
             // Up to schema 5, the end of a manual shutdown had no entry of its own.
             Entry::ScheduleResumed { .. } | Entry::ShutdownEnded { .. } => {
                 self.shutdown_ended = true;
             }
-            Entry::DrainRequested { by, .. } => {
-                let drain = HoldRecord { what: HostHold::Drained, by: by.clone(), since: at };
-                self.set_aside(self.frozen().cloned(), Some(drain));
-            }
+            Entry::DrainRequested { by, command, .. } => self.add_drain(at, by, *command),
             Entry::Frozen { by, keeps_drain, .. } => {
                 let freeze = HoldRecord { what: HostHold::Frozen, by: by.clone(), since: at };
                 self.set_aside(Some(freeze), self.drained().filter(|_| *keeps_drain).cloned());
             }
             Entry::RebootExpected { by, .. } => self.rebooted_by = Some(by.clone()),
             Entry::RebootNoLongerExpected { .. } => self.rebooted_by = None,
-            Entry::DrainReleased { .. } => {
+            Entry::DrainReleased { only: Some(command), .. } => self.remove_drain(*command),
+            Entry::DrainReleased { only: None, .. } => {
                 self.set_aside(self.frozen().cloned(), None);
                 self.rebooted_by = None;
             }
@@ -587,7 +670,50 @@ impl HostRecord {
         }
     }
 
+    /// Remembers what the command behind a new lease or pause has replaced.
+    fn note_command(&mut self, entry: &Entry) {
+        let Entry::LeaseOrPause { tag, restored_since: None, replaces, .. } = entry else { return };
+        let Some(command) = tag.command else { return };
+        let of_leases = self.leases.iter().filter_map(|lease| lease.tag.command);
+        let of_pauses = self.pauses.iter().filter_map(|pause| pause.command);
+        self.undo_log.note(command, replaces, of_leases.chain(of_pauses).collect());
+    }
+
+    fn resume_schedule(&mut self, at: Timestamp, only: Option<&PausedBy>) {
+        let ends = |pause: &mut Pause| only.is_none_or(|by| pause.by == *by);
+        for pause in self.pauses.extract_if(.., ends) {
+            let ran_out = pause.until.filter(|until| *until <= at);
+            self.last_timed_pause = self.last_timed_pause.max(ran_out);
+        }
+    }
+
+    fn add_drain(&mut self, at: Timestamp, by: &str, command: Option<CommandNumber>) {
+        self.drains = self.drain_commands();
+        if command.is_none() || self.drained().is_none() {
+            let drain = HoldRecord { what: HostHold::Drained, by: by.to_owned(), since: at };
+            self.set_aside(self.frozen().cloned(), Some(drain));
+            self.drains.clear();
+        }
+        self.drains.extend(command.map(|number| DrainCommand { by: by.to_owned(), number }));
+        if self.drains.len() > UNDO_STEPS {
+            // The first one began the drain, and is kept.
+            self.drains.remove(1);
+        }
+    }
+
+    /// Takes back one of several commands behind the drain, which goes on.
+    fn remove_drain(&mut self, command: CommandNumber) {
+        self.drains.retain(|drain| drain.number != command);
+        if let (Some(drain), Some(first)) = (self.drained(), self.drains.first()) {
+            let drain = HoldRecord { by: first.by.clone(), ..drain.clone() };
+            self.set_aside(self.frozen().cloned(), Some(drain));
+        }
+    }
+
     fn set_aside(&mut self, freeze: Option<HoldRecord>, drain: Option<HoldRecord>) {
+        if drain.is_none() {
+            self.drains.clear();
+        }
         (self.mark, self.drain_during_freeze) =
             if freeze.is_some() { (freeze, drain) } else { (drain, None) };
     }

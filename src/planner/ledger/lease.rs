@@ -4,6 +4,54 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::Vmid;
 
+/// The holder of the lease of a host that was switched on manually.
+pub const BY_HAND: &str = "by hand";
+
+/// The identity of a person's command: the millisecond in which it was given, or the next number
+/// that was free. So instructions that no command made can be ordered among commands by their time.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct CommandNumber(i64);
+
+impl CommandNumber {
+    pub fn at(time: Timestamp) -> CommandNumber {
+        CommandNumber(time.as_millisecond())
+    }
+
+    /// The number of a command that is given `now`, and after the `last` one.
+    pub fn after(last: Option<CommandNumber>, now: Timestamp) -> CommandNumber {
+        let free = last.map(|CommandNumber(last)| CommandNumber(last + 1));
+        free.unwrap_or(CommandNumber::at(now)).max(CommandNumber::at(now))
+    }
+}
+
+impl std::fmt::Display for CommandNumber {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        self.0.fmt(f)
+    }
+}
+
+/// What ties a lease to the command that made it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct CommandTag {
+    /// `None` if no command made it, and up to schema 6.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub command: Option<CommandNumber>,
+    /// The beginning of the booking that has become this lease.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub booked_from: Option<Timestamp>,
+    /// A `spot down` had ended it, and was undone.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub is_restored: bool,
+}
+
+impl CommandTag {
+    pub fn is_empty(&self) -> bool {
+        *self == CommandTag::default()
+    }
+}
+
 /// A lease: the reason of a person or program for a host to be on.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Lease {
@@ -18,6 +66,8 @@ pub struct Lease {
     /// No guest comes along.
     #[serde(default)]
     pub alone: bool,
+    #[serde(default, skip_serializing_if = "CommandTag::is_empty")]
+    pub tag: CommandTag,
 }
 
 /// What stands between the user and the number in the name of a job.
@@ -30,6 +80,11 @@ pub fn job_holder(user: &str, number: u32) -> String {
 }
 
 impl Lease {
+    /// Its place in the order of instructions.
+    pub fn number(&self) -> CommandNumber {
+        self.tag.command.unwrap_or(CommandNumber::at(self.since))
+    }
+
     /// The user whose job holds this lease, if a job does.
     pub fn job_user(&self) -> Option<&str> {
         self.by.rsplit_once(JOB_MARK).map(|(user, _)| user)

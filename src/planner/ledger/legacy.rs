@@ -18,8 +18,9 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::entry::{Entry, LeaveCause, StopCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::guest::{GuestState, Home, LastGuestEvent};
-use super::host::{BY_HAND, OffRecord, PausedBy};
+use super::host::OffRecord;
 use super::lease::{Lease, LeaseOrigin};
+use super::{BY_HAND, PausedBy};
 use super::{BlockKey, BlockRecord, Ledger};
 
 /// How long a guest that was started manually was not interrupted.
@@ -117,8 +118,8 @@ pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
     if !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":") {
         for record in ledger.hosts.values_mut() {
-            record.shutdown_ended = record.manual_shutdown().is_some() && record.pause.is_none();
-            record.pause.take_if(|pause| pause.by == PausedBy::Shutdown);
+            record.shutdown_ended = record.manual_shutdown().is_some() && record.pauses.is_empty();
+            record.pauses.retain(|pause| pause.by != PausedBy::Shutdown);
         }
     }
     Ok(ledger)
@@ -153,7 +154,7 @@ pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     }
     let mut asked: Vec<(Timestamp, Entry)> = Vec::new();
     for (host, by) in then.emptying {
-        asked.push((noted, Entry::DrainRequested { host, by }));
+        asked.push((noted, Entry::DrainRequested { host, by, command: None }));
     }
     for (host, by) in then.frozen {
         asked.push((noted, Entry::Frozen { host, by, keeps_drain: false }));

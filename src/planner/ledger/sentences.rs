@@ -190,7 +190,7 @@ impl fmt::Display for Entry {
             Entry::ShutdownEnded { host, why } => {
                 format!("the manual shutdown of {host} no longer keeps it off: {why}")
             }
-            Entry::OffBooked { host, booking: OffBooking { by, from, until } } => {
+            Entry::OffBooked { host, booking: OffBooking { by, from, until, .. } } => {
                 format!("{by} booked {host} to be off from {from:.0} until {until:.0}")
             }
             Entry::OffBookingEnded { host, booking: OffBooking { from, .. }, why } => {
@@ -199,7 +199,13 @@ impl fmt::Display for Entry {
             Entry::GuestStopRequested { guest, by, .. } => {
                 format!("{by} asked spot to shut down guest {guest}")
             }
-            Entry::ScheduleResumed { host, why } => {
+            Entry::ScheduleResumed { host, why, only: Some(PausedBy::Command(by)) } => {
+                format!("the pause of {host} by {by} has ended: {why}")
+            }
+            Entry::ScheduleResumed { host, why, only: Some(_) } => {
+                format!("the pause of {host} for its idleness has ended: {why}")
+            }
+            Entry::ScheduleResumed { host, why, only: None } => {
                 format!("the schedule of {host} is no longer paused: {why}")
             }
             Entry::LeaseFollowed { guest, from, to } => {
@@ -214,8 +220,13 @@ impl fmt::Display for Entry {
             Entry::GuestAskOver { guest, why } => {
                 format!("guest {guest} is no longer needed: {why}")
             }
-            Entry::DrainRequested { host, by } => format!("{by} drained {host}"),
-            Entry::DrainReleased { host, by } => format!("{by} ended the drain of {host}"),
+            Entry::DrainRequested { host, by, .. } => format!("{by} drained {host}"),
+            Entry::DrainReleased { host, by, only: None } => {
+                format!("{by} ended the drain of {host}")
+            }
+            Entry::DrainReleased { host, by, only: Some(_) } => {
+                format!("{by} took back one drain of {host}, and another one still applies")
+            }
             Entry::Frozen { host, by, .. } => format!("{by} froze {host}"),
             Entry::Unfrozen { host, by } => format!("{by} unfroze {host}"),
             Entry::TestWakeRequested { host, by } => format!("{by} started a test wake of {host}"),

@@ -206,7 +206,7 @@ fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
         host.insert(key.into(), value.clone());
         let converted = legacy::read(&then.to_string()).unwrap();
         let record = converted.host(&host3());
-        let found = (record.manual_shutdown().is_some(), record.pause.is_some());
+        let found = (record.manual_shutdown().is_some(), !record.pauses.is_empty());
         assert_eq!(found, (keeps_off, is_paused), "{key}: {value}");
         let again = legacy::read(&serde_json::to_string(&converted).unwrap()).unwrap();
         assert_eq!(again, converted, "it is converted only once");
@@ -215,7 +215,7 @@ fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
 
 #[test]
 fn a_manual_shutdown_that_an_earlier_version_ended_stays_ended() {
-    let resumed = Entry::ScheduleResumed { host: host3(), why: String::new() };
+    let resumed = Entry::ScheduleResumed { host: host3(), why: String::new(), only: None };
     let entries = vec![(10, left(LeaveCause::ByOthers)), (20, resumed)];
     assert_eq!(after(&[at_work(), entries].concat()).host(&host3()).manual_shutdown(), None);
 }

@@ -191,7 +191,11 @@ fn ledger(rng: &mut Rng, seen: &Observation) -> Ledger {
                 let pause = Entry::pause(&host, "eva", None, None);
                 take(&mut ledger, 1, one_of(rng, &[lease(&host), pause]));
             }
-            3 => take(&mut ledger, 1, Entry::DrainRequested { host, by: "eva".into() }),
+            3 => take(
+                &mut ledger,
+                1,
+                Entry::DrainRequested { host, by: "eva".into(), command: None },
+            ),
             4 => take(&mut ledger, 1, Entry::TestWakeRequested { host, by: "eva".into() }),
             5 => take(&mut ledger, 90, Entry::WakeFailed { host, attempts: rng.u32(1..7) }),
             6 => {

@@ -8,7 +8,7 @@ use super::facts::Facts;
 use super::pause::paused;
 use super::reason::{GuestScope, Reason, ReasonSource};
 use super::{outage, schedule};
-use crate::ledger::{Entry, Lease};
+use crate::ledger::{CommandTag, Entry, Lease};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let bookings = &facts.ledger.host(host).bookings;
@@ -44,23 +44,20 @@ pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
     for (host, record) in &facts.ledger.hosts {
         for booked in record.bookings.iter().filter(|booking| booking.since <= facts.now) {
             let lasts = booked.until.is_none_or(|until| facts.now < until);
-            // The new lease would count as a command given during the outage, and wake the host.
-            if lasts && outage::keeps_off(facts, host) {
+            // A drained host that is off may be open for repair. Like an outage, that makes the
+            // booking wait: its lease would count as a new command, and wake the host.
+            let is_set_aside = record.drained().is_some() && !record.member;
+            if lasts && (is_set_aside || outage::keeps_off(facts, host)) {
                 continue;
             }
-            // A drained host that is off may be open for repair, so a booking must not wake it.
-            let drained = record.drained().is_some() && !record.member;
-            // An estimated time may begin a lease, but drops no booking.
-            if facts.is_clock_in_doubt() && (drained || !lasts) {
-                continue;
+            if lasts {
+                let tag = CommandTag { booked_from: Some(booked.since), ..booked.tag };
+                entries.push(booked.unbooked(host, "the lease begins".to_owned()));
+                entries.push(Lease { tag, ..booked.clone() }.granted(host));
+            } else if !facts.is_clock_in_doubt() {
+                // An estimated time may begin a lease, but drops no booking.
+                entries.push(booked.unbooked(host, "its time is over".to_owned()));
             }
-            let why = match (lasts, drained) {
-                (true, false) => "the lease begins".to_owned(),
-                (true, true) => format!("{host} is drained"),
-                (false, _) => "its time is over".to_owned(),
-            };
-            entries.push(booked.unbooked(host, why));
-            entries.extend((lasts && !drained).then(|| booked.clone().granted(host)));
         }
     }
     entries

@@ -11,7 +11,8 @@ use spot_model::{HostName, Vmid};
 use super::facts::Facts;
 use super::pause::{ActivePause, pauses};
 use super::reason::{GuestScope, Reason};
-use super::{signal, ways};
+use super::time_off::{DelayedWindow, delayed_window};
+use super::{Rank, signal, ways};
 use crate::ledger::{Entry, HostRecord, Lease, PausedBy, RESTART_WITHIN, Wants};
 
 /// Everything that decides whether one host is on.
@@ -27,6 +28,8 @@ pub struct DesiredState {
     pub drained: Option<ReasonText>,
     /// What has paused its schedule, the pause that lasts longest first.
     pub pauses: Vec<ActivePause>,
+    /// The window for which it will be late, because a pause lasts until a named time.
+    pub delayed_window: Option<DelayedWindow>,
     /// It was shut down manually so recently that this may be a reboot.
     pub may_be_rebooting: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
@@ -94,12 +97,15 @@ impl DesiredState {
     /// What people and signals have said about a host. The caller adds its reasons and leases.
     pub(super) fn without_reasons(facts: &Facts<'_>, host: &HostName) -> DesiredState {
         let drained = facts.ledger.host(host).drained();
+        let pauses = pauses(facts, host);
+        let timed = pauses.first().filter(|pause| pause.rank == Rank::TimedDown);
         DesiredState {
             reasons: Vec::new(),
             leases: Vec::new(),
             left_alone: why_left_alone(facts, host).map(ReasonText::new),
             drained: drained.map(|mark| ReasonText::new(coded!(REASONS, "emptying", by = mark.by))),
-            pauses: pauses(facts, host),
+            delayed_window: timed.and_then(|pause| delayed_window(facts, host, pause.until?)),
+            pauses,
             may_be_rebooting: facts
                 .shut_down_manually(host)
                 .is_some_and(|at| facts.now < at + RESTART_WITHIN),
@@ -195,7 +201,7 @@ impl DesiredState {
     }
 
     fn describe_pause(&self, pause: &ActivePause) -> ReasonText {
-        let text = match &pause.by {
+        let mut text = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
             PausedBy::Booking(by) => coded!(REASONS, "booked_off", by),
             // It is on for another reason.
@@ -207,6 +213,12 @@ impl DesiredState {
                 None => coded!(REASONS, "shut_by_hand"),
             },
         };
+        if let Some(delay) = &self.delayed_window
+            && self.paused() == Some(pause)
+            && !self.wanted()
+        {
+            text.1 = format!("{}, which makes it {delay}", text.1);
+        }
         // While it is drained, no window wakes it.
         let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();
         ReasonText { until: pause.until.filter(|_| has_end), ..ReasonText::new(text) }

@@ -278,6 +278,13 @@ impl<'a> Facts<'a> {
         self.tier(host) == Some(Tier::Low)
     }
 
+    /// Whether `host` is a machine that shows no use, and that `spot` did not wake.
+    pub fn may_be_in_use_unnoticed(&self, host: &HostName) -> bool {
+        self.seen.machines.get(host).is_some_and(|machine| !machine.lists_tasks)
+            && self.policy.host(host).is_some_and(|settings| settings.busy_while.is_empty())
+            && !self.ledger.host(host).woken
+    }
+
     /// Whether `host` is known to wake with its present settings.
     pub fn proven(&self, host: &HostName) -> bool {
         let proven =

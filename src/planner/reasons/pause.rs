@@ -10,7 +10,7 @@ use spot_policy::calendar::Opening;
 
 use super::facts::{Facts, next_windows};
 use super::order::{Rank, Wish, wins};
-use crate::ledger::{PausedBy, WINDOW_COUNTS_AS_OPEN};
+use crate::ledger::{Pause, PausedBy, WINDOW_COUNTS_AS_OPEN};
 
 /// For this long after a manual shutdown, a host may be open for repair. A `spot down` of a
 /// `when_full` host without windows lasts just as long.
@@ -57,7 +57,8 @@ impl ActivePause {
 /// The pauses of `host` that are in force, the one that lasts longest first.
 pub fn pauses(facts: &Facts<'_>, host: &HostName) -> Vec<ActivePause> {
     let mut all = Vec::from_iter(manual_shutdown(facts, host));
-    all.extend(down_or_idle(facts, host));
+    let stored = &facts.ledger.host(host).pauses;
+    all.extend(stored.iter().filter_map(|pause| down_or_idle(facts, host, pause)));
     all.extend(booked(facts, host));
     all.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
     all
@@ -103,8 +104,7 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
 
 /// Without a named end, these last until the next window or backup, or until a condition becomes
 /// true.
-pub(crate) fn down_or_idle(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
-    let pause = facts.ledger.host(host).pause.as_ref()?;
+pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option<ActivePause> {
     let rank = match (pause.asked(), pause.until) {
         (true, Some(_)) => Rank::TimedDown,
         (true, None) => Rank::Down,

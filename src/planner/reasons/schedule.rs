@@ -13,6 +13,7 @@ use super::facts::Facts;
 use super::order::Wish;
 use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
+use super::time_off::skips_rest_of;
 use crate::ledger::{HostRecord, SHORTEST_SLEEP};
 
 /// The assumed duration of a shutdown and of a boot until they have been measured.
@@ -27,7 +28,8 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let Some(settings) = settings.filter(|_| follows) else { return Vec::new() };
     let soon = facts.now + soon(facts, host, settings);
     let coming = facts.next(host).iter().filter(|one| one.opening.opens <= soon);
-    let all = facts.open(host).iter().chain(coming);
+    let open = facts.open(host).iter().filter(|window| !skips_rest_of(facts, host, window));
+    let all = open.chain(coming);
     let reasons = |one: &ScheduledWindow<'_>| {
         let guests =
             if one.for_backups { serving(facts, host, one) } else { vec![GuestScope::All] };
@@ -114,8 +116,11 @@ pub(crate) fn shortest_sleep(record: &HostRecord, settings: &Host) -> Duration {
 /// The time that a shutdown, `min_off` and a boot take.
 fn off_and_on(record: &HostRecord, settings: &Host) -> Duration {
     let stop = record.shutdowns.iter().max().copied().unwrap_or(STOP_TAKES);
-    let boot = record.boot_seconds().unwrap_or(BOOT_TAKES);
-    Duration::from_secs(stop + boot) + settings.min_off
+    Duration::from_secs(stop) + boot_time(record) + settings.min_off
+}
+
+pub(super) fn boot_time(record: &HostRecord) -> Duration {
+    Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES))
 }
 
 /// Whether a person or a signal keeps `host` off against routine, such as making room for guests.

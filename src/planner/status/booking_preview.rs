@@ -9,10 +9,30 @@ use spot_model::{BackupJob, BackupRun, BackupStage, Door, DoorTarget, HostName, 
 use spot_policy::Serves;
 
 use super::Agenda;
-use super::backup_runs::later_runs;
+use super::backup_runs::{later_runs, with_later_runs};
 use crate::ledger::OffBooking;
 use crate::plan::{Ending, Plan, VoteOutlook};
+use crate::reasons::time_off::{delayed_window, end_of_whole_days, is_not_ready, last_midnight};
 use crate::reasons::{Facts, Guest, active_with_ends};
+
+/// Backups that are due later than this after a booking are not affected by its end.
+const LOOKS_BEYOND_END: Duration = Duration::from_hours(12);
+
+/// The end of a new booking to be off. Only that of whole days can differ from `until`.
+pub fn settled_end(
+    facts: &Facts<'_>,
+    host: &HostName,
+    from: Timestamp,
+    until: Timestamp,
+) -> Timestamp {
+    let local = facts.policy.zone().map(|zone| from.to_zoned(zone.clone()));
+    let Some(midnight) = local.and_then(|from| last_midnight(&from, until)) else { return until };
+    let just_before = midnight.timestamp() - Duration::from_secs(1);
+    let backups =
+        with_later_runs(facts.policy, &facts.backups, just_before, just_before + LOOKS_BEYOND_END);
+    let end = end_of_whole_days(facts, host, &midnight, &backups);
+    if from < end { end } else { midnight.timestamp() }
+}
 
 /// One sentence for each effect. `facts` and `plan` must already include the booking.
 pub fn booking_effects(
@@ -26,8 +46,10 @@ pub fn booking_effects(
         preview.vote(),
         preview.replacements(),
         preview.obstacle(),
+        preview.unwatched_machine(),
         preview.leases(),
         preview.windows(),
+        preview.delayed_window(),
         preview.stopped_guests(),
         preview.doors(),
         preview.dependent_guests(),
@@ -142,6 +164,22 @@ impl Preview<'_> {
         sentences.collect()
     }
 
+    fn delayed_window(&self) -> Vec<String> {
+        let delay = delayed_window(self.facts, self.host, self.until);
+        Vec::from_iter(delay.map(|delay| delay.sentence(self.host)))
+    }
+
+    fn unwatched_machine(&self) -> Vec<String> {
+        let Preview { facts, host, .. } = *self;
+        if !facts.seen.is_member(host) || !facts.may_be_in_use_unnoticed(host) {
+            return Vec::new();
+        }
+        vec![format!(
+            "this booking does not switch {host} off, because spot did not switch it on and cannot \
+             tell whether it is in use; spot down {host} does"
+        )]
+    }
+
     fn doors(&self) -> Vec<String> {
         let closed = self.facts.seen.doors.iter().filter(|(_, door)| match &door.behind {
             DoorTarget::Host(host) => host == self.host,
@@ -206,11 +244,15 @@ impl Preview<'_> {
         let (stage, schedule) = (BackupStage::Due(next), Some(job.schedule.clone()));
         let run = BackupRun { storage: String::new(), stage, schedule };
         let just_before = self.from - Duration::from_secs(1);
-        let later = later_runs(&run, self.facts.policy.zone(), just_before, self.until);
+        let later =
+            later_runs(&run, self.facts.policy.zone(), just_before, self.until + LOOKS_BEYOND_END);
         let later = later
             .into_iter()
             .filter_map(|run| if let BackupStage::Due(at) = run.stage { Some(at) } else { None });
-        [next].into_iter().chain(later).filter(|at| (self.from..self.until).contains(at)).collect()
+        let is_missed = |at: &Timestamp| {
+            self.from <= *at && is_not_ready(self.facts, self.host, self.until, *at)
+        };
+        [next].into_iter().chain(later).filter(is_missed).collect()
     }
 
     /// The storages that the host serves, itself or by a guest.

@@ -35,11 +35,12 @@ impl BookingView {
     pub fn on(host: &HostName, lease: &Lease) -> BookingView {
         let (host, by, until) =
             (host.clone(), lease.by.clone(), lease.until.unwrap_or(lease.since));
-        BookingView { host, wants: Wants::On, by, from: lease.since, until, guest: lease.guest }
+        let from = lease.tag.booked_from.unwrap_or(lease.since);
+        BookingView { host, wants: Wants::On, by, from, until, guest: lease.guest }
     }
 
     pub fn off(host: &HostName, booking: &OffBooking) -> BookingView {
-        let OffBooking { by, from, until } = booking.clone();
+        let OffBooking { by, from, until, .. } = booking.clone();
         BookingView { host: host.clone(), wants: Wants::Off, by, from, until, guest: None }
     }
 

@@ -226,11 +226,11 @@ impl ClusterHistory {
                     self.mark(host, at, MarkKind::Refused, entry);
                 }
             }
-            Entry::LeaseOrPause { host, wants, by, guest, .. } => {
+            Entry::LeaseOrPause { host, wants, by, guest, tag, .. } => {
                 let (track, (wants, guest)) = (self.track(host), (*wants, *guest));
                 track.end(at, |one| match wants {
                     Wants::On => one.wants == wants && one.by == *by && one.guest == guest,
-                    Wants::Off => one.wants == wants,
+                    Wants::Off => one.wants == wants && (tag.command.is_none() || one.by == *by),
                 });
                 track.leases.push(LeasePeriod {
                     wants,
@@ -250,8 +250,11 @@ impl ClusterHistory {
             Entry::DoorQuiet { host: Some(host), door, .. } => {
                 self.track(host).end(at, |one| one.by == *door)
             }
-            Entry::ScheduleResumed { host, .. } => {
-                self.track(host).end(at, |one| one.wants == Wants::Off)
+            Entry::ScheduleResumed { host, only, .. } => {
+                let only = only.clone().map(String::from);
+                self.track(host).end(at, |period| {
+                    period.wants == Wants::Off && only.as_ref().is_none_or(|by| period.by == *by)
+                })
             }
             // The other entries do not appear on a timeline.
             _ => {}
@@ -311,7 +314,7 @@ mod tests {
             (20, lease("ben").granted(&host())),
             (30, lease("ben").ended(&host(), String::new(), None)),
             (40, Entry::pause(&host(), "ben", None, None)),
-            (50, Entry::ScheduleResumed { host: host(), why: String::new() }),
+            (50, Entry::ScheduleResumed { host: host(), why: String::new(), only: None }),
         ];
         let past =
             ClusterHistory::of(at(0), entries.iter().map(|(when, entry)| (at(*when), entry)));

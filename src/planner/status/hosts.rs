@@ -230,7 +230,7 @@ pub struct LeaseView {
 }
 
 impl LeaseView {
-    /// Those of `leases` that were asked for, the last to end first, followed by the pause.
+    /// Those of `leases` that were asked for, the last to end first, followed by the pauses.
     pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseView> {
         let mut leases: Vec<&Lease> = leases.iter().filter(|one| one.origin.asked()).collect();
         leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
@@ -241,14 +241,16 @@ impl LeaseView {
             by: lease.by.clone(),
             guest: lease.guest,
         };
-        let pause = record.pause.iter().map(|pause| LeaseView {
+        let mut pauses = Vec::from_iter(&record.pauses);
+        pauses.sort_by_key(|pause| std::cmp::Reverse(pause.until));
+        let pauses = pauses.into_iter().map(|pause| LeaseView {
             wants: Wants::Off,
             until: pause.until,
             because: None,
             by: pause.by.clone().into(),
             guest: None,
         });
-        leases.into_iter().map(lease).chain(pause).collect()
+        leases.into_iter().map(lease).chain(pauses).collect()
     }
 }
 

@@ -68,7 +68,7 @@ impl HostAction {
             HostAction::TestWake => Command::TestWake { host },
             HostAction::Freeze => Command::Freeze { host },
             HostAction::Unfreeze => Command::Unfreeze { host },
-            HostAction::Undo => Command::Undo { host },
+            HostAction::Undo => Command::UndoDown { host },
         }
     }
 }
@@ -80,7 +80,8 @@ enum Action {
     ReleaseGuest(Vmid),
     StopGuest(Vmid),
     Book(Wants, Box<HostView>),
-    CancelBooking(Box<HostView>),
+    /// The host may have been renamed or removed since it was booked.
+    CancelBooking(HostName),
 }
 
 impl Action {
@@ -92,7 +93,7 @@ impl Action {
             Action::StopGuest(guest) => Command::StopGuest { guest: (*guest).into() },
             Action::Book(wants, host) => given.booking(ctx, *wants, &host.name),
             Action::CancelBooking(host) => Command::CancelBooking {
-                host: host.name.clone(),
+                host: host.clone(),
                 from: given.begins,
                 key: given.key.clone(),
             },
@@ -101,11 +102,23 @@ impl Action {
 
     fn host(&self) -> Option<&HostView> {
         match self {
-            Action::Host(_, host) | Action::Book(_, host) | Action::CancelBooking(host) => {
-                Some(host)
-            }
-            Action::Start(_) | Action::ReleaseGuest(_) | Action::StopGuest(_) => None,
+            Action::Host(_, host) | Action::Book(_, host) => Some(host),
+            Action::Start(_)
+            | Action::ReleaseGuest(_)
+            | Action::StopGuest(_)
+            | Action::CancelBooking(_) => None,
         }
+    }
+
+    /// Whether all it does is to end an instruction.
+    fn takes_back(&self) -> bool {
+        use HostAction::{Release, Undo, Undrain, Unfreeze};
+        matches!(
+            self,
+            Action::Host(Undo | Release | Undrain | Unfreeze, _)
+                | Action::ReleaseGuest(_)
+                | Action::CancelBooking(_)
+        )
     }
 
     /// The page that shows its result.
@@ -168,6 +181,8 @@ struct ActionForm {
     /// The beginning and the key of the booking that is cancelled.
     begins: Option<Timestamp>,
     key: Option<String>,
+    /// The names of the instructions that the preview has shown to end, separated by spaces.
+    ends: Option<String>,
 }
 
 impl ActionForm {
@@ -350,6 +365,12 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
     if want == "stop-guest" {
         return Some(Action::StopGuest(Vmid(host.parse().ok()?)));
     }
+    if want == "cancel" {
+        let is_booked = ctx.status().bookings.iter().any(|booking| booking.host.as_str() == host);
+        let is_known = ctx.status().hosts.iter().any(|known| known.name.as_str() == host);
+        return (is_booked || is_known)
+            .then(|| Action::CancelBooking(HostName::new(host.to_owned())));
+    }
     if want == "guest" {
         let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
         return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
@@ -359,7 +380,6 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
     Some(match want {
         "book-on" => Action::Book(Wants::On, host),
         "book-off" => Action::Book(Wants::Off, host),
-        "cancel" => Action::CancelBooking(host),
         _ => Action::Host(HostAction::all().find(|action| action.url_name() == want)?, host),
     })
 }
@@ -403,15 +423,22 @@ async fn ask(
         let page = confirmation(&ctx, session, &action, &given, &Ok(refused));
         return (StatusCode::BAD_REQUEST, page).into_response();
     }
-    let ask = action.command(&ctx, &given);
-    // The button confirms the effect only on the people and for the time listed beside it.
-    let shown = preview(&web, ask.clone(), &session.by).await;
-    let others = others(&shown);
-    if !others.is_empty() && others != given.others || !given.times_were_shown() {
-        return confirmation(&ctx, session, &action, &given, &shown);
+    let mut command = action.command(&ctx, &given);
+    if let Some(ends) = given.ends.as_ref().filter(|_| action.takes_back()) {
+        let shown = ends.split_whitespace().map(str::to_owned).collect();
+        command = Command::EndOnly { command: Box::new(command), shown };
+    } else {
+        // The button confirms the effect only on the people and for the time listed beside it.
+        let shown = preview(&web, command.clone(), &session.by).await;
+        let others = others(&shown);
+        if !others.is_empty() && others != given.others || !given.times_were_shown() {
+            return confirmation(&ctx, session, &action, &given, &shown);
+        }
+        if others.is_empty() {
+            command = command.clone().leaving_others().unwrap_or(command);
+        }
     }
-    let alone = others.is_empty().then(|| ask.clone().leaving_others()).flatten();
-    match put(&web, alone.unwrap_or(ask), &session.by).await {
+    match put(&web, command, &session.by).await {
         Ok(CommandReply::Accepted { .. }) => Redirect::to(&action.result_page()).into_response(),
         Ok(CommandReply::Refused { sentence, remedy }) => {
             refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
@@ -489,6 +516,14 @@ fn others(shown: &Result<CommandReply, ServiceTrouble>) -> String {
     }
 }
 
+/// The names of the instructions that an action would end.
+fn ends(shown: &Result<CommandReply, ServiceTrouble>) -> String {
+    match shown {
+        Ok(CommandReply::Preview { ends, .. }) => Vec::from_iter(ends.iter().cloned()).join(" "),
+        _ => String::new(),
+    }
+}
+
 /// The effects, and the button that confirms them.
 fn confirmation(
     ctx: &PageContext<'_>,
@@ -533,6 +568,7 @@ fn confirmation(
                 input type="hidden" name="shown_from" value=(given.from);
                 input type="hidden" name="shown_until" value=(given.until);
                 input type="hidden" name="others" value=(others(shown));
+                input type="hidden" name="ends" value=(ends(shown));
             }
             div.fields {
                 @if possible && door.is_none() && (is_up || is_down) { (lengths(is_up, given)) }
@@ -607,7 +643,7 @@ fn what_happens(
         html! { p.note.bad { strong { (ctx.words(sentence)) ". " } (remedy) } }
     };
     let (sentences, others, effects, plan) = match shown {
-        Ok(CommandReply::Preview { sentences, others, effects, plan }) => {
+        Ok(CommandReply::Preview { sentences, others, effects, plan, .. }) => {
             (sentences, others, effects, plan)
         }
         Ok(CommandReply::Refused { sentence, remedy }) => {

@@ -25,7 +25,7 @@ pub(super) fn commanded(
         let leases =
             Vec::from_iter(record.leases.iter().filter(|lease| is_command(lease, mode, now)));
         if !leases.is_empty()
-            || record.pause.as_ref().is_some_and(Pause::asked)
+            || record.pauses.iter().any(Pause::asked)
             || record.drained().is_some()
             || ledger.test_wakes.contains_key(host)
         {

@@ -4,9 +4,7 @@ use std::time::Duration;
 
 use serde_json::json;
 use spot_model::{MachineInfo, Moment, Signal, StampedAnswer};
-use spot_planner::ledger::{
-    Entry, HoldRecord, HostHold, LeaseOrigin, OffBooking, PausedBy, StopRequest, Wants,
-};
+use spot_planner::ledger::{Entry, HoldRecord, HostHold, Lease, OffBooking, PausedBy, StopRequest};
 use spot_policy::text::{PolicyFile, read};
 
 use self::Given::*;
@@ -170,14 +168,23 @@ fn arrange(
     let by = "anna".to_owned();
     match given {
         DownAt(hour) => {
-            record.pause = Some(Pause { by: PausedBy::Command(by), since: at(hour), until: None })
+            record.pauses = vec![Pause {
+                by: PausedBy::Command(by),
+                since: at(hour),
+                until: None,
+                command: None,
+            }]
         }
         PausedByIdleness => {
-            record.pause = Some(Pause { by: PausedBy::Idleness, since: at(11), until: None })
+            record.pauses =
+                vec![Pause { by: PausedBy::Idleness, since: at(11), until: None, command: None }]
         }
-        BookedOff(from, until) => {
-            record.off_bookings.push(OffBooking { by, from: at(from), until: at(until) })
-        }
+        BookedOff(from, until) => record.off_bookings.push(OffBooking {
+            by,
+            from: at(from),
+            until: at(until),
+            command: None,
+        }),
         DrainedAt(hour) => {
             record.mark = Some(HoldRecord { what: HostHold::Drained, by, since: at(hour) })
         }
@@ -191,18 +198,7 @@ fn arrange(
         }
         WakeFailed => record.unproven_because = Some("it did not wake".into()),
         LeaseUntil(hour) => {
-            let lease = Entry::LeaseOrPause {
-                host: host.clone(),
-                wants: Wants::On,
-                until: Some(at(hour)),
-                because: None,
-                by,
-                guest: None,
-                origin: LeaseOrigin::Requested,
-                alone: false,
-                opens: Default::default(),
-                longer: None,
-            };
+            let lease = Lease { by, until: Some(at(hour)), ..Lease::default() }.granted(host);
             ledger.write(at(10), &lease, &[]).unwrap();
         }
         Holds(condition, reading) => {

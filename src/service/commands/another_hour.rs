@@ -73,7 +73,7 @@ impl CommandContext<'_> {
             from: None,
             confirmed: false,
         };
-        let mut granted = self.up(host, settings, &lease_request)?;
+        let mut granted = self.with_command_number(self.up(host, settings, &lease_request)?);
         if let Some(until) = self.later_end(host, begins + EXTENSION) {
             granted.sentences = vec![text!(REPLIES, "hour/longer", host, until)];
         }
@@ -116,7 +116,7 @@ impl CommandContext<'_> {
                 "try again when that is over",
             ));
         }
-        let paused_at = self.ledger.host(host).pause.as_ref().map(|pause| pause.since);
+        let paused_at = self.ledger.host(host).paused_since();
         let mut leases = self.active_leases(host).into_iter();
         if leases.any(|lease| Some(lease.since) > paused_at) {
             return Ok(());

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::{Text, exactly, list, text};
 use spot_model::{HostName, Mode};
 use spot_planner::ledger::{Entry, Lease, OffBooking};
-use spot_planner::status::BookingView;
+use spot_planner::status::{BookingView, settled_end};
 use spot_policy::Policy;
 
 use super::{Accepted, CommandContext, CommandReply, Requester};
@@ -45,7 +45,9 @@ impl CommandContext<'_> {
             self.not_low(host, settings)?;
             self.unfrozen(host)?;
             self.not_here(host)?;
-            let booking = OffBooking { by: by.to_owned(), from, until };
+            let until = self.facts().map_or(until, |facts| settled_end(&facts, host, from, until));
+            let booking =
+                OffBooking { by: by.to_owned(), from, until, command: Some(self.new_number()) };
             let mut granted = self.book(&BookingView::off(host, &booking))?;
             granted.entries.push(Entry::OffBooked { host: host.clone(), booking });
             if self.mode == Mode::DryRun {
@@ -72,15 +74,20 @@ impl CommandContext<'_> {
         let length = exactly(until.duration_since(*from).unsigned_abs());
         let sentence =
             format!("this books {host} to be {state} from {from:.0} until {until:.0} ({length})");
+        let mut sentences = vec![Text::from(sentence)];
+        for (earlier, _) in alike.iter().filter(|(known, _)| known != new) {
+            sentences.push(text!(REPLIES, "replaces", earlier = earlier.describe()));
+        }
         Ok(Accepted {
-            entries: alike.into_iter().map(|(_, ended)| ended).collect(),
+            sentences,
+            entries: alike.into_iter().flat_map(|(_, ending)| ending).collect(),
             afterwards: vec![text!(
                 REPLIES,
                 "booking/cancel",
                 host,
                 from = self.typed_beginning(new)
             )],
-            ..Accepted::said(sentence.into())
+            ..Accepted::default()
         })
     }
 
@@ -91,7 +98,11 @@ impl CommandContext<'_> {
         key: Option<&str>,
         asker: Requester<'_>,
     ) -> Result<Accepted, CommandReply> {
-        let all = self.bookings(host, &format!("{} cancelled it", asker.by));
+        let mut all = self.bookings(host, &format!("{} cancelled it", asker.by));
+        // Without a time, it is the booking to be off that is meant.
+        if from.is_some() || !all.iter().any(|(booking, _)| booking.from <= self.now.civil) {
+            all.extend(self.begun_bookings(host, asker.by));
+        }
         let is_meant = |booking: &BookingView| {
             let is_then = match from {
                 Some(from) => from.as_second() / 60 == booking.from.as_second() / 60,
@@ -124,7 +135,7 @@ impl CommandContext<'_> {
         }
         let sentence = Text::from(format!("this cancels {}", booking.describe()));
         let others = Vec::from_iter((!is_own).then(|| sentence.clone()));
-        Ok(Accepted { others, ..Accepted::one(ended.clone(), sentence) })
+        Ok(Accepted { others, entries: ended.clone(), ..Accepted::said(sentence) })
     }
 
     /// For a command that takes other things back: the bookings that it leaves standing.
@@ -137,23 +148,32 @@ impl CommandContext<'_> {
         .collect()
     }
 
-    /// The bookings of a host, each with the entry that would end it.
-    fn bookings(&self, host: &HostName, why: &str) -> Vec<(BookingView, Entry)> {
+    /// The bookings of a host, each with the entries that would end it.
+    fn bookings(&self, host: &HostName, why: &str) -> Vec<(BookingView, Vec<Entry>)> {
         let record = self.ledger.host(host);
-        let on = record
-            .bookings
-            .iter()
-            .map(|lease| (BookingView::on(host, lease), lease.unbooked(host, why.to_owned())));
+        let on = record.bookings.iter().map(|lease| {
+            (BookingView::on(host, lease), vec![lease.unbooked(host, why.to_owned())])
+        });
         let off = record.off_bookings.iter().map(|off| {
             let (booking, why) = (off.clone(), why.to_owned());
             (
                 BookingView::off(host, off),
-                Entry::OffBookingEnded { host: host.clone(), booking, why },
+                vec![Entry::OffBookingEnded { host: host.clone(), booking, why }],
             )
         });
         let mut all = Vec::from_iter(on.chain(off));
         all.sort_by_key(|(booking, _)| booking.from);
         all
+    }
+
+    /// The same for the bookings to be on that have become leases.
+    fn begun_bookings(&self, host: &HostName, by: &str) -> Vec<(BookingView, Vec<Entry>)> {
+        let begun = self.unexpired_leases(host).filter(|lease| lease.tag.booked_from.is_some());
+        let with_ending = |lease: &Lease| {
+            let ending = self.end_only(host, std::slice::from_ref(lease), by).entries;
+            (BookingView::on(host, lease), ending)
+        };
+        begun.map(with_ending).collect()
     }
 
     fn typed_beginning(&self, booking: &BookingView) -> String {
@@ -163,7 +183,7 @@ impl CommandContext<'_> {
 
 /// A time cannot tell bookings apart that begin in the same minute, so the user is asked first.
 fn cancel_together(
-    bookings: &[&(BookingView, Entry)],
+    bookings: &[&(BookingView, Vec<Entry>)],
     asker: Requester<'_>,
 ) -> Result<Accepted, CommandReply> {
     let sentence =
@@ -171,6 +191,6 @@ fn cancel_together(
     if !asker.confirmed {
         return Err(CommandReply::Confirm { sentence });
     }
-    let entries = bookings.iter().map(|(_, ended)| ended.clone()).collect();
+    let entries = bookings.iter().flat_map(|(_, ending)| ending.clone()).collect();
     Ok(Accepted { entries, ..Accepted::said(sentence.into()) })
 }

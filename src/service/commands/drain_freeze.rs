@@ -5,9 +5,10 @@ use std::collections::BTreeSet;
 use spot_messages::{Text, text};
 use spot_model::quorum::votes;
 use spot_model::{Here, HostName, ObservedHost};
-use spot_planner::ledger::{Entry, Presence};
+use spot_planner::ledger::{Entry, Pause, Presence};
 use spot_planner::status::CommandWant;
 
+use super::instructions::Instruction;
 use super::progress::host_id;
 use super::{Accepted, CommandContext, CommandReply, Requester};
 
@@ -22,10 +23,16 @@ impl CommandContext<'_> {
         self.unfrozen(name)?;
         let record = self.ledger.host(name);
         let id = host_id(CommandWant::Drain, name);
+        let command = Some(self.new_number());
+        let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned(), command };
         if record.drained().is_some() {
-            return Ok(
-                Accepted::said(Text::from(format!("{name} is already drained"))).followed(id)
-            );
+            let mut granted = Accepted::said(format!("{name} is already drained").into());
+            // Unless it is a repetition, the next undo must find this command and no earlier one.
+            let latest = self.latest_command(name, asker.by);
+            if !record.drain_commands().iter().any(|drain| Some(drain.number) == latest) {
+                granted.entries.push(asked);
+            }
+            return Ok(granted.followed(id));
         }
         // Guests that were started manually are not named: their user is probably the one who
         // drains.
@@ -41,7 +48,6 @@ impl CommandContext<'_> {
         } else {
             text!(REPLIES, "drain", host = name)
         };
-        let asked = Entry::DrainRequested { host: name.clone(), by: asker.by.to_owned() };
         let mut granted = Accepted::one(asked, said);
         if !others.is_empty() {
             granted.names(described);
@@ -93,18 +99,19 @@ impl CommandContext<'_> {
         &self,
         name: &HostName,
         by: &str,
-        may_end: impl Fn(&str) -> bool,
+        may_end: impl Fn(&Pause) -> bool,
     ) -> Result<Accepted, CommandReply> {
-        if self.ledger.host(name).drained().is_some() {
-            let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned() };
+        let record = self.ledger.host(name);
+        if record.drained().is_some() {
+            let ended = Entry::DrainReleased { host: name.clone(), by: by.to_owned(), only: None };
             let mut granted = Accepted::one(ended, text!(REPLIES, "undrain", host = name));
-            // The host is back in service, so a `spot down` for the same work ends too.
-            let down = self.ledger.host(name).pause.as_ref().filter(|pause| pause.asked());
-            if down.is_some_and(|pause| may_end(&String::from(pause.by.clone()))) {
-                let why = format!("{by} ended it");
-                let resumed = Entry::ScheduleResumed { host: name.clone(), why };
-                granted.add(Accepted::one(resumed, text!(REPLIES, "release/pause", host = name)));
+            for drain in record.drain_commands().into_iter().filter(|drain| drain.by != by) {
+                let drain = Instruction::Drain(drain).describe(name, by);
+                granted.sentences.push(text!(REPLIES, "others/end", leases = drain));
             }
+            granted.sentences.dedup();
+            // The host is back in service, so a `spot down` for the same work ends too.
+            granted.add(self.end_pauses(name, by, |pause| pause.asked() && may_end(pause)));
             return Ok(granted);
         }
         self.known_host(name)?;

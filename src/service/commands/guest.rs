@@ -307,7 +307,6 @@ guests:
     fn leased(ledger: &Ledger, guest: u32) -> Option<String> {
         let (policy, seen) = (policy(), seen());
         let context = CommandContext {
-            downs: &Default::default(),
             policy: Some(&policy),
             ledger,
             seen: &seen,
@@ -373,7 +372,7 @@ guests:
         };
         let frozen =
             |host: &str| Entry::Frozen { host: host.into(), by: by.clone(), keeps_drain: true };
-        let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone() };
+        let drained = Entry::DrainRequested { host: "host3".into(), by: by.clone(), command: None };
         assert_eq!(leased(&aside(frozen("host3")), 201), None);
         assert_eq!(leased(&aside(frozen("host1")), 101), None);
         assert_eq!(leased(&aside(drained), 201), None);

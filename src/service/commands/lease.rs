@@ -5,7 +5,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{Text, exactly, text};
 use spot_model::{HostName, Tier, Vmid};
-use spot_planner::ledger::{Entry, Lease, Presence, SHORT_STAY};
+use spot_planner::ledger::{CommandTag, Entry, Lease, Presence, SHORT_STAY};
 use spot_planner::reasons::outage::{self, Outage};
 use spot_planner::reasons::{ActivePause, pauses};
 use spot_policy::{Host, LONGEST_LEASE};
@@ -100,6 +100,7 @@ impl CommandContext<'_> {
             because: lease_request.because.clone(),
             guest,
             alone: lease_request.alone,
+            tag: CommandTag::default(),
         };
         if let Some(from) = lease_request.from {
             let soon = from <= now + BEGINS_SOON;
@@ -120,8 +121,7 @@ impl CommandContext<'_> {
         let mut granted = Accepted::default();
         granted.sentences.extend(self.despite_outage(name, guest, lease_request.confirmed)?);
         if self.ledger.test_wakes.contains_key(name) {
-            let why = format!("{by} ended it", by = lease_request.by);
-            granted.entries.push(Entry::TestWakeEnded { host: name.clone(), why });
+            granted.add(self.cancel_test_wake(name, lease_request.by));
         }
         let short = until <= now + SHORT_STAY;
         let guests = if record.drained().is_some() {

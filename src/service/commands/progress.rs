@@ -18,13 +18,12 @@ use spot_messages::{BlockCode, Text, about, ends_by, list, phrase, remedied, tex
 use spot_model::operation::InFlight;
 use spot_model::request::Move;
 use spot_model::{HostName, Observation, Question, RunState, TaskKind, Vmid};
-use spot_planner::ledger::{AttemptKind, Entry, Ledger, PausedBy, Wants};
+use spot_planner::ledger::{AttemptKind, Entry, Ledger, Pause, PausedBy, Wants};
 use spot_planner::plan::{HostState, Plan};
-use spot_planner::reasons::{ActivePause, Blocked, GuestScope, Reason, ReasonSource};
+use spot_planner::reasons::{Blocked, GuestScope, Reason, ReasonSource};
 use spot_planner::status::{CommandState, CommandView, CommandWant, HostView};
 use spot_policy::Policy;
 
-use super::undo::UndoLog;
 use crate::journal::StoredEntry;
 
 /// When nothing is in progress any more, the next turn is due this soon, because moves that had to
@@ -91,7 +90,6 @@ pub(crate) struct ProgressTracker {
     expected: BTreeMap<HostName, Timestamp>,
     /// What the next observation must read before a command can report its success.
     pub questions: BTreeSet<Question>,
-    pub downs: UndoLog,
 }
 
 /// The data of a turn from which the progress of commands is computed.
@@ -121,7 +119,10 @@ impl ProgressTracker {
             let busy = turn.busy();
             let mut known = BTreeMap::new();
             for (id, command) in turn.active_commands() {
-                let same = before.get(&id).filter(|one| one.since == command.since);
+                // An undo can bring back a command that was cancelled.
+                let same = before.get(&id).filter(|known| {
+                    known.since == command.since && known.state != CommandState::Cancelled
+                });
                 let command = same.cloned().unwrap_or(command);
                 let command =
                     if command.has_ended() { command } else { self.evaluate(turn, &busy, command) };
@@ -145,7 +146,8 @@ impl ProgressTracker {
         };
         let offered = |one: &CommandView| {
             let down = one.want == CommandWant::Down && !one.has_ended();
-            let undoable = down && self.downs.undoable(&one.host, turn.ledger).is_some();
+            let record = turn.ledger.host(&one.host);
+            let undoable = down && record.downs().any(|pause| record.has_stayed_on_since(pause));
             CommandView { undoable, ..one.clone() }
         };
         self.known.as_ref().map(|known| known.values().filter(shown).map(offered).collect())
@@ -271,10 +273,10 @@ impl TurnSnapshot<'_> {
             }
             let whole = |want, by, since| command(host_id(want, host), want, by, host, None, since);
 
-            if let Some(ActivePause { by: PausedBy::Command(by), .. }) = desired.down()
-                && let Some(since) = record.down_since()
+            if desired.down().is_some()
+                && let Some(Pause { by: PausedBy::Command(by), since, .. }) = record.latest_down()
             {
-                all.push(whole(CommandWant::Down, Some(by), since));
+                all.push(whole(CommandWant::Down, Some(by), *since));
             }
             if let Some(mark) = record.drained() {
                 all.push(whole(CommandWant::Drain, Some(&mark.by), mark.since));

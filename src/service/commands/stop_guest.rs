@@ -7,8 +7,9 @@ use spot_planner::reasons::activity::use_state;
 use spot_planner::reasons::{Facts, Guest};
 use spot_policy::Qnetd;
 
+use super::instructions::describe_lease;
 use super::progress::stop_id;
-use super::{Accepted, CommandContext, CommandReply, Requester, described};
+use super::{Accepted, CommandContext, CommandReply, Requester};
 
 impl CommandContext<'_> {
     pub(super) fn stop_guest(
@@ -48,7 +49,7 @@ impl CommandContext<'_> {
             if lease.by == by {
                 granted.sentences.push(format!("your request no longer keeps {host} on").into());
             } else {
-                granted.names(Text::from(format!("this ends {}", described(host, lease))));
+                granted.names(Text::from(format!("this ends {}", describe_lease(host, lease, by))));
             }
         }
         granted.sentences.dedup();

@@ -469,7 +469,7 @@ fn a_journal_of_schema_1_is_converted_completely() {
     // Two minutes earlier `spot down` was in force, and guest 202 was waiting to be started again.
     let (_folder, ledger) = released(1042);
     assert_eq!(
-        ledger.host(&host3).pause.as_ref().map(|pause| String::from(pause.by.clone())),
+        ledger.host(&host3).pauses.first().map(|pause| String::from(pause.by.clone())),
         Some("root".into())
     );
     assert!(ledger.host(&host3).leases.is_empty());

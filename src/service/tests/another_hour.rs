@@ -80,7 +80,7 @@ async fn a_link_prolongs_a_lease_that_was_taken_during_a_pause_and_leaves_the_pa
     home.ask(up("host3")).await;
     home.ask(make(None)).await;
     assert_eq!(refusal(&mut home).await, None);
-    assert!(home.host3().pause.is_some());
+    assert!(!home.host3().pauses.is_empty());
 }
 
 #[tokio::test]

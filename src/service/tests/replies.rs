@@ -122,7 +122,7 @@ async fn one_undo_takes_back_a_down_that_was_repeated_with_yes() {
     home.ask_as(down("host3"), true).await;
     assert!(home.holders().is_empty());
     home.ask(Command::Undo { host: "host3".into() }).await;
-    assert!(home.holders() == ["bert"] && home.host3().pause.is_none());
+    assert!(home.holders() == ["bert"] && home.host3().pauses.is_empty());
 }
 
 #[tokio::test]

@@ -89,7 +89,7 @@ pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> B
     for (host, record) in &ledger.hosts {
         let leases = record.leases.iter();
         taken.extend(leases.map(|one| (host, Wants::On, one.until, one.guest, one.origin)));
-        let pause = record.pause.as_ref().map(|pause| pause.until);
+        let pause = record.pauses.iter().map(|pause| pause.until).max();
         let pause = pause.or(record.manual_shutdown().map(|_| None));
         taken.extend(pause.map(|until| (host, Wants::Off, until, None, LeaseOrigin::Requested)));
     }

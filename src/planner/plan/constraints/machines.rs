@@ -4,7 +4,6 @@
 use std::time::Duration;
 
 use spot_model::{HostName, Question, Vmid};
-use spot_policy::Host;
 
 use super::needed::holds_disks;
 use super::needs::is_running;
@@ -21,21 +20,15 @@ const CONFIGURATION_FOR: Duration = Duration::from_secs(1800);
 const USERS_READ_EVERY: Duration = Duration::from_hours(3);
 
 /// Whether a machine that nothing needs may be switched off, whatever runs on it.
-pub fn may_go_off(
-    ctx: &PlanContext<'_>,
-    host: &HostName,
-    settings: &Host,
-    desired: &DesiredState,
-) -> PlanResult {
+pub fn may_go_off(ctx: &PlanContext<'_>, host: &HostName, desired: &DesiredState) -> PlanResult {
     let Some(machine) = ctx.seen.machines.get(host) else { return Ok(()) };
-    let watched = machine.lists_tasks || !settings.busy_while.is_empty();
     let record = ctx.ledger.host(host);
     // The battery would cut it off, whoever uses it.
     let on_battery = outage::affecting(ctx, host, None).is_some()
         && outage::mains_fail(ctx.policy, ctx.ledger, ctx.seen, host);
     if !machine.stoppable {
         blocked!(MACHINES, "no_off", host).lasting()
-    } else if !watched && !record.woken && !on_battery && !desired.commanded_off(record) {
+    } else if ctx.may_be_in_use_unnoticed(host) && !on_battery && !desired.commanded_off(record) {
         blocked!(MACHINES, "unwatched", host).lasting()
     } else {
         Ok(())

@@ -249,7 +249,7 @@ fn next_step(
     }
     // A pause from before the host came up is not the cause of this power-off.
     let record = ctx.ledger.host(host);
-    let explains = record.pause.as_ref().is_none_or(|pause| Some(pause.since) >= record.came_up);
+    let explains = record.paused_since().is_none_or(|since| Some(since) >= record.came_up);
     // A drain alone switches nothing off, so it is not named as the cause.
     let main_cause = DesiredState { drained: None, ..desired.clone() }
         .texts()
@@ -377,7 +377,7 @@ pub(in crate::plan) fn may_go_off(
         | HostState::Lost
         | HostState::Unknown => {}
     }
-    crate::plan::constraints::machines::may_go_off(ctx, host, settings, desired)?;
+    crate::plan::constraints::machines::may_go_off(ctx, host, desired)?;
     let commanded = desired.commanded();
     if let Some((guest, on)) = may_return(ctx, host) {
         return busy(format!("guest {guest} has moved to {on} but does not run there yet"));

@@ -19,7 +19,8 @@ use crate::plan::constraints::needed::{active_users, serves_other_hosts};
 use crate::plan::context::PlanContext;
 use crate::plan::placement::pool::VoteOutlook;
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::{Blocked, Guest, blocked, outage, paused};
+use crate::reasons::time_off::is_not_ready;
+use crate::reasons::{Blocked, Guest, Rank, blocked, outage, paused};
 
 /// PVE's scheduler has begun a job this long after it was due.
 pub(super) const BEGINS_WITHIN: Duration = Duration::from_mins(1);
@@ -110,6 +111,7 @@ fn held_off(
     let lasts = |until: Option<Timestamp>| until.is_none_or(|until| at < until);
     let booked = record.bookings.iter().any(|one| one.since <= at && lasts(one.until));
     let on = booked || ctx.reasons(host).iter().any(|one| one.until.is_some_and(|end| at < end));
+    let is_too_late = |off_until| is_not_ready(ctx, host, off_until, at);
     let (id, time) = (&job.id, format!("{at:.0}"));
     let blocked = if !record.member && record.frozen().is_some() {
         blocked!("backup_held_off/frozen", host, job = id, time)
@@ -117,9 +119,12 @@ fn held_off(
         blocked!("backup_held_off/drained", host, job = id, time)
     } else if on || record.frozen().is_some() {
         return None;
-    } else if record.booked_off_until(at).is_some() {
+    } else if record.off_bookings.iter().any(|off| off.from <= at && is_too_late(off.until)) {
         blocked!("backup_held_off/booked", host, job = id, time)
-    } else if paused(ctx, host).is_some_and(|pause| lasts(pause.until)) {
+    } else if paused(ctx, host).is_some_and(|pause| match pause.until {
+        Some(until) if pause.rank == Rank::TimedDown => is_too_late(until),
+        until => lasts(until),
+    }) {
         blocked!("backup_held_off/paused", host, job = id, time)
     } else {
         let near = at <= ctx.now + SIGNAL_LASTS && !ctx.wanted(host);

@@ -17,6 +17,7 @@ use super::claims::{self, OnClaim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
 use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
+use crate::reasons::time_off::is_too_short_a_rest;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{Agenda, HostView, Published, WindowView};
 
@@ -188,6 +189,7 @@ impl<'p> Outlook<'p> {
         // With `idle:`, a window ends early if nobody uses the host.
         let idle =
             self.policy.host(host).and_then(|it| it.idle).filter(|_| ending == Ending::Early);
+        let min_on = self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default();
         let mut claims = Vec::new();
         let windows = self.windows.iter().filter(|window| window.host == *host);
         for window in windows.filter(|it| !outlook.awaits_prices(&it.policy, it.opens)) {
@@ -195,7 +197,14 @@ impl<'p> Outlook<'p> {
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
             let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
-            claims.extend(as_carried_out(&claim, outlook.lead, outlook, ending));
+            for mut part in as_carried_out(&claim, outlook.lead, outlook, ending) {
+                let is_rest =
+                    claim.times.start < part.times.start && part.times.end == claim.times.end;
+                if is_rest && is_too_short_a_rest(part.times.start, part.times.end, min_on) {
+                    part.wakes = Wakes::Never;
+                }
+                claims.push(part);
+            }
         }
         claims
     }

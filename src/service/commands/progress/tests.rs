@@ -112,7 +112,8 @@ impl Home {
 
 #[test]
 fn the_last_step_of_a_drain_announces_no_power_off() {
-    let mut home = Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into() }]);
+    let mut home =
+        Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into(), command: None }]);
     let drain = home.one(0, HostState::On);
     let Home { plan, ledger, seen, .. } = &home;
     let turn =
@@ -123,7 +124,8 @@ fn the_last_step_of_a_drain_announces_no_power_off() {
 
 #[test]
 fn a_drain_is_not_refused_for_its_votes_before_the_service_has_counted_them() {
-    let mut home = Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into() }]);
+    let mut home =
+        Home::new(&[Entry::DrainRequested { host: host3(), by: "anna".into(), command: None }]);
     let short = blocked!("votes_short", hosts = "host3", remaining = 1, needed = 2);
     home.plan.add_refusals(vec![short.host(&host3())]);
     assert_eq!(home.one(5, HostState::On).state, CommandState::UnderWay);

@@ -1,0 +1,81 @@
+//! What a person's commands have replaced, so that `spot undo` can take back exactly one of them.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::lease::{CommandNumber, Lease};
+use super::pause::Pause;
+
+/// For how many commands of a host it is remembered what they replaced.
+pub(super) const UNDO_STEPS: usize = 20;
+
+/// The instructions that a command ended or replaced.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Replaced {
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub leases: Vec<Lease>,
+    /// The earlier pause of the same user.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub pause: Option<Pause>,
+}
+
+impl Replaced {
+    pub fn is_empty(&self) -> bool {
+        self.leases.is_empty() && self.pause.is_none()
+    }
+
+    /// Leaves out what has run out by `now`.
+    pub fn drop_expired(&mut self, now: Timestamp) {
+        self.leases.retain(|lease| lease.until.is_none_or(|until| now < until));
+        self.pause.take_if(|pause| pause.until.is_some_and(|until| until <= now));
+    }
+
+    fn commands(&self) -> impl Iterator<Item = CommandNumber> {
+        let of_leases = self.leases.iter().filter_map(|lease| lease.tag.command);
+        of_leases.chain(self.pause.as_ref().and_then(|pause| pause.command))
+    }
+}
+
+/// What the latest commands for one host have replaced, the oldest command first.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(transparent)]
+pub struct UndoLog(Vec<(CommandNumber, Replaced)>);
+
+impl UndoLog {
+    pub fn is_empty(&self) -> bool {
+        self.0.is_empty()
+    }
+
+    pub fn replaced_by(&self, command: CommandNumber) -> Replaced {
+        let record = self.0.iter().find(|(number, _)| *number == command);
+        record.map(|(_, replaced)| replaced.clone()).unwrap_or_default()
+    }
+
+    /// Notes what `command` replaced. The records of commands that are neither `standing` nor can
+    /// be restored are dropped.
+    pub(super) fn note(
+        &mut self,
+        command: CommandNumber,
+        replaced: &Replaced,
+        mut standing: BTreeSet<CommandNumber>,
+    ) {
+        self.0.retain(|(number, _)| *number != command);
+        if !replaced.is_empty() {
+            self.0.push((command, replaced.clone()));
+        }
+        for (number, replaced) in self.0.iter().rev() {
+            if standing.contains(number) {
+                standing.extend(replaced.commands());
+            }
+        }
+        self.0.retain(|(number, _)| standing.contains(number));
+        self.0.drain(..self.0.len().saturating_sub(UNDO_STEPS));
+    }
+
+    pub(super) fn records_mut(&mut self) -> impl Iterator<Item = &mut Replaced> {
+        self.0.iter_mut().map(|(_, replaced)| replaced)
+    }
+}

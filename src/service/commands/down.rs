@@ -1,0 +1,167 @@
+//! `spot down`: ends the leases of a host, and pauses its schedule.
+
+use jiff::Timestamp;
+use spot_messages::{Text, text};
+use spot_model::HostName;
+use spot_planner::ledger::{Lease, Pause, PausedBy, Replaced};
+use spot_planner::reasons::pause::window_after;
+use spot_planner::reasons::time_off::delayed_window;
+use spot_planner::reasons::votes::stand_in;
+use spot_planner::status::CommandWant;
+use spot_policy::Host;
+
+use super::instructions::{describe_lease, describe_pause, has_same_term};
+use super::progress::host_id;
+use super::{Accepted, CommandContext, CommandReply, Requester};
+
+impl CommandContext<'_> {
+    pub(super) fn down(
+        &self,
+        name: &HostName,
+        host: &Host,
+        until: Option<Timestamp>,
+        asker: Requester<'_>,
+        leave_others: bool,
+    ) -> Result<Accepted, CommandReply> {
+        self.not_low(name, host)?;
+        self.unfrozen(name)?;
+        self.not_here(name)?;
+        let by = asker.by;
+        let (others, descriptions) = self.others(name, by, true);
+        if !others.is_empty() && !asker.confirmed && !leave_others {
+            let sentence = text!(REPLIES, "others/end", leases = descriptions).into();
+            return Err(CommandReply::Confirm { sentence });
+        }
+        let spares_others = leave_others && !others.is_empty();
+        let is_ended = |lease: &Lease| !(spares_others && others.contains(lease));
+        let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
+        let leases = self.ledger.host(name).leases.iter().chain(arriving);
+        let mut granted = Accepted::default();
+        for lease in leases.filter(|lease| is_ended(lease)) {
+            granted.entries.push(self.end_lease(name, lease, by));
+        }
+        let ended = Vec::from_iter(self.active_leases(name).into_iter().filter(is_ended));
+        let (off, opens) = self.end_of_down(name, until);
+        if spares_others {
+            granted.names(text!(REPLIES, "others/stand", host = name, leases = descriptions));
+            granted.sentences.push(text!(REPLIES, "down/then", off));
+        } else {
+            granted.sentences.push(off);
+        }
+        for lease in ended.iter().filter(|lease| !others.contains(lease)) {
+            let lease = describe_lease(name, lease, by);
+            granted.sentences.push(text!(REPLIES, "others/end", leases = lease));
+        }
+        if !others.is_empty() && !spares_others {
+            granted.names(text!(REPLIES, "others/end", leases = descriptions));
+        }
+        granted.add(self.begin_pause(name, by, (until, opens), ended));
+        granted.sentences.extend(self.consequences_of_down(name, until, opens));
+        Ok(granted.followed(host_id(CommandWant::Down, name)))
+    }
+
+    /// The sentence that says how long the host stays off, and when its next window opens.
+    fn end_of_down(&self, host: &HostName, until: Option<Timestamp>) -> (Text, Option<Timestamp>) {
+        // No window wakes a drained host.
+        if self.ledger.host(host).drained().is_some() {
+            return (text!(REPLIES, "down/drained", host), None);
+        }
+        let next = self.facts().and_then(|facts| window_after(&facts, host, self.now.civil));
+        let sentence = match (until, next) {
+            (Some(until), _) => text!(REPLIES, "down", host, until = format!("{until:.0}")),
+            (None, Some((policy, opening))) => {
+                let until = format!("{:.0}", opening.opens);
+                text!(REPLIES, "down/window", host, policy, until)
+            }
+            (None, None) => text!(REPLIES, "down/open", host),
+        };
+        (sentence, next.map(|(_, opening)| opening.opens))
+    }
+
+    /// The pause of a `spot down` that has `ended` these leases. It takes the place of the user's
+    /// earlier pause, and stands beside those of others.
+    fn begin_pause(
+        &self,
+        host: &HostName,
+        by: &str,
+        (until, opens): (Option<Timestamp>, Option<Timestamp>),
+        ended: Vec<Lease>,
+    ) -> Accepted {
+        let mut granted = Accepted::default();
+        let earlier = self.standing_pauses(host).find(|pause| pause.is_of(by));
+        let repeated = earlier.filter(|earlier| self.is_repeated(host, earlier, until, &ended));
+        let (number, mut replaced) = match repeated {
+            Some(first) => (first.number(), self.taken_over_from(host, first)),
+            None => (self.new_number(), Replaced { leases: Vec::new(), pause: earlier.cloned() }),
+        };
+        replaced.leases.extend(ended);
+        if let (Some(earlier), None) = (earlier, repeated) {
+            let earlier = describe_pause(host, earlier, by);
+            granted.sentences.push(text!(REPLIES, "replaces", earlier));
+        }
+        for other in self.standing_pauses(host).filter(|pause| pause.asked() && !pause.is_of(by)) {
+            let pause = describe_pause(host, other, by);
+            granted.sentences.push(format!("{pause} still applies").into());
+        }
+        let by = PausedBy::Command(by.to_owned());
+        let pause = Pause { by, since: self.now.civil, until, command: Some(number) };
+        granted.entries.push(pause.begun(host, opens, replaced));
+        granted
+    }
+
+    /// Whether a `spot down` says the same as its user's latest command. It may also end the leases
+    /// of others that the first one spared.
+    fn is_repeated(
+        &self,
+        host: &HostName,
+        first: &Pause,
+        until: Option<Timestamp>,
+        ended: &[Lease],
+    ) -> bool {
+        self.latest_command(host, &String::from(first.by.clone())) == Some(first.number())
+            && has_same_term((first.since, first.until), (self.now.civil, until))
+            && ended.iter().all(|lease| lease.number() < first.number())
+    }
+
+    /// What an undo brings back after `first` was repeated.
+    fn taken_over_from(&self, host: &HostName, first: &Pause) -> Replaced {
+        let record = self.ledger.host(host);
+        let mut replaced = record.undo_log.replaced_by(first.number());
+        if !record.has_stayed_on_since(first) {
+            replaced.leases.clear();
+        }
+        replaced
+    }
+
+    fn consequences_of_down(
+        &self,
+        host: &HostName,
+        until: Option<Timestamp>,
+        opens: Option<Timestamp>,
+    ) -> Vec<Text> {
+        let mut sentences = self.interrupted_scans(host);
+        let bookings = &self.ledger.host(host).bookings;
+        let off_until = until.or(opens).or(bookings.iter().map(|booked| booked.since).min());
+        for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
+            let from = format!("{:.0}", booked.since);
+            sentences.push(text!(REPLIES, "down/booked", by = booked.by, from, host));
+        }
+        if self.seen.is_member(host) && !self.seen.clock_is_trusted() {
+            sentences
+                .push(format!("{host} stays on for as long as spot's clock may be wrong").into());
+        }
+        let Some(facts) = self.facts() else { return sentences };
+        if let Some(delay) = until.and_then(|until| delayed_window(&facts, host, until)) {
+            sentences.push(delay.sentence(host).into());
+        }
+        if let Some(other) = stand_in(&facts, host) {
+            sentences.push(text!(REPLIES, "down/voter", voter = host, host = other));
+        }
+        if !facts.proven(host) {
+            sentences.push(Text::from(format!(
+                "{host} has not passed a test wake; you may have to switch it on manually"
+            )));
+        }
+        sentences
+    }
+}
