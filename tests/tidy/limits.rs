@@ -7,6 +7,7 @@ use super::{assert_none, root};
 /// The beginning of a row, and the file and the name of its constant.
 const LIMITS: &[(&str, &str, &str)] = &[
     ("bookings of a host", "service/commands/booking", "BOOKINGS"),
+    ("commands for a host", "planner/ledger/undo_log", "UNDO_STEPS"),
     ("power-offs of one host", "planner/plan/hosts/hourly_limit", "POWER_OFFS_AN_HOUR"),
     ("a host that stays on", "planner/plan/hosts/questions", "UNRELIABLE_CARD_AGAIN"),
     ("a guest that comes back", "planner/plan/hosts/undone", "UNDONE_AT_MOST"),

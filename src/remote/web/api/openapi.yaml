@@ -142,10 +142,11 @@ paths:
   /api/v1/hosts/{host}/undo:
     post:
       tags: [commands]
-      summary: Take back what was requested with this token, or with `from` cancel one booking.
+      summary: Take back the latest command of this token, or with `from` cancel one booking.
       description: >-
-        After a `down`, the leases that it ended are restored while the host is still on. What
-        others began or booked needs `yes`.
+        What that command replaced comes back. While a host is still on, anybody can undo its
+        `down`, and only then are the leases restored that it ended. Anything else that others
+        began or booked needs `yes`.
       parameters: &taking-back [*host, { $ref: "#/components/parameters/booking" }, *confirm, *preview, *wait]
       responses: *outcomes
   /api/v1/hosts/{host}/release:
