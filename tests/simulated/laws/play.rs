@@ -9,7 +9,7 @@ use spot_model::Vmid;
 use spot_policy::text::{PolicyFile, render};
 use spot_service::{Command, CommandReply};
 use spot_sim::guests::GuestRunState;
-use spot_story::play::{self, CompletedTurn, Hooks, ScenarioEvent, Simulation};
+use spot_story::play::{self, CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{Story, block_on_local, no_bundles};
 
 use crate::sequence::Sequence;
@@ -81,8 +81,8 @@ impl Hooks for Person {
         Some(STRIDE)
     }
 
-    fn turns_on_change(&self) -> bool {
-        true
+    fn pace(&self) -> Pace {
+        Pace::OnChange
     }
 
     fn reactions(&self, _stage: &Simulation) -> Vec<ScenarioEvent> {
