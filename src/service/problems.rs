@@ -7,6 +7,7 @@
 mod causes;
 mod counts;
 mod faults;
+mod monitors;
 mod proof;
 mod renewal;
 mod symptoms;
@@ -17,8 +18,9 @@ use std::time::Duration;
 
 use counts::SymptomCounts;
 use faults::is_fault;
-pub use faults::{guest_fault, host_fault, is_known_to_be_off, listed_fault};
+pub use faults::{host_fault, listed_fault};
 use jiff::Timestamp;
+pub use monitors::{MonitorAnswer, monitor_answer};
 use proof::Ending;
 use renewal::ReportedCauses;
 use serde::{Deserialize, Serialize};

@@ -23,6 +23,7 @@ use spot_story::Story;
 use spot_story::play::Pace;
 use spot_testkit::files::File;
 use spot_testkit::home::{Halt, Played, Stop};
+use spot_testkit::statements::ClaimCounts;
 use spot_testkit::{files, home, log, pace, sample, storm};
 
 /// How many storms of each home are tested, and at how many of their requests each is stopped.
@@ -98,6 +99,7 @@ fn main() {
     }));
     let trials = sample::of(&arguments, trials, |_, name| name.starts_with("the real process"));
     let conclusion = libtest_mimic::run(&arguments, trials);
+    ClaimCounts::print_total();
     if let Some(figures) = &*figures.lock().expect("counting does not panic") {
         println!("{}", figures.line());
     }
@@ -119,7 +121,11 @@ fn play_undisturbed(story: &Story, pace: Pace) -> Result<Played, Failed> {
         played.vacuous_expectations.clone(),
     ]
     .concat();
-    if faults.is_empty() { Ok(played) } else { Err(faults.join("\n").into()) }
+    if !faults.is_empty() {
+        return Err(faults.join("\n").into());
+    }
+    played.claims.add_to_total();
+    Ok(played)
 }
 
 /// Stops a story at some of its requests, evenly distributed: its expectations must still be met.

@@ -6,6 +6,8 @@
 
 #[path = "stories/order.rs"]
 mod order;
+#[path = "stories/planted.rs"]
+mod planted;
 #[path = "../remedies/carry_out.rs"]
 mod remedies;
 
@@ -17,7 +19,7 @@ use spot_story::{
     Story, block_on_local, judge, record_beside, unexpected_warnings, vacuous_expectations,
 };
 use spot_testkit::files::File;
-use spot_testkit::statements::Statements;
+use spot_testkit::statements::{ClaimCounts, Statements};
 use spot_testkit::{files, pace, sample};
 
 /// The sample has every twelfth story, and those that have changed since the last commit.
@@ -40,11 +42,16 @@ fn main() {
     trials.extend(files::all().into_iter().filter_map(with_other_doors));
     trials.extend(remedies::trials());
     trials.extend(order::trials());
+    trials.extend(planted::trials());
     let changed = changed_stories();
     let trials = sample::of(&arguments, trials, |at, name| {
-        at % SAMPLE_EVERY == 0 || changed.contains(&format!("/{name}.yaml"))
+        at % SAMPLE_EVERY == 0
+            || name.starts_with("planted/")
+            || changed.contains(&format!("/{name}.yaml"))
     });
-    libtest_mimic::run(&arguments, trials).exit();
+    let conclusion = libtest_mimic::run(&arguments, trials);
+    ClaimCounts::print_total();
+    conclusion.exit();
 }
 
 /// What `git status` lists of the stories; nothing outside a repository.
@@ -85,5 +92,9 @@ fn play(story: &Story, pace: Pace) -> Result<(), Failed> {
     failed.extend(unexpected_warnings(story, &record));
     failed.extend(statements.failures(story));
     failed.extend(vacuous_expectations(story, &record));
-    if failed.is_empty() { Ok(()) } else { Err(failed.join("\n").into()) }
+    if !failed.is_empty() {
+        return Err(failed.join("\n").into());
+    }
+    statements.counts().add_to_total();
+    Ok(())
 }

@@ -29,7 +29,7 @@ use spot_story::{STRIDE, Story, Verdict, block_on_local, judge, record_beside};
 use tokio::sync::Notify;
 
 use crate::log::{self, Line};
-use crate::statements::Statements;
+use crate::statements::{ClaimCounts, Statements};
 use crate::watch::{self, Watch};
 
 /// How long nothing may change at the end: many quiet turns, and longer than any observation is
@@ -177,6 +177,7 @@ pub struct Played {
     /// Of a story: its expectations that cannot fail.
     pub vacuous_expectations: Vec<String>,
     pub false_statements: Vec<String>,
+    pub claims: ClaimCounts,
 }
 
 impl Played {
@@ -276,11 +277,13 @@ pub fn play_story(story: &Story, pace: Pace, halt: Option<Halt>) -> (Played, Vec
     let unexpected_warnings = spot_story::unexpected_warnings(story, &record);
     let vacuous_expectations = spot_story::vacuous_expectations(story, &record);
     let false_statements = recorder.statements.iter().flat_map(|it| it.failures(story)).collect();
+    let claims = recorder.statements.as_ref().map(Statements::counts).unwrap_or_default();
     (
         Played {
             unexpected_warnings,
             vacuous_expectations,
             false_statements,
+            claims,
             ..recorder.result(&stage)
         },
         judge(story, &record),
@@ -571,6 +574,7 @@ impl Recorder {
             unexpected_warnings: Vec::new(),
             vacuous_expectations: Vec::new(),
             false_statements: Vec::new(),
+            claims: ClaimCounts::default(),
         }
     }
 }

@@ -4,18 +4,27 @@
 //! The checks read the published status, from which replies, notifications and `/ok` are made. They
 //! are not part of the story player, so an owner's own story cannot fail by them.
 
+mod announcement;
+mod claims;
+mod counts;
 mod events;
 mod latent;
 mod monitors;
+mod starts;
 mod successes;
 mod times;
 
 use std::cell::RefCell;
 use std::time::Duration;
 
+pub use counts::ClaimCounts;
 use events::{Home, Input};
 use monitors::Monitors;
+use spot_model::HostName;
 use spot_model::request::{Request, RequestResult};
+use spot_planner::status::Published;
+use spot_service::journal::StoredEntry;
+use spot_sim::World;
 use spot_story::play::{CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
 use spot_story::{STRIDE, Story};
 use successes::Successes;
@@ -40,6 +49,26 @@ struct Checks {
     found: Vec<(Duration, String)>,
 }
 
+/// What `spot` has said and done in one turn, and how things really are.
+struct Turn<'t> {
+    published: &'t Published,
+    entries: &'t [StoredEntry],
+    requests: &'t [Request],
+    world: &'t World,
+}
+
+impl Turn<'_> {
+    fn wakes(&self, name: &HostName) -> bool {
+        let mut requests = self.requests.iter();
+        requests.any(|request| matches!(request, Request::Wake { host, .. } if host == name))
+    }
+
+    fn powers_off(&self, name: &HostName) -> bool {
+        let mut requests = self.requests.iter();
+        requests.any(|request| matches!(request, Request::PowerOff { host } if host == name))
+    }
+}
+
 impl Statements {
     pub fn at_pace(pace: Pace) -> Statements {
         Statements { pace, ..Statements::default() }
@@ -54,7 +83,11 @@ impl Statements {
         std::mem::take(&mut self.checks.borrow_mut().found)
     }
 
-    /// The same as lines for the report about `story`.
+    pub fn counts(&self) -> ClaimCounts {
+        self.checks.borrow().times.counts
+    }
+
+    /// The false statements as lines for the report about `story`.
     pub fn failures(&self, story: &Story) -> Vec<String> {
         let line = |(at, what)| format!("false statement, {}: {what}", story.times.shown(at));
         self.take_false().into_iter().map(line).collect()
@@ -98,10 +131,12 @@ impl Hooks for Statements {
         }
         let requests = std::mem::take(requests);
         times.note_requests(&requests, &home);
+        let entries = &turn.report.entries;
+        let checked = Turn { published, entries, requests: &requests, world: &world };
         let wrong = [
             successes.check(&published.status, &world),
-            times.check(published, &requests, &world),
-            monitors.check(published, &requests, &world),
+            times.check(&checked),
+            monitors.check(&checked),
         ];
         found.extend(wrong.into_iter().flatten().map(|what| (turn.at, what)));
         lasts

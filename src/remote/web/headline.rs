@@ -7,7 +7,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use maud::{Markup, html};
 use spot_messages::{list, phrase};
-use spot_planner::status::week::{HostHours, Outlook};
+use spot_planner::status::week::Outlook;
 use spot_planner::status::{HostView, ModeCode, Published, StateCode, Status, plain};
 
 use super::buttons::turning_off;
@@ -110,26 +110,17 @@ fn named(hosts: &[&HostView]) -> String {
 /// The next change that depends only on the time, by the same hours as Week shows.
 pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
     let (status, outlook) = (&published.status, Outlook::of(published, DAYS_AHEAD)?);
+    let horizon = status.at + Duration::from_hours(24) * DAYS_AHEAD;
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in
         status.hosts.iter().filter(|host| host.switchable() && host.state != StateCode::Lost)
     {
-        if let Some(change) = next_change(&outlook.hours(host), status.at) {
+        let change = outlook.hours(host).next_change(status.at);
+        if let Some(change) = change.filter(|(at, is_on)| *is_on || *at < horizon) {
             ahead.entry(change).or_default().push(host);
         }
     }
     let ((at, on), hosts) = ahead.pop_first()?;
     let would = if status.mode == ModeCode::Act { "" } else { " would be" };
     Some((at, format!("{}{would} {}", named(&hosts), if on { "ready" } else { "off" })))
-}
-
-/// When a host is next switched, and whether it is on afterwards; `None` if nobody can know.
-fn next_change(hours: &HostHours, now: Timestamp) -> Option<(Timestamp, bool)> {
-    let (off_at, _) = hours.next_sleep(now);
-    let mut certain = hours.periods.iter().filter(|period| !period.open);
-    if off_at == now {
-        return certain.find(|period| now < period.from).map(|period| (period.from, true));
-    }
-    let ends = off_at < now + Duration::from_hours(24) * DAYS_AHEAD;
-    (ends && certain.any(|period| period.until == off_at)).then_some((off_at, false))
 }

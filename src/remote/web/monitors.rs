@@ -14,9 +14,9 @@ use axum::routing::get;
 use serde_json::{Map, Value, json};
 use spot_messages::{list, phrase};
 use spot_planner::status::{
-    BlockView, GuestView, HostView, ModeCode, Problem, RunCode, StateCode, Status, VERSION, about,
+    BlockView, HostView, ModeCode, Problem, StateCode, Status, VERSION, about,
 };
-use spot_service::problems::{guest_fault, host_fault, is_known_to_be_off, listed_fault};
+use spot_service::problems::{MonitorAnswer, host_fault, listed_fault, monitor_answer};
 use tokio::time::Instant;
 
 use super::page::PageContext;
@@ -58,12 +58,6 @@ impl HealthTracker {
         let stale = stale
             .map(|age| format!("spot has not looked at the cluster for {age}", age = about(age)));
         stale.or_else(|| status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen")))
-    }
-
-    fn of_host(&self, status: &Status, host: &HostView) -> Option<String> {
-        listed_fault(host, status)
-            .or_else(|| self.blind(status))
-            .or_else(|| host_fault(host, status))
     }
 
     /// What is wrong with this host itself. The page shows the same as the monitors.
@@ -111,45 +105,29 @@ async fn one(
 ) -> Response {
     let ctx = PageContext::new(&web, &headers);
     let status = ctx.status();
-    let Some(host) = status.hosts.iter().find(|host| host.name.as_str() == name) else {
-        if let Some(blind) = web.0.watch.blind(status) {
-            return verdict(&ctx, &[blind], "");
+    let fine = match monitor_answer(&name, &ctx.published, web.0.watch.blind(status)) {
+        MonitorAnswer::Faults(faults) => return verdict(&ctx, &faults, ""),
+        MonitorAnswer::NoSuchName => return no_such_name(&ctx, &name),
+        MonitorAnswer::HostIsFine(host) => {
+            let why = host.why().map(|reason| format!(": {}", reason.sentence));
+            format!("{name} is {}{}", host.state.word(), why.unwrap_or_default())
         }
-        return of_guest(&ctx, &name);
+        MonitorAnswer::GuestRuns(guest) => format!("guest {} runs on {}", guest.vmid, guest.host),
+        MonitorAnswer::GuestIsOffOnPurpose(guest) => {
+            format!("guest {} is off on purpose", guest.vmid)
+        }
+        MonitorAnswer::GuestHasNoKnownFault(guest) => {
+            format!("guest {} is {}", guest.vmid, guest.status.as_str())
+        }
     };
-    let why = host.why().map(|reason| format!(": {}", reason.sentence));
-    let state = host.state.word();
-    let fine = format!("{name} is {state}{why}", why = why.unwrap_or_default());
-    verdict(&ctx, web.0.watch.of_host(status, host).as_slice(), &fine)
+    verdict(&ctx, &[], &fine)
 }
 
-/// A guest by its number or name. Of several with one name, those that run are meant.
-fn of_guest(ctx: &PageContext<'_>, name: &str) -> Response {
-    let status = ctx.status();
-    let guests = || status.guests.iter().chain(&ctx.published.stopped);
-    let runs = |guest: &&GuestView| guest.status == RunCode::Running;
-    let mut meant = Vec::from_iter(guests().filter(|guest| guest.vmid.to_string() == name));
-    if meant.is_empty() {
-        meant.extend(guests().filter(|guest| guest.name.as_deref() == Some(name)));
-    }
-    if meant.iter().any(runs) {
-        meant.retain(runs);
-    }
-    let Some(first) = meant.first() else {
-        let known = list(status.hosts.iter().map(|host| &host.name));
-        let sentence =
-            ctx.localise(&format!("no host or guest is named {name}; the hosts are {known}"));
-        return (StatusCode::NOT_FOUND, sentence + "\n").into_response();
-    };
-    let fine = if runs(first) {
-        format!("guest {guest} runs on {host}", guest = first.vmid, host = first.host)
-    } else if is_known_to_be_off(first, status) {
-        format!("guest {guest} is off on purpose", guest = first.vmid)
-    } else {
-        format!("guest {guest} is {state}", guest = first.vmid, state = first.status.as_str())
-    };
-    let faults = Vec::from_iter(meant.iter().filter_map(|guest| guest_fault(guest, status)));
-    verdict(ctx, &faults, &fine)
+fn no_such_name(ctx: &PageContext<'_>, name: &str) -> Response {
+    let known = list(ctx.status().hosts.iter().map(|host| &host.name));
+    let sentence =
+        ctx.localise(&format!("no host or guest is named {name}; the hosts are {known}"));
+    (StatusCode::NOT_FOUND, sentence + "\n").into_response()
 }
 
 /// One object without nesting, because the widgets of dashboards name a value by its key.

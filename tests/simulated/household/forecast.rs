@@ -13,7 +13,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use libtest_mimic::Failed;
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use spot_planner::status::week::{DAYS, OnTimes, Week};
 use spot_planner::status::{Agenda, Published};
 use spot_testkit::sample;
@@ -22,6 +22,7 @@ use crate::diary::{Subject, host_named};
 use crate::home::Host;
 use crate::house::story_with;
 use crate::periods::{NEVER, Period, hours, instant, length, minutes, widened, without};
+use crate::run::{Household, LeftAlone};
 use crate::seeds;
 
 const JUDGED_FOR: Duration = hours(72);
@@ -52,6 +53,8 @@ struct Forecast {
 #[derive(Default)]
 struct Verdict {
     is_right: bool,
+    /// Broken safety rules and false statements.
+    promises_broken: usize,
     /// The hours of all hosts that may sleep, and the part of them that was left open.
     judged: Duration,
     open: Duration,
@@ -60,29 +63,58 @@ struct Verdict {
 pub fn forecasts_come_true(threads: usize) -> Result<(), Failed> {
     let from = sample::size("SPOT_FORECAST_FROM", 1, 1);
     let seeds = from..from + sample::size("SPOT_FORECAST_SEEDS", 1, 5);
-    let verdicts = seeds::play_each(seeds, threads, play, Verdict::default);
+    let panicked = || Verdict { promises_broken: 1, ..Verdict::default() };
+    let verdicts = seeds::play_each(seeds, threads, play, panicked);
+    let (mut figures, result) = sum_up(&verdicts);
+    figures["from"] = from.into();
+    println!("\n{figures}");
+    result
+}
+
+pub fn a_false_statement_fails() -> Result<(), Failed> {
+    let (household, _) = draw::household(1);
+    let mut played = household.play_and_leave_alone(Duration::ZERO, Duration::ZERO);
+    played.diary.promises_broken.push((Duration::ZERO, "a planted false statement".into()));
+    let promises_broken = note_broken_promises("planted", &household, &mut played);
+    let otherwise_right =
+        Verdict { is_right: true, promises_broken, judged: JUDGED_FOR, open: Duration::ZERO };
+    match sum_up(&[otherwise_right]) {
+        (_, Ok(())) => Err("it was not noticed".into()),
+        (_, Err(_)) => Ok(()),
+    }
+}
+
+/// The figures, and whether they are good enough.
+fn sum_up(verdicts: &[Verdict]) -> (Value, Result<(), Failed>) {
+    let broken: usize = verdicts.iter().map(|verdict| verdict.promises_broken).sum();
     let (homes, right) = (verdicts.len(), verdicts.iter().filter(|it| it.is_right).count());
     let open: Duration = verdicts.iter().map(|verdict| verdict.open).sum();
     let judged: Duration = verdicts.iter().map(|verdict| verdict.judged).sum();
     let share = (open.div_duration_f64(judged) * 1000.0).round() / 1000.0;
-    println!("\n{}", json!({ "from": from, "homes": homes, "right": right, "open_share": share }));
-    if right * 100 < homes * RIGHT_PERCENT {
+    let result = if broken > 0 {
+        Err("a promise was broken".into())
+    } else if right * 100 < homes * RIGHT_PERCENT {
         Err(format!("only {right} of {homes} forecasts came true").into())
     } else if share > OPEN_SHARE_AT_MOST {
         Err("too many hours were left open".into())
     } else {
         Ok(())
-    }
+    };
+    (
+        json!({ "homes": homes, "right": right, "open_share": share, "promises_broken": broken }),
+        result,
+    )
 }
 
 fn play(seed: u64) -> Verdict {
     let (household, left_alone) = draw::household(seed);
     let mut played = household.play_and_leave_alone(left_alone, JUDGED_FOR);
+    let promises_broken = note_broken_promises(&seed.to_string(), &household, &mut played);
     let (taken, published) = played.snapshot;
     let (whole, times) = (taken..taken + JUDGED_FOR, story_with(&household.home.story, &[]).times);
     let shown = |it: &Period| format!("from {} to {}", times.shown(it.start), times.shown(it.end));
     let since_start = |at: Timestamp| taken + at.duration_since(published.status.at).unsigned_abs();
-    let mut verdict = Verdict { is_right: true, ..Verdict::default() };
+    let mut verdict = Verdict { is_right: true, promises_broken, ..Verdict::default() };
     for (host, may_sleep, periods) in shown_hours(&published) {
         let mut forecast = Forecast::default();
         for ShownPeriod { from, until, sentence, open } in periods {
@@ -105,12 +137,22 @@ fn play(seed: u64) -> Verdict {
             verdict.is_right = false;
         }
     }
-    if !verdict.is_right {
+    if !verdict.is_right || verdict.promises_broken > 0 {
         played.log.sort_by_key(|(at, _)| *at);
         let lines = played.log.iter().map(|(at, line)| format!("{} {line}\n", times.shown(*at)));
         write_log(seed, &format!("{}\n{}", household.home.story, String::from_iter(lines)));
     }
     verdict
+}
+
+/// Prints and logs the broken safety rules and false statements, and returns their number.
+fn note_broken_promises(seed: &str, household: &Household, played: &mut LeftAlone) -> usize {
+    let times = story_with(&household.home.story, &[]).times;
+    for (at, what) in &played.diary.promises_broken {
+        eprintln!("seed {seed} ({:?}), {}: {what}", household.home.shape, times.shown(*at));
+        played.log.push((*at, format!("WRONG: {what}")));
+    }
+    played.diary.promises_broken.len()
 }
 
 /// Each host, whether it may sleep, and its periods in the week, with which the agenda must agree.

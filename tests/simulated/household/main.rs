@@ -39,6 +39,7 @@ use libtest_mimic::{Arguments, Failed, Trial};
 use run::{Household, Outcome};
 use serde_json::{Value, json};
 use shrink::Case;
+use spot_testkit::statements::ClaimCounts;
 use spot_testkit::{files, sample};
 
 /// Later findings in one home mostly repeat the first ones.
@@ -55,10 +56,13 @@ fn main() {
         Trial::test("the cost of a day does not grow", costs_do_not_grow),
         Trial::test("households get what they want", move || households_are_served(threads)),
         Trial::test("forecasts come true", move || forecast::forecasts_come_true(threads)),
+        Trial::test("forecasts fail by a false statement", forecast::a_false_statement_fails),
     ];
     // A few days cannot show growth.
     let trials = sample::of(&arguments, trials, |_, name| !name.contains("grow"));
-    libtest_mimic::run(&arguments, trials).exit();
+    let conclusion = libtest_mimic::run(&arguments, trials);
+    ClaimCounts::print_total();
+    conclusion.exit();
 }
 
 fn first_seed() -> u64 {

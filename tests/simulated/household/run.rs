@@ -111,6 +111,7 @@ impl Household {
             snapshot: OnceCell::new(),
         });
         block_on_local(play::play(scenario, &run));
+        run.statements.counts().add_to_total();
         run
     }
 }

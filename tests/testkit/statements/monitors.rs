@@ -6,14 +6,16 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::BlockCode;
-use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{GuestView, HostView, Published, RunCode, StateCode, Status};
-use spot_service::problems::{guest_fault, host_fault, is_known_to_be_off};
+use spot_planner::status::{GuestView, HostView, Published, StateCode};
+use spot_service::problems::{MonitorAnswer, monitor_answer};
 use spot_sim::guests::GuestRunState;
 use spot_sim::power::ApiState;
 use spot_sim::{Event, Phase, World};
+
+use super::Turn;
+use super::starts::GuestStarts;
 
 const AGREES_WITHIN: Duration = Duration::from_mins(2);
 /// The API of a host that is on is asked this often.
@@ -59,6 +61,7 @@ struct Disagreement {
 #[derive(Default)]
 pub(super) struct Monitors {
     hosts: BTreeMap<HostName, HostHistory>,
+    starts: GuestStarts,
     disagreements: BTreeMap<Route, Disagreement>,
 }
 
@@ -70,17 +73,14 @@ impl Monitors {
         }
     }
 
-    pub fn check(
-        &mut self,
-        published: &Published,
-        requests: &[Request],
-        world: &World,
-    ) -> Vec<String> {
+    pub fn check(&mut self, turn: &Turn<'_>) -> Vec<String> {
+        let Turn { published, world, .. } = *turn;
         let (status, now) = (&published.status, world.now());
+        self.starts.follow(turn);
         let mut wrong = Vec::new();
         for host in &status.hosts {
             let history = self.hosts.entry(host.name.clone()).or_default();
-            history.follow(host, requests, world);
+            history.follow(host, turn);
             // Without a view of the cluster or a policy, the state of every host is unknown.
             if status.quorate.is_none() || published.policy.is_none() {
                 history.api_dead_since = None;
@@ -88,13 +88,13 @@ impl Monitors {
             }
             let health = history.health(host, published, world);
             wrong.extend(
-                of_host(host, health, status).map(|it| (Route::Host(host.name.clone()), it)),
+                of_host(host, health, published).map(|what| (Route::Host(host.name.clone()), what)),
             );
             let guests = status.guests.iter().chain(&published.stopped);
             for guest in guests.filter(|guest| guest.host == host.name) {
-                wrong.extend(
-                    of_guest(guest, health, status, world).map(|it| (Route::Guest(guest.vmid), it)),
-                );
+                let cannot_start = self.starts.is_overdue(guest, turn);
+                let what = of_guest(guest, health, cannot_start, turn);
+                wrong.extend(what.map(|what| (Route::Guest(guest.vmid), what)));
             }
         }
         self.disagreements.retain(|route, _| wrong.iter().any(|(other, _)| other == route));
@@ -110,12 +110,12 @@ impl Monitors {
 }
 
 impl HostHistory {
-    fn follow(&mut self, view: &HostView, requests: &[Request], world: &World) {
+    fn follow(&mut self, view: &HostView, turn: &Turn<'_>) {
+        let world = turn.world;
         let (name, now) = (&view.name, world.now());
         let is_on = world.phase(name).is_some_and(Phase::in_cluster);
-        let is_woken =
-            requests.iter().any(|it| matches!(it, Request::Wake { host, .. } if host == name));
-        let is_sent_off = requests.contains(&Request::PowerOff { host: name.clone() });
+        let is_woken = turn.wakes(name);
+        let is_sent_off = turn.powers_off(name);
         self.was_up = world.phase(name) == Some(Phase::Up);
         self.is_lost &= !is_on;
         self.woken_since = self
@@ -168,43 +168,52 @@ impl HostHistory {
 }
 
 /// How `/ok/HOST` is wrong, if it is.
-fn of_host(host: &HostView, health: Health, status: &Status) -> Option<String> {
+fn of_host(host: &HostView, health: Health, published: &Published) -> Option<String> {
     use BlockCode::{ConfigRose, GuestLeftPaused, HookFailed, NotReady, PlugOff, RightMissing};
     let name = &host.name;
     // The host's power and its API do not show these faults.
-    let has_other_fault = status.problems.iter().any(|problem| {
+    let has_other_fault = published.status.problems.iter().any(|problem| {
         problem.host.as_ref() == Some(name)
             && matches!(
                 problem.code,
                 ConfigRose | GuestLeftPaused | HookFailed | NotReady | RightMissing | PlugOff
             )
     });
-    match (health, host_fault(host, status)) {
-        (Health::Fine, Some(fault)) if !has_other_fault => {
-            Some(format!("/ok/{name} is 503, but the host is fine: {fault}"))
+    match (health, monitor_answer(name.as_str(), published, None)) {
+        (Health::Fine, MonitorAnswer::Faults(faults)) if !has_other_fault => {
+            Some(format!("/ok/{name} is 503, but the host is fine: {faults:?}"))
         }
-        (Health::Fine | Health::Undecided, _) | (_, Some(_)) => None,
-        (_, None) => Some(format!("/ok/{name} is 200 ({}), but: {health:?}", host.state.word())),
+        (Health::Fine | Health::Undecided, _) | (_, MonitorAnswer::Faults(_)) => None,
+        _ => Some(format!("/ok/{name} is 200 ({}), but: {health:?}", host.state.word())),
     }
 }
 
 /// How `/ok/GUEST` is wrong, if it is.
-fn of_guest(guest: &GuestView, host: Health, status: &Status, world: &World) -> Option<String> {
+fn of_guest(
+    guest: &GuestView,
+    host: Health,
+    cannot_start: bool,
+    turn: &Turn<'_>,
+) -> Option<String> {
     let vmid = guest.vmid;
-    let run = world.guest(vmid)?.run;
-    let is_said_to_run = guest.status == RunCode::Running;
+    let run = turn.world.guest(vmid)?.run;
     let host_has_failed = matches!(host, Health::Lost | Health::FailsToWake);
-    let what = match (guest_fault(guest, status), run) {
-        (Some(fault), GuestRunState::Running) if host == Health::Fine => {
-            format!("is 503, but the guest runs: {fault}")
+    let what = match (monitor_answer(&vmid.to_string(), turn.published, None), run) {
+        (MonitorAnswer::Faults(faults), GuestRunState::Running) if host == Health::Fine => {
+            format!("is 503, but the guest runs: {faults:?}")
         }
-        (None, GuestRunState::Running) if is_known_to_be_off(guest, status) => {
+        (MonitorAnswer::Faults(_), _) => return None,
+        (MonitorAnswer::NoSuchName, _) => "is 404".into(),
+        (MonitorAnswer::GuestIsOffOnPurpose(_), GuestRunState::Running) => {
             "says off, but the guest runs".into()
         }
-        (None, GuestRunState::Stopped) if is_said_to_run => "says that a stopped guest runs".into(),
-        (None, _) if host_has_failed && guest.left_off.is_none() => {
+        (MonitorAnswer::GuestRuns(_), GuestRunState::Stopped) => {
+            "says that a stopped guest runs".into()
+        }
+        _ if host_has_failed && guest.left_off.is_none() => {
             format!("says off on purpose, but its host: {host:?}")
         }
+        _ if cannot_start && host == Health::Fine => "is 200, but the guest cannot start".into(),
         _ => return None,
     };
     Some(format!("/ok/{vmid} {what}"))

@@ -4,46 +4,36 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::BlockCode;
 use spot_model::HostName;
 use spot_model::request::Request;
-use spot_planner::status::{CommandWant, HostView, ModeCode, Published, StateCode};
-use spot_service::alerts::announced_power_off;
-use spot_sim::{Event, Phase, World};
+use spot_planner::status::{HostView, ModeCode, Published};
+use spot_sim::Event;
 
+use super::Turn;
+use super::announcement::{Announcement, TOLERANCE, Verdict};
+use super::claims::{self, Claim, Kind};
+use super::counts::ClaimCounts;
 use super::events::{Home, Hosts};
 use super::latent::LatentFaults;
 
-const TOLERANCE: Duration = Duration::from_mins(15);
 /// What `spot` says this soon after an event need not take that event into account.
 const NOTICED_WITHIN: Duration = Duration::from_mins(2);
-/// A time that is corrected this soon, as in the first turns of a service, has misled nobody.
-const READ_WITHIN: Duration = Duration::from_secs(5);
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Claim {
-    WakesAt,
-    GoesOffAt,
-    /// The same in a notification, which is sent only once.
-    NotifiedOffAt,
-    StaysOffUntil,
-    RetriesWakeAt,
-    RetriesSleepAt,
-}
-
-struct Announcement {
-    made: Timestamp,
-    /// Whether it has stood for long enough to reach the owner.
-    is_heard: bool,
-    /// It was kept, or an event has excused it.
-    is_settled: bool,
-}
 
 #[derive(Default)]
 pub(super) struct AnnouncedTimes {
-    announced: BTreeMap<(HostName, Claim, Timestamp), Announcement>,
-    last_event: BTreeMap<HostName, Timestamp>,
+    hosts: BTreeMap<HostName, HostTimes>,
     latent_faults: LatentFaults,
+    pub counts: ClaimCounts,
+}
+
+#[derive(Default)]
+struct HostTimes {
+    announced: BTreeMap<(Kind, Timestamp), Announcement>,
+    last_event: Option<Timestamp>,
+    /// The end of the window for which the outlook was read. That is too slow for every turn.
+    outlook_read_for: Option<Timestamp>,
+    /// The last power-off that was counted as worded without a time.
+    left_open: Option<Timestamp>,
 }
 
 impl AnnouncedTimes {
@@ -63,129 +53,108 @@ impl AnnouncedTimes {
     /// Excuses what was announced so far. What the status repeats after the event must hold again.
     pub fn excuse(&mut self, hosts: &Hosts, at: Timestamp) {
         for host in hosts {
-            let last = self.last_event.entry(host.clone()).or_insert(at);
-            *last = at.max(*last);
+            let times = self.hosts.entry(host.clone()).or_default();
+            times.last_event = times.last_event.max(Some(at));
+            times.outlook_read_for = None;
+            for announcement in times.announced.values_mut().filter(|known| !known.is_settled) {
+                announcement.is_settled = true;
+                self.counts.excused += usize::from(announcement.is_heard);
+            }
+            times.announced.retain(|(kind, _), _| *kind == Kind::NotifiedOffAt);
         }
-        self.announced.retain(|(host, claim, _), announcement| {
-            announcement.is_settled |= hosts.contains(host);
-            !hosts.contains(host) || *claim == Claim::NotifiedOffAt
-        });
     }
 
-    pub fn check(
-        &mut self,
-        published: &Published,
-        requests: &[Request],
-        world: &World,
-    ) -> Vec<String> {
-        let (status, now) = (&published.status, world.now());
+    pub fn check(&mut self, turn: &Turn<'_>) -> Vec<String> {
+        let (status, now) = (&turn.published.status, turn.world.now());
         let is_clock_right = status.at.duration_since(now).unsigned_abs() < NOTICED_WITHIN;
         if status.mode != ModeCode::Act || !is_clock_right {
             return Vec::new();
         }
         let mut wrong = Vec::new();
         for host in &status.hosts {
-            self.note_claims(host, published, now);
-            let open = self
-                .announced
-                .iter_mut()
-                .filter(|((name, ..), it)| *name == host.name && !it.is_settled);
-            let mut broken = BTreeMap::new();
-            for ((_, claim, time), announcement) in open {
-                let verdict = is_kept(*claim, *time, host, requests, world);
-                announcement.is_settled = verdict.is_some();
-                if verdict == Some(false) && announcement.is_heard {
-                    broken.insert(*claim, describe(*claim, *time, announcement.made, host, world));
-                }
+            let times = self.hosts.entry(host.name.clone()).or_default();
+            if times.last_event.is_none_or(|at| at + NOTICED_WITHIN <= now) {
+                let mut claims = claims::shown(host, turn.published);
+                claims.extend(times.read_power_off(host, turn.published, &mut self.counts));
+                claims.retain(|claim| now < claim.time);
+                times.note_claims(&claims, host, turn);
             }
-            wrong.extend(broken.into_values());
+            wrong.extend(times.judge(host, turn, &mut self.counts));
+            times.announced.retain(|(_, time), _| now <= *time + TOLERANCE);
         }
-        self.announced.retain(|(.., time), _| now <= *time + TOLERANCE);
         wrong
     }
-
-    fn note_claims(&mut self, host: &HostView, published: &Published, now: Timestamp) {
-        if self.last_event.get(&host.name).is_some_and(|at| now < *at + NOTICED_WITHIN) {
-            return;
-        }
-        let notified = announced_power_off(host, &published.status)
-            .map(|(time, delay)| (Claim::NotifiedOffAt, time, delay));
-        let shown =
-            claims(host, published).into_iter().map(|(claim, time)| (claim, time, READ_WITHIN));
-        for (claim, time, delay) in shown.chain(notified).filter(|(_, time, _)| now < *time) {
-            let new = Announcement { made: now, is_heard: false, is_settled: false };
-            let known = self.announced.entry((host.name.clone(), claim, time)).or_insert(new);
-            known.is_heard = known.made + delay <= now;
-        }
-    }
 }
 
-/// The times that the status shows for a host.
-fn claims(host: &HostView, published: &Published) -> Vec<(Claim, Timestamp)> {
-    let (status, mut claims) = (&published.status, Vec::new());
-    if host.state == StateCode::Off {
-        claims.push((Claim::WakesAt, host.ahead.as_ref().map(|ahead| ahead.wakes_at)));
-        // A pause names the upkeep that interrupts it.
-        let upkeep = published.upkeep.iter().filter(|it| it.host == host.name).map(|it| it.opens);
-        let end = host.why().filter(|reason| reason.keeps_off()).and_then(|pause| pause.until);
-        claims.push((Claim::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
-    }
-    for block in host.holds.iter().filter(|block| block.is_retried()) {
-        let is_wake = block.code == BlockCode::WakeFailing;
-        claims.push((
-            if is_wake { Claim::RetriesWakeAt } else { Claim::RetriesSleepAt },
-            block.until,
-        ));
-    }
-    let downs = status.commands.iter().flatten().filter(|command| {
-        command.host == host.name && command.want == CommandWant::Down && command.guest.is_none()
-    });
-    claims.extend(downs.map(|down| (Claim::GoesOffAt, down.until)));
-    claims.into_iter().filter_map(|(claim, time)| Some((claim, time?))).collect()
-}
-
-/// `None` while it is too early to say.
-fn is_kept(
-    claim: Claim,
-    time: Timestamp,
-    view: &HostView,
-    requests: &[Request],
-    world: &World,
-) -> Option<bool> {
-    let (now, name) = (world.now(), &view.name);
-    let is_on = world.phase(name).is_some_and(Phase::in_cluster);
-    // Whether a host obeys is not up to `spot`, so the request counts.
-    let is_woken =
-        requests.iter().any(|it| matches!(it, Request::Wake { host, .. } if host == name));
-    let goes_off = !is_on || requests.contains(&Request::PowerOff { host: name.clone() });
-    let is_near = time <= now + TOLERANCE;
-    let verdict = match claim {
-        Claim::WakesAt => (is_near && (is_woken || is_on)).then_some(true),
-        Claim::GoesOffAt | Claim::NotifiedOffAt => goes_off.then_some(is_near),
-        Claim::StaysOffUntil => (is_near || is_woken).then_some(is_near),
-        Claim::RetriesWakeAt => (is_woken || is_on).then_some(true),
-        // A try can fail before its first request, and then the status names the next one or
-        // what it has run into.
-        Claim::RetriesSleepAt => {
-            let has_failed = view.holds.iter().any(|it| it.is_retried() && it.until > Some(time));
-            let is_blocked = time <= now && view.holds.iter().any(|it| it.until != Some(time));
-            (goes_off || has_failed || is_blocked).then_some(true)
+impl HostTimes {
+    /// Returns the claim for the end of a window, and counts each power-off that is left open.
+    fn read_power_off(
+        &mut self,
+        host: &HostView,
+        published: &Published,
+        counts: &mut ClaimCounts,
+    ) -> Option<Claim> {
+        let mut left_open = None;
+        let mut time = None;
+        let closes = claims::closing_window(host, published.status.at);
+        if closes.is_some() && self.outlook_read_for != closes {
+            self.outlook_read_for = closes;
+            time = claims::next_power_off(host, published);
+            if time.is_none() {
+                left_open = closes;
+            }
+        } else if self.left_open != host.reasons_end() {
+            left_open = claims::doubted_power_off(host, published);
         }
-    };
-    verdict.or((time + TOLERANCE < now).then_some(false))
-}
+        if left_open.is_some() && self.left_open != left_open {
+            self.left_open = left_open;
+            counts.without_time += 1;
+        }
+        // A host that stays on for its vote or for another window goes off at another occasion.
+        let time = time.filter(|time| Some(*time) == closes)?;
+        Some(Claim { kind: Kind::OffAfterWindowAt, time, heard_after: Duration::ZERO })
+    }
 
-fn describe(
-    claim: Claim,
-    time: Timestamp,
-    made: Timestamp,
-    host: &HostView,
-    world: &World,
-) -> String {
-    let [time, made] =
-        [time, made].map(|at| world.zone().to_datetime(at).strftime("%a %H:%M").to_string());
-    let why = host.why().map_or("", |reason| &reason.sentence);
-    let blocks = Vec::from_iter(host.holds.iter().map(|block| block.code.as_str()));
-    let (name, state) = (&host.name, host.state.word());
-    format!("{name} {claim:?} {time} (said at {made}), but it is {state}: {why} {blocks:?}")
+    /// A time that replaces one which nobody has heard yet takes over its wait. Otherwise a time
+    /// that slides in every turn would never be heard.
+    fn note_claims(&mut self, claims: &[Claim], host: &HostView, turn: &Turn<'_>) {
+        let now = turn.world.now();
+        let mut replaced = BTreeMap::new();
+        for (&(kind, time), known) in &mut self.announced {
+            let is_shown = claims.iter().any(|claim| (claim.kind, claim.time) == (kind, time));
+            let is_withdrawn = !is_shown && now < time;
+            if is_withdrawn && !known.is_withdrawn && !known.is_heard {
+                replaced.insert(kind, known.heard_from);
+            }
+            known.is_withdrawn |= is_withdrawn;
+            known.is_withdrawn &= !is_shown;
+        }
+        for claim in claims {
+            let heard_from = replaced.get(&claim.kind).copied().unwrap_or(now + claim.heard_after);
+            let known = self
+                .announced
+                .entry((claim.kind, claim.time))
+                .or_insert_with(|| Announcement::new(*claim, heard_from, host, turn));
+            known.is_heard |= known.heard_from <= now;
+        }
+    }
+
+    /// Returns the false statements, at most one of each kind.
+    fn judge(&mut self, host: &HostView, turn: &Turn<'_>, counts: &mut ClaimCounts) -> Vec<String> {
+        let mut broken = BTreeMap::new();
+        for (&(kind, _), known) in self.announced.iter_mut().filter(|(_, known)| !known.is_settled)
+        {
+            let Some(verdict) = known.verdict(host, turn) else { continue };
+            known.is_settled = true;
+            if !known.is_heard {
+                continue;
+            }
+            match verdict {
+                Verdict::Kept => counts.kept += 1,
+                Verdict::Excused => counts.excused += 1,
+                Verdict::Broken => drop(broken.insert(kind, known.describe(host, turn.world))),
+            }
+        }
+        broken.into_values().collect()
+    }
 }

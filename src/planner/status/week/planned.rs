@@ -48,6 +48,16 @@ impl HostHours {
         let present = spans.next_if(|(from, _)| *from <= earliest);
         (present.map_or(earliest, |(_, until)| until), spans.next().map(|(from, _)| from))
     }
+
+    /// When it is next switched, and whether it is on afterwards; `None` if nobody can know.
+    pub fn next_change(&self, now: Timestamp) -> Option<(Timestamp, bool)> {
+        let (off_at, _) = self.next_sleep(now);
+        let mut certain = self.periods.iter().filter(|period| !period.open);
+        if off_at == now {
+            return certain.find(|period| now < period.from).map(|period| (period.from, true));
+        }
+        certain.any(|period| period.until == off_at).then_some((off_at, false))
+    }
 }
 
 /// What the policy, the votes and the present state of the hosts result in between two times.

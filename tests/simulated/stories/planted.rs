@@ -1,0 +1,253 @@
+//! The checks of statements can fail: each test plants one false statement in what `spot`
+//! publishes, and expects it to be caught.
+
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use libtest_mimic::{Failed, Trial};
+use spot_messages::{BlockCode, ReasonCode};
+use spot_model::request::{Request, RequestResult};
+use spot_planner::status::{
+    BlockView, CommandState, CommandView, CommandWant, HostView, Published, ReasonView, StateCode,
+    WakeAheadView,
+};
+use spot_policy::text::{PolicyFile, render};
+use spot_service::TurnReport;
+use spot_story::play::{self, CompletedTurn, Hooks, Pace, ScenarioEvent, Simulation};
+use spot_story::{STRIDE, Story, block_on_local, no_bundles};
+use spot_testkit::statements::Statements;
+
+/// host2 is on all the time, and host3 is woken shortly before the end.
+const POLICY: &str = "{ timezone: UTC,
+  hosts: { host1: { tier: low },
+    host2: { tier: medium, mac: 'a8:a1:59:00:00:02', wake: { proven: true } },
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', wake: { proven: true } } },
+  policies: [{ name: day, hosts: [host2], run: [{ from: '16:00', for: 8h }] },
+    { name: evening, hosts: [host3], run: [{ from: '17:45', for: 4h }] }] }";
+
+const HOME: &str = "
+home: reference
+hosts: [{ name: host2, state: on }, { name: host3, state: off }]
+guests: [{ vmid: 201, kind: ct, host: host1, state: stopped, memory_mib: 512, starts_on: [] }]
+begins: Mon 17:00
+ends: Mon 17:50
+expect: [{ at: 'Mon 17:50', on: [host3] }]
+";
+
+const SOON: Duration = Duration::from_mins(10);
+
+/// Changes what was published. It also gets the time at which the story began.
+type Plant = fn(&mut Published, Timestamp);
+
+struct Case {
+    name: &'static str,
+    events: &'static str,
+    plant: Plant,
+    /// A part of the report that must follow.
+    caught_as: &'static str,
+}
+
+impl Case {
+    fn new(name: &'static str, caught_as: &'static str, plant: Plant) -> Case {
+        Case { name, events: "", plant, caught_as }
+    }
+}
+
+pub fn trials() -> Vec<Trial> {
+    let trial =
+        |case: Case| Trial::test(format!("planted/{}", case.name), move || is_caught(&case));
+    let cases = [commands(), wakes(), power_offs(), next_tries(), monitors()];
+    let mut trials = Vec::from_iter(cases.into_iter().flatten().map(trial));
+    trials.push(Trial::test("planted/nothing", true_statements_are_counted));
+    trials
+}
+
+fn commands() -> Vec<Case> {
+    vec![
+        Case::new("success", "wrongly reports", |published, start| {
+            add_command(published, CommandState::Done, start);
+        }),
+        Case::new("time-of-a-command", "host2 GoesOffAt", |published, start| {
+            add_command(published, CommandState::UnderWay, start);
+        }),
+    ]
+}
+
+fn wakes() -> Vec<Case> {
+    vec![
+        Case::new("wake", "host3 WakesAt", |published, start| {
+            announce_wake(published, start + SOON)
+        }),
+        Case::new("sliding-wake", "host3 WakesAt", |published, _| {
+            let time = published.status.at + SOON;
+            announce_wake(published, time);
+        }),
+        Case::new("end-of-a-pause", "host3 StaysOffUntil", |published, start| {
+            set_reason(host(published, "host3"), ReasonCode::LeaseRest, start + SOON * 30);
+        }),
+    ]
+}
+
+fn power_offs() -> Vec<Case> {
+    vec![
+        Case::new("notified-power-off", "host2 NotifiedOffAt", |published, start| {
+            set_reason(host(published, "host2"), ReasonCode::Notice, start + SOON * 2);
+        }),
+        Case::new("end-of-a-window", "host2 OffAfterWindowAt", |published, start| {
+            let shorter = spot_testkit::story::policy_of("planted", &POLICY.replace("8h", "80m"));
+            published.policy = shorter.ok().map(Arc::new);
+            set_reason(host(published, "host2"), ReasonCode::Window, start + SOON * 2);
+        }),
+    ]
+}
+
+fn next_tries() -> Vec<Case> {
+    vec![
+        Case::new("next-wake", "host3 RetriesWakeAt", |published, start| {
+            add_block(host(published, "host3"), BlockCode::WakeFailing, Some(start + SOON));
+        }),
+        Case::new("next-try-beside-another-block", "host2 RetriesSleepAt", |published, start| {
+            add_block(host(published, "host2"), BlockCode::RestInVain, Some(start + SOON));
+            add_block(host(published, "host2"), BlockCode::BackupMissed, None);
+        }),
+        Case::new("sliding-next-try", "host2 RetriesSleepAt", |published, _| {
+            let time = published.status.at + SOON;
+            add_block(host(published, "host2"), BlockCode::RestInVain, Some(time));
+        }),
+    ]
+}
+
+fn monitors() -> Vec<Case> {
+    let false_alarm = Case::new("alarm-for-a-fine-host", "/ok/host2 is 503", |published, _| {
+        host(published, "host2").state = StateCode::Lost;
+    });
+    let lost_host = Case::new("lost-host", "/ok/host2 is 200", |published, _| {
+        published.status.problems.clear();
+        host(published, "host2").holds.clear();
+        host(published, "host2").state = StateCode::On;
+    });
+    let failed_start = Case::new("guest-that-cannot-start", "/ok/201 is 200", |published, _| {
+        published.status.problems.clear();
+        published.status.holds.clear();
+    });
+    vec![
+        false_alarm,
+        Case { events: "{ at: 'Mon 17:05', cut: host2 }", ..lost_host },
+        Case { events: "{ at: 'Mon 17:05', up: 201, for: 2h }", ..failed_start },
+    ]
+}
+
+fn host<'p>(published: &'p mut Published, name: &str) -> &'p mut HostView {
+    published.status.hosts.iter_mut().find(|host| host.name.as_str() == name).expect(name)
+}
+
+fn add_command(published: &mut Published, state: CommandState, start: Timestamp) {
+    published.status.commands.get_or_insert_default().push(CommandView {
+        id: "planted".into(),
+        want: CommandWant::Down,
+        by: None,
+        host: "host2".into(),
+        guest: None,
+        since: start,
+        state,
+        at: start,
+        sentence: String::new(),
+        remedy: Default::default(),
+        until: Some(start + SOON),
+        hold: None,
+        undoable: false,
+    });
+}
+
+fn announce_wake(published: &mut Published, time: Timestamp) {
+    let ahead = &mut host(published, "host3").ahead;
+    *ahead = ahead.take().map(|ahead| WakeAheadView { wakes_at: time, ..ahead });
+}
+
+fn set_reason(host: &mut HostView, code: ReasonCode, until: Timestamp) {
+    host.main_reason = None;
+    host.reasons = vec![ReasonView {
+        code,
+        sentence: String::new(),
+        since: None,
+        until: Some(until),
+        remedy: Default::default(),
+    }];
+}
+
+fn add_block(host: &mut HostView, code: BlockCode, until: Option<Timestamp>) {
+    host.holds.push(BlockView {
+        code,
+        host: Some(host.name.clone()),
+        guest: None,
+        part: None,
+        sentence: String::new(),
+        remedy: Default::default(),
+        until,
+    });
+}
+
+/// Stands between the service and the checks.
+struct Planter {
+    plant: Plant,
+    statements: Statements,
+}
+
+impl Hooks for Planter {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn pace(&self) -> Pace {
+        Pace::OnChange
+    }
+
+    async fn asks(
+        &self,
+        request: &Request,
+        asked: impl Future<Output = RequestResult>,
+    ) -> RequestResult {
+        self.statements.asks(request, asked).await
+    }
+
+    fn happens(&self, stage: &Simulation, event: &ScenarioEvent) {
+        self.statements.happens(stage, event);
+    }
+
+    fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
+        let mut report = TurnReport::clone(turn.report);
+        (self.plant)(Arc::make_mut(&mut report.published), stage.start);
+        self.statements.turned(stage, &CompletedTurn { report: &report, ..*turn }, lasts)
+    }
+}
+
+fn play(events: &str, plant: Plant) -> Result<Rc<Planter>, Failed> {
+    let text = format!("{HOME}policy: {POLICY}\nevents: [{events}]\n");
+    let file = PolicyFile { name: "planted.yaml".into(), text };
+    let reading = Story::read(&file, &no_bundles);
+    let story = reading.story.filter(|_| reading.faults.is_empty());
+    let story = story.ok_or_else(|| render(&reading.faults, &[file]))?;
+    let planter = Rc::new(Planter { plant, statements: Statements::default() });
+    block_on_local(play::play(story.home(), &planter));
+    Ok(planter)
+}
+
+fn is_caught(case: &Case) -> Result<(), Failed> {
+    let found = play(case.events, case.plant)?.statements.take_false();
+    if !found.iter().any(|(_, what)| what.contains(case.caught_as)) {
+        return Err(format!("`{}` is not among {found:?}", case.caught_as).into());
+    }
+    if !case.events.is_empty() {
+        assert_eq!(play(case.events, |_, _| ())?.statements.take_false(), []);
+    }
+    Ok(())
+}
+
+fn true_statements_are_counted() -> Result<(), Failed> {
+    let statements = &play("", |_, _| ())?.statements;
+    assert_eq!(statements.take_false(), []);
+    assert!(statements.counts().kept > 0, "the wake of host3 was announced, and came");
+    Ok(())
+}
