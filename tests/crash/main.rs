@@ -67,7 +67,9 @@ fn main() {
     let arguments = Arguments::from_args();
     let trial = |file: File| {
         if STORIES.contains(&file.name.as_str()) {
-            Trial::test(file.name.clone(), move || survives_every_stop(&file))
+            Trial::test(file.name.clone(), move || {
+                pace::check(&file, |pace| survives_every_stop(&file, pace))
+            })
         } else {
             Trial::test(file.name.clone(), move || {
                 pace::check(&file, |pace| ends_as_expected(&file, pace))
@@ -179,9 +181,9 @@ fn survives_stops_in_a_storm(seed: u64) -> Result<(), Failed> {
     Ok(())
 }
 
-fn survives_every_stop(file: &File) -> Result<(), Failed> {
+fn survives_every_stop(file: &File, pace: Pace) -> Result<(), Failed> {
     let story = file.read()?;
-    let undisturbed = play_undisturbed(&story, Pace::Close)?;
+    let undisturbed = play_undisturbed(&story, pace)?;
     let mut faults = Vec::new();
     for (request, words, first) in worth_stopping_at(&undisturbed) {
         for stop in [Stop::Unmeant, Stop::Unasked, Stop::Unanswered] {
@@ -189,7 +191,7 @@ fn survives_every_stop(file: &File) -> Result<(), Failed> {
             if stop == Stop::Unmeant && !first {
                 continue;
             }
-            let (played, _) = home::play_story(&story, Pace::Close, Some(Halt { request, stop }));
+            let (played, _) = home::play_story(&story, pace, Some(Halt { request, stop }));
             if let Err(fault) = same_end(&undisturbed, &played) {
                 faults.push(format!("stopped at request {request} ({words}), {stop:?}: {fault}"));
             }
