@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::BlockCode;
+use spot_messages::{BlockCode, ReasonCode};
 use spot_model::request::Request;
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Entry;
@@ -27,7 +27,7 @@ pub(super) struct Announcement {
     claim: Claim,
     made: Timestamp,
     /// What kept the host from going off when the time was named.
-    known_obstacles: Vec<(BlockCode, Option<Vmid>)>,
+    known_obstacles: Vec<Obstacle>,
     /// From then on it has reached the owner, if it is still shown.
     pub heard_from: Timestamp,
     pub is_heard: bool,
@@ -39,11 +39,10 @@ pub(super) struct Announcement {
 
 impl Announcement {
     pub fn new(claim: Claim, heard_from: Timestamp, host: &HostView, turn: &Turn<'_>) -> Self {
-        let obstacles = obstacles(host, &turn.published.status);
         Announcement {
             claim,
             made: turn.world.now(),
-            known_obstacles: obstacles.map(|block| (block.code.clone(), block.guest)).collect(),
+            known_obstacles: obstacles(host, &turn.published.status),
             heard_from,
             is_heard: false,
             is_withdrawn: false,
@@ -97,9 +96,9 @@ impl Announcement {
 
     /// `busy` mostly passes within seconds, so it counts only once the time is overdue.
     fn has_new_obstacle(&self, host: &HostView, turn: &Turn<'_>, is_overdue: bool) -> bool {
-        obstacles(host, &turn.published.status).any(|block| {
-            !self.known_obstacles.contains(&(block.code.clone(), block.guest))
-                && (is_overdue || block.code != BlockCode::Busy)
+        obstacles(host, &turn.published.status).iter().any(|obstacle| {
+            !self.known_obstacles.contains(obstacle)
+                && (is_overdue || !matches!(obstacle, Obstacle::Block(BlockCode::Busy, _)))
         })
     }
 
@@ -113,16 +112,29 @@ impl Announcement {
     }
 }
 
-/// The blocks that keep a host from going off.
-fn obstacles<'s>(host: &'s HostView, status: &'s Status) -> impl Iterator<Item = &'s BlockView> {
+/// What keeps a host from going off.
+#[derive(PartialEq, Eq)]
+enum Obstacle {
+    Block(BlockCode, Option<Vmid>),
+    /// One of its guests is in use.
+    Use,
+}
+
+fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
     let is_named = |block: &BlockView| {
         host.kept_on_by().is_some_and(|reason| reason.code.as_str() == block.code.as_str())
     };
     let own = host.holds.iter();
-    let own =
-        own.filter(move |block| block.code.keeps_on() || block.is_retried() || is_named(block));
-    let of_all = status.holds.iter();
-    own.chain(of_all.filter(|block| block.code.blocks_all() || block.code.stops_all_power_offs()))
+    let own = own.filter(|block| block.code.keeps_on() || block.is_retried() || is_named(block));
+    let others = status.holds.iter().filter(|block| {
+        let is_of_its_guest = block.guest.is_some_and(|guest| host.guests.contains(&guest));
+        (is_of_its_guest && block.code == BlockCode::GuestWaits)
+            || block.code.blocks_all()
+            || block.code.stops_all_power_offs()
+    });
+    let blocks = own.chain(others).map(|block| Obstacle::Block(block.code.clone(), block.guest));
+    let is_used = host.reasons.iter().any(|reason| reason.code == ReasonCode::AtWork);
+    blocks.chain(is_used.then_some(Obstacle::Use)).collect()
 }
 
 /// Whether one of these requests takes a guest off `host`.
