@@ -4,6 +4,7 @@ pub(super) mod affinity;
 pub(super) mod copies;
 pub(super) mod harm;
 pub mod inhibit;
+pub(super) mod known;
 pub(super) mod load;
 pub(super) mod machines;
 pub mod migratable;

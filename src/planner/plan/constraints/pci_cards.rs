@@ -2,9 +2,10 @@
 
 use std::collections::BTreeSet;
 
-use spot_model::{GuestFacts, HostName, ObservedTask, Question, REPORTED_WITHIN, TaskKind, Vmid};
+use spot_model::{GuestFacts, HostName, ObservedTask, REPORTED_WITHIN, TaskKind, Vmid};
 
 use super::inhibit::inhibitors;
+use super::known::is_configuration_read;
 use super::shutdown::{finishes, may_shut_down};
 use crate::plan::context::PlanContext;
 use crate::reasons::in_use::may_be_waited_for;
@@ -52,9 +53,9 @@ pub fn left_over(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether it is known who has the cards that `vmid` needs on `host`; if not, that is asked for.
 pub fn known(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
-    let unread = |other: &Vmid| !ctx.seen.answers.contains_key(&Question::Guest(*other));
     let others = needs(ctx, vmid).into_iter().flat_map(|_| occupants(ctx, host));
-    others.filter(unread).inspect(|other| ctx.ask_facts(*other)).count() == 0
+    // Counting asks for all of them at once.
+    others.filter(|other| !is_configuration_read(ctx, *other, host)).count() == 0
 }
 
 fn needs<'a>(ctx: &PlanContext<'a>, vmid: Vmid) -> Option<&'a GuestFacts> {

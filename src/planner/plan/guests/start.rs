@@ -19,6 +19,7 @@ use super::undo::{has_retreated, retreat};
 use crate::ledger::{AttemptKind, GuestState, Lease, LeaseOrigin, SHORT_STAY, StopCause};
 use crate::plan::constraints::affinity::along;
 use crate::plan::constraints::harm::may_repeat;
+use crate::plan::constraints::known::{are_names_known, is_configuration_read};
 use crate::plan::constraints::rules::{backoff, unlocked, waits};
 use crate::plan::constraints::{copies, needs, pci_cards};
 use crate::plan::context::{PlanContext, StageOutput};
@@ -267,6 +268,7 @@ pub fn start(
 ) -> StageOutput {
     let mut output = StageOutput::default();
     let mut startable: Vec<(u32, PendingStart<'_>)> = Vec::new();
+    let has_names = are_names_known(ctx, host);
     for pending in waiting {
         let vmid = pending.guest.vmid;
         let place = Move::Place(vmid, host.clone());
@@ -276,6 +278,7 @@ pub fn start(
         if !is_configuration_read(ctx, vmid, host)
             || !ensure_macs_read
             || !pci_cards::known(ctx, vmid, host)
+            || !has_names
             || has_just_started(ctx, pending.guest)
         {
             output.add(StageOutput::moving(
@@ -333,18 +336,6 @@ pub fn start(
         output.add(StageOutput::moving(Move::Place(guest, host.clone()), because, requests));
     }
     output
-}
-
-/// Whether the configuration of a guest on `host` is known; if not, it is asked for. It cannot be
-/// read while the host is off.
-fn is_configuration_read(ctx: &PlanContext<'_>, vmid: Vmid, host: &HostName) -> bool {
-    let ready = ctx.ledger.host(host).ready;
-    let known = ctx.seen.answers.get(&Question::Guest(vmid));
-    let read = known.is_some_and(|it| it.answer.is_ok() || Some(it.asked.civil) >= ready);
-    if !read {
-        ctx.ask_facts(vmid);
-    }
-    read
 }
 
 /// Whether a guest was started a moment ago, which PVE's report does not show yet.
