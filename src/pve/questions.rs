@@ -12,10 +12,10 @@ use std::time::Duration;
 
 use spot_backend::{Clock, WorkGuard};
 use spot_model::{
-    Answer, BackupJob, ConfiguredVotes, Gap, GuestKind, HaPlacement, HaStatus, HookScript,
-    HostName, LiveGuest, Membership, Moment, ObservedCeph, ObservedEquipment, ObservedReplication,
-    ObservedTask, Permissions, Question, Readiness, Replications, RunState, StampedAnswer,
-    StorageConfig, Vmid,
+    Answer, BackupJob, ConfiguredVotes, Gap, GuestFacts, GuestKind, HaPlacement, HaStatus,
+    HookScript, HostName, LiveGuest, Membership, Moment, ObservedCeph, ObservedEquipment,
+    ObservedReplication, ObservedTask, Permissions, Question, Readiness, Replications, RunState,
+    StampedAnswer, StorageConfig, Vmid,
 };
 
 use super::client::ReadError;
@@ -502,22 +502,6 @@ impl<'a> ApiJob<'a> {
         };
         let named = |node: &str| self.context.endpoints().host(node);
         let mut facts = facts(kind, &config, precondition, &shared, named);
-        // Only guests with local volumes can be replicated.
-        if facts.local.iter().any(|volume| volume.replicated) {
-            let node = self.context.endpoints().node(&host).to_owned();
-            let vmid = guest.to_string();
-            let call = client.replications(&to, &node, Some(&vmid));
-            let jobs = self.at(&to, call).await.map_err(describe)?;
-            let good =
-                |job: &&wire::Replication| job.guest == guest.0 && !job.disabled && job.synced;
-            facts.replicated_to = jobs.iter().filter(good).map(|job| named(&job.target)).collect();
-            facts.replicating = jobs.iter().any(|job| job.guest == guest.0 && job.running);
-            let all = jobs.iter().filter(|job| job.guest == guest.0);
-            facts.replication_targets = all.map(|job| named(&job.target)).collect();
-        }
-        if let Some(script) = &mut facts.hook_script {
-            script.is_on = self.hosts_with(script, guest, &host).await;
-        }
         let runs = self
             .context
             .cache
@@ -525,11 +509,45 @@ impl<'a> ApiJob<'a> {
             .guests
             .get(&guest)
             .is_some_and(|seen| seen.status.may_run());
-        if kind == GuestKind::Vm && runs && !client.standalone.get() {
+        let migrates_live = kind == GuestKind::Vm && runs && !client.standalone.get();
+        if facts.local.iter().any(|volume| volume.replicated) {
+            self.add_replications(&mut facts, guest, &host).await.map_err(describe)?;
+        } else if migrates_live {
+            // A job limits the targets of a live migration even if it has no disk left to
+            // replicate. That is rare, so without an answer the migration is tried.
+            let _unread = self.add_replications(&mut facts, guest, &host).await;
+        }
+        if let Some(script) = &mut facts.hook_script {
+            script.is_on = self.hosts_with(script, guest, &host).await;
+        }
+        if migrates_live {
             facts.machine = self.at(&to, client.running_machine(&to, &path)).await.ok().flatten();
         }
         facts.on = Some(host);
         Ok(Answer::Guest(facts.into()))
+    }
+
+    /// Adds what the replication jobs of a guest on `host` say.
+    async fn add_replications(
+        &mut self,
+        facts: &mut GuestFacts,
+        guest: Vmid,
+        host: &HostName,
+    ) -> Result<(), ReadError> {
+        let to = self.context.entry_host(host);
+        let endpoints = self.context.endpoints();
+        let vmid = guest.to_string();
+        let call = self.context.client.replications(&to, endpoints.node(host), Some(&vmid));
+        let jobs = self.at(&to, call).await?;
+        for job in jobs.iter().filter(|job| job.guest == guest.0) {
+            let target = endpoints.host(&job.target);
+            if job.synced && !job.disabled {
+                facts.replicated_to.insert(target.clone());
+            }
+            facts.replicating |= job.running;
+            facts.replication_targets.insert(target);
+        }
+        Ok(())
     }
 
     async fn qemu_machines(&mut self, host: &HostName) -> Result<Answer, String> {
