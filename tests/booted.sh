@@ -96,6 +96,12 @@ claim "which is another process" [ "$(systemctl show -P MainPID spot)" != "$befo
 claim "it has never failed" [ "$(systemctl show -P NRestarts spot)" = 0 ]
 claim "it can be removed while it runs" dpkg --remove spot
 claim "and has ended" [ "$(systemctl is-active spot)" != active ]
+claim "it is installed again" dpkg -i /second.deb
+claim "and is still enabled" systemctl is-enabled spot
+claim "and runs again" systemctl is-active spot
+claim "but the one that its owner had stopped does not" [ "$(systemctl is-active spot@lab)" != active ]
+claim "it is purged" dpkg --purge spot
+claim "and is no longer enabled" [ ! -L /etc/systemd/system/multi-user.target.wants/spot.service ]
 journalctl -u spot --no-pager
 sync
 systemctl poweroff
