@@ -112,6 +112,7 @@ pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
 
 pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let mut warnings = other_addresses(policy, seen);
+    warnings.extend(false_broadcasts(policy, seen));
     warnings.extend(jobless(policy, seen));
     warnings.extend(unsaved(policy, seen));
     warnings.extend(missing_hibernation_rights(policy, seen));
@@ -202,6 +203,33 @@ fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
                     ),
                 )
             }
+        });
+    }
+    warnings
+}
+
+/// Hosts whose `wake.broadcast` is the address of a single host. A test wake may pass all the same,
+/// because the sender remembers the hardware address behind it for a few minutes.
+pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
+    let mut warnings = Vec::new();
+    for (name, host) in policy.hosts() {
+        let Some(address) = host.wake.broadcast.map(|address| address.to_string()) else {
+            continue;
+        };
+        let mut hosts = seen.hosts.iter();
+        let Some((owner, _)) = hosts.find(|(_, look)| look.address.as_ref() == Some(&address))
+        else {
+            continue;
+        };
+        warnings.push(PolicyWarning {
+            about: WarningSubject::Host(name.clone()),
+            sentence: format!(
+                "`wake.broadcast` of {name} is {address}, the address of {owner} itself; a packet \
+                 to it may not reach a host that is off"
+            ),
+            remedy: "write the broadcast address of that network, such as 192.168.1.255, or \
+                     remove `wake.broadcast`"
+                .to_owned(),
         });
     }
     warnings

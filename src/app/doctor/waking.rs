@@ -14,10 +14,12 @@ use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
 use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use crate::check::warnings::false_broadcasts;
 use crate::connect;
 
 pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     interfaces(visit, checks);
+    broadcasts(visit, checks);
     let ledger =
         Journal::read_only(&connect::journal_path(visit.config)).and_then(|one| one.replay()).ok();
     for name in visit.may_power_off() {
@@ -29,6 +31,18 @@ pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFinding
         let record = ledger.as_ref().and_then(|ledger| ledger.hosts.get(name));
         card(visit, name, host, record, checks);
         proof(visit, name, host, record, checks);
+    }
+}
+
+fn broadcasts(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
+    let Some(policy) = visit.policy else { return };
+    for warning in false_broadcasts(policy, &visit.seen) {
+        let how = "`wake.broadcast` of the policies, against the addresses in GET /cluster/status";
+        checks.start("wake_interface", how).warning(
+            "wake_interface",
+            warning.sentence,
+            warning.remedy,
+        );
     }
 }
 
