@@ -5,10 +5,11 @@ use std::time::Duration;
 
 use schemars::JsonSchema;
 use serde::Serialize;
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_model::{HostName, Vmid};
 use spot_planner::plan::Forecast;
 use spot_policy::{GuestRule, InUse};
+use spot_pve::SurveyedJob;
 
 use super::answers::{Answers, HostHours};
 use super::home::{ENOUGH_HISTORY, Home};
@@ -126,7 +127,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
     }
     let mut notes = Vec::new();
     let (backups, mut jobs_by_hours) = backup_runs(home, host, &all);
-    jobs_by_hours.extend(replication_runs(home, host, &mut notes));
+    jobs_by_hours.extend(replication_runs(home, host));
     let jobs = &backups | &jobs_by_hours;
     needed.extend(week::with_margins(&jobs_by_hours));
     let hours = hours_of(home, answers, host, enough_history);
@@ -141,6 +142,7 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
         HostHours::Off { days, from, until } => days.windows_around(from, until),
     };
+    notes.extend(replication_notes(home, host, !open.is_empty()));
 
     let (mut irregular, mut unconfirmed) = (BTreeSet::new(), BTreeSet::new());
     if enough_history {
@@ -273,26 +275,45 @@ fn backup_runs(
     (all, by_hours)
 }
 
-/// When rare replications need `host` as their source or target. Frequent ones get a note.
-fn replication_runs(home: &Home, host: &HostName, notes: &mut Vec<String>) -> HalfHours {
-    let seen = &home.findings.seen;
+/// When rare replications need `host` as their source or target.
+fn replication_runs(home: &Home, host: &HostName) -> HalfHours {
     let mut needed = HalfHours::new();
     for job in home.findings.replications.iter().filter(|job| job.enabled) {
         let guest = job.guest.as_ref().and_then(|guest| guest.parse().ok());
-        let is_source = guest.and_then(|it| home.host_of(Vmid(it))) == Some(host);
-        let is_target = seen.hosts.get(host).map(|look| &look.node) == job.node.as_ref();
-        match runs(home, &job.schedule).filter(|runs| runs.len() <= RUNS_AT_MOST) {
-            Some(runs) if is_source || is_target => needed.extend(runs),
-            None if is_target => {
-                let (job, schedule) = (&job.id, &job.schedule);
-                notes.push(format!(
-                    "The replication job {job} (`{schedule}`) fails while {host} sleeps. It \
-                     catches up afterwards. `pvesr update {job} --schedule TIMES` limits it to \
-                     the hours in which {host} is on."
-                ));
-            }
-            Some(_) | None => {}
+        let is_source = guest.and_then(|guest| home.host_of(Vmid(guest))) == Some(host);
+        if is_source || is_target(home, host, job) {
+            needed.extend(rare_runs(home, job).into_iter().flatten());
         }
     }
     needed
+}
+
+/// What the sleep of `host` means for the replications to it that get no window.
+fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<String> {
+    let mut notes = Vec::new();
+    let jobs = home.findings.replications.iter();
+    for job in jobs.filter(|job| job.enabled && is_target(home, host, job)) {
+        if let Some(guest) = job.ha_guest(&home.findings.seen).filter(|_| !has_windows) {
+            let risk = phrase!(ADVISE, "old_replica", guest, host);
+            let remedy = phrase!(ADVISE, "old_replica/remedy", host);
+            notes.push(format!("{risk}. To avoid that, {remedy}."));
+        } else if rare_runs(home, job).is_none() {
+            let SurveyedJob { id, schedule, .. } = job;
+            notes.push(format!(
+                "The replication job {id} (`{schedule}`) fails while {host} sleeps. It catches up \
+                 afterwards. `pvesr update {id} --schedule TIMES` limits it to the hours in which \
+                 {host} is on."
+            ));
+        }
+    }
+    notes
+}
+
+fn is_target(home: &Home, host: &HostName, job: &SurveyedJob) -> bool {
+    home.findings.seen.hosts.get(host).map(|look| &look.node) == job.node.as_ref()
+}
+
+/// The runs of a job, if they are few enough to get a window each.
+fn rare_runs(home: &Home, job: &SurveyedJob) -> Option<HalfHours> {
+    runs(home, &job.schedule).filter(|runs| runs.len() <= RUNS_AT_MOST)
 }

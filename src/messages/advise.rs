@@ -55,4 +55,14 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("policy/own_hours", "{host} is off from {from} to {until}, unless something keeps it on.", ""),
+    (
+        "old_replica",
+        "{host} has no window, so its replica of HA guest {guest} grows old while it sleeps. After a failure, the HA manager may start that guest with this old data",
+        "",
+    ),
+    (
+        "old_replica/remedy",
+        "give {host} a daily window, or replicate to a host that is always on",
+        "",
+    ),
 ];

@@ -12,6 +12,8 @@ pub struct Nic {
     pub addresses: Vec<String>,
     /// The bridge or bond it is part of.
     pub master: Option<String>,
+    /// The interface on which a VLAN lies.
+    pub carrier: Option<String>,
     /// A virtual interface: a bridge, a bond, a VLAN, a guest's tap or veth.
     pub made: bool,
     /// A bridge or an internal port of Open vSwitch.
@@ -63,12 +65,13 @@ fn heading(line: &str) -> Option<Nic> {
     let (number, rest) = line.split_once(": ")?;
     number.parse::<u32>().ok()?;
     let (name, rest) = rest.split_once(": ")?;
-    // `eno1.7@eno1` is a VLAN on eno1.
+    // `eno1.7@eno1` or `vlan7@eno1` is a VLAN on eno1.
     let (name, on) = name.split_once('@').map_or((name, None), |(name, on)| (name, Some(on)));
     let master = rest.split_whitespace().skip_while(|word| *word != "master").nth(1);
     Some(Nic {
         name: name.to_owned(),
         master: master.map(str::to_owned),
+        carrier: on.map(str::to_owned),
         made: on.is_some(),
         ..Nic::default()
     })

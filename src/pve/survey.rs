@@ -82,6 +82,15 @@ pub struct SurveyedJob {
     pub guest: Option<String>,
 }
 
+impl SurveyedJob {
+    /// Its guest, if the HA manager would start that from the replica after a failure.
+    pub fn ha_guest(&self, seen: &spot_model::Observation) -> Option<spot_model::Vmid> {
+        let vmid = spot_model::Vmid(self.guest.as_ref()?.parse().ok()?);
+        let state = seen.guests.get(&vmid)?.ha.as_deref()?;
+        (state != "ignored").then_some(vmid)
+    }
+}
+
 type SurveyResult<R> = Result<R, String>;
 
 impl Survey {
@@ -393,12 +402,10 @@ pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
         return Vec::new();
     };
     let below = |top: &Nic| -> Vec<&'a Nic> {
-        let on = top.name.split('.').next().unwrap_or_default().to_owned();
         // Linux shows the cards of all bridges of Open vSwitch under one master.
         let master = if top.is_ovs { "ovs-system" } else { &top.name };
-        let top = top.name.clone();
         let part = nics.iter().filter(|nic| nic.master.as_deref() == Some(master));
-        let carrier = nics.iter().filter(|nic| on != top && nic.name == on);
+        let carrier = nics.iter().filter(|nic| top.carrier.as_ref() == Some(&nic.name));
         part.chain(carrier).collect()
     };
     let mut found: Vec<&Nic> = vec![top];
@@ -463,6 +470,19 @@ mod tests {
         let nics = nics(&report.replace("bridge forward_delay", "openvswitch numtxqueues"));
         let behind = nics_behind(&nics, "192.168.1.12");
         assert_eq!(Vec::from_iter(behind.iter().map(|nic| nic.name.as_str())), ["enp1s0"]);
+    }
+
+    #[test]
+    fn wol_uses_the_nic_behind_a_vlan_of_any_name() {
+        for vlan in ["vlan10@vmbr0", "vmbr0.10@vmbr0", "management@enp1s0"] {
+            let lines = format!(
+                "6: {vlan}: <BROADCAST,UP> mtu 1500\n    link/ether a8:a1:59:00:00:02\n    \
+                 inet 10.0.10.12/24\n# ip -details -4"
+            );
+            let nics = nics(&REPORT.replace("# ip -details -4", &lines));
+            let behind = nics_behind(&nics, "10.0.10.12");
+            assert_eq!(Vec::from_iter(behind.iter().map(|nic| nic.name.as_str())), ["enp1s0"]);
+        }
     }
 
     #[test]

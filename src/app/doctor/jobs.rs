@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use spot_messages::list;
+use spot_messages::{list, phrase};
 use spot_model::calendar_event::CalendarEvent;
 use spot_model::{Answer, BackupJob, HostName, Question};
 use spot_planner::plan::reports::checks::undeclared_storages;
@@ -139,6 +139,15 @@ async fn replication(
             continue;
         }
         collides = true;
+        let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
+        if let Some(guest) = job.ha_guest(&visit.seen).filter(|_| !has_windows) {
+            results.warning(
+                "replication",
+                phrase!(ADVISE, "old_replica", guest, host = target),
+                phrase!(ADVISE, "old_replica/remedy", host = target),
+            );
+            continue;
+        }
         let guest = job.guest.as_deref().unwrap_or("a guest");
         results.warning(
             "replication",
