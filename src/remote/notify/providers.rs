@@ -24,6 +24,8 @@ const LIMIT: Duration = Duration::from_secs(15);
 
 /// ntfy turns a longer message into an attachment, or refuses it (`message-size-limit` is 4096).
 const NTFY_BYTES: usize = 3_900;
+/// Telegram refuses more than 4,096 characters, and the title and links come on top of the text.
+const TELEGRAM_BYTES: usize = 3_000;
 /// ntfy refuses a message with more buttons.
 const NTFY_ACTIONS: usize = 3;
 
@@ -123,12 +125,22 @@ impl Provider {
             }
             Provider::Webhook { url, template, token } => {
                 let token = token.as_ref().map(|token| format!("Bearer {}", token.reveal()));
-                let body = fill_template(template, notice);
+                let body = if is_telegram(url.reveal()) {
+                    let text = truncated(&notice.text, TELEGRAM_BYTES).into_owned();
+                    fill_template(template, &Notice { text, ..notice.clone() })
+                } else {
+                    fill_template(template, notice)
+                };
                 post(url.reveal(), token.map(|token| ("authorization", token)), body).await
             }
             Provider::Mail(mail) => mail.send(notice).await,
         }
     }
+}
+
+/// Whether a webhook leads to Telegram's Bot API, which can also run on a server of one's own.
+fn is_telegram(url: &str) -> bool {
+    url.contains("/bot") && url.contains("/sendMessage")
 }
 
 /// The text, or as many whole lines as fit into `most` bytes with a note where to read the rest.

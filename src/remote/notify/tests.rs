@@ -505,6 +505,22 @@ fn ntfy_gotify_and_a_webhook_get_their_formats() {
 }
 
 #[test]
+fn only_for_telegram_a_webhook_shortens_a_long_text() {
+    in_time(async {
+        let notice = Notice { text: "host3 vanished\n".repeat(400), ..vanished() };
+        for (path, fits) in [("bot1:a/sendMessage", true), ("hook", false)] {
+            let (url, heard) = server(&[200]).await;
+            let url = Secret::new(format!("{url}/{path}"));
+            let template = r#"{"text": "{title}\n{text}"}"#.to_owned();
+            let webhook = Provider::Webhook { url, template, token: None };
+            assert_eq!(webhook.send(&notice).await, Ok(()));
+            let (_, body) = heard.await.unwrap().remove(0);
+            assert_eq!(body["text"].as_str().unwrap().chars().count() <= 4096, fits, "{path}");
+        }
+    });
+}
+
+#[test]
 fn a_refused_notice_is_dropped_and_an_unreachable_server_retried() {
     in_time(async {
         let after = async |answers: &'static [u16], again_after: &[u64]| {
