@@ -294,7 +294,7 @@ pub struct AgendaArgs {
     pub policies: Option<PathBuf>,
     /// The start: tomorrow, Sat, a date with or without a time, or an RFC 3339 time [default: now]
     #[arg(long, value_name = "INSTANT", value_parser = parse::start, allow_hyphen_values = true)]
-    pub from: Option<parse::StartTime>,
+    pub from: Option<parse::TypedTime>,
     /// Number of days
     #[arg(long, value_name = "N", default_value_t = 7)]
     #[arg(value_parser = clap::value_parser!(u16).range(1..=400))]

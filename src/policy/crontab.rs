@@ -621,7 +621,6 @@ mod tests {
             ("0 8 * * Mo", "`Mo` does not fit the field for the day of the week"),
             ("@daily", "write `0 0 * * *`"),
             ("0 0 8 * * * 2027", "seven fields"),
-            ("8 pm", "write `0 20 * * *`"),
             (
                 "0 8 * * 1-5 /usr/bin/wakeonlan a8:a1:59:00:00:02",
                 "this is a crontab's command; write `0 8 * * 1-5`",
@@ -647,6 +646,7 @@ mod tests {
             ("Sat *-*-1..7 02:30", "and `Sat#1`"),
             ("Fri-Mon 08:00", "`Fri-Sat,Sun-Mon`"),
             ("Mon 25:00", "`25` does not fit the field for the hour"),
+            ("24:00", "write `0 0 * * *`"),
             ("first saturday", "write `0 9 * * Sat#1`"),
             ("last Friday of the month at 6 pm", "write `0 18 * * Fri#L`"),
             ("every Sunday at 7:30", "write `30 7 * * Sun`"),

@@ -54,8 +54,10 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
 }
 
 /// The cron expression of a calendar event that can mean only one thing: days of the week in
-/// English, if any, and a time with a colon.
+/// English, if any, and a time with a colon, or with `am` or `pm`.
 pub(super) fn pve_event(text: &str) -> Option<String> {
+    let converted = in_24_hours(text);
+    let text = converted.as_deref().unwrap_or(text);
     let words: Vec<&str> = text.split_whitespace().collect();
     let (time, before) = words.split_last()?;
     let english = |days: &str| {
@@ -72,6 +74,16 @@ pub(super) fn pve_event(text: &str) -> Option<String> {
         _ => false,
     };
     (fits && (1..=2).contains(&time.matches(':').count())).then(|| calendar_event(&words))?
+}
+
+/// `Mon-Thu 21:00:00` for `Mon-Thu 9pm` or `Mon-Thu 9 pm`.
+fn in_24_hours(text: &str) -> Option<String> {
+    let words: Vec<&str> = text.split_whitespace().collect();
+    let last = words.last().filter(|last| last.ends_with(['m', 'M']))?;
+    let length = if last.starts_with(char::is_numeric) { 1 } else { 2 };
+    let (days, clock) = words.split_at(words.len().checked_sub(length)?);
+    let time = super::scalars::time_of_day(&clock.join(" "))?;
+    Some(format!("{} {time}", days.join(" ")))
 }
 
 /// Joins `Mon - Fri` or `Mon, Wed` into one field.

@@ -132,7 +132,8 @@ fn cron() -> Value {
         day = event_field("0?[1-9]|[12][0-9]|3[01]"),
     );
     let time = format!("{}:{}", event_field("[01]?[0-9]|2[0-3]"), event_field("[0-5]?[0-9]"));
-    let event = format!(r"^\s*(({date})\s+)?{time}(:00)?\s*$");
+    let half_to_the_minute = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9](:00)?)?\s*[AaPp][Mm]";
+    let event = format!(r"^\s*(({date})\s+)?({time}(:00)?|{half_to_the_minute})\s*$");
     let whole = |day: &str, weekday: &str| {
         json!({"pattern":
             format!(r"^\s*({minute}\s+)?{minute}\s+{hour}\s+{day}\s+{month}\s+{weekday}\s*$")})
@@ -181,6 +182,9 @@ mod tests {
             ("Mon-Fri 07:30", true),
             ("mon..wed,Sat#1 7:30", true),
             ("22:00", true),
+            ("Mon-Thu 9am", true),
+            ("6:30 PM", true),
+            ("Mon-Thu 13pm", false),
             ("Mon Wed 07:30", false),
             ("Mon-Fri", false),
             ("2026-12-24", false),

@@ -202,6 +202,9 @@ fn a_token_books_a_holiday_and_stops_a_guest() {
     assert_eq!(bookings()[0]["until"], "2027-01-03T23:00:00Z");
     assert_eq!(post("hosts/host3/undo?from=2026-12-24", ANNA).status, 200);
     assert!(bookings().is_null());
+    assert_eq!(post("hosts/host3/down?from=2026-12-24+9am&for=1h", ANNA).status, 200);
+    assert_eq!(post("hosts/host3/undo?from=2026-12-24", ANNA).status, 200, "its day is enough");
+    assert!(bookings().is_null());
 
     assert_eq!(post("guests/games/up?wait=2m", ANNA).status, 200);
     assert_eq!(post("guests/games/down", READER).status, 403);

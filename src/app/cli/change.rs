@@ -1,10 +1,8 @@
 //! The commands that change something: `up`, `down`, `undo`, `drain`, `undrain`, `release`,
 //! `freeze`, `unfreeze` and `test-wake`.
 
-use std::time::Duration;
-
+use jiff::Timestamp;
 use jiff::tz::TimeZone;
-use jiff::{Timestamp, Zoned};
 use spot_model::HostName;
 use spot_planner::status::Status;
 use spot_remote::control::Query;
@@ -41,8 +39,7 @@ fn lease_term(
         anyhow::Ok(at)
     };
     let now = crate::now();
-    // The present minute means now, not tomorrow.
-    let from = from.map(|text| time("from", text, now - Duration::from_mins(1))).transpose()?;
+    let from = from.map(|text| time("from", text, now)).transpose()?;
     let from = from.filter(|from| *from > now);
     let until = lease.until.as_ref().map(|text| time("until", text, from.unwrap_or(now)));
     let for_seconds = lease.length.map(|length| length.as_secs());
@@ -78,18 +75,14 @@ pub async fn take_back(
     args: &UndoArgs,
     plain: fn(HostName) -> Command,
 ) -> anyhow::Result<Exit> {
-    let now = || crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
-    let booking = args.from.as_ref().map(|text| parse::booking(text, &now()));
-    let booking = booking.transpose().map_err(anyhow::Error::msg)?;
     let mut exit = Exit::Success;
     for host in args.hosts.iter().cloned() {
-        let command = match booking {
-            Some(Some(midnight)) if args.from.as_deref().is_some_and(parse::is_whole_day) => {
-                let day = midnight.to_zoned(now().time_zone().clone());
-                let from = only_booking_on(service, &host, &day).await?.or(Some(midnight));
-                Command::CancelBooking { host, from, key: None }
+        let command = match &args.from {
+            Some(text) => {
+                let now = crate::now().to_zoned(service.zone().unwrap_or_else(TimeZone::system));
+                let from = parse::booking(text, &now, &beginnings(service, &host).await?);
+                Command::CancelBooking { host, from: from.map_err(anyhow::Error::msg)?, key: None }
             }
-            Some(from) => Command::CancelBooking { host, from, key: None },
             None => plain(host),
         };
         if execute(cli, service, command, false).await? != Exit::Success {
@@ -99,18 +92,10 @@ pub async fn take_back(
     Ok(exit)
 }
 
-/// The beginning of the booking of `host` that begins on `day`, if there is exactly one.
-async fn only_booking_on(
-    service: Target<'_>,
-    host: &HostName,
-    day: &Zoned,
-) -> anyhow::Result<Option<Timestamp>> {
+/// When the bookings of `host` begin.
+async fn beginnings(service: Target<'_>, host: &HostName) -> anyhow::Result<Vec<Timestamp>> {
     let status = client::query_service::<Status>(service, Query::Status).await?;
-    let mut bookings = status.map(|status| status.bookings).unwrap_or_default();
-    bookings.retain(|booking| {
-        booking.host == *host && day.time_zone().to_datetime(booking.from).date() == day.date()
-    });
-    Ok(if let [only] = &bookings[..] { Some(only.from) } else { None })
+    Ok(status.map(|status| status.booking_beginnings(host)).unwrap_or_default())
 }
 
 /// Sends the command to the service; with `wait`, waits until it is done.

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
+use super::Status;
 use crate::ledger::{Lease, Ledger, OffBooking, Wants};
 
 /// A time in which a person has booked a host to be on, or off.
@@ -18,6 +19,14 @@ pub struct BookingView {
     pub until: Timestamp,
     /// The guest for which the host is booked.
     pub guest: Option<Vmid>,
+}
+
+impl Status {
+    /// When the bookings of `host` begin.
+    pub fn booking_beginnings(&self, host: &HostName) -> Vec<Timestamp> {
+        let bookings = self.bookings.iter().filter(|booking| booking.host == *host);
+        bookings.map(|booking| booking.from).collect()
+    }
 }
 
 impl BookingView {

@@ -70,7 +70,8 @@ pub(super) async fn for_host(
         "up" => up(&caller, vec![host], None, &options)?,
         "down" => down(&caller, vec![host], &options)?,
         "undo" | "release" if let Some(text) = options.text("from") => {
-            let from = (caller.api.parsers.booking)(text, &caller.web.local_now());
+            let beginnings = caller.api.control.published.borrow().status.booking_beginnings(&host);
+            let from = (caller.api.parsers.booking)(text, &caller.web.local_now(), &beginnings);
             let from = from.map_err(|why| wrong("from", why.trim_start_matches("--")))?;
             Command::CancelBooking { host, from, key: None }
         }
@@ -116,7 +117,7 @@ pub(super) async fn stop_guest(
 
 fn down(caller: &ApiCaller, hosts: Vec<HostName>, options: &Options) -> Result<Command, ApiError> {
     let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
-    let from = options.time("from", parsers, &now.saturating_sub(Duration::from_mins(1)))?;
+    let from = options.time("from", parsers, &now)?;
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
     let (until, for_seconds) =
         (options.time("until", parsers, &begins)?, seconds(caller, options)?);
@@ -133,8 +134,7 @@ fn up(
     options: &Options,
 ) -> Result<Command, ApiError> {
     let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
-    // The present minute means now, not tomorrow.
-    let from = options.time("from", parsers, &now.saturating_sub(Duration::from_mins(1)))?;
+    let from = options.time("from", parsers, &now)?;
     let from = from.filter(|from| *from > now.timestamp());
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
     Ok(Command::Up {

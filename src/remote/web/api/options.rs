@@ -14,13 +14,16 @@ use url::form_urlencoded;
 
 use super::access::ApiError;
 
+/// Takes a value, the present time and the beginnings of a host's bookings. Returns the beginning
+/// that is meant; `None` for the booking that has begun.
+type BookingParser = fn(&str, &Zoned, &[Timestamp]) -> Result<Option<Timestamp>, String>;
+
 /// The command line's own parsers, so that both take the same values.
 #[derive(Clone, Copy, Debug)]
 pub struct ValueParsers {
     /// Takes the option's name, its value, and the time after which the value must be.
     pub time: fn(&str, &str, &Zoned) -> Result<Timestamp, String>,
-    /// The beginning of a booking; `None` for the one that has begun.
-    pub booking: fn(&str, &Zoned) -> Result<Option<Timestamp>, String>,
+    pub booking: BookingParser,
     pub duration: fn(&str) -> Result<Duration, String>,
     pub guest: fn(&str) -> Result<GuestRef, String>,
 }

@@ -1,0 +1,283 @@
+//! The one reader of the times in `--from` and `--until`, for the command line and the HTTP API.
+
+use std::time::Duration;
+
+use jiff::civil::{Date, DateTime, Time, Weekday};
+use jiff::tz::TimeZone;
+use jiff::{Timestamp, Zoned};
+use spot_policy::scalars::time_of_day;
+
+const FORMS: &str = "write a time such as 18:00, a day and time such as `tomorrow 8:00`, \
+                     `Sat 09:00` or `2026-11-24 07:30`, or a timestamp such as 2026-11-24T06:30:00Z";
+/// Times are typed to the minute, so a beginning in the present minute means now, not tomorrow.
+const PRESENT_MINUTE: Duration = Duration::from_mins(1);
+
+/// A time as it was typed. Most forms need a zone and the present time to name an instant.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TypedTime {
+    Now,
+    Instant(Timestamp),
+    TimeOfDay(Time),
+    WholeDay(Day),
+    DayAndTime(Day, Time),
+    /// `Sat 24:00`
+    EndOfDay(Day),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Day {
+    Today,
+    Tomorrow,
+    Next(Weekday),
+    Date(Date),
+}
+
+impl Day {
+    fn named(word: &str) -> Option<Day> {
+        const DAYS: [&str; 7] =
+            ["monday", "tuesday", "wednesday", "thursday", "friday", "saturday", "sunday"];
+        match word.trim_end_matches([',', '.']).to_lowercase().as_str() {
+            "today" => Some(Day::Today),
+            "tomorrow" => Some(Day::Tomorrow),
+            word if let Ok(date) = Date::strptime("%F", word) => Some(Day::Date(date)),
+            word => {
+                let mut days = DAYS.into_iter().zip(Weekday::Monday.cycle_forward());
+                let found = days.find(|(name, _)| word.len() >= 3 && name.starts_with(word));
+                found.map(|(_, day)| Day::Next(day))
+            }
+        }
+    }
+
+    /// The day with which `words` begin, and the rest. `spot` itself prints `Fri 2030-01-11`.
+    fn split_off<'a>(words: &'a [&'a str]) -> Option<(Day, &'a [&'a str])> {
+        let (first, rest) = words.split_first()?;
+        match (Day::named(first)?, rest.first().and_then(|word| Day::named(word))) {
+            (Day::Next(weekday), Some(Day::Date(date))) if date.weekday() == weekday => {
+                Some((Day::Date(date), &rest[1..]))
+            }
+            (day, _) => Some((day, rest)),
+        }
+    }
+
+    /// Its date, if a day of the week may be `first` at the earliest.
+    fn date(self, today: Date, first: Date) -> Option<Date> {
+        match self {
+            Day::Today => Some(today),
+            Day::Tomorrow => today.tomorrow().ok(),
+            Day::Next(day) => first.yesterday().ok()?.nth_weekday(1, day).ok(),
+            Day::Date(date) => Some(date),
+        }
+    }
+}
+
+impl TypedTime {
+    fn read(text: &str) -> Option<TypedTime> {
+        if text.trim().eq_ignore_ascii_case("now") {
+            Some(TypedTime::Now)
+        } else if let Ok(at) = text.parse() {
+            Some(TypedTime::Instant(at))
+        } else if let Some(time) = time_of_day(text) {
+            Some(TypedTime::TimeOfDay(time))
+        } else if let Some(typed) = TypedTime::with_day(text) {
+            Some(typed)
+        } else {
+            let civil: DateTime = text.parse().ok()?;
+            Some(TypedTime::DayAndTime(Day::Date(civil.date()), civil.time()))
+        }
+    }
+
+    fn with_day(text: &str) -> Option<TypedTime> {
+        let words = Vec::from_iter(text.split_whitespace().filter(|word| *word != "at"));
+        let (day, rest) = Day::split_off(&words)?;
+        let clock = rest.join(" ");
+        if clock.is_empty() {
+            return Some(TypedTime::WholeDay(day));
+        }
+        let time = time_of_day(&clock)?;
+        Some(if clock.starts_with("24") {
+            TypedTime::EndOfDay(day)
+        } else {
+            TypedTime::DayAndTime(day, time)
+        })
+    }
+
+    /// The instant on the day of `earliest`, or on the first day after it that fits.
+    fn on_or_after(self, today: Date, earliest: &Zoned) -> Option<Timestamp> {
+        let date = |day: Day| day.date(today, earliest.date());
+        let civil = match self {
+            TypedTime::Now => return Some(earliest.timestamp()),
+            TypedTime::Instant(at) => return Some(at),
+            TypedTime::TimeOfDay(time) => earliest.date().to_datetime(time),
+            TypedTime::WholeDay(day) => date(day)?.into(),
+            TypedTime::DayAndTime(day, time) => date(day)?.to_datetime(time),
+            TypedTime::EndOfDay(day) => date(day)?.tomorrow().ok()?.into(),
+        };
+        earliest.time_zone().to_timestamp(civil).ok()
+    }
+
+    /// The first such instant `after` that one. A form that does not recur may lie before it.
+    fn next(self, today: Date, after: &Zoned) -> Option<Timestamp> {
+        let first = self.on_or_after(today, after)?;
+        if first > after.timestamp() || self == TypedTime::Now {
+            return Some(first);
+        }
+        self.on_or_after(today, &after.tomorrow().ok()?)
+    }
+
+    /// The start of an agenda. A day of the week may be today.
+    pub fn within(self, zone: &TimeZone) -> Option<Timestamp> {
+        let now = crate::now().to_zoned(zone.clone());
+        if let TypedTime::TimeOfDay(_) = self {
+            self.next(now.date(), &now)
+        } else {
+            self.on_or_after(now.date(), &now)
+        }
+    }
+}
+
+/// The start of an agenda, which may have passed.
+///
+/// Only the years 1970 to 8999: RFC 3339 has no years before 0, and 400 days ahead must still be
+/// possible.
+pub fn start(text: &str) -> Result<TypedTime, String> {
+    let start = TypedTime::read(text).ok_or(FORMS)?;
+    match start.within(&TimeZone::UTC).filter(spot_model::outside_time::is_plausible) {
+        Some(_) => Ok(start),
+        None => Err("write a timestamp between the years 1970 and 8999".into()),
+    }
+}
+
+/// The time given by `--from` or `--until`, in the zone of `now`. For an end, `now` is the
+/// beginning.
+pub fn time(flag: &str, text: &str, now: &Zoned) -> Result<Timestamp, String> {
+    let present = if flag == "from" { now.timestamp() } else { crate::now() };
+    time_on(flag, text, now.time_zone().to_datetime(present).date(), now)
+}
+
+/// `now` may be the later beginning of a lease; `tomorrow` still counts from `today`.
+fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp, String> {
+    let is_beginning = flag == "from";
+    let unreadable = || format!("--{flag} {text}: {FORMS}");
+    let typed = TypedTime::read(text).ok_or_else(unreadable)?;
+    let is_today = [Day::Today, Day::Date(today)].map(TypedTime::WholeDay).contains(&typed);
+    if is_beginning && (is_today || typed == TypedTime::Now) {
+        return Ok(now.timestamp());
+    }
+    // `--until Sat` may mean either end of that day.
+    if !is_beginning && matches!(typed, TypedTime::WholeDay(day) if !matches!(day, Day::Date(_))) {
+        return Err(unreadable());
+    }
+    let after = if is_beginning { now.saturating_sub(PRESENT_MINUTE) } else { now.clone() };
+    let at = typed.next(today, &after).ok_or_else(unreadable)?;
+    if at <= after.timestamp() {
+        let now = now.strftime("%a %Y-%m-%d %H:%M");
+        return Err(format!("--{flag} {text} is not after {now}: give a later time"));
+    }
+    Ok(at)
+}
+
+/// The beginning of a booking, which may have passed; `None` stands for the word `now`. A whole day
+/// means the only one of the host's `beginnings` on that day, and otherwise its midnight.
+pub fn booking(
+    text: &str,
+    now: &Zoned,
+    beginnings: &[Timestamp],
+) -> Result<Option<Timestamp>, String> {
+    let unreadable = || format!("--from {text}: {FORMS}");
+    let typed = TypedTime::read(text).ok_or_else(unreadable)?;
+    if typed == TypedTime::Now {
+        return Ok(None);
+    }
+    let at = typed.next(now.date(), now).ok_or_else(unreadable)?;
+    let date = |at: Timestamp| now.time_zone().to_datetime(at).date();
+    let on_that_day = Vec::from_iter(beginnings.iter().filter(|begins| date(**begins) == date(at)));
+    Ok(Some(match (typed, on_that_day.as_slice()) {
+        (TypedTime::WholeDay(_), [only]) => **only,
+        _ => at,
+    }))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_time_of_day_means_its_next_occurrence() {
+        let now: Zoned = "2026-11-23T17:30:00+01:00[Europe/Berlin]".parse().unwrap();
+        for (text, at) in [
+            ("18:00", "2026-11-23T17:00:00Z"),
+            ("07:30", "2026-11-24T06:30:00Z"),
+            ("8:00", "2026-11-24T07:00:00Z"),
+            ("6 pm", "2026-11-23T17:00:00Z"),
+            ("24:00", "2026-11-23T23:00:00Z"),
+            ("2026-11-24 07:30", "2026-11-24T06:30:00Z"),
+            ("tomorrow 8:00", "2026-11-24T07:00:00Z"),
+            ("Today at 6 pm", "2026-11-23T17:00:00Z"),
+            ("Sat 09:00", "2026-11-28T08:00:00Z"),
+            ("saturday 24:00", "2026-11-28T23:00:00Z"),
+            ("Mon 18:00", "2026-11-23T17:00:00Z"),
+            ("Mon 17:00", "2026-11-30T16:00:00Z"),
+            ("2026-12-01", "2026-11-30T23:00:00Z"),
+            ("2026-11-24T06:30:00Z", "2026-11-24T06:30:00Z"),
+        ] {
+            assert_eq!(time_on("until", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
+        }
+        for bad in ["25:00", "soon", "2026-11-01", "18", "", "today 8:00", "Sat", "s 9:00"] {
+            assert!(time_on("until", bad, now.date(), &now).is_err(), "{bad}");
+        }
+        let midnight = time_on("from", "tomorrow", now.date(), &now);
+        assert_eq!(midnight, Ok("2026-11-23T23:00:00Z".parse().unwrap()));
+        let begins: Zoned = "2026-11-24T08:00:00+01:00[Europe/Berlin]".parse().unwrap();
+        let ends = time_on("until", "tomorrow 18:00", now.date(), &begins);
+        assert_eq!(ends, Ok("2026-11-24T17:00:00Z".parse().unwrap()));
+    }
+
+    #[test]
+    fn a_timestamp_has_a_year_within_the_calendar() {
+        for text in ["2026-11-23T06:00:00Z", "2026-11-23", "1970-01-02", "8999-12-30"] {
+            assert!(start(text).is_ok(), "{text}");
+        }
+        for bad in [
+            "-009999-01-02T01:59:59Z",
+            "-000001-06-01T00:00:00Z",
+            "0000-06-01",
+            "9000-06-01",
+            "9999-12-30T22:00:00Z",
+            "9999-12-31T23:59:59Z",
+            "yesterday",
+        ] {
+            assert!(start(bad).is_err(), "{bad}");
+        }
+    }
+
+    #[test]
+    fn a_date_begins_in_the_displayed_zone() {
+        let berlin = TimeZone::get("Europe/Berlin").unwrap();
+        let begins = |text| start(text).unwrap().within(&berlin).unwrap().to_string();
+        assert_eq!(begins("2026-11-02"), "2026-11-01T23:00:00Z");
+        assert_eq!(begins("2026-11-02T00:00:00Z"), "2026-11-02T00:00:00Z");
+    }
+
+    #[test]
+    fn every_beginning_takes_the_same_words() {
+        let now: Zoned = "2026-11-23T17:30:20+01:00[Europe/Berlin]".parse().unwrap();
+        for (text, at) in [
+            ("now", "2026-11-23T16:30:20Z"),
+            ("today", "2026-11-23T16:30:20Z"),
+            ("2026-11-23", "2026-11-23T16:30:20Z"),
+            ("17:30", "2026-11-23T16:30:00Z"),
+            ("6pm", "2026-11-23T17:00:00Z"),
+            ("Mon", "2026-11-29T23:00:00Z"),
+            ("2030-01-09 8:00", "2030-01-09T07:00:00Z"),
+            ("2030-01-09T08:00", "2030-01-09T07:00:00Z"),
+            ("2030-01-09 6 pm", "2030-01-09T17:00:00Z"),
+            ("2030-01-09 24:00", "2030-01-09T23:00:00Z"),
+            ("Fri 2030-01-11 08:00", "2030-01-11T07:00:00Z"),
+        ] {
+            assert_eq!(time_on("from", text, now.date(), &now), Ok(at.parse().unwrap()), "{text}");
+            assert!(start(text).is_ok() && booking(text, &now, &[]).is_ok(), "{text}");
+        }
+        assert!(start("Thu 2030-01-11 08:00").is_err(), "that day is a Friday");
+        assert!(time_on("until", "now", now.date(), &now).is_err());
+    }
+}
