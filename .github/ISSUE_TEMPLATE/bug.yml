@@ -17,8 +17,7 @@ body:
       description: >-
         Run `spot history --bundle bundle.json` where spot is installed, and drag the file into this box.
         It contains no names, addresses or secrets, and lets us replay the problem on a simulated copy of
-        your cluster. If the command fails, paste its message instead.
-    validations: { required: true }
+        your cluster. If spot cannot connect to your cluster, leave this empty, and paste its error above.
   - type: input
     id: versions
     attributes:

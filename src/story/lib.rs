@@ -53,6 +53,8 @@ mod truth;
 mod use_watch;
 mod warnings;
 
+use std::collections::BTreeMap;
+
 pub use format::{BundleLoader, ParsedStory, Story};
 use jiff::Timestamp;
 pub use judge::{Verdict, judge};
@@ -60,7 +62,7 @@ pub use machines::with_machines;
 pub use play::block_on_local;
 pub use record::{LogLine, Recording, STRIDE, record, record_beside};
 use serde_json::{Map, Value};
-use spot_model::Here;
+use spot_model::{Door, Here};
 use spot_planner::ledger::Entry;
 use spot_policy::Policy;
 pub use warnings::{unexpected_warnings, vacuous_expectations};
@@ -74,6 +76,7 @@ pub struct BundledHome {
     pub here: Here,
     /// When it was written; the story plays in the days that follow.
     pub at: Timestamp,
+    pub doors: BTreeMap<String, Door>,
     pub initial_entries: InitialEntries,
 }
 

@@ -12,9 +12,10 @@
 //! JSON: `version`, `spot` (its version), `at` (the time of the observation), `mode`, `here`;
 //! `policies` (one object for each file, in the format of policy files); `world` (in the format of
 //! a world file: hosts with PVE's versions, votes, guests with their disks and devices, storages);
-//! `standing` (leases, test wakes, stopped guests, failures); `status`, `ledger` and `entries` (the
-//! newest of the journal) for reading. Fields may be added, never renamed.
+//! `doors`; `standing` (leases, bookings, test wakes, stopped guests, failures); `status`, `ledger`
+//! and `entries` (the newest of the journal) for reading. Fields may be added, never renamed.
 
+mod doors;
 mod shapes;
 mod snapshot;
 
@@ -25,16 +26,17 @@ use std::path::Path;
 use std::time::Duration;
 
 use anyhow::Context;
-use jiff::Timestamp;
+use doors::BundleDoor;
+use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 use shapes::Anonymiser;
 use snapshot::{bundle_state, world};
 use spot_backend::{Backend, RealClock};
 use spot_io::policy_source::PolicyRevision;
-use spot_model::{GuestKind, Here, HostName, Mode, Observation, Vmid};
+use spot_model::{Door, GuestKind, Here, HostName, Mode, Observation, Vmid};
 use spot_planner::ledger::{
-    BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, StopCause, Wants,
+    BootCause, Entry, Lease, LeaseOrigin, LeaveCause, Ledger, OffBooking, StopCause, Wants,
 };
 use spot_planner::status::{HereCode, ModeCode, Status, here_word, mode_word};
 use spot_policy::Policy;
@@ -71,6 +73,8 @@ pub struct Bundle {
     here: Option<HereCode>,
     policies: Vec<Value>,
     world: Value,
+    #[serde(default)]
+    doors: Vec<BundleDoor>,
     standing: BundleState,
     #[serde(default)]
     status: Value,
@@ -84,6 +88,8 @@ pub struct Bundle {
 #[derive(Debug, Default, Serialize, Deserialize)]
 struct BundleState {
     leases: Vec<BundleLease>,
+    #[serde(default)]
+    bookings: Vec<BundleBooking>,
     frozen: Vec<HostName>,
     emptying: Vec<HostName>,
     proven: Vec<HostName>,
@@ -120,6 +126,41 @@ struct BundleLease {
     guest: Option<Vmid>,
     #[serde(rename = "claim", default)]
     origin: LeaseOrigin,
+    /// The door that holds it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    door: Option<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+struct BundleBooking {
+    host: HostName,
+    wants: Wants,
+    from: Timestamp,
+    until: Timestamp,
+    guest: Option<Vmid>,
+    /// No guest comes along.
+    alone: bool,
+}
+
+impl BundleBooking {
+    /// The entry that makes it, for times that are `later` by this much.
+    fn entry(&self, later: SignedDuration) -> Entry {
+        let host = self.host.clone();
+        let by = OWNER.to_owned();
+        let from = self.from + later;
+        let until = self.until + later;
+        match self.wants {
+            Wants::On => {
+                let BundleBooking { guest, alone, .. } = *self;
+                let until = Some(until);
+                let lease = Lease { by, since: from, until, guest, alone, ..Lease::default() };
+                Entry::LeaseBooked { host, lease }
+            }
+            Wants::Off => {
+                Entry::OffBooked { host, booking: OffBooking { by, from, until, command: None } }
+            }
+        }
+    }
 }
 
 /// The original data that a bundle is made from.
@@ -131,6 +172,7 @@ struct BundleInput<'f> {
     status: Option<&'f Status>,
     mode: Mode,
     here: &'f Here,
+    doors: BTreeMap<String, Door>,
     /// PVE's version on each host that answered.
     versions: BTreeMap<HostName, String>,
 }
@@ -185,6 +227,7 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         status: status.as_ref(),
         mode: config.mode,
         here: &config.here,
+        doors: doors_of(config, status.as_ref()),
     };
     let bundle = Bundle::of(&found, Anonymiser::new(real));
     let text = serde_json::to_vec_pretty(&bundle)?;
@@ -214,6 +257,15 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
     Ok(Exit::Success)
 }
 
+/// The doors of `spot.yaml`, each with its last request.
+fn doors_of(config: &Config, status: Option<&Status>) -> BTreeMap<String, Door> {
+    let doors = config.doors.iter().map(|(name, entry)| {
+        let shown = status.and_then(|status| status.doors.iter().find(|door| door.name == *name));
+        (name.clone(), Door { asked: shown.and_then(|door| door.asked), ..entry.door.clone() })
+    });
+    doors.collect()
+}
+
 impl BundleInput<'_> {
     /// The time of the service's last observation, if there is one: leases and windows are relative
     /// to it.
@@ -238,6 +290,8 @@ impl Bundle {
         let policies = policies.collect();
         let policy = found.files.read().policy;
         let world = world(found, policy.as_ref(), &mut names);
+        let doors = found.doors.iter().map(|(name, door)| BundleDoor::of(name, door, &mut names));
+        let doors = doors.collect();
         let standing = bundle_state(found, &mut names);
         let value = |it: serde_json::Result<Value>| it.unwrap_or(Value::Null);
         let status = value(serde_json::to_value(found.status));
@@ -260,6 +314,7 @@ impl Bundle {
             },
             policies,
             world,
+            doors,
             standing,
             status: names.take(&shapes::STATUS, &status),
             ledger: names.take(&shapes::LEDGER, &ledger),
@@ -315,7 +370,9 @@ impl Bundle {
     fn has_plausible_times(&self) -> bool {
         const CENTURY: Duration = Duration::from_hours(100 * 365 * 24);
         let ends = self.standing.leases.iter().filter_map(|lease| lease.until.as_ref());
-        let mut times = self.standing.came_up.values().chain(ends);
+        let booked = self.standing.bookings.iter().flat_map(|booked| [&booked.from, &booked.until]);
+        let requests = self.doors.iter().filter_map(|door| door.asked.as_ref());
+        let mut times = self.standing.came_up.values().chain(ends).chain(booked).chain(requests);
         spot_model::outside_time::is_plausible(&self.at)
             && times.all(|time| time.duration_since(self.at).unsigned_abs() < CENTURY)
     }
@@ -342,6 +399,7 @@ impl Bundle {
         let BundleState { leases, frozen, emptying, missing, parked, .. } = &self.standing;
         let counted = [
             (leases.len(), "lease"),
+            (self.standing.bookings.len(), "booking"),
             (frozen.len(), "frozen host"),
             (emptying.len(), "host being emptied"),
             (missing.len(), "missing host"),
@@ -361,6 +419,10 @@ impl Bundle {
     /// The cluster in the format of a world file.
     pub fn world(&self) -> String {
         self.world.to_string()
+    }
+
+    pub fn doors(&self) -> BTreeMap<String, Door> {
+        doors::replayed(&self.doors)
     }
 
     pub fn here(&self) -> Here {
@@ -389,8 +451,9 @@ impl Bundle {
             }
         }
         let (world, here, at) = (self.world.clone(), self.here(), self.at);
+        let doors = self.doors();
         let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
-        BundledHome { world, policy, here, at, initial_entries: standing }
+        BundledHome { world, policy, here, at, doors, initial_entries: standing }
     }
 
     /// The journal entries at the beginning of the replay.
@@ -453,12 +516,15 @@ impl Bundle {
             by: by(),
             command: None,
         }));
-        entries.extend(leases.iter().map(|BundleLease { host, wants, until, guest, origin }| {
+        entries.extend(self.standing.bookings.iter().map(|booking| booking.entry(later)));
+        entries.extend(leases.iter().map(|lease| {
+            let BundleLease { host, wants, until, guest, origin, door } = lease;
             let until = until.map(|until| until + later);
             let (guest, origin) = (*guest, *origin);
             match wants {
                 Wants::On => {
-                    Lease { by: by(), origin, until, guest, ..Lease::default() }.granted(host)
+                    let by = door.as_deref().map_or_else(by, Door::holder);
+                    Lease { by, origin, until, guest, ..Lease::default() }.granted(host)
                 }
                 Wants::Off => Entry::pause(host, by(), until, None),
             }

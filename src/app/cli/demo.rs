@@ -144,7 +144,10 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         here: cast.here.clone(),
         price: Some(page::price()),
     };
-    let service = Service::new(AnyBackend::new(backend), store, settings);
+    let mut service = Service::new(AnyBackend::new(backend), store, settings);
+    if let Some(bundle) = &bundle {
+        service.set_doors(&bundle.doors());
+    }
 
     let console = Console::stdout(start).in_zone(cast.zone.clone());
     let broken = Arc::new(Notify::new());

@@ -21,6 +21,7 @@ pub enum NameKind {
     Group,
     Backup,
     Way,
+    Door,
     Mac,
     /// A PCI device, by its address or its mapping.
     Card,

@@ -28,6 +28,12 @@ impl StoryDraft {
         let first = self.hosts.first().filter(|_| self.world["standalone"] != true);
         let first = first.map_or(Here::Outside, |host| Here::Host(HostName::new(host)));
         let mut here = bundled.map_or(first, |bundled| bundled.here.clone());
+        if let Some(bundled) = bundled {
+            self.doors.clone_from(&bundled.doors);
+            for asked in self.doors.values_mut().filter_map(|door| door.asked.as_mut()) {
+                *asked += times.begins.duration_since(bundled.at);
+            }
+        }
         let settings = fields.get(reader, "settings");
         let known = ["mode", "here", "doors", "signals", "ways", "hooks"];
         let Some(fields) = settings.and_then(|at| reader.fields(&at, &known)) else {

@@ -219,6 +219,7 @@ impl Anonymiser {
             NameKind::Group => "group",
             NameKind::Backup => "backup",
             NameKind::Way => "way",
+            NameKind::Door => "door",
             NameKind::Card => "card",
             NameKind::Processor => "processor",
             NameKind::Bridge => "bridge",

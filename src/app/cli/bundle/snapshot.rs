@@ -1,15 +1,15 @@
 //! The cluster of a bundle: its simulated copy, and the state that the observation does not
 //! contain.
 
-use jiff::Timestamp;
 use serde_json::Value;
-use spot_model::{HostName, Observation, ObservedGuest, Vmid};
-use spot_planner::ledger::{AttemptKind, LeaseOrigin, Presence, Wants};
+use spot_model::{Door, HostName, Observation, ObservedGuest};
+use spot_planner::ledger::{AttemptKind, Lease, LeaseOrigin, Ledger, Presence, Wants};
+use spot_planner::status::BookingView;
 use spot_policy::Policy;
 use spot_story::copy::{self, NameKind, Original};
 
 use super::shapes::Anonymiser;
-use super::{BundleInput, BundleLease, BundleState, BundleStoppedGuest};
+use super::{BundleBooking, BundleInput, BundleLease, BundleState, BundleStoppedGuest};
 
 /// PVE's highest VMID, used as a number that no guest has.
 const NO_GUEST: u32 = 999_999_999;
@@ -71,11 +71,49 @@ pub(super) fn spell_out(file: &mut Value, seen: &Observation) {
     }
 }
 
-/// A lease or a pause: host, kind, end, guest and origin.
-type LeaseRow<'a> = (&'a HostName, Wants, Option<Timestamp>, Option<Vmid>, LeaseOrigin);
+/// The leases and pauses of all hosts.
+fn leases(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleLease> {
+    let mut all = Vec::new();
+    for (host, record) in &ledger.hosts {
+        let host = HostName::new(names.of(NameKind::Host, host.as_str()));
+        for lease in &record.leases {
+            let Lease { until, guest, origin, .. } = *lease;
+            let is_of_door = origin == LeaseOrigin::Door;
+            let door = is_of_door.then(|| names.of(NameKind::Door, Door::name(&lease.by)));
+            let host = host.clone();
+            all.push(BundleLease { host, wants: Wants::On, until, guest, origin, door });
+        }
+        let pause = record.pauses.iter().map(|pause| pause.until).max();
+        if let Some(until) = pause.or(record.manual_shutdown().map(|_| None)) {
+            let origin = LeaseOrigin::Requested;
+            all.push(BundleLease {
+                host,
+                wants: Wants::Off,
+                until,
+                guest: None,
+                origin,
+                door: None,
+            });
+        }
+    }
+    all
+}
+
+fn bookings(ledger: &Ledger, names: &mut Anonymiser) -> Vec<BundleBooking> {
+    let mut all = Vec::new();
+    for BookingView { host, wants, from, until, guest, .. } in BookingView::all(ledger) {
+        let mut booked = ledger.host(&host).bookings.iter();
+        let alone = booked.any(|lease| lease.since == from && lease.alone);
+        let host = HostName::new(names.of(NameKind::Host, host.as_str()));
+        all.push(BundleBooking { host, wants, from, until, guest, alone });
+    }
+    all
+}
 
 pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> BundleState {
     let BundleInput { seen, ledger, .. } = found;
+    let leases = leases(ledger, names);
+    let bookings = bookings(ledger, names);
     let mut all = |hosts: Vec<&HostName>| -> Vec<HostName> {
         hosts
             .iter()
@@ -85,18 +123,6 @@ pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> B
     let member = |host: &&HostName| {
         seen.hosts.get(*host).is_some_and(|look| look.listed && look.member == Some(true))
     };
-    let mut taken: Vec<LeaseRow<'_>> = Vec::new();
-    for (host, record) in &ledger.hosts {
-        let leases = record.leases.iter();
-        taken.extend(leases.map(|one| (host, Wants::On, one.until, one.guest, one.origin)));
-        let pause = record.pauses.iter().map(|pause| pause.until).max();
-        let pause = pause.or(record.manual_shutdown().map(|_| None));
-        taken.extend(pause.map(|until| (host, Wants::Off, until, None, LeaseOrigin::Requested)));
-    }
-    let renamed = all(taken.iter().map(|(host, ..)| *host).collect());
-    let taken = taken.into_iter().zip(renamed).map(|((_, wants, until, guest, origin), host)| {
-        BundleLease { host, wants, until, guest, origin }
-    });
     let parked = ledger.guests.iter().filter_map(|(vmid, record)| {
         let (last, how) = record.stopped()?;
         Some((*vmid, record.kind.or(seen.guests.get(vmid).map(|look| look.kind))?, last, how))
@@ -117,7 +143,8 @@ pub(super) fn bundle_state(found: &BundleInput<'_>, names: &mut Anonymiser) -> B
     let (ours, came_up): (Vec<_>, Vec<_>) = ours.filter(|(host, _)| member(host)).unzip();
     let ours = all(ours);
     BundleState {
-        leases: taken.collect(),
+        leases,
+        bookings,
         frozen: all(ledger.frozen().collect()),
         emptying: all(ledger.drained().collect()),
         proven: all(proven.map(|(host, _)| host).collect()),

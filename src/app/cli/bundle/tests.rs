@@ -210,6 +210,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
         status: Some(&status),
         mode: Mode::Act,
         here: &Here::Host("host1".into()),
+        doors: BTreeMap::new(),
         versions: BTreeMap::from([
             ("host1".into(), "9.2.11".into()),
             ("secret-host".into(), "hunter2".into()),
