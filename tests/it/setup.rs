@@ -510,7 +510,8 @@ fn weekdays_the_price_and_the_mac_for_pve_are_saved_and_pass_the_check() {
     let (_, said, _) = host.setup(&UNTESTED);
     assert!(said.contains("--test-in-use") && !said.contains("wakes host2."), "{said}");
     let (_, said, _) = host.setup(&["--yes", "--test-in-use", "--test-wake=no"]);
-    assert!(said.contains("wakes host2."), "{said}");
+    assert!(said.contains("wakes host2.") && !said.contains("cannot be tested"), "{said}");
+    assert!(said.contains("pveum user token remove spot@pve spot"), "{said}");
 
     fs::write(host.home.path(POLICY_FILE), host.text(POLICY_FILE) + "doors: {}\n")
         .expect("written");

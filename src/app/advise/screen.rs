@@ -156,8 +156,9 @@ fn remarks(console: &Console, home: &Home, review: &Review) -> Vec<String> {
     let (advice, week) = (&review.advice, &review.savings.week);
     let mut remarks = review.summary.obstacles.clone();
     remarks.extend((review.lets_a_host_sleep() && !home.was_advised).then(|| {
-        "After its first start, spot leaves running hosts on for four hours. It may send you a \
-         warning when that time begins and before it ends."
+        "After its first start, spot leaves running hosts on for four hours, and for up to 24 \
+         while one of their guests is in use. It may send you a warning when that time begins and \
+         before it ends."
             .to_owned()
     }));
     remarks.extend(review.summary.voters_rotate.then(|| {

@@ -16,7 +16,8 @@ use jiff::Timestamp;
 use spot_messages::{Text, advice, phrase, text};
 use spot_model::HostName;
 use spot_planner::status::{
-    CommandPreview, CommandWant, EntryView, GuestNames, GuestPreview, ModeCode, Status, guest_names,
+    CommandPreview, CommandState, CommandView, CommandWant, EntryView, GuestNames, GuestPreview,
+    ModeCode, Status, guest_names,
 };
 use spot_remote::control::{CommandTracker, ControlError, FeedEvent, Subscription};
 use spot_service::{Command, CommandReply};
@@ -351,6 +352,26 @@ pub async fn print_progress(
     }
 }
 
+/// Waits until the command with this id is no longer blocked; `false` if it still is at `until`.
+pub async fn await_release(
+    service: Target<'_>,
+    id: &str,
+    until: Timestamp,
+) -> anyhow::Result<bool> {
+    let mut news = subscribe(service).await?.context(phrase!(COMMANDS, "stopped/long"))?;
+    while let Some(event) = news.next().await.map_err(client::with_remedy)? {
+        let FeedEvent::Status(status) = event else { continue };
+        let mut commands = status.commands.iter().flatten();
+        if !commands.any(|command| command.id == id && command.state == CommandState::Refused) {
+            return Ok(true);
+        }
+        if until <= status.at {
+            return Ok(false);
+        }
+    }
+    anyhow::bail!(phrase!(COMMANDS, "stopped/long"))
+}
+
 async fn subscribe(service: Target<'_>) -> anyhow::Result<Option<Subscription>> {
     match client::connect_service(service).await? {
         Some(client) => Ok(Some(client.follow().await.map_err(client::with_remedy)?)),
@@ -440,6 +461,11 @@ impl ProgressPrinter {
             print_refusal(&sentence, &console.localised(&one.remedy));
         }
         Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
+    }
+
+    /// The followed commands, as the service last showed them.
+    pub fn commands(&self) -> impl Iterator<Item = &CommandView> {
+        self.progress.commands()
     }
 
     /// How many of the followed commands the service has shown so far.

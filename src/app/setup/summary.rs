@@ -93,6 +93,8 @@ impl<S: LocalSystem> Setup<'_, S> {
             if self.system.pve()?.is_none() {
                 say("    # and as root on any host:")?;
             }
+            // Deleting its user would leave the token's secret in token.cfg.
+            say(&format!("    pveum user token remove {}", config.access.token.replace('!', " ")))?;
             say(&format!("    pveum user delete {}", token::USER))?;
             say("    for role in Audit Look Node Guest; do pveum role delete Spot$role; done")?;
         }

@@ -1,10 +1,11 @@
 //! Steps 3 and 4: what the hosts' reports say of their network cards, and the test wakes.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, about, list, phrase};
 use spot_model::{HostName, Mode, Vmid};
-use spot_planner::status::OutcomeCode;
+use spot_planner::status::{CommandState, CommandView, OutcomeCode};
 use spot_service::{Command, CommandReply};
 
 use super::{LocalSystem, Setup, Unfinished, heading, say};
@@ -13,6 +14,9 @@ use crate::client::{connect_service, with_remedy};
 use crate::config::Config;
 use crate::doctor;
 use crate::terminal::{Exit, output};
+
+/// A test wake that is still blocked after this time is cancelled.
+const TEST_BEGINS_WITHIN: Duration = Duration::from_mins(15);
 
 /// What to do about hosts that have passed a test wake.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -36,12 +40,8 @@ impl<S: LocalSystem> Setup<'_, S> {
                 say(&format!(
                     "{host} is not tested, because Wake-on-LAN is disabled on its network card."
                 ))?;
-            } else {
-                let mut test = preview(&config, &host).await?;
-                if test.is_none() && self.ends_leases_for_test(&config, &host).await? {
-                    test = preview(&config, &host).await?;
-                }
-                tests.extend(test);
+            } else if self.is_free_for_test(&config, &host).await? {
+                tests.extend(preview(&config, &host).await?);
             }
         }
         if tests.is_empty() {
@@ -95,27 +95,24 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
     }
 
-    /// Offers to end the leases that prevent a test, such as that of a guest which was started by
-    /// hand. `--yes` is not enough, because somebody may be using that guest.
-    async fn ends_leases_for_test(
-        &mut self,
-        config: &Config,
-        host: &HostName,
-    ) -> anyhow::Result<bool> {
+    /// Whether no lease prevents a test, such as that of a guest which was started by hand. It
+    /// offers to end them; `--yes` is not enough, because somebody may be using that guest.
+    async fn is_free_for_test(&mut self, config: &Config, host: &HostName) -> anyhow::Result<bool> {
         let status = self.status().await?;
         let is_in_service =
             status.hosts.iter().any(|view| view.name == *host && !view.draining && !view.frozen);
         let test = Command::Preview { of: Box::new(Command::TestWake { host: host.clone() }) };
+        let CommandReply::Refused { sentence, .. } = submit(config, test, false).await? else {
+            return Ok(true);
+        };
         let release = Command::Release { host: host.clone() };
-        let is_in_use = is_in_service
-            && matches!(submit(config, test, false).await?, CommandReply::Refused { .. })
-            && matches!(
-                submit(config, Command::Preview { of: Box::new(release.clone()) }, false).await?,
-                CommandReply::Preview { .. }
-            );
-        if !is_in_use {
-            return Ok(false);
+        let preview = Command::Preview { of: Box::new(release.clone()) };
+        let has_leases =
+            matches!(submit(config, preview, false).await?, CommandReply::Preview { .. });
+        if !is_in_service || !has_leases {
+            return Ok(true);
         }
+        say(&format!("{sentence}."))?;
         let given =
             self.args.test_in_use.then_some(true).or((!self.ask.is_interactive()).then_some(false));
         if self.ask.decide(
@@ -202,9 +199,7 @@ async fn submit(
 async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
     say(&format!("\nTesting {host}."))?;
     let exit = match submit(config, Command::TestWake { host: host.clone() }, true).await? {
-        CommandReply::Accepted { follow, .. } => {
-            command::print_progress(config.into(), &mut ProgressPrinter::new(follow)).await?
-        }
+        CommandReply::Accepted { follow, .. } => follow_test(config, host, follow).await?,
         refusal => command::print_reply(&refusal)?,
     };
     if exit == Exit::Failure {
@@ -215,4 +210,37 @@ async fn test_wake(config: &Config, host: &HostName) -> anyhow::Result<()> {
         return Err(Unfinished.into());
     }
     Ok(())
+}
+
+/// Follows a test to its result. One that cannot begin is cancelled, because the service would
+/// otherwise power the host off after the setup has ended.
+async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyhow::Result<Exit> {
+    loop {
+        let mut printer = ProgressPrinter::new(ids.clone());
+        printer.offers_undo = false;
+        let exit = command::print_progress(config.into(), &mut printer).await?;
+        let Some(test) = printer.commands().find(|test| is_postponed(test)) else {
+            return Ok(exit);
+        };
+        if !test.hold.as_ref().is_some_and(BlockCode::is_lasting) {
+            say(&format!("The setup waits for {} at most.", about(TEST_BEGINS_WITHIN)))?;
+            let until = test.since + TEST_BEGINS_WITHIN;
+            if command::await_release(config.into(), &test.id, until).await? {
+                continue;
+            }
+        }
+        command::print_reply(&submit(config, Command::Undo { host: host.clone() }, false).await?)?;
+        say(&format!("{host} was not tested. Run `spot setup` again when nothing keeps it on."))?;
+        return Err(Unfinished.into());
+    }
+}
+
+/// Whether something keeps the host of a test on for now, so that the test has not failed.
+fn is_postponed(test: &CommandView) -> bool {
+    let is_failure = |code: &BlockCode| {
+        code.tried_again()
+            || [BlockCode::NotReady, BlockCode::NotSent, BlockCode::Outside, BlockCode::SlowStop]
+                .contains(code)
+    };
+    test.state == CommandState::Refused && test.hold.as_ref().is_some_and(|code| !is_failure(code))
 }
