@@ -21,6 +21,14 @@ pub(crate) fn explain_key_of_config(fault: &mut Diagnostic) {
     }
 }
 
+/// Says in the error for a second `accept` how two problems are accepted. Each is offered as a line.
+pub(crate) fn explain_second_accept(fault: &mut Diagnostic) {
+    if fault.message == "the key `accept` is given twice" {
+        fault.help =
+            "write both in one list: `accept: [{ problem: … }, { problem: … }]`".to_owned();
+    }
+}
+
 /// Says in the error for a key like `off` how those hours are written.
 pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
     let key = fault.path.rsplit('.').next().unwrap_or_default();
@@ -40,6 +48,13 @@ pub(crate) fn explain_hours_off(fault: &mut Diagnostic) {
 mod tests {
     use crate::cases::SOUND;
     use crate::text::{PolicyFile, must_read, read};
+
+    #[test]
+    fn the_help_for_a_second_accept_keeps_both_problems() {
+        let text = format!("{SOUND}{}", "accept: [{ problem: unseen }]\n".repeat(2));
+        let faults = read(&[PolicyFile { name: "a.yaml".into(), text }]).faults;
+        assert!(faults.iter().any(|fault| fault.help.contains("both in one list")), "{faults:?}");
+    }
 
     #[test]
     fn the_help_for_a_guessed_key_is_a_window_that_leaves_those_hours_off() {

@@ -113,6 +113,7 @@ pub fn read_despite(
         found.sort_by_key(|fault| fault.span.start);
         found.iter_mut().for_each(crate::guessed_keys::explain_hours_off);
         found.iter_mut().for_each(crate::guessed_keys::explain_key_of_config);
+        found.iter_mut().for_each(crate::guessed_keys::explain_second_accept);
         faults.extend(found);
     }
     let refused = faults.iter().any(|fault| fault.severity == Severity::Error);

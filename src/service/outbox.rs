@@ -364,7 +364,7 @@ impl Outbox {
 fn still_open(problem: &Problem) -> (String, String) {
     let Problem { since, sentence, remedy, .. } = problem;
     let accept =
-        format!("to stop these reminders, add this to the policy: `{}`", problem.accept_line());
+        format!("to stop these reminders, {}: `{}`", Problem::HOW_TO_ACCEPT, problem.accept_line());
     let remedy = if remedy.is_empty() { accept } else { format!("{remedy}; {accept}") };
     (format!("still open since {since:.0}: {sentence}"), remedy)
 }
