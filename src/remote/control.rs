@@ -181,7 +181,7 @@ impl ControlError {
                 "run the command as root, or as a member of the socket's group".into()
             }
             ControlError::Closed | ControlError::TimedOut | ControlError::Broken(_) => {
-                "look at the service: journalctl -u spot".into()
+                "`journalctl -u spot` shows why".into()
             }
             ControlError::Unexpected(_) => {
                 "the command and the service are of different versions: restart the service".into()

@@ -6,6 +6,7 @@
 mod announced;
 mod another_hour;
 mod bookings;
+mod bundle;
 mod guests_in_use;
 mod one_subject;
 mod outlook;
@@ -14,6 +15,7 @@ mod problems;
 mod programs;
 mod public_certificate;
 mod reload;
+mod statements;
 mod voters;
 
 use std::fs;

@@ -488,3 +488,36 @@ fn of_two_guests_that_run_apart_the_one_that_stays_is_named() {
     let lines = Said::of_story("key-apart").lines("it is needed for guest");
     assert!(!lines.is_empty() && lines.iter().all(|line| line.contains("guest 211")), "{lines:?}");
 }
+
+#[test]
+fn the_history_names_a_test_wake_as_the_cause_of_its_wake() {
+    let said = Said::of(&format!(
+        "{}
+begins: Mon 09:00
+events: [{{ at: Mon 09:11, test-wake: host2, yes: true }}]
+ends: Mon 09:25",
+        HOSTS.replace(", enforce: true", "")
+    ));
+    let lines = said.lines("host2");
+    let mut later = lines.iter().skip_while(|line| !line.contains("test wake"));
+    let wake = later.find(|line| line.contains("wake host2") || line.contains("waking host2"));
+    assert!(wake.is_some_and(|line| line.contains("a test wake is running")), "{lines:#?}");
+}
+
+#[test]
+fn a_shutdown_that_comes_late_is_no_longer_shown_as_failed() {
+    let said = Said::of(&format!(
+        "{HOSTS}
+guests: [{{ vmid: 130, kind: vm, name: games, host: host1, state: stopped, shutdown_seconds: 300 }}]
+begins: Mon 09:00
+events: [{{ at: Mon 09:01, up: 130 }}, {{ at: Mon 09:05, down: 130, yes: true }}]
+ends: Mon 09:13"
+    ));
+    let stop = |status: &Status| {
+        let mut commands = status.commands.iter().flatten();
+        commands.find(|command| command.id == "stop 130").map(|command| command.sentence.clone())
+    };
+    let all = Vec::from_iter(said.statuses.borrow().iter().filter_map(stop));
+    assert!(all.iter().any(|sentence| sentence.contains("is still running")), "{all:#?}");
+    assert_eq!(stop(&said.last()).as_deref(), Some("guest 130 is shut down"));
+}

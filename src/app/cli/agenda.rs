@@ -6,13 +6,14 @@
 //! neither cluster nor service.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::civil::Date;
 use jiff::tz::TimeZone;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::HostName;
-use spot_planner::ledger::OnKind;
+use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{WeekPeriod, kind_name};
 use spot_planner::status::{Agenda, WindowView};
 use spot_policy::Policy;
@@ -301,7 +302,8 @@ fn hours(
             planned.into_iter().flatten().filter(|period| period.from < to && from < period.until);
         let mut drawn = windows.iter().filter(|it| !it.paused && it.opens < to && until(it) > from);
         if planned.is_none() || to <= agenda.at {
-            return Some(if drawn.next().is_some() { '█' } else { EMPTY });
+            let is_on = drawn.any(|window| !is_booked_off(agenda, &window.host, from..to));
+            return Some(if is_on { '█' } else { EMPTY });
         }
         Some(match periods.map(|period| (period.open, period.kind)).min() {
             Some((false, OnKind::Schedule)) => '█',
@@ -313,6 +315,14 @@ fn hours(
         })
     };
     (0..HOURS).filter_map(cell).collect()
+}
+
+/// Whether a booking keeps `host` off for all of `times`, and no booking has it on in between.
+fn is_booked_off(agenda: &Agenda, host: &HostName, times: Range<Timestamp>) -> bool {
+    let bookings = agenda.bookings.iter().filter(|booking| booking.host == *host);
+    let (off, on): (Vec<_>, Vec<_>) = bookings.partition(|booking| booking.wants == Wants::Off);
+    off.iter().any(|off| off.from <= times.start && times.end <= off.until)
+        && !on.iter().any(|on| on.from < times.end && times.start < on.until)
 }
 
 /// `08:00-18:00 office-hours`

@@ -200,7 +200,9 @@ async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String>
                 ),
             },
         },
-        Err(error) => results.fault("service", format!("{error:#}"), "journalctl -u spot"),
+        Err(error) => {
+            results.fault("service", format!("{error:#}"), "`journalctl -u spot` shows why")
+        }
     }
     None
 }

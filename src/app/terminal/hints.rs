@@ -82,7 +82,7 @@ fn without_systemd(command: UnitCommand, program: &str) -> String {
         UnitCommand::Restart => format!("end `{program} run` and start it again"),
         UnitCommand::Stop => format!("end `{program} run`"),
         UnitCommand::Status => format!("{program} status"),
-        UnitCommand::Log => format!("see what `{program} run` has written"),
+        UnitCommand::Log => format!("the output of `{program} run`"),
     }
 }
 
@@ -125,6 +125,7 @@ mod tests {
                 "restart the service: end `spot --config a run` and start it again",
             ),
             ("stop it first: systemctl stop spot", "stop it first: end `spot --config a run`"),
+            ("`journalctl -u spot` shows why", "the output of `spot --config a run` shows why"),
             ("sudo -u spot spot doctor", "sudo -u spot spot --config a doctor"),
             ("spot --config a run", "spot --config a run"),
             (

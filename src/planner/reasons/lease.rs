@@ -18,7 +18,9 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let test_wake =
         |asked: &Timestamp| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked);
     let test_wake = facts.ledger.test_wakes.get(host).map(test_wake);
-    unsuspended(facts, host).map(|lease| reason(facts, lease)).chain(test_wake).collect()
+    let leases = unsuspended(facts, host).map(|lease| reason(facts, lease));
+    // The history names the first reason as the cause of a wake.
+    test_wake.into_iter().chain(leases).collect()
 }
 
 /// The leases that keep `host` on. A suspended one goes on after the outage, until its own end.

@@ -250,6 +250,10 @@ impl Agenda {
             window.paused = is_paused(window, published);
         }
         let (status, end) = (&published.status, self.end());
+        // A booking opens no window on a host that is always on; it is listed among the bookings.
+        let always_on = status.hosts.iter().filter(|host| host.tier == Some(Tier::Low));
+        let always_on = Vec::from_iter(always_on.map(|host| &host.name));
+        self.windows.retain(|window| !always_on.contains(&&window.host));
         let bookings = status.bookings.iter().filter(|it| it.from < end && self.at < it.until);
         self.bookings = bookings.cloned().collect();
         let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);

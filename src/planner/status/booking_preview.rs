@@ -1,6 +1,7 @@
 //! What a booking to be off will affect, told when it is made: nobody is asked when it begins.
 
 use std::collections::BTreeMap;
+use std::ops::Range;
 use std::time::Duration;
 
 use jiff::Timestamp;
@@ -68,16 +69,21 @@ struct Preview<'a> {
 
 impl Preview<'_> {
     fn vote(&self) -> Vec<String> {
-        let Preview { facts, plan, host, from, until } = *self;
-        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
-        let first = periods.iter().find(|(voter, _, end)| voter == host && *end > from);
-        Vec::from_iter(first.map(|(_, begins, ends)| {
+        let host = self.host;
+        Vec::from_iter(self.times_with_vote().first().map(|Range { start, end }| {
             format!(
-                "{host} must stay on from {:.0} until {ends:.0} all the same, because the cluster \
-                 needs its vote for the quorum, unless another host takes that over",
-                from.max(*begins)
+                "{host} must stay on from {start:.0} until {end:.0} all the same, because the \
+                 cluster needs its vote for the quorum, unless another host takes that over"
             )
         }))
+    }
+
+    /// When the host is on for its vote during the booking.
+    fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
+        let Preview { facts, plan, host, from, until } = *self;
+        let periods = plan.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
+        let own = periods.into_iter().filter(|(voter, _, ends)| voter == host && *ends > from);
+        own.map(|(_, begins, ends)| begins.max(from)..ends).collect()
     }
 
     /// The other hosts that have the vote for longer than they would without this booking.
@@ -134,15 +140,23 @@ impl Preview<'_> {
     }
 
     fn leases(&self) -> Vec<String> {
+        let host = self.host;
+        let sentences = self.times_with_lease().into_iter().map(|Range { start, end }| {
+            format!("a lease still keeps {host} on from {start:.0} until {end:.0}")
+        });
+        sentences.collect()
+    }
+
+    /// When a lease keeps the host on during the booking.
+    fn times_with_lease(&self) -> Vec<Range<Timestamp>> {
         let Preview { facts, host, from, until, .. } = *self;
         let mut leases = active_with_ends(facts, host);
         leases.extend(facts.ledger.host(host).bookings.iter().cloned());
         let begun = leases.iter().filter(|lease| lease.since < until);
-        let sentences = begun.filter_map(|lease| {
-            let (begins, ends) = (lease.since.max(from), lease.until.filter(|end| *end > from)?);
-            Some(format!("a lease still keeps {host} on from {begins:.0} until {ends:.0}"))
+        let times = begun.filter_map(|lease| {
+            Some(lease.since.max(from)..lease.until.filter(|end| *end > from)?)
         });
-        sentences.collect()
+        times.collect()
     }
 
     fn windows(&self) -> Vec<String> {
@@ -213,10 +227,13 @@ impl Preview<'_> {
 
     fn backups(&self) -> Vec<String> {
         let Preview { facts, host, .. } = *self;
+        let times_on = [self.times_with_vote(), self.times_with_lease()].concat();
         let jobs = facts.ledger.backups.jobs.iter().filter(|job| job.enabled);
         let sentences = jobs.filter(|job| self.is_needed_by(job)).filter_map(|job| {
             let id = &job.id;
-            match self.runs(job)[..] {
+            let mut missed = self.runs(job);
+            missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
+            match missed[..] {
                 [] => None,
                 [at] => Some(format!("{host} will miss the backup job {id} at {at:.0}")),
                 ref runs => {

@@ -110,7 +110,7 @@ impl CommandContext<'_> {
             )),
             _ => Err(CommandReply::refused(
                 format!("guests {guests} are all called {name}", guests = list(&found)),
-                "name the guest by its number: spot up --guest NUMBER",
+                "give its number in place of its name",
             )),
         }
     }

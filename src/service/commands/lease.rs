@@ -52,8 +52,7 @@ impl CommandContext<'_> {
             Some(end) if end.duration_since(now).unsigned_abs() <= LONGEST_LEASE => Ok(Some(end)),
             Some(_) | None => Err(CommandReply::refused(
                 "that is longer than a year",
-                "give a shorter time, such as --for 30d; a host that should always run is of tier \
-                 low",
+                "give a shorter time, such as --for 30d",
             )),
         }
     }

@@ -139,6 +139,9 @@ impl ProgressTracker {
                     known.entry(id).or_insert(gone);
                 }
             }
+            for command in known.values_mut() {
+                turn.note_late_stop(command);
+            }
             (self.known, self.busy) = (Some(known), busy);
         }
         let shown = |one: &&CommandView| {

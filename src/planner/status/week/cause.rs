@@ -16,6 +16,13 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
             let remedy = if is_needed { Text::default() } else { ends_by(code, host) };
             cause(OnKind::LeftAlone, code.as_str(), sentence.clone(), remedy)
         }
+        // A QDevice would save nothing while its guests keep the host on too.
+        MainReason::Needed(reason)
+            if reason.kind() == OnKind::Vote
+                && plan.vote_outlook.kept_on_by_guests(host).is_some() =>
+        {
+            OnCause { remedy: Text::default(), ..vote() }
+        }
         MainReason::Needed(reason) => of_reason(host, reason),
         MainReason::DryRun => {
             let (sentence, remedy) =
@@ -49,12 +56,7 @@ fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
             reason.sentence.clone(),
             Text::from("shorten its windows; `spot advise` shows the hours in which it was used"),
         ),
-        (OnKind::Person, _) => (
-            reason.sentence.clone(),
-            Text::from(format!(
-                "ask for less time with `--for`, or set a shorter `lease:` for {host}"
-            )),
-        ),
+        (OnKind::Person, code) => (reason.sentence.clone(), shorter_lease(host, code)),
         (OnKind::InUse, ReasonCode::Door) => {
             ("one of its doors gets requests".to_owned(), text!(WEEK, "change/in_use"))
         }
@@ -70,6 +72,19 @@ fn of_reason(host: &HostName, reason: &Reason) -> OnCause {
         }
     };
     cause(kind, reason.code.as_str(), sentence, remedy)
+}
+
+/// What would shorten the next lease of this kind.
+fn shorter_lease(host: &HostName, code: &ReasonCode) -> Text {
+    if *code == ReasonCode::LeaseAwake {
+        format!("ask for less time with `--for`, or set a shorter `lease:` for {host}").into()
+    } else if [ReasonCode::ByHand, ReasonCode::CameBack, ReasonCode::Knock].contains(code) {
+        format!("set a shorter `lease:` for {host}").into()
+    } else if *code == ReasonCode::GuestByHand {
+        "stop a guest that you have started when you no longer need it".into()
+    } else {
+        Text::default()
+    }
 }
 
 pub(super) fn vote() -> OnCause {

@@ -3,11 +3,21 @@
 use spot_messages::Text;
 use spot_model::Vmid;
 use spot_planner::ledger::AttemptKind;
-use spot_planner::status::{CommandState, CommandView};
+use spot_planner::status::{CommandState, CommandView, CommandWant};
 
 use super::TurnSnapshot;
 
 impl TurnSnapshot<'_> {
+    /// A guest may still obey a shutdown after PVE has given up waiting for it.
+    pub(super) fn note_late_stop(&self, command: &mut CommandView) {
+        if let (CommandWant::StopGuest, Some(guest)) = (command.want, command.guest)
+            && command.state == CommandState::Cancelled
+            && self.ledger.guest(guest).runs().is_none()
+        {
+            *command = self.progress_of_stop(command.clone(), guest);
+        }
+    }
+
     /// Unlike the commands for hosts, it ends with its first failure.
     pub(super) fn progress_of_stop(&self, command: CommandView, guest: Vmid) -> CommandView {
         let record = self.ledger.guest(guest);
