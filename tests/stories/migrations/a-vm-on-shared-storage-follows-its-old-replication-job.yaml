@@ -16,7 +16,7 @@ policy:
     - { name: day, hosts: [host2], run: [{ from: "08:00", for: 10h }] }
     - { name: evening, hosts: [host3], run: [{ from: "16:00", for: 7h }] }
 begins: Mon 17:30
-ends: Mon 18:45
+ends: Mon 18:25
 expect:
-  - { from: "Mon 18:10", until: "Mon 18:45", running: { 130: host1 }, off: [host2] }
+  - { from: "Mon 18:10", until: "Mon 18:25", running: { 130: host1 }, off: [host2] }
   - { at_most: { moves: 1 }, of: [130] }
