@@ -147,6 +147,11 @@ pub const ROWS: &[Row] = &[
         "the drain, pause or test wake of {host} was not begun by {by}",
         "to end it all the same: [spot undo {host} --yes]",
     ),
+    (
+        "not_yours/shutdown",
+        "{host} was shut down manually, and not by a command of {by}",
+        "to let it follow its schedule again: [spot undo {host} --yes]",
+    ),
     ("only_others", "{host} is on only for {leases}", "to end that too: [spot undo {host} --yes]"),
     ("in_use", "{host} is on for {leases}", "[spot undo {host}] first"),
     ("in_use/others", "{host} is on for {leases}", "[spot undo {host} --yes] first"),

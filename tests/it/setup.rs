@@ -553,3 +553,18 @@ fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk(
     assert!(code == 0 && said.contains("up --all` before every reboot"), "{code}: {said}");
     assert!(proposal().contains("spare: 0"));
 }
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
+fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
+    for (backup_lasts, expected_code, words) in
+        [("13m", 0, "the test wake has passed"), ("2h", 1, "test wake of host2 is cancelled")]
+    {
+        let task = format!("task: {{ host: host2, kind: vzdump, for: {backup_lasts} }}");
+        let world = WORLD.replace("wol: disarmed", "wol: armed");
+        let host = Host::of(&format!("{world}script: [{{ after: 1s, {task} }}]"));
+        let (code, said, _) = host.setup(&["--yes"]);
+        assert!(code == expected_code && said.contains(words), "{code}: {said}");
+        assert!(said.contains("The setup waits") && !said.contains("has not passed"), "{said}");
+    }
+}

@@ -115,8 +115,11 @@ impl CommandContext<'_> {
         }
         let record = self.ledger.host(host);
         let is_testing = self.ledger.test_wakes.contains_key(host);
-        if record.drained().is_some() || record.is_paused() || is_testing {
+        if record.drained().is_some() || !record.pauses.is_empty() || is_testing {
             return refused!("not_yours", by, host);
+        }
+        if record.manual_shutdown().is_some() {
+            return refused!("not_yours/shutdown", by, host);
         }
         if let Some(remedy) = self.standing_bookings(host).into_iter().next() {
             let sentence = format!(

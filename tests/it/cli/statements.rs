@@ -75,3 +75,31 @@ fn the_replica_of_an_ha_guest_on_a_host_without_windows_is_said_to_grow_old() {
         assert!(out.contains("replica of HA guest 105 grows old"), "{command}: {out}{err}");
     }
 }
+
+#[test]
+fn the_week_proposes_neither_a_useless_qdevice_nor_a_shorter_request_that_nobody_made() {
+    let world = WORLD.replace("votes: 3", "votes: 1").replace("02', state: off", "02'");
+    let stuck = "guests:\n  - { vmid: 203, kind: ct, name: wiki, host: host2 }";
+    let world = world.replace("guests:", stuck);
+    for (settings, code) in [("enforce: true", "votes"), ("enforce: false", "found_on")] {
+        let settings = format!("00:02', wake: {{ proven: true }}, {settings} }}");
+        let home = Home::of(&world, &POLICY.replace("00:02' }", &settings));
+        let _service = home.service();
+        // Some minutes pass meanwhile.
+        assert_eq!(home.run(&["up", "host3", "--alone"]).0, 0);
+        let week = home.json(&["history", "--week", "--json"]);
+        let causes = week["hosts"][1]["causes"].as_array().expect("a list");
+        let longest = causes.iter().find(|cause| cause["code"] == code);
+        assert!(longest.is_some_and(|cause| cause["remedy"] == ""), "{causes:#?}");
+    }
+}
+
+#[test]
+fn undo_calls_a_manual_shutdown_by_its_name() {
+    let world = WORLD.replace("02', state: off", "02'");
+    let home = Home::of(&format!("{world}script: [{{ after: 3m, press: host2 }}]"), POLICY);
+    let mut service = home.service();
+    service.says("host2 was shut down");
+    let (_, said) = home.run(&["undo", "host2"]);
+    assert!(said.contains("was shut down manually") && !said.contains("test wake"), "{said}");
+}
