@@ -6,25 +6,23 @@
 //! are sent after a day. What the owner asked for is a remark at most, so that an ordinary week
 //! sends no warning.
 
+mod power_off;
+
 use std::time::Duration;
 
 use jiff::Timestamp;
+pub use power_off::announced_power_off;
+use power_off::{power_off_alert, use_limit_alert};
 use serde::{Deserialize, Serialize};
 use spot_messages::problems::{
     AT_ONCE, AlertRule, Flag, REBOOT_GRACE, TRANSIENT_FAULT_GRACE, WASTES_POWER_FOR,
 };
 use spot_messages::{BlockCode, ReasonCode, StateCode, Text, Verb, advice, list};
 use spot_planner::detect::LOST_AFTER;
-use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
-use spot_planner::ledger::{BY_HAND, StopCause, Wants};
-use spot_planner::plan::SleepVerdict;
-use spot_planner::plan::hosts::coming_sleeps::{has_use_ceased, is_end_announced};
+use spot_planner::ledger::{BY_HAND, EndedLease, StopCause, Wants};
 use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
-use spot_planner::status::{
-    BlockView, GuestView, HostView, ModeCode, NOTHING, OtherwiseCode, PolicyView, Problem,
-    ReasonView, Status,
-};
+use spot_planner::status::{BlockView, HostView, NOTHING, PolicyView, Problem, ReasonView, Status};
 
 /// The name of each kind.
 pub const KINDS: [(&str, AlertKind); 6] = [
@@ -189,10 +187,6 @@ impl AlertTopic {
     }
 }
 
-/// A new service has found every reason of a host after this time.
-const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
-/// The end of a use is not announced if the use goes on within this time.
-const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
 /// Older events were sent before the restart.
 const MAX_EVENT_AGE: Duration = Duration::from_mins(10);
 
@@ -335,15 +329,20 @@ pub(crate) fn finding_alert(finding: &Blocked, status: &Status) -> Option<Alert>
     Some(Alert { after, ..alert })
 }
 
+/// What an event says.
+struct Wording {
+    sentence: String,
+    remedy: String,
+}
+
 /// An event that is sent once.
-fn happened(key: AlertKey, kind: AlertKind, severity: Severity, said: (String, String)) -> Alert {
-    let (sentence, remedy) = said;
+fn happened(key: AlertKey, kind: AlertKind, severity: Severity, wording: Wording) -> Alert {
     Alert {
         key,
         kind,
         severity,
-        sentence,
-        remedy: remedy.into(),
+        sentence: wording.sentence,
+        remedy: wording.remedy.into(),
         after: AT_ONCE,
         is_event: true,
         is_forecast: false,
@@ -358,263 +357,66 @@ fn event_alerts(
     began: Timestamp,
     lately: &dyn Fn(Timestamp) -> bool,
 ) -> Vec<Alert> {
+    let new_reasons = host.reasons.iter().filter(|reason| reason.since.is_some_and(lately));
+    let arrivals = new_reasons.filter_map(|reason| arrival_alert(host, reason, began));
+    let ended = host.ended.iter().filter(|ended| lately(ended.at));
+    arrivals.chain(ended.map(|ended| ended_lease_alert(host, ended))).collect()
+}
+
+fn arrival_alert(host: &HostView, reason: &ReasonView, began: Timestamp) -> Option<Alert> {
     let name = &host.name;
-    let one = |reason: &ReasonView| {
-        let (since, until) = (reason.since.filter(|since| lately(*since))?, reason.until?);
-        let (until, why) = (format!("{until:.0}"), &reason.sentence);
-        let (topic, said) = match &reason.code {
-            // The service is often restarted while it is set up, and this is news only once.
-            ReasonCode::FoundOn if since >= began => (
-                AlertTopic::FoundOn,
-                (
-                    format!("{name} stays on at least until {until}, because {why}"),
-                    format!(
-                        "to keep it on longer, run spot up {name}; after spot freeze {name}, spot \
-                         leaves it alone"
-                    ),
-                ),
-            ),
-            ReasonCode::CameBack => (
-                AlertTopic::CameBack,
-                (
-                    format!("{name} stays on at least until {until}, because {why}"),
-                    "if it was not switched on manually, check its firmware's wake-up and \
-                     power-loss settings"
-                        .to_owned(),
-                ),
-            ),
-            _ => return None,
-        };
-        Some(happened(topic.of(host), AlertKind::Hosts, Severity::Warning, said))
-    };
-    let ended = host.ended.iter().filter(|ended| lately(ended.at)).map(|ended| {
-        let (by, ended_by) = (&ended.by, &ended.ended_by);
-        let (severity, said) = if ended_by == BY_HAND {
-            (
-                Severity::Remark,
-                (
-                    format!("{name} was shut down manually, which ended the lease of {by}"),
-                    format!("if it is still needed, run spot up {name}"),
-                ),
-            )
-        } else {
-            (
-                Severity::Warning,
-                (
-                    format!("{ended_by} ended the lease of {by} for {name}"),
-                    format!("if it is still needed, run spot up {name}"),
-                ),
-            )
-        };
-        let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
-        happened(key, AlertKind::Hosts, severity, said)
-    });
-    host.reasons.iter().filter_map(one).chain(ended).collect()
-}
-
-/// The time at which a notification says that `host` will be powered off, and for how long the
-/// status must show that time before the notification is sent.
-pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestamp, Duration)> {
-    let alert = power_off_alert(host, status)?;
-    let stays = carries_guests(host, status)
-        || status.forecasts.iter().any(|forecast| forecast.host == host.name && forecast.stays);
-    let end = host.reasons_end().filter(|_| !stays && delay_of_sleep(host, status).is_none())?;
-    Some((end, alert.after))
-}
-
-/// Whether its guests will have no other place once all windows and leases have ended.
-fn carries_guests(host: &HostView, status: &Status) -> bool {
-    status.night.iter().any(|carrier| carrier.host == host.name)
-}
-
-fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
-    status.coming_sleeps.get(&host.name).map_or(&SleepVerdict::Free, |sleep| &sleep.verdict)
-}
-
-/// What the coming power-off of a host would have to wait for, as things stand.
-fn delay_of_sleep(host: &HostView, status: &Status) -> Option<BlockView> {
-    if let SleepVerdict::Inhibited(block) = sleep_verdict(host, status) {
-        return Some(block.into());
-    }
-    status
-        .holds
-        .iter()
-        .find(|block| block.code.blocks_all() || block.code.stops_all_power_offs())
-        .cloned()
-}
-
-/// Announces that a host will be powered off within half an hour, other than at the end of a
-/// window. That is a warning only if it may interrupt somebody's work.
-fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
-    let has_bad_card = status.problems.iter().any(|problem| {
-        problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
-    });
-    let is_sent_off = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
-    let goes_off = status.mode == ModeCode::Act
-        && host.state == StateCode::On
-        && host.switchable()
-        && host.proven
-        && !matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain)
-        && (is_sent_off || !has_bad_card)
-        && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
-        && !host.draining;
-    let end = host.reasons_end()?;
-    if !goes_off {
-        return None;
-    }
-    // The limit of a use has a warning of its own.
-    let mut guests = status.guests.iter().filter(|guest| guest.host == host.name);
-    if guests.any(|guest| use_limit_alert(guest, status).is_some()) {
-        return None;
-    }
-    let ceased = |reason: &ReasonView| has_use_ceased(&reason.code, reason.since, end);
-    let reason = host.reasons.iter().find(|reason| {
-        reason.until == Some(end) && is_end_announced(&reason.code, reason.since, end, status.at)
-    })?;
-    let guests = || status.guests.iter().filter(|guest| guest.host == host.name);
-    // The guest for which it is on was shut down, so its user has finished.
-    let for_guest = reason.code == ReasonCode::GuestByHand
-        || ceased(reason)
-        || host.leases.iter().any(|lease| lease.guest.is_some() && lease.until == Some(end));
-    if for_guest && guests().any(|guest| guest.left_off >= reason.since) {
-        return None;
-    }
-    let is_stopped = |guest: &GuestView| {
-        let otherwise = guest.rule.as_ref().map(|rule| &rule.otherwise);
-        host.guests.contains(&guest.vmid)
-            && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
-    };
-    // A person who pressed the power button was never told when the host goes off.
-    let untold = reason.code == ReasonCode::ByHand;
-    let is_busy = |guest: &GuestView| guest.in_use.is_some_and(|it| it.over_at.is_none());
-    let interrupted =
-        guests().filter(|guest| is_stopped(guest)).filter(|guest| match reason.code {
-            // Whoever asked for the lease was told its end, so it matters only to a guest in use.
-            ReasonCode::LeaseAwake => guest.in_use.is_some(),
-            ReasonCode::Notice => guest.in_use.is_some() || host.was_asked_for,
-            ReasonCode::Knock => guest.in_use.is_some() || may_be_used_unseen(guest, host),
-            _ => !ceased(reason) || is_busy(guest),
-        });
-    let interrupted: Vec<&GuestView> = interrupted.collect();
-    let interrupts = !interrupted.is_empty();
-    let severity = if untold || interrupts { Severity::Warning } else { Severity::Remark };
-    let (name, until, why) = (&host.name, format!("{end:.0}"), &reason.sentence);
-    let (mut said, after) = if reason.code == ReasonCode::Notice {
-        // A service that has just started needs a few turns to find every reason.
-        (
-            (
-                format!("{name} is no longer needed and will be powered off at {until}"),
-                format!("to keep it on longer, run spot up {name}"),
-            ),
-            REASONS_FOUND_WITHIN,
-        )
-    } else {
-        // With a short `idle:`, even a brief pause comes close to the end.
-        let after = if ceased(reason) { BRIEF_PAUSE_IN_USE } else { AT_ONCE };
-        (
-            (
-                format!(
-                    "{name} will be powered off at {until}. Until then it is on for this reason: \
-                     {why}"
-                ),
-                format!("to keep it on longer, run spot up {name}"),
-            ),
-            after,
-        )
-    };
-    let mut rules = interrupted.iter().filter_map(|guest| guest.rule.as_ref());
-    if reason.code != ReasonCode::AtWork && rules.any(|rule| !rule.has_in_use) {
-        said.1 = format!(
-            "{}; with `in_use: wait` in its rule, a guest is not stopped while it is in use",
-            said.1
-        );
-    }
-    if carries_guests(host, status) {
-        said.0 = format!(
-            "{name} is due to be powered off at {until}, but it may have to stay on for guests \
-             that no other host can take"
-        );
-    }
-    let severity = match delay_of_sleep(host, status) {
-        None => severity,
-        Some(block) => {
-            said.0 = format!(
-                "{name} is not needed after {until}, but its power-off may have to wait: {}",
-                block.sentence
-            );
-            // Other waits may end at any moment, and no host goes off unannounced.
-            let lasts = block.code == BlockCode::ZfsScan || block.code.is_lasting();
-            let is_in_use = interrupted.iter().any(|guest| guest.in_use.is_some());
-            if lasts && !is_in_use { Severity::Remark } else { severity }
-        }
-    };
-    let mut forecasts = status.forecasts.iter().filter(|forecast| forecast.host == host.name);
-    if let Some(obstacle) = forecasts.find(|forecast| forecast.stays) {
-        said = (
+    let until = reason.until?;
+    let (topic, remedy) = match &reason.code {
+        // The service is often restarted while it is set up, and this is news only once.
+        ReasonCode::FoundOn if reason.since >= Some(began) => (
+            AlertTopic::FoundOn,
             format!(
-                "{name} is due to be powered off at {until}, but {why}",
-                why = obstacle.sentence
+                "to keep it on longer, run spot up {name}; after spot freeze {name}, spot leaves \
+                 it alone"
             ),
-            format!(
-                "to let {name} sleep, shut that guest down; `spot why {name}` shows the other \
-                 remedies"
-            ),
-        );
-    }
-    let alert = happened(AlertTopic::Sleeps.of(host), AlertKind::Hosts, severity, said);
-    Some(Alert { after, is_forecast: true, ..alert })
-}
-
-/// Whether a lease of `host` may be for this guest, and no rule watches its use.
-fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
-    host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
-        && guest.rule.as_ref().is_none_or(|rule| !rule.has_in_use)
-}
-
-/// Warns that a guest may be interrupted within half an hour, although its use goes on.
-fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
-    let in_use = guest.in_use?;
-    if status.mode != ModeCode::Act {
-        return None;
-    }
-    let limit = in_use.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)?;
-    if in_use.over_at.is_some_and(|over_at| over_at <= limit) {
-        return None;
-    }
-    let (host, vmid, until) = (&guest.host, guest.vmid, format!("{limit:.0}"));
-    let said = (
-        format!("guest {vmid} on {host} is still in use, but spot waits for it only until {until}"),
-        format!(
-            "to keep it running, run spot up --guest {vmid}; `at_most` under `in_use` sets this \
-             limit"
         ),
-    );
-    let (host, guest) = (Some(host.to_string()), Some(vmid.to_string()));
-    let key = AlertKey { topic: AlertTopic::Sleeps, host, guest, part: None };
-    Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, said) })
+        ReasonCode::CameBack => (
+            AlertTopic::CameBack,
+            "if it was not switched on manually, check its firmware's wake-up and power-loss \
+             settings"
+                .to_owned(),
+        ),
+        _ => return None,
+    };
+    let sentence =
+        format!("{name} stays on at least until {until:.0}, because {}", reason.sentence);
+    let wording = Wording { sentence, remedy };
+    Some(happened(topic.of(host), AlertKind::Hosts, Severity::Warning, wording))
+}
+
+fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
+    let name = &host.name;
+    let EndedLease { by, ended_by, .. } = ended;
+    let (severity, sentence) = if ended_by == BY_HAND {
+        (Severity::Remark, format!("{name} was shut down manually, which ended the lease of {by}"))
+    } else {
+        (Severity::Warning, format!("{ended_by} ended the lease of {by} for {name}"))
+    };
+    let remedy = format!("if it is still needed, run spot up {name}");
+    let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
+    happened(key, AlertKind::Hosts, severity, Wording { sentence, remedy })
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.
 fn commit_alert(policy: &PolicyView, lately: &dyn Fn(Timestamp) -> bool) -> Option<Alert> {
-    let (commit, author, taken) = (policy.commit.as_ref()?, policy.author.as_ref()?, policy.taken?);
+    let commit = policy.commit.clone()?;
+    let author = policy.author.as_ref()?;
     let changes: Vec<&str> =
-        policy.changes.iter().map(String::as_str).filter(|one| *one != NOTHING).collect();
+        policy.changes.iter().map(String::as_str).filter(|change| *change != NOTHING).collect();
+    if !lately(policy.taken?) || changes.is_empty() {
+        return None;
+    }
     let subject = policy.subject.as_deref().unwrap_or("a commit");
-    (lately(taken) && !changes.is_empty()).then(|| {
-        let key = AlertTopic::PolicyTaken { commit: commit.clone() }.of_all();
-        happened(
-            key,
-            AlertKind::Policies,
-            Severity::Remark,
-            (
-                format!(
-                    "the commit \"{subject}\" by {author} is in force: {changes}",
-                    changes = changes.join("; ")
-                ),
-                String::new(),
-            ),
-        )
-    })
+    let sentence =
+        format!("the commit \"{subject}\" by {author} is in force: {}", changes.join("; "));
+    let wording = Wording { sentence, remedy: String::new() };
+    let key = AlertTopic::PolicyTaken { commit }.of_all();
+    Some(happened(key, AlertKind::Policies, Severity::Remark, wording))
 }
 
 /// Whether a block concerns a host that should be off, and is in this state.

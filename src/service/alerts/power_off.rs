@@ -1,0 +1,283 @@
+//! The notice before a power-off: whether it is due, how loud it is, and what it says.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_messages::problems::AT_ONCE;
+use spot_messages::{BlockCode, ReasonCode, StateCode};
+use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
+use spot_planner::plan::SleepVerdict;
+use spot_planner::plan::hosts::coming_sleeps::{has_use_ceased, is_end_announced};
+use spot_planner::status::{
+    BlockView, GuestView, HostView, ModeCode, OtherwiseCode, ReasonView, Status,
+};
+
+use super::{Alert, AlertKey, AlertKind, AlertTopic, Severity, Wording, happened};
+
+/// A new service has found every reason of a host after this time.
+const REASONS_FOUND_WITHIN: Duration = Duration::from_mins(1);
+/// The end of a use is not announced if the use goes on within this time.
+const BRIEF_PAUSE_IN_USE: Duration = Duration::from_mins(2);
+
+/// What will become of a host when its last reason ends.
+enum Prospect<'s> {
+    /// It goes off, and is on only for its half hour of notice.
+    NoLongerNeeded,
+    /// It goes off, and has a reason to be on until then.
+    ReasonEnds,
+    /// Its guests will have no other place once all windows and leases have ended.
+    MayCarryGuests,
+    /// Its power-off would have to wait for this block.
+    MayWait(BlockView),
+    /// One of its guests cannot leave.
+    GuestStays { why: &'s str },
+}
+
+/// A power-off that is due to be announced.
+struct Announcement<'s> {
+    status: &'s Status,
+    host: &'s HostView,
+    /// The last reason of the host, and when it ends.
+    reason: &'s ReasonView,
+    end: Timestamp,
+}
+
+/// Announces that a host will be powered off within half an hour, other than at the end of a
+/// window. That is a warning only if it may interrupt somebody's work.
+pub(super) fn power_off_alert(host: &HostView, status: &Status) -> Option<Alert> {
+    let announcement = Announcement::of(host, status)?;
+    let key = AlertTopic::Sleeps.of(host);
+    let alert = happened(key, AlertKind::Hosts, announcement.severity(), announcement.wording());
+    Some(Alert { after: announcement.confirmed_after(), is_forecast: true, ..alert })
+}
+
+/// The time at which a notification says that `host` will be powered off, and for how long the
+/// status must show that time before the notification is sent.
+pub fn announced_power_off(host: &HostView, status: &Status) -> Option<(Timestamp, Duration)> {
+    let announcement = Announcement::of(host, status)?;
+    match announcement.prospect() {
+        Prospect::NoLongerNeeded | Prospect::ReasonEnds => {
+            Some((announcement.end, announcement.confirmed_after()))
+        }
+        Prospect::MayCarryGuests | Prospect::MayWait(_) | Prospect::GuestStays { .. } => None,
+    }
+}
+
+impl<'s> Announcement<'s> {
+    fn of(host: &'s HostView, status: &'s Status) -> Option<Announcement<'s>> {
+        if !is_powered_off_without_reason(host, status) {
+            return None;
+        }
+        let end = host.reasons_end()?;
+        let reason = host.reasons.iter().find(|reason| {
+            reason.until == Some(end)
+                && is_end_announced(&reason.code, reason.since, end, status.at)
+        })?;
+        let announcement = Announcement { status, host, reason, end };
+        // The limit of a use has a warning of its own.
+        let reaches_use_limit =
+            announcement.guests().any(|guest| use_limit_alert(guest, status).is_some());
+        if reaches_use_limit || announcement.has_user_finished() {
+            return None;
+        }
+        Some(announcement)
+    }
+
+    fn guests(&self) -> impl Iterator<Item = &'s GuestView> {
+        self.status.guests.iter().filter(|guest| guest.host == self.host.name)
+    }
+
+    fn has_use_ceased(&self) -> bool {
+        has_use_ceased(&self.reason.code, self.reason.since, self.end)
+    }
+
+    /// Whether the host is on for a guest, and that guest was shut down.
+    fn has_user_finished(&self) -> bool {
+        let mut leases = self.host.leases.iter();
+        let is_on_for_guest = self.reason.code == ReasonCode::GuestByHand
+            || self.has_use_ceased()
+            || leases.any(|lease| lease.guest.is_some() && lease.until == Some(self.end));
+        is_on_for_guest && self.guests().any(|guest| guest.left_off >= self.reason.since)
+    }
+
+    /// The guests that the power-off will stop, and in which somebody may be working.
+    fn interrupted_guests(&self) -> impl Iterator<Item = &'s GuestView> {
+        self.guests().filter(|guest| stops_with(guest, self.host) && self.may_be_used(guest))
+    }
+
+    fn may_be_used(&self, guest: &GuestView) -> bool {
+        match self.reason.code {
+            // The holder of the lease was told its end, so it matters only to a guest in use.
+            ReasonCode::LeaseAwake => guest.in_use.is_some(),
+            ReasonCode::Notice => guest.in_use.is_some() || self.host.was_asked_for,
+            ReasonCode::Knock => guest.in_use.is_some() || may_be_used_unseen(guest, self.host),
+            _ => {
+                let is_busy = guest.in_use.is_some_and(|in_use| in_use.over_at.is_none());
+                is_busy || !self.has_use_ceased()
+            }
+        }
+    }
+
+    /// What the power-off would have to wait for, as things stand.
+    fn delay(&self) -> Option<BlockView> {
+        if let SleepVerdict::Inhibited(block) = sleep_verdict(self.host, self.status) {
+            return Some(block.into());
+        }
+        let mut blocks = self.status.holds.iter();
+        blocks.find(|block| block.code.blocks_all() || block.code.stops_all_power_offs()).cloned()
+    }
+
+    fn prospect(&self) -> Prospect<'s> {
+        let name = &self.host.name;
+        let mut forecasts = self.status.forecasts.iter();
+        let staying = forecasts.find(|forecast| forecast.host == *name && forecast.stays);
+        if let Some(forecast) = staying {
+            Prospect::GuestStays { why: &forecast.sentence }
+        } else if let Some(block) = self.delay() {
+            Prospect::MayWait(block)
+        } else if self.status.night.iter().any(|carrier| carrier.host == *name) {
+            Prospect::MayCarryGuests
+        } else if self.reason.code == ReasonCode::Notice {
+            Prospect::NoLongerNeeded
+        } else {
+            Prospect::ReasonEnds
+        }
+    }
+
+    fn severity(&self) -> Severity {
+        // Other waits may end at any moment, and no host goes off unannounced.
+        let waits_long = self
+            .delay()
+            .is_some_and(|block| block.code == BlockCode::ZfsScan || block.code.is_lasting());
+        let may_cut_off_work = if waits_long {
+            self.interrupted_guests().any(|guest| guest.in_use.is_some())
+        } else {
+            // A person who pressed the power button was never told when the host goes off.
+            self.reason.code == ReasonCode::ByHand || self.interrupted_guests().next().is_some()
+        };
+        if may_cut_off_work { Severity::Warning } else { Severity::Remark }
+    }
+
+    /// For how long the status must show the power-off before it is announced.
+    fn confirmed_after(&self) -> Duration {
+        if self.reason.code == ReasonCode::Notice {
+            // A service that has just started needs a few turns to find every reason.
+            REASONS_FOUND_WITHIN
+        } else if self.has_use_ceased() {
+            // With a short `idle:`, even a brief pause comes close to the end.
+            BRIEF_PAUSE_IN_USE
+        } else {
+            AT_ONCE
+        }
+    }
+
+    fn wording(&self) -> Wording {
+        let name = &self.host.name;
+        let until = format!("{:.0}", self.end);
+        let to_keep_on = |sentence| Wording { sentence, remedy: self.how_to_keep_it_on() };
+        match self.prospect() {
+            Prospect::NoLongerNeeded => {
+                to_keep_on(format!("{name} is no longer needed and will be powered off at {until}"))
+            }
+            Prospect::ReasonEnds => to_keep_on(format!(
+                "{name} will be powered off at {until}. Until then it is on for this reason: {}",
+                self.reason.sentence
+            )),
+            Prospect::MayCarryGuests => to_keep_on(format!(
+                "{name} is due to be powered off at {until}, but it may have to stay on for guests \
+                 that no other host can take"
+            )),
+            Prospect::MayWait(block) => to_keep_on(format!(
+                "{name} is not needed after {until}, but its power-off may have to wait: {}",
+                block.sentence
+            )),
+            Prospect::GuestStays { why } => Wording {
+                sentence: format!("{name} is due to be powered off at {until}, but {why}"),
+                remedy: format!(
+                    "to let {name} sleep, shut that guest down; `spot why {name}` shows the other \
+                     remedies"
+                ),
+            },
+        }
+    }
+
+    fn how_to_keep_it_on(&self) -> String {
+        let command = format!("to keep it on longer, run spot up {}", self.host.name);
+        let would_in_use_help = self.reason.code != ReasonCode::AtWork
+            && self.interrupted_guests().any(|guest| !has_in_use(guest));
+        if would_in_use_help {
+            format!(
+                "{command}; with `in_use: wait` in its rule, a guest is not stopped while it is in \
+                 use"
+            )
+        } else {
+            command
+        }
+    }
+}
+
+/// Whether `spot` will try to power `host` off once its reasons have ended.
+fn is_powered_off_without_reason(host: &HostView, status: &Status) -> bool {
+    let has_bad_card = status.problems.iter().any(|problem| {
+        problem.code == BlockCode::Unproven && problem.host.as_ref() == Some(&host.name)
+    });
+    let is_sent_off = host.reasons.iter().any(|reason| reason.code == ReasonCode::LeaseRest);
+    status.mode == ModeCode::Act
+        && host.state == StateCode::On
+        && host.switchable()
+        && host.proven
+        && !matches!(sleep_verdict(host, status), SleepVerdict::Unread | SleepVerdict::NeededAgain)
+        && (is_sent_off || !has_bad_card)
+        && !status.holds.iter().any(|hold| hold.code == BlockCode::ClockUnsure)
+        && !host.draining
+}
+
+fn sleep_verdict<'s>(host: &HostView, status: &'s Status) -> &'s SleepVerdict {
+    status.coming_sleeps.get(&host.name).map_or(&SleepVerdict::Free, |sleep| &sleep.verdict)
+}
+
+/// Whether a guest runs on `host`, and its rule stops it when that host sleeps.
+fn stops_with(guest: &GuestView, host: &HostView) -> bool {
+    let otherwise = guest.rule.as_ref().map(|rule| &rule.otherwise);
+    host.guests.contains(&guest.vmid)
+        && matches!(otherwise, Some(OtherwiseCode::ShutDown | OtherwiseCode::Hibernate))
+}
+
+fn has_in_use(guest: &GuestView) -> bool {
+    guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
+}
+
+/// Whether a lease of `host` may be for this guest, and no rule watches its use.
+fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
+    host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
+        && !has_in_use(guest)
+}
+
+/// Warns that a guest may be interrupted within half an hour, although its use goes on.
+pub(super) fn use_limit_alert(guest: &GuestView, status: &Status) -> Option<Alert> {
+    let in_use = guest.in_use?;
+    if status.mode != ModeCode::Act {
+        return None;
+    }
+    let limit = in_use.limit.filter(|limit| *limit <= status.at + NOTICE_BEFORE_SLEEP)?;
+    if in_use.over_at.is_some_and(|over_at| over_at <= limit) {
+        return None;
+    }
+    let GuestView { host, vmid, .. } = guest;
+    let wording = Wording {
+        sentence: format!(
+            "guest {vmid} on {host} is still in use, but spot waits for it only until {limit:.0}"
+        ),
+        remedy: format!(
+            "to keep it running, run spot up --guest {vmid}; `at_most` under `in_use` sets this \
+             limit"
+        ),
+    };
+    let key = AlertKey {
+        topic: AlertTopic::Sleeps,
+        host: Some(host.to_string()),
+        guest: Some(vmid.to_string()),
+        part: None,
+    };
+    Some(Alert { is_forecast: true, ..happened(key, AlertKind::Hosts, Severity::Warning, wording) })
+}
