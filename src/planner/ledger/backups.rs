@@ -63,6 +63,12 @@ pub struct RunningBackup {
 }
 
 impl BackupSlot {
+    /// PVE may have passed its time before `spot` has: PVE has its own clock, and its answer comes
+    /// a moment after `now`.
+    fn has_fallen_due(&self, now: Timestamp, last_due: &BTreeMap<String, Timestamp>) -> bool {
+        self.at <= now || last_due.get(&self.job) == Some(&self.at)
+    }
+
     fn fits(&self, host: &HostName, started: Timestamp) -> bool {
         let here = self.node.as_ref().is_none_or(|node| node == host);
         here && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
@@ -96,7 +102,7 @@ impl Backups {
             }
         }
         // A future run that is no longer announced was cancelled or postponed.
-        self.slots.retain(|slot| slot.at <= now && slot.at + KEPT > now);
+        self.slots.retain(|slot| slot.has_fallen_due(now, &self.last_due) && slot.at + KEPT > now);
         for job in jobs {
             let (Some(storage), Some(at)) = (&job.storage, job.next_run) else { continue };
             if !self.slots.iter().any(|slot| slot.job == job.id && slot.at == at) {
@@ -144,10 +150,9 @@ impl Backups {
 
     /// Jobs that are due and that PVE's scheduler may not have begun yet.
     pub fn awaited(&self, now: Timestamp) -> impl Iterator<Item = (&BackupJob, Timestamp)> {
-        let due = self
-            .slots
-            .iter()
-            .filter(move |slot| slot.at <= now && now < slot.at + ALL_BEGUN_WITHIN);
+        let due = self.slots.iter().filter(move |slot| {
+            slot.has_fallen_due(now, &self.last_due) && now < slot.at + ALL_BEGUN_WITHIN
+        });
         due.filter_map(|slot| {
             let job = self.jobs.iter().find(|job| job.id == slot.job && job.enabled)?;
             Some((job, slot.at))
