@@ -225,19 +225,53 @@ impl<'a> Run<'a> {
     fn task_on(self, host: &HostName, tasks: &'a [ObservedTask]) -> Option<&'a ObservedTask> {
         let mut tasks = Vec::from_iter(tasks.iter().filter(|task| self.is_followed_by(task, host)));
         tasks.sort_by_key(|task| (task.started, &task.upid));
-        let first = tasks.first()?.started;
-        let runs = Vec::from_iter(last_runs(self.ctx).filter(|run| run.covers(host)));
-        let is_on_time = |run: &Run<'_>, at| (run.due..run.due + ALL_BEGUN_WITHIN).contains(&at);
-        let together = Vec::from_iter(runs.iter().filter(|run| run.due == self.due));
-        let begun = tasks.iter().filter(|task| task.started < first + ALL_BEGUN_WITHIN).count();
-        if together.len() > 1 && begun == together.len() {
-            return tasks
-                .get(together.iter().filter(|run| run.job.id < self.job.id).count())
-                .copied();
+        let all_begun = tasks.first()?.started + ALL_BEGUN_WITHIN;
+        let begun = tasks.partition_point(|task| task.started < all_begun);
+        let runs = Vec::from_iter(last_runs(self.ctx).filter(|run| run.starts_task_on(host)));
+        let together = Vec::from_iter(runs.iter().filter(|run| self.begins_with(**run, host)));
+        if together.len() > 1 {
+            if begun == together.len() {
+                let position = together.iter().filter(|run| run.job.id < self.job.id).count();
+                return tasks.get(position).copied();
+            }
+            if begun < together.len() && self.ctx.replan_if_future(all_begun) {
+                return None;
+            }
         }
-        tasks.into_iter().filter(|task| self.has_all_guests(task)).find(|task| {
-            is_on_time(&self, task.started) || !runs.iter().any(|run| is_on_time(run, task.started))
+        let is_on_time = |run: &Run<'_>, at| (run.due..run.due + ALL_BEGUN_WITHIN).contains(&at);
+        let mut candidates = tasks.into_iter().filter(|task| {
+            let is_of_later_job = !is_on_time(&self, task.started)
+                && runs.iter().any(|run| is_on_time(run, task.started));
+            self.has_all_guests(task) && !is_of_later_job
+        });
+        let first = candidates.next()?;
+        let rivals = candidates.filter(|task| together.len() > 1 && task.started < all_begun);
+        // Of tasks that cannot be told apart, a success must not hide a failure.
+        [first].into_iter().chain(rivals).min_by_key(|task| match task.succeeded() {
+            Some(false) => 0,
+            None => 1,
+            Some(true) => 2,
         })
+    }
+
+    /// A job for all guests starts a task even on a host where it covers none of them.
+    fn starts_task_on(self, host: &HostName) -> bool {
+        let is_for_all = matches!(self.job.whose, BackupSelection::AllBut(_));
+        let runs_there = self.job.node.as_ref().is_none_or(|node| node == host);
+        (is_for_all && runs_there) || self.covers(host)
+    }
+
+    /// Whether PVE starts this run and the `other` at the same time on `host`.
+    fn begins_with(self, other: Run<'_>, host: &HostName) -> bool {
+        if self.is_caught_up_on(host) { other.is_caught_up_on(host) } else { other.due == self.due }
+    }
+
+    /// Whether `host` slept through this run, so that PVE repeats it after the boot.
+    fn is_caught_up_on(self, host: &HostName) -> bool {
+        let record = self.ctx.ledger.host(host);
+        self.job.repeats
+            && record.power_offs.back().is_none_or(|left| *left < self.due)
+            && record.booted > Some(self.due)
     }
 
     /// Whether `task` is a backup on `host` since this run was due. Both times are by PVE's clock.
@@ -250,20 +284,32 @@ impl<'a> Run<'a> {
         task.guest.is_none_or(|only| self.guests_on(&task.host).iter().all(|guest| *guest == only))
     }
 
-    /// Whether the owner has repeated the run. With several jobs for one host, nothing shows which
-    /// of them that was.
+    /// Whether the owner has repeated the run. With several jobs for the guests of one host,
+    /// nothing shows which of them that was.
     fn was_repeated_on(self, host: &HostName) -> bool {
-        let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
-        let mut others =
-            self.ctx.ledger.backups.jobs.iter().filter(|job| job.enabled && job.id != self.job.id);
+        let jobs = self.ctx.ledger.backups.jobs.iter();
+        let others = jobs.filter(|job| job.enabled && job.id != self.job.id);
+        let mut others = others.map(|job| Run { job, ..self });
         // The task of a job for one guest bears its number, so one without it is for other guests.
         let is_for_one =
             matches!(&self.job.whose, BackupSelection::Only(named) if named.len() == 1);
-        let fits = |task: &ObservedTask| {
-            self.has_all_guests(task) && (task.guest.is_some() || !is_for_one)
+        let is_repetition = |task: &ObservedTask| {
+            let may_be_foreign =
+                || is_for_one || others.clone().any(|other| other.may_have_started(task));
+            self.has_all_guests(task) && (task.guest.is_some() || !may_be_foreign())
         };
-        tasks.any(|task| task.succeeded() == Some(true) && fits(task))
-            && !others.any(|job| Run { job, ..self }.covers(host))
+        let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
+        tasks.any(|task| task.succeeded() == Some(true) && is_repetition(task))
+            && !others.any(|other| other.covers(host))
+    }
+
+    /// Whether PVE's scheduler may have started `task` for any run of this job.
+    fn may_have_started(self, task: &ObservedTask) -> bool {
+        let is_on_time = || {
+            let due = self.job.run_after(task.started - ALL_BEGUN_WITHIN, self.ctx.policy.zone());
+            due.is_none_or(|due| due <= task.started)
+        };
+        self.starts_task_on(&task.host) && (self.job.repeats || is_on_time())
     }
 }
 
