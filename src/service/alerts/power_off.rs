@@ -106,16 +106,27 @@ impl<'s> Announcement<'s> {
     }
 
     fn may_be_used(&self, guest: &GuestView) -> bool {
+        // A person who types looks idle, so the measurement alone is trusted only if the guest's
+        // rule relies on it, or the host goes off at about its usual time.
+        if guest.in_use.is_none() && (has_in_use(guest) || self.is_at_usual_time()) {
+            return false;
+        }
         match self.reason.code {
             // The holder of the lease was told its end, so it matters only to a guest in use.
             ReasonCode::LeaseAwake => guest.in_use.is_some(),
             ReasonCode::Notice => guest.in_use.is_some() || self.host.was_asked_for,
-            ReasonCode::Knock => guest.in_use.is_some() || may_be_used_unseen(guest, self.host),
+            ReasonCode::Knock => guest.in_use.is_some() || may_be_leased(guest, self.host),
             _ => {
                 let is_busy = guest.in_use.is_some_and(|in_use| in_use.over_at.is_none());
                 is_busy || !self.has_use_ceased()
             }
         }
+    }
+
+    /// A window that was cut short, so that the host gets notice, does not end at its usual time.
+    fn is_at_usual_time(&self) -> bool {
+        let sleep = self.status.coming_sleeps.get(&self.host.name);
+        self.reason.code != ReasonCode::Notice && sleep.is_some_and(|sleep| sleep.follows_window)
     }
 
     /// What the power-off would have to wait for, as things stand.
@@ -247,10 +258,9 @@ fn has_in_use(guest: &GuestView) -> bool {
     guest.rule.as_ref().is_some_and(|rule| rule.has_in_use)
 }
 
-/// Whether a lease of `host` may be for this guest, and no rule watches its use.
-fn may_be_used_unseen(guest: &GuestView, host: &HostView) -> bool {
+/// Whether a lease of `host` may be for this guest.
+fn may_be_leased(guest: &GuestView, host: &HostView) -> bool {
     host.leases.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest.vmid))
-        && !has_in_use(guest)
 }
 
 /// Warns that a guest may be interrupted within half an hour, although its use goes on.

@@ -35,6 +35,8 @@ const READ_AGAIN_AFTER: Duration = Duration::from_mins(5);
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ComingSleep {
     pub verdict: SleepVerdict,
+    /// It comes within half an hour after the end of a window, and so at about the usual time.
+    pub follows_window: bool,
     next_read: Timestamp,
     /// Set while answers are missing.
     asked_at: Option<Timestamp>,
@@ -42,7 +44,7 @@ pub struct ComingSleep {
 
 impl ComingSleep {
     fn new(verdict: SleepVerdict, next_read: Timestamp) -> ComingSleep {
-        ComingSleep { verdict, next_read, asked_at: None }
+        ComingSleep { verdict, follows_window: false, next_read, asked_at: None }
     }
 }
 
@@ -68,9 +70,15 @@ pub(in crate::plan) fn report(ctx: &PlanContext<'_>, before: &ComingSleeps) -> C
         } else {
             of_host(ctx, host, end, before.get(host))?
         };
-        Some((host.clone(), sleep))
+        let follows_window = follows_window(ctx, host, end);
+        Some((host.clone(), ComingSleep { follows_window, ..sleep }))
     });
     sleeps.collect()
+}
+
+fn follows_window(ctx: &PlanContext<'_>, host: &HostName, end: Timestamp) -> bool {
+    let window = ctx.policy.opening(host, end - NOTICE_BEFORE_SLEEP, &[]);
+    window.and_then(|(_, window)| window.closes).is_some_and(|closes| closes <= end)
 }
 
 fn of_host(
