@@ -36,6 +36,14 @@ fn a_stopped_guest_is_no_news_on_another_host() {
 }
 
 #[test]
+fn each_stop_of_a_guest_is_told_once_and_is_never_over() {
+    let sent = lines("a-guest-that-is-shut-down-is-told-once", ") guest 160 was shut down");
+    let days = Vec::from_iter(sent.iter().map(|(minute, _)| minute / (24 * 60)));
+    assert_eq!(days, [0, 2], "{sent:?}");
+    assert!(sent.iter().all(|(_, what)| what.starts_with("(remark)")), "{sent:?}");
+}
+
+#[test]
 fn the_remedy_for_a_missed_backup_names_every_step() {
     let sent = lines("a-missed-backup-is-repeated-on-a-frozen-host", "Run now");
     let [(_, warning)] = &sent[..] else { panic!("{sent:?}") };

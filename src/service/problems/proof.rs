@@ -111,9 +111,13 @@ pub(super) fn ending(
             // If another host has brought the votes, there is no all-clear about this one.
             (suffice && is_in(StateCode::On), suffice && !is_retried)
         }
+        // It is told once for each stop, however often its host sleeps meanwhile. The person who
+        // starts it again needs no all-clear.
+        Proof::GuestRuns if problem.code == BlockCode::GuestOff => {
+            (false, guest.is_some_and(|guest| has_run_since(guest, problem.since)))
+        }
         Proof::GuestRuns => {
-            let left_off = guest.and_then(|guest| guest.left_off);
-            let is_chosen = left_off > Some(problem.since) || problem.code == BlockCode::GuestOff;
+            let is_chosen = guest.and_then(|guest| guest.left_off) > Some(problem.since);
             (guest.is_some_and(|guest| guest.status == RunCode::Running), is_set_aside || is_chosen)
         }
         Proof::DoorListens => {
@@ -129,6 +133,11 @@ pub(super) fn ending(
     let was_never_raised = problem.raised.is_none();
     let dropped = (is_dropped || is_removed || was_never_raised).then_some(Ending::Dropped);
     is_solved.then_some(Ending::Solved).or(dropped)
+}
+
+/// Whether a guest that was left off at that time has been started since.
+fn has_run_since(guest: &GuestView, since: Timestamp) -> bool {
+    guest.status == RunCode::Running || guest.put_away.is_some() || guest.left_off > Some(since)
 }
 
 /// The problems that this observation cannot show, because it lacks the answer that they rest on.
