@@ -238,7 +238,7 @@ pub fn is_given_up(record: &UpkeepRecord, chore: Chore, now: Timestamp) -> bool 
 /// What is new of pools and certificates, and the windows in which a host has been woken or is on.
 pub(crate) fn changes(facts: &Facts<'_>) -> Vec<Entry> {
     let mut entries = Vec::new();
-    for host in facts.policy.hosts().keys().filter(|host| !facts.is_always_on(host)) {
+    for host in facts.policy.hosts().keys() {
         let record = facts.ledger.host(host);
         for UpkeepWindow { host, chore, opens, closes } in in_force(facts, host) {
             let is_tried = record.member || record.last_wake_packet >= Some(opens);

@@ -68,9 +68,13 @@ pub(super) fn ending(
     if problem.fault && is_retried {
         return None;
     }
-    // Only hosts that may sleep are checked for these, so nothing was seen to be done.
-    let is_upkeep = matches!(problem.code, BlockCode::CertificateEnds | BlockCode::ScrubOverdue);
-    if is_upkeep && !host.is_some_and(HostView::may_sleep) {
+    // Nothing was seen to be done on a host that is no longer checked.
+    let is_unchecked = match problem.code {
+        BlockCode::CertificateEnds => host.is_none_or(|host| host.tier.is_none()),
+        BlockCode::ScrubOverdue => !host.is_some_and(HostView::may_sleep),
+        _ => false,
+    };
+    if is_unchecked {
         return Some(Ending::Dropped);
     }
     let is_set_aside =

@@ -1,12 +1,12 @@
-//! Keeps track of the pools and certificates of hosts that sleep, and warns of an overdue scrub or
-//! a certificate that is about to expire.
+//! Keeps track of the certificates of all hosts and the pools of those that sleep, and warns of an
+//! overdue scrub or a certificate that needs the owner.
 
 use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::list;
 use spot_model::upkeep::{Certificate, CertificateIssuer, ScanKind};
-use spot_model::{HostName, Question};
+use spot_model::{HostName, Question, Tier};
 use spot_policy::Host;
 
 use crate::ledger::upkeep::{Chore, PoolRecord, UpkeepRecord};
@@ -23,18 +23,20 @@ const SHORT_READ_INTERVAL: Duration = Duration::from_mins(10);
 /// The start of a host's guests comes first.
 const READ_AFTER_READY: Duration = Duration::from_mins(2);
 
-/// The warnings about all hosts that `spot` puts to sleep.
+/// The warnings about all hosts of the policy.
 pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
     let mut found = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
-        if ctx.is_always_on(host) || ctx.seen.is_machine(host) {
+        if ctx.seen.is_machine(host) {
             continue;
         }
         ask(ctx, host, settings);
         let record = ctx.ledger.host(host);
-        if !record.power_offs.is_empty() {
-            found.extend(warnings(host, settings, &record.upkeep, ctx.now));
+        // Only a host that sleeps misses its scrubs because of `spot`.
+        if !ctx.is_always_on(host) && !record.power_offs.is_empty() {
+            found.extend(of_pools(host, settings, &record.upkeep, ctx.now));
         }
+        found.extend(of_certificates(host, settings, &record.upkeep, ctx.now));
     }
     found
 }
@@ -51,18 +53,19 @@ fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
     if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
         return;
     }
-    let health = &record.upkeep.health;
-    let awaits_scrub = health.running_scans().next().is_some()
-        || ctx.reasons(host).iter().any(|reason| reason.source == ReasonSource::Upkeep)
-        || of_pools(host, settings, &record.upkeep, ctx.now).is_some();
-    let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
-    for (question, is_awaited) in [
-        (Question::Pools(host.clone()), awaits_scrub),
-        (Question::Certificates(host.clone()), awaits_renewal),
-    ] {
+    let read = |question: Question, is_awaited: bool| {
         let is_watched = is_awaited || ctx.seen.gap(&question).is_some();
         ctx.ask_every(question, if is_watched { SHORT_READ_INTERVAL } else { READ_INTERVAL });
+    };
+    let health = &record.upkeep.health;
+    if !ctx.is_always_on(host) {
+        let awaits_scrub = health.running_scans().next().is_some()
+            || ctx.reasons(host).iter().any(|reason| reason.source == ReasonSource::Upkeep)
+            || of_pools(host, settings, &record.upkeep, ctx.now).is_some();
+        read(Question::Pools(host.clone()), awaits_scrub);
     }
+    let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
+    read(Question::Certificates(host.clone()), awaits_renewal);
 }
 
 /// What is overdue on one host.
@@ -104,13 +107,17 @@ fn of_certificates(
 ) -> Option<Blocked> {
     let in_vain = settings.upkeep && is_given_up(record, Chore::Renewal, now);
     let needs_owner = |certificate: &&Certificate| {
-        let gets_no_wake = in_vain || (settings.upkeep && certificate.pinned);
-        certificate.ends <= now + EXPIRY_WARNED_BEFORE || (gets_no_wake && is_due(certificate, now))
+        let is_left_to_owner = in_vain || certificate.pinned;
+        certificate.ends <= now + EXPIRY_WARNED_BEFORE
+            || (is_left_to_owner && is_due(certificate, now))
     };
     let certificates = record.health.certificates.iter().filter(needs_owner);
     let certificate = certificates.min_by_key(|certificate| certificate.ends)?;
     let (date, renewal) = (certificate.ends.strftime("%F"), renewal(host, certificate));
-    let wake_would_help = certificate.renewed_from().is_some() && !certificate.pinned && !in_vain;
+    let wake_would_help = settings.tier != Tier::Low
+        && certificate.renewed_from().is_some()
+        && !certificate.pinned
+        && !in_vain;
     let prevention = if wake_would_help { prevention(settings) } else { String::new() };
     Some(if certificate.ends <= now {
         blocked!("certificate_ends/expired", host, date, renewal, prevention)
@@ -121,9 +128,14 @@ fn of_certificates(
     })
 }
 
-/// Whether PVE or the owner should renew a certificate now.
+/// Whether PVE or the owner should do something about a certificate now. A pinned one needs the
+/// owner before PVE renews it, because `spot` would refuse the host afterwards.
 fn is_due(certificate: &Certificate, now: Timestamp) -> bool {
-    certificate.renewed_from().unwrap_or(certificate.ends - EXPIRY_WARNED_BEFORE) <= now
+    match certificate.renewed_from() {
+        Some(renewal) if certificate.pinned => renewal <= now + EXPIRY_WARNED_BEFORE,
+        Some(renewal) => renewal <= now,
+        None => certificate.ends <= now + EXPIRY_WARNED_BEFORE,
+    }
 }
 
 /// How the owner renews a certificate.
@@ -197,8 +209,8 @@ mod tests {
         for (issuer, pinned, first_day, remedy) in [
             (Cluster, false, 90, "pvecm updatecerts"),
             (Acme, false, 90, "pvenode acme cert renew"),
-            (Cluster, true, 86, "`ca`"),
-            (Acme, true, 70, "`certificate_name`"),
+            (Cluster, true, 76, "`ca`"),
+            (Acme, true, 60, "`certificate_name`"),
         ] {
             let mut record = UpkeepRecord::default();
             record.health.certificates.push(Certificate { issuer, ends: day(100), pinned });
