@@ -48,7 +48,7 @@ pub struct Alert {
     pub remedy: Text,
     /// It is sent once it has lasted for this long.
     pub after: Duration,
-    /// It is an event and not a state: it is sent however late, and has no end.
+    /// It is an event and not a state: once it is due it is sent however late, and has no end.
     pub is_event: bool,
     /// The event is still to come, so it is not sent once it is no longer expected.
     pub is_forecast: bool,
@@ -181,13 +181,25 @@ impl AlertTopic {
         }
     }
 
+    /// Whether it is an event, and not a state that the list of problems follows.
+    pub fn is_event(&self) -> bool {
+        use AlertTopic::*;
+        match self {
+            Blocked(code) => code.has(Flag::Event),
+            Lost | NoQuorum | Rescue | Trouble | PolicyRefused | PolicyUnreached => false,
+            PolicyTaken { .. } | FoundOn | CameBack | Sleeps | LeaseEnded { .. } => true,
+        }
+    }
+
     /// Whether only an observation of the cluster can show that it is over.
     pub fn needs_observation(&self) -> bool {
         !BlockCode::from(self.code()).has(Flag::Local)
     }
 }
 
-/// Older events were sent before the restart.
+/// A command that is undone within this time causes no notification.
+pub(crate) const UNDONE_WITHIN: Duration = Duration::from_mins(1);
+/// An older event is no news.
 const MAX_EVENT_AGE: Duration = Duration::from_mins(10);
 
 /// The events in this status. `began` is the first turn of the running service.
@@ -399,7 +411,8 @@ fn ended_lease_alert(host: &HostView, ended: &EndedLease) -> Alert {
     };
     let remedy = format!("if it is still needed, run spot up {name}");
     let key = AlertTopic::LeaseEnded { holder: by.clone() }.of(host);
-    happened(key, AlertKind::Hosts, severity, Wording { sentence, remedy })
+    let alert = happened(key, AlertKind::Hosts, severity, Wording { sentence, remedy });
+    Alert { after: UNDONE_WITHIN, ..alert }
 }
 
 /// A commit that changes when hosts run or where guests go, sent while it can still be reverted.

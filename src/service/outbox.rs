@@ -12,12 +12,14 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
-use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, events};
+use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, UNDONE_WITHIN, events};
 use super::problems::{SETTLED, TAKEN_ALONG};
 use jiff::Timestamp;
 use jiff::civil::Time;
 use jiff::tz::TimeZone;
 use serde::{Deserialize, Serialize};
+use spot_messages::Text;
+use spot_messages::problems::AT_ONCE;
 use spot_planner::status::{Problem, Status};
 
 /// How often the warnings that are still open are named.
@@ -72,7 +74,7 @@ impl NoticeContent {
     }
 }
 
-/// The problems that a channel has sent, so that it does not send them again after a restart.
+/// The problems and events that a channel has sent, so that it does not send them again after a restart.
 #[derive(Default, PartialEq, Serialize, Deserialize)]
 pub struct SentProblems(Vec<(AlertKey, AlertKind, SentAlert)>);
 
@@ -83,6 +85,39 @@ struct OpenAlert {
     /// It has gone because the thing was seen to work.
     is_solved: bool,
     notified: Option<SentAlert>,
+    /// It was sent before a restart, and has not been found since.
+    is_resumed: bool,
+}
+
+impl OpenAlert {
+    fn new(alert: Alert, since: Timestamp) -> OpenAlert {
+        OpenAlert { alert, since, gone: None, is_solved: false, notified: None, is_resumed: false }
+    }
+
+    /// Whether `alert` has the same key, but is another matter.
+    fn is_replaced_by(&self, alert: &Alert) -> bool {
+        // While the service was away, an event may have ended and another one begun.
+        let may_be_new =
+            alert.key.topic == AlertTopic::PolicyRefused || (self.is_resumed && alert.is_event);
+        may_be_new && self.alert.sentence != alert.sentence
+    }
+
+    /// Whether it is an event that is sent although the status no longer shows it. One that has
+    /// gone before it was due was undone.
+    fn is_owed(&self, now: Timestamp) -> bool {
+        let Alert { is_event, is_forecast, after, .. } = self.alert;
+        let was_due = self.gone.is_none() && self.since + after <= now;
+        is_event && !is_forecast && self.notified.is_none() && was_due
+    }
+
+    /// What is remembered of it across a restart. An event is recognised by its latest sentence.
+    fn receipt(&self) -> Option<SentAlert> {
+        let mut sent = self.notified.clone()?;
+        if self.alert.is_event {
+            sent.sentence.clone_from(&self.alert.sentence);
+        }
+        Some(sent)
+    }
 }
 
 /// An alert as the owner has read it.
@@ -149,9 +184,9 @@ impl Outbox {
     }
 
     pub fn sent(&self) -> SentProblems {
-        let problems = self.open.iter().filter(|(_, open)| !open.alert.is_event);
-        let sent = problems
-            .filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.notified.clone()?)));
+        let open = self.open.iter();
+        let sent =
+            open.filter_map(|(key, open)| Some((key.clone(), open.alert.kind, open.receipt()?)));
         SentProblems(sent.collect())
     }
 
@@ -160,22 +195,19 @@ impl Outbox {
         for (key, kind, notified) in sent.0 {
             self.incidents = self.incidents.max(notified.incident);
             let SentAlert { at: since, severity, sentence, .. } = notified.clone();
-            let (remedy, after, is_event, is_forecast) = Default::default();
             let alert = Alert {
                 key: key.clone(),
                 kind,
                 severity,
                 sentence,
-                remedy,
-                after,
-                is_event,
-                is_forecast,
+                remedy: Text::default(),
+                after: AT_ONCE,
+                is_event: key.topic.is_event(),
+                is_forecast: false,
                 cause: None,
             };
-            self.open.insert(
-                key,
-                OpenAlert { alert, since, gone: None, is_solved: false, notified: Some(notified) },
-            );
+            let open = OpenAlert::new(alert, since);
+            self.open.insert(key, OpenAlert { notified: Some(notified), is_resumed: true, ..open });
         }
     }
 
@@ -216,38 +248,35 @@ impl Outbox {
             .collect();
         let solved: BTreeSet<AlertKey> = status.solved.iter().map(AlertKey::from).collect();
         let is_observed = status.is_complete();
-        for (key, one) in &mut self.open {
-            let owed = one.alert.is_event && !one.alert.is_forecast && one.notified.is_none();
-            if standing.contains_key(key) || owed {
+        for (key, open) in &mut self.open {
+            if standing.contains_key(key) || open.is_owed(now) {
                 continue;
             }
-            one.is_solved |= solved.contains(key);
-            if one.alert.is_event && !is_observed {
-                one.gone = None;
+            open.is_solved |= solved.contains(key);
+            if open.alert.is_event && !is_observed {
+                open.gone = None;
             } else {
-                one.gone.get_or_insert(now);
+                open.gone.get_or_insert(now);
             }
         }
         let over = &mut self.over;
-        self.open.retain(|key, one| {
-            let settled = settled(one, now);
-            if settled && one.is_solved {
-                over.extend(one.notified.take().map(|notified| (key.clone(), (notified, now))));
+        self.open.retain(|key, open| {
+            let settled = settled(open, now);
+            if settled && open.is_solved {
+                over.extend(open.notified.take().map(|notified| (key.clone(), (notified, now))));
             }
             !settled
         });
         for (key, alert) in standing {
-            if let Some(one) = self.open.get_mut(&key) {
-                (one.gone, one.is_solved) = (None, false);
-                if key.topic == AlertTopic::PolicyRefused && one.alert.sentence != alert.sentence {
-                    (one.since, one.notified) = (now, None);
+            let has_room = self.open.len() < ALERTS_AT_MOST;
+            match self.open.get_mut(&key) {
+                Some(open) if open.is_replaced_by(&alert) => *open = OpenAlert::new(alert, now),
+                Some(open) => {
+                    let notified = open.notified.take();
+                    *open = OpenAlert { notified, ..OpenAlert::new(alert, open.since) };
                 }
-                one.alert = alert;
-            } else if self.open.len() < ALERTS_AT_MOST {
-                self.open.insert(
-                    key,
-                    OpenAlert { alert, since: now, gone: None, is_solved: false, notified: None },
-                );
+                None if has_room => drop(self.open.insert(key, OpenAlert::new(alert, now))),
+                None => {}
             }
         }
     }
@@ -304,14 +333,13 @@ impl Outbox {
 
     /// One notice with all new alerts, if any of them is due.
     fn begun(&mut self, now: Timestamp, quiet: bool) -> Option<NoticeContent> {
-        let due = |one: &OpenAlert, within: Duration| {
-            let news =
-                one.notified.as_ref().is_none_or(|notified| one.alert.severity > notified.severity);
-            let loud = !quiet || one.alert.severity == Severity::Urgent;
-            let stood = now.duration_since(one.since);
-            let left = jiff::SignedDuration::try_from(one.alert.after).unwrap_or_default() - stood;
-            let within = jiff::SignedDuration::try_from(within).unwrap_or_default();
-            news && loud && one.gone.is_none() && left <= within
+        let due = |open: &OpenAlert, within: Duration| {
+            let Alert { severity, after, .. } = open.alert;
+            let is_news = open.notified.as_ref().is_none_or(|sent| severity > sent.severity);
+            let is_loud = !quiet || severity == Severity::Urgent;
+            // Nothing is taken along while its cause may still be undone.
+            let must_last = after.saturating_sub(within).max(after.min(UNDONE_WITHIN));
+            is_news && is_loud && open.gone.is_none() && open.since + must_last <= now
         };
         if !self.open.values().any(|one| due(one, Duration::ZERO)) {
             return None;

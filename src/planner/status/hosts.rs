@@ -229,6 +229,14 @@ pub struct LeaseView {
     pub guest: Option<Vmid>,
 }
 
+/// The leases that others ended, unless `spot undo` has brought them back.
+fn ended_leases(record: &HostRecord) -> Vec<EndedLease> {
+    let is_back = |ended: &EndedLease| {
+        record.leases.iter().any(|lease| lease.by == ended.by && lease.tag.is_restored)
+    };
+    record.ended.iter().filter(|ended| !is_back(ended)).cloned().collect()
+}
+
 impl LeaseView {
     /// Those of `leases` that were asked for, the last to end first, followed by the pauses.
     pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseView> {
@@ -296,7 +304,7 @@ impl StatusInputs<'_> {
             holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
             lease: leases.first().cloned(),
             leases,
-            ended: record.ended.clone(),
+            ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
             guests: self
                 .seen
