@@ -82,7 +82,7 @@ pub fn backoff(ctx: &PlanContext<'_>, guest: Vmid, host: &HostName) -> PlanResul
 }
 
 /// A failure of a guest, unless a lease for it is newer.
-fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
+pub fn failed<'a>(ctx: &PlanContext<'a>, guest: Vmid, tried: AttemptKind) -> Option<&'a Failure> {
     ctx.ledger.guest(guest).failures.get(&tried).filter(|it| !asked_since(ctx, guest, it.at))
 }
 

@@ -1,5 +1,5 @@
 //! Guests that should run but do not, ten minutes after their host was ready: each is reported with
-//! its remedy.
+//! its remedy. So is one whose start has failed, while that is tried again.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -8,7 +8,8 @@ use jiff::Timestamp;
 use spot_messages::text;
 use spot_model::{HostName, Vmid};
 
-use crate::plan::constraints::rules::waits;
+use crate::ledger::AttemptKind;
+use crate::plan::constraints::rules::{failed, waits};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::{Blocked, Guest};
 
@@ -19,17 +20,32 @@ const HOST_READY_TIMEOUT: Duration = Duration::from_secs(900);
 
 /// The blocks for overdue guests. `known` has the blocks and moves of the other stages.
 pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
-    let blocked = known.blocked.iter().filter_map(|block| block.guest);
+    let blocked: BTreeSet<Vmid> = known.blocked.iter().filter_map(|block| block.guest).collect();
     let planned = known.moves.iter().filter_map(|planned| planned.purpose.guest());
     // It may have been started a moment ago, and PVE does not show it running yet.
     let open = ctx.ledger.operations.values().filter(|operation| operation.open());
     let begun = open.filter_map(|operation| operation.purpose.guest());
-    let explained: BTreeSet<Vmid> =
-        blocked.chain(planned).chain(begun).chain(ctx.in_flight_guests()).collect();
-    ctx.guests()
-        .filter(|guest| !explained.contains(&guest.vmid) && ctx.should_run(*guest))
-        .filter_map(|guest| block_if_overdue(ctx, guest))
-        .collect()
+    let under_way: BTreeSet<Vmid> = planned.chain(begun).chain(ctx.in_flight_guests()).collect();
+    let unexplained = ctx.guests().filter(|guest| !blocked.contains(&guest.vmid));
+    let blocks = unexplained.filter_map(|guest| {
+        if under_way.contains(&guest.vmid) {
+            block_if_retried(ctx, guest)
+        } else if ctx.should_run(guest) {
+            block_if_overdue(ctx, guest)
+        } else {
+            None
+        }
+    });
+    blocks.collect()
+}
+
+/// A failed start stays a block during the next try, so that no monitor reports a recovery.
+fn block_if_retried(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
+    let failure = failed(ctx, guest.vmid, AttemptKind::Guest)?;
+    awaited_on(ctx, guest)?;
+    let because = failure.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
+    let why = format!("its last request failed{because}; spot is trying again");
+    Some(waits(guest.vmid, &guest.host, why))
 }
 
 /// Every guest that should run now and does not, whatever the cause, with the host that wants it.
