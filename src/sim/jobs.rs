@@ -88,6 +88,12 @@ impl Job {
         }
     }
 
+    /// In PVE, `exclude` without `vmid` implies `all`.
+    fn is_for_all(&self) -> bool {
+        self.flag("all") == Some(true)
+            || (self.numbers("vmid").is_empty() && !self.numbers("exclude").is_empty())
+    }
+
     fn numbers(&self, key: &str) -> BTreeSet<u32> {
         let text = match self.entry.get(key) {
             Some(Value::String(text)) => text.clone(),
@@ -190,8 +196,13 @@ impl World {
     fn run_backup_on(&mut self, job: &Job, host: &HostName) {
         let storage = job.text("storage").and_then(|name| self.storages.get(name)).cloned();
         let guests = self.backed_up(job, host);
-        let Ok(many @ 1..) = u32::try_from(guests.len()) else { return };
+        let many = u32::try_from(guests.len()).expect("a host has few guests");
+        // A job for all guests starts a task even where it has none (`PVE/API2/VZDump.pm`).
+        if many == 0 && !job.is_for_all() {
+            return;
+        }
         match storage.as_ref().filter(|storage| !self.storage_active(storage, host)) {
+            None if many == 0 => self.back_up(host, guests, job.mode(), Duration::ZERO),
             None => {
                 let server = storage.as_ref().and_then(|storage| storage.file.served_by.as_ref());
                 if let Some(server) = server {
@@ -202,7 +213,7 @@ impl World {
             }
             Some(storage) => {
                 let name = storage.file.name.clone();
-                self.tally.backups_failed += 1;
+                self.tally.backups_failed += u32::from(many > 0);
                 self.backup_fails(host, &format!("could not activate storage '{name}'"));
             }
         }
@@ -211,8 +222,7 @@ impl World {
     /// The guests on `host` that a job backs up.
     fn backed_up(&self, job: &Job, host: &HostName) -> Vec<Vmid> {
         let (listed, without) = (job.numbers("vmid"), job.numbers("exclude"));
-        // In PVE, `exclude` without `vmid` implies `all`.
-        let all = job.flag("all") == Some(true) || (listed.is_empty() && !without.is_empty());
+        let all = job.is_for_all();
         let pool = job.text("pool");
         let here = self.guests().filter(|guest| guest.host == *host);
         let ours = here.filter(|guest| {
@@ -268,7 +278,8 @@ backups:
             .filter(|task| task["type"] == "vzdump")
             .map(|task| format!("{} {}", task["node"], task.get("status").unwrap_or(&json!("-"))))
             .collect();
-        let expected = ["\"a\" \"-\"", "\"b\" \"could not activate storage 'pbs'\""];
+        let expected =
+            ["\"a\" \"-\"", "\"b\" \"OK\"", "\"b\" \"could not activate storage 'pbs'\""];
         assert_eq!(reported, expected.map(str::to_owned).into());
         assert_eq!(get(&mut world, "/cluster/backup")[0]["next-run"], 1_767_679_200);
         world.advance_to(six + Duration::from_secs(660));
