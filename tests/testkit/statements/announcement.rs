@@ -118,6 +118,8 @@ enum Obstacle {
     Block(BlockCode, Option<Vmid>),
     /// One of its guests is in use.
     Use,
+    /// It keeps the vote, because another host has failed to wake.
+    NoSuccessor,
 }
 
 fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
@@ -133,8 +135,16 @@ fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
             || block.code.stops_all_power_offs()
     });
     let blocks = own.chain(others).map(|block| Obstacle::Block(block.code.clone(), block.guest));
-    let is_used = host.reasons.iter().any(|reason| reason.code == ReasonCode::AtWork);
-    blocks.chain(is_used.then_some(Obstacle::Use)).collect()
+    let mut found = Vec::from_iter(blocks);
+    let is_on_for = |code| host.reasons.iter().any(|reason| reason.code == code);
+    if is_on_for(ReasonCode::AtWork) {
+        found.push(Obstacle::Use);
+    }
+    let has_failed_wake = status.holds.iter().any(|block| block.code == BlockCode::WakeFailing);
+    if has_failed_wake && (is_on_for(ReasonCode::Votes) || is_on_for(ReasonCode::Rescue)) {
+        found.push(Obstacle::NoSuccessor);
+    }
+    found
 }
 
 /// Whether one of these requests takes a guest off `host`.

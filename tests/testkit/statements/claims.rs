@@ -6,7 +6,7 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::NOTICE_BEFORE_SLEEP;
 use spot_planner::status::week::Outlook;
-use spot_planner::status::{CommandWant, HostView, Published, StateCode};
+use spot_planner::status::{CommandWant, HostView, Published, ReasonView, StateCode};
 use spot_service::alerts::{self, AlertTopic, announced_power_off};
 
 /// A time that is corrected this soon, as in the first turns of a service, has misled nobody.
@@ -44,7 +44,7 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
         // A pause names the upkeep that interrupts it.
         let upkeep = published.upkeep.iter().filter(|window| window.host == host.name);
         let upkeep = upkeep.map(|window| window.opens);
-        let end = host.why().filter(|reason| reason.keeps_off()).and_then(|pause| pause.until);
+        let end = host.why().filter(|reason| reason.keeps_off()).and_then(holds_until);
         times.push((Kind::StaysOffUntil, end.map(|end| upkeep.fold(end, Ord::min))));
     }
     for block in host.holds.iter().filter(|block| block.is_retried()) {
@@ -64,6 +64,12 @@ pub(super) fn shown(host: &HostView, published: &Published) -> Vec<Claim> {
         heard_after,
     });
     in_status.chain(notified).collect()
+}
+
+/// The end of a pause, or the earlier time from which its sentence says that the host can be woken.
+fn holds_until(pause: &ReasonView) -> Option<Timestamp> {
+    let named = pause.sentence.split([' ', ')']).filter_map(|word| word.parse::<Timestamp>().ok());
+    Some(named.fold(pause.until?, Ord::min))
 }
 
 /// The end of a host's last reason, if that is a window and closes within half an hour.
