@@ -59,7 +59,7 @@ impl World {
         match self.ways().get(device) {
             Some(WayFile::Redfish(host)) => self.has_power(host),
             Some(WayFile::Plug(host)) => !self.devices.powerless.contains(host),
-            Some(WayFile::Assistant(_)) => true,
+            Some(WayFile::Assistant(_) | WayFile::Button(_)) => true,
             None => self.machines().any(|it| it.name.as_str() == device && it.answers(self.now)),
         }
     }
@@ -82,6 +82,7 @@ impl World {
             Some(WayFile::Plug(_)) if request.referer.is_none() => return None,
             Some(WayFile::Plug(host)) => self.tasmota(&host, request),
             Some(WayFile::Assistant(host)) => self.assistant(&host, request),
+            Some(WayFile::Button(host)) => Some(self.press_if_off(&host)),
             None if request.method == "POST"
                 && self.devices.machines[&name].file.refuses_shutdown =>
             {
@@ -167,6 +168,14 @@ impl World {
             _ => return None,
         };
         Some((200, body))
+    }
+
+    fn press_if_off(&mut self, host: &HostName) -> DeviceReply {
+        if self.phase(host) == Some(Phase::Off) {
+            self.tally.wakes += 1;
+            self.switch_on(host, "its button");
+        }
+        (200, json!({}))
     }
 
     fn tasmota(&mut self, host: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {

@@ -127,6 +127,9 @@ pub struct HostFile {
     /// Boots by itself when power returns.
     #[serde(default)]
     pub starts_with_power: bool,
+    /// A reverse proxy passes calls on to its API, and answers 502 while that cannot be reached.
+    #[serde(default)]
+    pub behind_proxy: bool,
     #[serde(default)]
     pub state: Power,
     /// Its processor; by default the same on all hosts.
@@ -229,6 +232,8 @@ pub enum WayFile {
     Plug(HostName),
     /// The same plug through Home Assistant, and so without a timer of its own.
     Assistant(HostName),
+    /// A URL that presses the power button of a host with a BMC, unless it is on, as a PiKVM does.
+    Button(HostName),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
@@ -612,6 +617,7 @@ impl WorldFile {
         let switches = self.switches();
         let fitted = |way: &WayFile| match way {
             WayFile::Assistant(host) => switches.contains(&WayFile::Plug(host.clone())),
+            WayFile::Button(host) => switches.contains(&WayFile::Redfish(host.clone())),
             WayFile::Redfish(_) | WayFile::Plug(_) => switches.contains(way),
         };
         if let Some((name, _)) = self.ways.iter().find(|(_, way)| !fitted(way)) {

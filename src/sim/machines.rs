@@ -92,7 +92,7 @@ impl ExternalDevices {
         for way in file.switches().into_iter().filter(|way| !file.ways.values().any(|it| it == way))
         {
             let name = match &way {
-                WayFile::Redfish(host) => format!("bmc-{host}"),
+                WayFile::Redfish(host) | WayFile::Button(host) => format!("bmc-{host}"),
                 WayFile::Plug(host) | WayFile::Assistant(host) => format!("plug-{host}"),
             };
             devices.ways.insert(name, way);

@@ -158,6 +158,18 @@ impl<C: SimClock> MemoryTransport<C> {
         self.world.lock().expect("no code panics while it holds the world").now()
     }
 
+    /// The reply of the proxy in front of `host`, if it has one that cannot reach it.
+    fn reply_of_proxy(&self, host: &HostName) -> Option<Reply> {
+        let world = self.world.lock().expect("no code panics while it holds the world");
+        let is_behind_proxy = world.host(host).is_some_and(|host| host.behind_proxy);
+        (is_behind_proxy && world.api_state(host) != ApiState::Answers).then(|| Reply {
+            status: 502,
+            reason: "Bad Gateway".into(),
+            date: Some(world.now()),
+            body: b"<html><body><h1>502 Bad Gateway</h1></body></html>".to_vec(),
+        })
+    }
+
     fn boot_of(&self, host: &HostName) -> Option<u64> {
         let world = self.world.lock().expect("no code panics while it holds the world");
         world.host(host).filter(|host| host.phase.api_answers()).map(|host| host.boot)
@@ -172,6 +184,10 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
 
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
         let began = self.clock.now().monotonic;
+        if let Some(reply) = self.reply_of_proxy(&call.to) {
+            self.clock.pass_until(began + REFUSAL_DELAY).await;
+            return Ok(reply);
+        }
         let before = self.boot_of(&call.to);
         let (takes, met) = self.meet(&call);
         self.clock.pass_until(began + takes.min(call.limit)).await;

@@ -139,6 +139,7 @@ pub struct Host {
     pub(crate) wol: CardSetting,
     pub(crate) wol_after_boot: CardSetting,
     pub(crate) starts_with_power: bool,
+    pub(crate) behind_proxy: bool,
     /// Counts boots; steps queued for an earlier boot are dropped.
     pub(crate) boot: u64,
     pub(crate) mains: bool,
@@ -221,6 +222,7 @@ impl Host {
             wol: file.wol,
             wol_after_boot: file.wol,
             starts_with_power: file.starts_with_power,
+            behind_proxy: file.behind_proxy,
             boot: 0,
             mains: true,
             booted_at: Timestamp::UNIX_EPOCH,

@@ -46,6 +46,14 @@ fn setup(world: &World) -> MachinesConfig {
                 let (firmware, url) = (PlugFirmware::Tasmota, url(name, HttpAuth::None));
                 plug(SwitchControl::Plug(SmartPlug { firmware, url, outlet: None }))
             }
+            WayFile::Button(_) => {
+                let press = HttpEndpoint { method: Method::Post, ..url(name, HttpAuth::None) };
+                let on = Some(PowerAction::Url(press));
+                let urls = SwitchUrls { on, off: None, state: None, meter: None };
+                let control = SwitchControl::Urls(Box::new(urls));
+                let button = HttpSwitch { control, off_below_milliwatts: None, bmc: None };
+                PowerDevice::Urls(Box::new(button))
+            }
             WayFile::Assistant(_) => {
                 let api = |path: &str| url(&format!("{name}/api/{path}"), HttpAuth::None);
                 let turn = |how: &str| HttpEndpoint {

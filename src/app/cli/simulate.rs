@@ -88,6 +88,10 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
             line(name, "redfish", &|_| format!("user: {BMC_USER}, password: {{ env: SPOT_TOKEN }}"))
         }
         WayFile::Plug(_) => line(name, "tasmota", &|_| "off_below: 5".into()),
+        WayFile::Button(_) => {
+            let (url, pin) = &serving.devices[name];
+            format!("  {name}: {{ on: {{ url: \"{url}\", method: POST }}, pins: [\"{pin}\"] }}\n")
+        }
         WayFile::Assistant(_) => {
             let (url, pin) = &serving.devices[name];
             let turn = |how: &str| {
