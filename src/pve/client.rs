@@ -31,7 +31,7 @@ pub const REQUEST_LIMIT: Duration = Duration::from_secs(10);
 /// Why a read failed. Its text is one clause that names the host.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum ReadError {
-    /// Never delivered.
+    /// Never delivered to PVE. A proxy in front of it may have answered.
     #[error("{0}")]
     Unreached(String),
     /// The certificate is not the expected one.
@@ -111,6 +111,9 @@ impl Client {
             TransportError::Untrusted(why) => ReadError::Untrusted(why),
             TransportError::Lost(why) => ReadError::Lost(why),
         })?;
+        if !is_from_pve(&reply) {
+            return Err(ReadError::Unreached(foreign_reply(to, &reply)));
+        }
         if reply.status != 200 {
             let sentence = refusal(to, &self.token, &path, &reply);
             return Err(ReadError::Refused { status: reply.status, sentence });
@@ -141,6 +144,10 @@ impl Client {
             },
             // The queried node could not connect to the node that the call is for.
             595 => RequestResult::Undelivered { sentence: refusal(to, &self.token, &path, &reply) },
+            // A proxy in front of PVE may have passed the call on before it lost the host.
+            502 | 504 if !is_from_pve(&reply) => {
+                RequestResult::Ambiguous { sentence: foreign_reply(to, &reply) }
+            }
             // The connection broke while the call was forwarded; it may have been carried out.
             596..=599 => {
                 RequestResult::Ambiguous { sentence: refusal(to, &self.token, &path, &reply) }
@@ -485,6 +492,27 @@ impl Client {
     }
 }
 
+/// Whether a reply may be PVE's own. A reverse proxy also answers while the host is off.
+fn is_from_pve(reply: &Reply) -> bool {
+    let body = reply.body.trim_ascii_start();
+    let is_web_page = body.starts_with(b"<");
+    let is_status_of_pve =
+        matches!(reply.status, 200 | 400 | 401 | 403 | 424 | 500 | 501 | 595..=599);
+    let has_envelope = || body.starts_with(b"{") && body.windows(6).any(|key| key == b"\"data\"");
+    !is_web_page && (is_status_of_pve || has_envelope())
+}
+
+/// One clause for a reply that is not PVE's.
+fn foreign_reply(to: &HostName, reply: &Reply) -> String {
+    let answer = format!("{} {}", reply.status, reply.reason.trim());
+    let answer = answer.trim_end();
+    if (300..400).contains(&reply.status) {
+        format!("{to} redirects elsewhere ({answer}); its URL must name PVE's own port 8006")
+    } else {
+        format!("{to} cannot be reached: a proxy or another server answers in its place ({answer})")
+    }
+}
+
 /// One clause for a reply other than 200: host, request, reason, and the remedy if it is known.
 fn refusal(to: &HostName, token: &str, path: &str, reply: &Reply) -> String {
     let text = wire::error_text(&reply.body).unwrap_or_else(|| reply.reason.trim().to_owned());
@@ -492,11 +520,7 @@ fn refusal(to: &HostName, token: &str, path: &str, reply: &Reply) -> String {
     match reply.status {
         401 => unauthorised(to, token, &text),
         403 => forbidden(to, token, &text),
-        301 | 302 | 307 | 308 => {
-            format!(
-                "{to} redirects {path} elsewhere ({text}); its URL must name PVE's own port 8006"
-            )
-        }
+        301 | 302 | 307 | 308 => foreign_reply(to, reply),
         501 => format!("{to} does not know this call: {text}"),
         595 => format!("{to} could not connect to the host it should forward to: {text}"),
         // The host runs the report itself and gives up after 30 s without output.
@@ -595,6 +619,26 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn a_host_counts_as_reached_only_if_pve_answers() {
+        let cases = [
+            (reply(502, "Bad Gateway", "<html><title>502 Bad Gateway</title></html>"), false),
+            (reply(502, "Bad Gateway", ""), false),
+            (reply(503, "Service Unavailable", "no available server"), false),
+            (reply(404, "Not Found", "404 page not found"), false),
+            (reply(302, "Found", ""), false),
+            (reply(200, "OK", "\n<!DOCTYPE html>"), false),
+            (reply(401, "Authentication failed!", ""), true),
+            (reply(595, "Connection refused", ""), true),
+            (reply(503, "Service Unavailable", r#"{"data":null}"#), true),
+        ];
+        for (reply, is_reached) in cases {
+            let client = Client::new(Says(Ok(reply.clone())), "spot@pve!spot".into());
+            let error = client.cluster_status(&"host1".into()).await.err();
+            assert_eq!(!matches!(error, Some(ReadError::Unreached(_))), is_reached, "{reply:?}");
+        }
+    }
+
+    #[tokio::test]
     async fn every_reply_to_a_post_is_success_failure_or_unclear() {
         let upid = "UPID:pve1:00000600:0008360B:6B03C034:qmigrate:100:root@pam!full:";
         let accepted = reply(200, "OK", &format!(r#"{{"data":"{upid}"}}"#));
@@ -608,6 +652,7 @@ mod tests {
             (Ok(reply(501, "Method not implemented", "")), "refused"),
             (Ok(reply(595, "Connection refused", "")), "undelivered"),
             (Ok(reply(596, "Connection timed out", "")), "ambiguous"),
+            (Ok(reply(502, "Bad Gateway", "<html>")), "ambiguous"),
             (Ok(reply(599, "Too many redirections", "")), "ambiguous"),
             (Err(TransportError::Unreached("refused".into())), "undelivered"),
             (Err(TransportError::Untrusted("other".into())), "undelivered"),

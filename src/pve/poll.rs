@@ -48,7 +48,7 @@ pub struct PollResult {
     gaps: Vec<Gap>,
     /// Hosts that did not answer, with the monotonic time of the next attempt.
     silent: Vec<(HostName, Duration)>,
-    /// Nothing answered at the address of a standalone host, not even with an error.
+    /// PVE did not answer at the address of a standalone host, not even with an error.
     unanswered: bool,
 }
 
