@@ -2,9 +2,9 @@
 //! reported its boot time.
 //!
 //! The first that applies: the watchdog of the HA manager reset it; `spot` woke it; it was off for
-//! ten minutes at most, which is a reboot or a short interruption; the power returned after an
-//! outage; otherwise it was switched on manually, and stays on for its `lease:`. A guest that is
-//! started manually also keeps its host on.
+//! ten minutes or its `boot_within` at most, which is a reboot or a short interruption; the power
+//! returned after an outage; otherwise it was switched on manually, and stays on for its `lease:`.
+//! A guest that is started manually also keeps its host on.
 
 use std::time::Duration;
 
@@ -95,8 +95,9 @@ fn awaits_an_uptime(facts: &Facts<'_>, host: &HostName) -> bool {
 
 fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Timestamp) -> bool {
     let went_down = off.is_unwanted() && booted + BOOT_MARGIN >= off.at;
+    let was_long = !was_a_short_break(facts, host, off, booted);
     // A machine also falls silent when only its service or its cable fails.
-    (went_down || !was_a_short_break(off, booted) || outage::fell_silent_on_battery(facts))
+    (went_down || was_long || outage::fell_silent_on_battery(facts))
         && !facts.seen.is_machine(host)
         && !failed_alone(facts, host, off)
         && !led_to_a_reset(facts, off)
@@ -207,21 +208,26 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
         Arrival::Resumed(BootCause::Watchdog)
     } else if was_woken(record, off, booted) {
         Arrival::Woken
-    } else if left_by_itself && was_a_short_break(off, booted) {
+    } else if left_by_itself && was_a_short_break(facts, host, off, booted) {
         Arrival::Resumed(BootCause::Reboot)
     } else if off.by == LeaveCause::OnBattery || power_came_back {
         Arrival::Resumed(BootCause::PowerBack)
     } else if facts.now < booted + SAME_OUTAGE_WITHIN && outage_may_be_reported(facts, off) {
         return None;
-    } else if off.by == LeaveCause::BySpot && was_a_short_break(off, booted) {
+    } else if off.by == LeaveCause::BySpot && was_a_short_break(facts, host, off, booted) {
         Arrival::SwitchedOn(BootCause::CameBack)
     } else {
         Arrival::SwitchedOn(BootCause::ByHand)
     })
 }
 
-fn was_a_short_break(off: OffRecord, booted: Timestamp) -> bool {
-    booted <= off.gone(booted) + RESTART_WITHIN
+fn was_a_short_break(
+    facts: &Facts<'_>,
+    host: &HostName,
+    off: OffRecord,
+    booted: Timestamp,
+) -> bool {
+    booted <= off.gone(booted) + facts.reboots_within(host)
 }
 
 fn was_woken(record: &HostRecord, off: OffRecord, booted: Timestamp) -> bool {

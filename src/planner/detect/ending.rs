@@ -6,7 +6,6 @@ use jiff::Timestamp;
 use spot_messages::{about, phrase};
 use spot_model::{HostName, Tier};
 
-use super::effects::SAME_OUTAGE_WITHIN;
 use crate::ledger::{BY_HAND, Entry, Lease, LeaseOrigin, Pause};
 use crate::reasons::lease::{ended, is_over, is_shut, stays_after};
 use crate::reasons::{Facts, door, outage, pause, ways};
@@ -34,8 +33,9 @@ fn quiet_door(entry: &Entry) -> Option<String> {
 /// `quiet_doors`.
 fn ended_leases(facts: &Facts<'_>, host: &HostName, quiet_doors: &[String]) -> Vec<Entry> {
     let record = facts.ledger.host(host);
-    let is_off_on_purpose = record.off.is_some_and(|off| off.at + SAME_OUTAGE_WITHIN <= facts.now)
-        && !may_be_an_outage(facts);
+    // Once the host is back, the time of its boot decides.
+    let is_off = record.off.is_some() && !record.member;
+    let is_off_on_purpose = is_off && !facts.may_be_rebooting(host) && !may_be_an_outage(facts);
     let has_ended = |lease: &Lease| {
         // Whether a manually started guest continues is decided when its host is back.
         let ends_with_host =

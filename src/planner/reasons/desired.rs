@@ -13,7 +13,7 @@ use super::pause::{ActivePause, pauses};
 use super::reason::{GuestScope, Reason};
 use super::time_off::{DelayedWindow, delayed_window};
 use super::{Rank, signal, ways};
-use crate::ledger::{Entry, HostRecord, Lease, PausedBy, RESTART_WITHIN, Wants};
+use crate::ledger::{Entry, HostRecord, Lease, PausedBy, Wants};
 
 /// Everything that decides whether one host is on.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -106,9 +106,8 @@ impl DesiredState {
             drained: drained.map(|mark| ReasonText::new(coded!(REASONS, "emptying", by = mark.by))),
             delayed_window: timed.and_then(|pause| delayed_window(facts, host, pause.until?)),
             pauses,
-            may_be_rebooting: facts
-                .shut_down_manually(host)
-                .is_some_and(|at| facts.now < at + RESTART_WITHIN),
+            may_be_rebooting: facts.shut_down_manually(host).is_some()
+                && facts.may_be_rebooting(host),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
             off_for_test_wake: ways::test_wants_it_off(facts, host),
         }

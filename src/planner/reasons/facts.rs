@@ -14,7 +14,7 @@ use spot_policy::{
 };
 
 use super::dependencies::Dependencies;
-use crate::ledger::{ConditionRecord, GuestRecord, Ledger};
+use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
 /// A guest that has just started takes up its memory within this time.
 const GROWS: Duration = Duration::from_secs(300);
@@ -347,6 +347,18 @@ impl<'a> Facts<'a> {
     /// Whether the power button of this host is ignored.
     pub fn enforced(&self, host: &HostName) -> bool {
         self.policy.host(host).is_some_and(|settings| settings.enforce)
+    }
+
+    /// If `host` boots within this time after it has left the cluster, it was only rebooted.
+    pub fn reboots_within(&self, host: &HostName) -> Duration {
+        let boot = self.policy.host(host).map(|settings| settings.boot_within);
+        boot.unwrap_or_default().max(RESTART_WITHIN)
+    }
+
+    /// Whether `host` has left so lately that it may only be rebooting.
+    pub fn may_be_rebooting(&self, host: &HostName) -> bool {
+        let off = self.ledger.host(host).off;
+        off.is_some_and(|off| self.now < off.gone(self.now) + self.reboots_within(host))
     }
 
     /// When it was shut down manually, if it has been off since.
