@@ -217,6 +217,11 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     (
+        "not_silent_yet/button",
+        "{host} may still be shutting down; spot switches it on a minute after it went silent",
+        "",
+    ),
+    (
         "shut_by_hand",
         "{host} was shut down manually; {ends}",
         "to wake it now: [spot up {host}]; to keep it off for a longer repair: [spot drain {host}]",
@@ -285,6 +290,11 @@ pub const ROWS: &[Row] = &[
         "wake_failing",
         "{host} did not come up after {times}; spot tries again whenever it is needed",
         "check its power, its `mac:`, and Wake-on-LAN in its firmware; reset it if it hangs; then [spot up {host}]",
+    ),
+    (
+        "wake_failing/unseen",
+        "{host} still does not answer after {times} to wake it; spot tries again whenever it is needed",
+        "check its power and its network; `spot doctor` shows why it does not answer",
     ),
     (
         "not_sent",

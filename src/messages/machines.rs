@@ -31,6 +31,11 @@ pub const ROWS: &[Row] = &[
         "write a policy: `{ name: backups-{host}, hosts: [{host}], for_backups: { storage: {storage} } }`",
     ),
     (
+        "not_sent/unseen",
+        "{host} is not switched on by {way}: it may be running, and then its power button would switch it off",
+        "if {host} is off, switch it on yourself",
+    ),
+    (
         "way_unknown",
         "{host} cannot be woken by {way}: `ways:` in spot.yaml has no power switch of that name",
         "add {way} under `ways:` in spot.yaml and reload spot; or correct `wake.by`",

@@ -424,6 +424,8 @@ pub struct Observation {
     /// When the turn began; later than `at` if it uses an earlier look that was late.
     pub turn_began: Moment,
     pub clock: ClockState,
+    /// Set by the service: when the machine that `spot` runs on booted, if that is known.
+    pub own_boot: Option<Timestamp>,
     /// How far each host's clock is ahead of the local one, by its latest reply.
     pub clocks: BTreeMap<HostName, SignedDuration>,
     /// The cluster's name, if it was read.
@@ -468,6 +470,7 @@ impl Observation {
             at,
             turn_began: at,
             clock: ClockState::Unknown,
+            own_boot: None,
             clocks: BTreeMap::new(),
             cluster: None,
             seen_from: None,

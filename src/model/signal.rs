@@ -17,6 +17,9 @@ pub const SIGNAL_COUNTS_ON: Duration = Duration::from_secs(15 * 60);
 /// begun is still judged by it.
 const PAST_KEPT: Duration = Duration::from_secs(2 * 86_400);
 
+/// How many times on battery are kept.
+const BATTERY_TIMES_KEPT: usize = 20;
+
 /// Whether a reading says that a UPS runs on its battery: `battery` from a NUT server, `On Battery`
 /// from Home Assistant. The latter also names the battery while the mains are there.
 pub fn on_battery(reading: &str) -> bool {
@@ -57,6 +60,15 @@ pub struct Period {
     pub value: f64,
 }
 
+/// A time in which a UPS said that it was on battery.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub struct BatteryTime {
+    /// `None` if it said so at its first reading.
+    pub from: Option<Timestamp>,
+    /// `None` until it says something else.
+    pub until: Option<Timestamp>,
+}
+
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Signal {
     /// The last value, and when it was read.
@@ -71,6 +83,8 @@ pub struct Signal {
     pub listed: Option<(Timestamp, Option<String>)>,
     /// It is read from a UPS.
     pub ups: bool,
+    /// The latest times in which its value was "on battery", the newest last.
+    pub battery_times: Vec<BatteryTime>,
     /// The longest time for which a condition on it must hold; earlier values are kept that long.
     pub delay: Duration,
 }
@@ -119,12 +133,28 @@ impl Signal {
     }
 
     fn set(&mut self, value: String, read: Timestamp, since: Timestamp) {
+        self.note_battery(on_battery(&value), since);
         // The value before the first reading is unknown.
         let last = self.last.replace((value.clone(), read));
         let last = last.map_or_else(String::new, |(last, _)| last);
         self.before.extend((last != value).then_some((last, since)));
         self.before.retain(|_, until| *until + SIGNAL_COUNTS_ON.max(self.delay) >= since);
         self.fault = None;
+    }
+
+    fn note_battery(&mut self, is_on_battery: bool, since: Timestamp) {
+        let lasting = self.battery_times.last_mut().filter(|time| time.until.is_none());
+        match (lasting, is_on_battery) {
+            (Some(time), false) => time.until = Some(since),
+            (None, true) => {
+                let from = self.last.is_some().then_some(since);
+                self.battery_times.push(BatteryTime { from, until: None });
+                if self.battery_times.len() > BATTERY_TIMES_KEPT {
+                    self.battery_times.remove(0);
+                }
+            }
+            (Some(_), true) | (None, false) => {}
+        }
     }
 
     fn fail(&mut self, why: String, at: Timestamp) {

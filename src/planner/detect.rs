@@ -33,6 +33,7 @@ use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, R
 use spot_policy::Policy;
 
 pub use self::arrival::own_outage;
+pub(crate) use self::effects::SAME_OUTAGE_WITHIN;
 pub use self::effects::apply;
 pub use self::hosts::READY_TWICE_APART;
 use self::outcome::{PendingRequest, outcome};
@@ -325,7 +326,11 @@ impl ChangeDetector<'_> {
 /// Why a purpose counts as fulfilled, if it does.
 fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
     match purpose {
-        Move::Wake(host) => ledger.host(host).ready.map(|_| format!("{host} is ready")),
+        Move::Wake(host) => {
+            // The journal still has a host as ready that fell silent with all others.
+            let is_ready = ledger.host(host).ready.is_some() && seen.is_member(host);
+            is_ready.then(|| format!("{host} is ready"))
+        }
         Move::PowerOff(host) => {
             let record = ledger.host(host);
             let done = match seen.is_machine(host) || seen.standalone.is_some() {

@@ -318,6 +318,7 @@ impl<S: Backend> Service<S> {
         let mut seen = self.backend.observe(&questions).await;
         let taken = taken.and_then(|()| self.check_clock(&mut seen));
         seen.is_dry_run = self.settings.mode == Mode::DryRun;
+        seen.own_boot = self.backend.booted();
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger(), zone);
         seen.doors = self.observed_doors(&seen);

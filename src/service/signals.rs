@@ -142,6 +142,9 @@ impl Signals {
         for signal in self.known().signals.values_mut() {
             correction.shift(signal.last.iter_mut().chain(&mut signal.fault).map(|(_, at)| at));
             correction.shift(signal.before.values_mut());
+            for time in &mut signal.battery_times {
+                correction.shift(time.from.iter_mut().chain(&mut time.until));
+            }
         }
     }
 

@@ -21,7 +21,7 @@ use crate::ledger::{
 
 /// What a host does this close to the beginning or the end of an outage, it does because of that.
 /// So a boot or a shutdown may turn out not to have been manual for this long.
-pub(super) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
+pub(crate) const SAME_OUTAGE_WITHIN: Duration = Duration::from_mins(10);
 /// A service that ran for less has observed almost nothing.
 const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
 /// PVE's result for a task whose process ended without one, as in a power cut.

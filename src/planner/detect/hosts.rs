@@ -98,7 +98,7 @@ impl ChangeDetector<'_> {
             false => self.stopped_in_order(host, self.ledger.host(host), back),
         };
         let requested = self.power_off_requested_at(host);
-        let leaving = self.leave_cause(host, requested.is_some(), shutdown_began.is_some());
+        let leaving = self.leave_cause(host, requested.is_some(), shutdown_began);
         let by_others = requested.is_none() && leaving != LeaveCause::BeforeFirstLook;
         let timed_from = requested.filter(|_| leaving == LeaveCause::BySpot);
         let left = Entry::HostLeft {
@@ -114,16 +114,25 @@ impl ChangeDetector<'_> {
     }
 
     /// The first case that applies.
-    fn leave_cause(&self, host: &HostName, was_requested: bool, was_orderly: bool) -> LeaveCause {
+    fn leave_cause(
+        &self,
+        host: &HostName,
+        was_requested: bool,
+        shutdown_began: Option<Timestamp>,
+    ) -> LeaveCause {
+        let began_on_battery = shutdown_began.is_some_and(|at| self.was_on_battery(host, at));
         if self.ledger.host(host).presence() == Presence::Unseen {
             LeaveCause::BeforeFirstLook
+        } else if began_on_battery && !was_requested {
+            // That is the work of the UPS, which may well take the quorum with it.
+            LeaveCause::OnBattery
         } else if !self.sees_majority() && !self.seen.is_machine(host) {
             // Only the majority can tell an orderly leave; until then the host counts as lost.
             LeaveCause::Vanished
         } else if was_requested {
             LeaveCause::BySpot
-        } else if was_orderly {
-            self.cause_of_orderly_leave(host)
+        } else if shutdown_began.is_some() {
+            LeaveCause::ByOthers
         } else if self.is_standalone_in_an_outage(host) {
             // No other host keeps the tasks of a standalone one, so only the UPS explains its end.
             LeaveCause::OnBattery
@@ -135,18 +144,13 @@ impl ChangeDetector<'_> {
         }
     }
 
-    /// A shutdown on battery is the work of the UPS, so it does not count as a manual shutdown.
-    fn cause_of_orderly_leave(&self, host: &HostName) -> LeaveCause {
-        if self.on_battery(host) { LeaveCause::OnBattery } else { LeaveCause::ByOthers }
-    }
-
     /// A lost host may have shut down in order while there was no quorum. Only a quorate cluster
     /// can tell, so its leave is judged again now.
     fn judge_leave_again(&mut self, host: &HostName) {
         let orderly = self.ledger.host(host).off.filter(|off| off.in_order);
         let (leaving, began) = match (self.power_off_requested_at(host), orderly) {
             (Some(_), _) => (LeaveCause::BySpot, None),
-            (None, Some(off)) => (self.cause_of_orderly_leave(host), Some(off.at)),
+            (None, Some(off)) => (LeaveCause::ByOthers, Some(off.at)),
             (None, None) => return,
         };
         self.note(Entry::HostLeft {
@@ -186,7 +190,7 @@ impl ChangeDetector<'_> {
             let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
             facts.is_always_on(host) || storage::in_use(&facts, host)
         });
-        (!needed || self.on_battery(host)).then_some(self.at)
+        (!needed || self.was_on_battery(host, self.at)).then_some(self.at)
     }
 
     fn is_standalone(&self, host: &HostName) -> bool {
@@ -194,11 +198,13 @@ impl ChangeDetector<'_> {
     }
 
     fn is_standalone_in_an_outage(&self, host: &HostName) -> bool {
-        self.is_standalone(host) && (self.on_battery(host) || outage::any_ups_on_battery(self.seen))
+        let fell_silent = self.ledger.unseen_since().unwrap_or(self.at);
+        self.is_standalone(host) && self.was_on_battery(host, fell_silent)
     }
 
-    fn on_battery(&self, host: &HostName) -> bool {
-        self.policy.is_some_and(|policy| outage::mains_fail(policy, &self.ledger, self.seen, host))
+    fn was_on_battery(&self, host: &HostName, at: Timestamp) -> bool {
+        let Some(policy) = self.policy else { return false };
+        outage::was_on_battery(policy, &self.ledger, self.seen, host, at)
     }
 
     /// When the orderly stop of its guests began, if that was the last thing the host did before it

@@ -8,7 +8,7 @@ use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;
-use crate::ledger::{AttemptKind, Entry, Presence};
+use crate::ledger::{AttemptKind, Entry, LeaveCause, Presence};
 use crate::reasons::{Facts, wake_card};
 
 /// A test wake requires this much silence before the first packet: the host may still have been
@@ -26,6 +26,11 @@ fn kernel_starts_within(settings: &Host) -> Duration {
 
 /// What a host has proven that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
+    // A host that was lost unseen may have had a power cut, and have started with the power.
+    let off = facts.ledger.host(host).off;
+    if off.is_some_and(|off| off.by == LeaveCause::Vanished && off.gone.is_none()) {
+        return Vec::new();
+    }
     let open_wake = facts.ledger.waking(host);
     let proving = open_wake.filter(|wake| is_caused_by(facts, host, wake, booted));
     let (mut entries, print) = match proving {

@@ -309,6 +309,10 @@ impl Ledger {
                     self.blocked.remove(&key).filter(|_| *code == BlockCode::Unseen)
                 {
                     self.was_unseen = Some((standing.since, at));
+                    // A host that is still ready was on all along, so no wake of it has failed.
+                    for record in self.hosts.values_mut().filter(|record| record.ready.is_some()) {
+                        record.failures.remove(&AttemptKind::Wake);
+                    }
                 }
             }
             // A refusal has an entry of its own, but is recorded like any other block until it is

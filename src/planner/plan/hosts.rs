@@ -7,6 +7,7 @@ mod hourly_limit;
 pub(super) mod power_off;
 pub(super) mod questions;
 pub(super) mod refusal_facts;
+mod silent;
 mod undone;
 mod unresponsive;
 pub(super) mod wake;

@@ -3,13 +3,22 @@
 //! Dear power only pauses schedules. In an outage doors, knocks and batch work wake nothing either,
 //! and a person is asked first.
 
+use std::time::Duration;
+
 use jiff::Timestamp;
-use spot_model::signal::on_battery;
-use spot_model::{HostName, Observation};
+use spot_model::signal::{BatteryTime, on_battery};
+use spot_model::{HostName, Observation, Signal};
 use spot_policy::{Condition, Policy, RestWhen, Rule};
 
 use super::facts::{Facts, Guest};
 use crate::ledger::{Lease, LeaseOrigin, LeaveCause, Ledger};
+
+/// The client of a UPS reads it at other moments than `spot`, and takes a while to begin a shutdown.
+const READINGS_DIFFER_BY: Duration = Duration::from_mins(1);
+/// The service starts within this time after its machine has booted.
+const SERVICE_STARTS_WITHIN: Duration = Duration::from_mins(10);
+/// A service has had its first look at the cluster within this time.
+const FIRST_LOOK: Duration = Duration::from_mins(1);
 
 /// The gravest outage that holds for a host or a guest.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -56,9 +65,71 @@ fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
 /// When the UPS's client shut `host` down, as long as that outage lasts.
 pub(super) fn shut_down(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let off = facts.ledger.host(host).off.filter(|off| off.by == LeaveCause::OnBattery)?;
-    let lasts =
-        mains_fail(facts.policy, facts.ledger, facts.seen, host) || any_ups_on_battery(facts.seen);
+    // After a restart, the service has no last reading to go by.
+    let mut units = facts.seen.signals.values().filter(|signal| signal.ups).peekable();
+    let is_unread = units.peek().is_some() && units.all(|signal| signal.last.is_none());
+    let lasts = is_on_battery(facts, host) || (is_unread && !power_returned_after(facts, off.at));
     lasts.then_some(off.at)
+}
+
+/// Whether the last reading of a UPS says that `host` has no mains power. A UPS that cannot be read
+/// stays on battery until the power is seen to return.
+pub(crate) fn is_on_battery(facts: &Facts<'_>, host: &HostName) -> bool {
+    let mut times = battery_times(facts.policy, facts.ledger, facts.seen);
+    mains_fail(facts.policy, facts.ledger, facts.seen, host)
+        || times.any(|time| time.until.is_none())
+}
+
+/// Whether a UPS was on battery `at` that time. Without a record of that, for example if only its
+/// charge is read, the present reading counts for `host`.
+pub(crate) fn was_on_battery(
+    policy: &Policy,
+    ledger: &Ledger,
+    seen: &Observation,
+    host: &HostName,
+    at: Timestamp,
+) -> bool {
+    let times = Vec::from_iter(battery_times(policy, ledger, seen));
+    let covers = |time: &BatteryTime| {
+        time.from.is_none_or(|from| from <= at + READINGS_DIFFER_BY)
+            && time.until.is_none_or(|until| at <= until + READINGS_DIFFER_BY)
+    };
+    let has_ended = times.iter().all(|time| time.until.is_some());
+    times.iter().any(covers) || (has_ended && mains_fail(policy, ledger, seen, host))
+}
+
+/// The times on battery of every UPS in `spot.yaml` or in a `rest_when`. Any of them may feed a host
+/// whose policy names none.
+fn battery_times<'a>(
+    policy: &'a Policy,
+    ledger: &'a Ledger,
+    seen: &'a Observation,
+) -> impl Iterator<Item = BatteryTime> + 'a {
+    let is_ups = move |(name, signal): &(&String, &Signal)| {
+        let mut conditions = policy.rules().iter().flat_map(|rule| &rule.rest_when);
+        signal.ups || conditions.any(|rest| rest.is.signal == **name)
+    };
+    seen.signals.iter().filter(is_ups).flat_map(move |(_, signal)| {
+        let read = signal.last.as_ref().map(|(_, at)| *at);
+        let ended_unread =
+            ledger.power_back.filter(|back| signal.fault.is_some() && read < Some(*back));
+        let times = signal.battery_times.iter();
+        times.map(move |time| BatteryTime { until: time.until.or(ended_unread), ..*time })
+    })
+}
+
+/// When a UPS last reported that the mains are back.
+pub(crate) fn mains_reported_back(facts: &Facts<'_>) -> Option<Timestamp> {
+    battery_times(facts.policy, facts.ledger, facts.seen).filter_map(|time| time.until).max()
+}
+
+/// Whether an always-on host, or the machine of `spot`, has come back since a host was `missed`.
+/// If the first look of the service missed it, that boot is a little older.
+pub(crate) fn power_returned_after(facts: &Facts<'_>, missed: Timestamp) -> bool {
+    let is_first_look = facts.ledger.started.is_some_and(|started| missed < started + FIRST_LOOK);
+    let allowance = if is_first_look { SERVICE_STARTS_WITHIN } else { Duration::ZERO };
+    let latest = facts.ledger.power_back.max(facts.seen.own_boot);
+    latest.is_some_and(|back| missed <= back + allowance)
 }
 
 /// When a UPS last ceased to be on battery, if that was in the last quarter of an hour or so.
@@ -70,12 +141,6 @@ pub(crate) fn mains_returned(facts: &Facts<'_>, host: &HostName) -> Option<Times
     });
     let earlier = of_ups.flat_map(|(_, signal)| &signal.before);
     earlier.filter(|(reading, _)| on_battery(reading)).map(|(_, until)| *until).max()
-}
-
-/// Whether a UPS of `spot.yaml` says that it is on battery, even one that no policy names.
-pub(crate) fn any_ups_on_battery(seen: &Observation) -> bool {
-    let answering = seen.signals.values().filter(|signal| signal.ups && signal.fault.is_none());
-    answering.filter_map(|signal| signal.last.as_ref()).any(|(reading, _)| on_battery(reading))
 }
 
 /// Whether the UPS of `host` reports an outage by its last reading, however short that may be.

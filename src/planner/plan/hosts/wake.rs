@@ -11,6 +11,7 @@ use spot_model::{Answer, HostName, PACKET, Question};
 use spot_policy::Host;
 
 use super::questions::overdue;
+use super::silent::{self, may_be_running, may_be_under_repair};
 use super::ways::{self, EVERY, FIRST_PACKETS, NextWakeAction, pause_after};
 use crate::detect::{SILENT_FOR, wake_failed};
 use crate::ledger::{AttemptKind, Failure, LeaveCause};
@@ -39,6 +40,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
         let Some(desired) = ctx.desired_state(host).filter(|desired| desired.wanted()) else {
             continue;
         };
+        silent::ask_whether_up(ctx, host);
         if desired.left_alone.is_some()
             || left_to_owner(ctx, host)
             || may_be_under_repair(ctx, host, &desired.reasons)
@@ -51,9 +53,7 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
             HostState::Waking(_) if absent => plan_packets(ctx, host, settings, desired),
             // A gap in the data neither ends a wake nor prevents one: the only host that was on may
             // have died, and a packet does no harm.
-            HostState::Unknown if last_seen_off(ctx, host) => {
-                plan_packets(ctx, host, settings, desired)
-            }
+            HostState::Unknown => plan_despite_gap(ctx, host, settings, desired),
             HostState::On | HostState::Waking(_) => await_ready(ctx, host, settings, desired),
             HostState::ShuttingDown(_) => {
                 leaving(host, "it is shutting down; spot wakes it once it is off".to_owned())
@@ -61,7 +61,6 @@ pub fn wake(ctx: &mut PlanContext<'_>) -> WakeOutput {
             HostState::ShutByOthers => {
                 leaving(host, "it is being shut down or rebooted manually".to_owned())
             }
-            HostState::Unknown => StageOutput::default(),
         };
         let waits = storage_first(ctx, host, desired)
             .is_err_and(|blocker| host_output.blocked.first() == blocker.blocked());
@@ -104,23 +103,26 @@ pub fn left_to_owner(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.is_always_on(host) && (!can_wake || pause_against(ctx, host, wish).is_some())
 }
 
-/// Whether a lost standalone host may be open for repair: a manual shutdown between two looks
-/// leaves no sign, because no other host keeps its tasks. So only a new reason wakes it, or the end
-/// of an outage. An always-on host gets no new reasons, so it is woken in any case.
-fn may_be_under_repair(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason]) -> bool {
-    let only = ctx.seen.standalone.as_ref().is_some_and(|it| it.host == *host);
-    let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished);
-    lost.is_some_and(|off| {
-        let anew = reasons.iter().any(|reason| reason.since > off.at);
-        let outage = ctx.ledger.power_back >= Some(off.at);
-        only && ctx.seen.is_absent(host) && !ctx.is_always_on(host) && !anew && !outage
-    })
-}
-
-fn last_seen_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let record = ctx.ledger.host(host);
-    let begun = ctx.ledger.waking(host).is_some();
-    begun || (record.since.is_some() && !record.member)
+/// The state of the host is unknown: sends packets unless it answers, or may do so in a moment.
+fn plan_despite_gap(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    settings: &Host,
+    desired: &DesiredState,
+) -> StageOutput {
+    if !may_be_running(ctx, host) {
+        return plan_packets(ctx, host, settings, desired);
+    }
+    if let Some(open) = ctx.ledger.waking(host)
+        && silent::answers_itself(ctx, host)
+    {
+        let because = format!("{host} is on, but its state cannot be read");
+        return StageOutput::ending(open.id, OperationStage::Dropped, because);
+    }
+    match silent::may_wake(ctx, host, &desired.reasons) {
+        Ok(()) => plan_packets(ctx, host, settings, desired),
+        Err(blocker) => StageOutput::objections([&blocker]),
+    }
 }
 
 /// The host is up: no more packets, but the operation stays open until it is ready.
@@ -278,6 +280,7 @@ fn may_wake(
         return blocked!("no_mac", host).lasting();
     }
     wake_blocks::may_wake(ctx, host, &desired.reasons)?;
+    ways::may_begin(ctx, host)?;
     // A lost host is woken at once, and may have lost its power together with its storage.
     let already_waking = ctx.ledger.waking(host).is_some();
     if !already_waking || record.off.is_some_and(|off| off.is_unwanted()) {
@@ -322,7 +325,12 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
         return Ok(());
     }
     let announced = is_woken_at(ctx, host, next_try).then_some(next_try);
-    blocked!("wake_failing", host, times).until(announced).temporary()
+    let block = if may_be_running(ctx, host) {
+        blocked!("wake_failing/unseen", host, times)
+    } else {
+        blocked!("wake_failing", host, times)
+    };
+    block.until(announced).temporary()
 }
 
 /// Whether the present reasons of `host` will still wake it `at` that time.

@@ -4,6 +4,9 @@
 //! reached, or if a BMC or meter still shows the host off after a minute. A plug that is on
 //! already starts nothing: once the host is proven off, it is switched off. Switching it on again
 //! is not planned: the service owes it, whatever becomes of the wake.
+//!
+//! A URL may press the power button, and is called only once. So it is not called for a host that
+//! may be running, nor for one whose shutdown may not have ended.
 
 use std::time::Duration;
 
@@ -14,9 +17,12 @@ use spot_model::request::{Request, WakeStep};
 use spot_model::{HostName, Observation, PACKET, PowerDeviceKind, Question};
 use spot_policy::{Host, Policy};
 
+use super::silent::may_be_running;
+use crate::detect::SILENT_FOR;
+use crate::ledger::LeaveCause;
 use crate::plan::context::PlanContext;
 use crate::reasons::ways::{untested, usable};
-use crate::reasons::{Blocked, blocked};
+use crate::reasons::{Blocked, PlanResult, blocked};
 
 /// When the first packets are sent, counted from the beginning of a wake.
 pub const FIRST_PACKETS: [Duration; 5] = [
@@ -56,11 +62,45 @@ pub fn pause_after(rounds: u32) -> Duration {
     }
 }
 
+/// Whether the first way of `host` may be used now.
+pub fn may_begin(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
+    let ways = in_order(ctx, host);
+    let Some(first) = ways.first() else {
+        return match usable(ctx, host).first() {
+            Some(way) => blocked!(MACHINES, "not_sent/unseen", host, way).temporary(),
+            None => Ok(()),
+        };
+    };
+    let record = ctx.ledger.host(host);
+    let shutdown = record.off.filter(|off| {
+        off.in_order || !matches!(off.by, LeaveCause::Vanished | LeaveCause::BeforeFirstLook)
+    });
+    match shutdown.and_then(|off| off.gone) {
+        Some(left) if is_button(ctx, first) && ctx.ledger.waking(host).is_none() => {
+            ctx.not_before(left + SILENT_FOR, || blocked!("not_silent_yet/button", host))
+        }
+        Some(_) | None => Ok(()),
+    }
+}
+
+/// The ways that a wake of `host` tries, in their order.
+fn in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
+    let mut ways = usable(ctx, host);
+    if may_be_running(ctx, host) {
+        ways.retain(|way| !is_button(ctx, way));
+    }
+    ways.sort_by_key(|way| !untested(ctx, host, way));
+    ways
+}
+
+fn is_button(ctx: &PlanContext<'_>, way: &str) -> bool {
+    ctx.seen.ways.get(way).is_some_and(|seen| seen.kind == PowerDeviceKind::Button)
+}
+
 pub fn next(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> NextWakeAction {
     let open = ctx.ledger.waking(host);
     let tried = open.map_or(&[][..], |open| &open.ways);
-    let mut ways = usable(ctx, host);
-    ways.sort_by_key(|way| !untested(ctx, host, way));
+    let ways = in_order(ctx, host);
     let sees_off = |way: &&&String| ctx.seen.ways.get(**way).is_some_and(|seen| seen.sees_off);
     let off: Vec<&&String> =
         ways.iter().filter(sees_off).filter(|way| shows_off(ctx, way)).collect();

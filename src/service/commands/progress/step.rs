@@ -70,6 +70,9 @@ impl TurnSnapshot<'_> {
                 return self.of_wake(host, not_ready);
             }
             HostState::Lost => return phrase!(COMMANDS, "missing", host),
+            HostState::Unknown if self.ledger.waking(host).is_some() => {
+                return self.of_wake(host, format!("waking {host}{usual}"));
+            }
             HostState::Unknown => return phrase!(COMMANDS, "step/unseen", host),
         };
         let ends = self.requests(host).filter_map(|asked| self.end_of(asked));

@@ -1,0 +1,113 @@
+//! Whether a host is woken that fell silent while no other host could tell why.
+//!
+//! It may be open for repair, because a shutdown between two looks leaves no sign. So it is woken
+//! only for a reason that began afterwards, or for any reason once the power is known to be back.
+
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_model::{Answer, HostName, Question};
+
+use crate::detect::{LOST_AFTER, SAME_OUTAGE_WITHIN};
+use crate::ledger::{LeaveCause, Presence, WINDOW_COUNTS_AS_OPEN};
+use crate::plan::context::PlanContext;
+use crate::plan::state::HostState;
+use crate::reasons::{Blocker, PlanResult, Reason, ReasonSource, Urgency, blocked, outage};
+
+/// How often a silent host is asked at its own address, and how long after it fell silent at first.
+const ASKED_EVERY: Duration = Duration::from_secs(30);
+/// A silence is noticed within this time, so a request this much older may have been made during it.
+const NOTICED_WITHIN: Duration = Duration::from_mins(1);
+
+/// Whether the state of `host` is unknown, and it was not last seen off either.
+pub(super) fn may_be_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.state(host) == HostState::Unknown
+        && matches!(ctx.ledger.host(host).presence(), Presence::On | Presence::Unseen)
+}
+
+/// Asks a host that may be running whether PVE answers there, if only with an error.
+pub(super) fn ask_whether_up(ctx: &PlanContext<'_>, host: &HostName) {
+    if may_be_running(ctx, host)
+        && !ctx.seen.is_machine(host)
+        && ctx.ledger.unseen_since().is_some_and(|since| !ctx.replan_if_future(since + ASKED_EVERY))
+    {
+        ctx.ask_every(Question::Up(host.clone()), ASKED_EVERY);
+    }
+}
+
+/// Whether PVE answered when `host` was last asked. Then it is on, whatever keeps its state unknown.
+pub(super) fn answers_itself(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    ctx.seen.last_answer(&Question::Up(host.clone())) == Some(&Answer::Up(true))
+}
+
+/// Whether `host` is left alone despite these `reasons`, because it may be open for repair.
+pub(super) fn may_be_under_repair(
+    ctx: &PlanContext<'_>,
+    host: &HostName,
+    reasons: &[Reason],
+) -> bool {
+    let Some(since) = unexplained_since(ctx, host) else { return false };
+    // A shutdown that the UPS has begun goes on although the mains are back.
+    let mains_are_back =
+        outage::mains_reported_back(ctx).is_some_and(|back| since <= back + SAME_OUTAGE_WITHIN);
+    !mains_are_back
+        && !outage::power_returned_after(ctx, since)
+        && !reasons.iter().any(|reason| began_after(reason, since))
+}
+
+/// Whether a host that may be running is woken now. The block of the whole cluster says what a host
+/// waits for that has none of its own.
+pub(super) fn may_wake(ctx: &PlanContext<'_>, host: &HostName, reasons: &[Reason]) -> PlanResult {
+    let since = fell_silent(ctx, host);
+    // For the first minute its API may only be restarting.
+    let is_short_gap = !ctx.seen.is_machine(host) && ctx.replan_if_future(since + LOST_AFTER);
+    if is_short_gap || answers_itself(ctx, host) {
+        return Err(Blocker::AwaitingData);
+    }
+    let is_asked_for =
+        reasons.iter().any(|reason| reason.commanded() && began_after(reason, since));
+    if outage::is_on_battery(ctx, host) && !is_asked_for {
+        return blocked!("off_on_battery/waits", host).temporary();
+    }
+    Ok(())
+}
+
+/// When `host` fell silent, if nothing explains that and no wake of it has begun.
+fn unexplained_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
+    if may_be_running(ctx, host) {
+        let is_explained = ctx.ledger.power_off_progress(host).is_requested();
+        let is_being_woken = ctx.ledger.waking(host).is_some();
+        return (!is_explained && !is_being_woken).then(|| fell_silent(ctx, host));
+    }
+    // No other host keeps the tasks of a standalone one. If it is always on, it is woken in any
+    // case, because it gets no new reasons.
+    let is_standalone = ctx.seen.standalone.as_ref().is_some_and(|only| only.host == *host);
+    if !is_standalone || !ctx.seen.is_absent(host) || ctx.is_always_on(host) {
+        return None;
+    }
+    let lost = ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished)?;
+    Some(lost.at)
+}
+
+/// The journal has no such time in the first turn of a silence, nor for a machine.
+fn fell_silent(ctx: &PlanContext<'_>, host: &HostName) -> Timestamp {
+    match ctx.ledger.unseen_since() {
+        Some(since) if !ctx.seen.is_machine(host) => since,
+        Some(_) | None => ctx.now,
+    }
+}
+
+fn began_after(reason: &Reason, fell_silent: Timestamp) -> bool {
+    let follows_from_silence = reason.source.urgency() == Urgency::Vital
+        || matches!(reason.source, ReasonSource::Notice | ReasonSource::Postponed);
+    if follows_from_silence {
+        false
+    } else if reason.commanded() {
+        reason.since + NOTICED_WITHIN > fell_silent
+    } else if reason.source == ReasonSource::Ahead {
+        // A window that was about to open counts only once it has opened.
+        reason.since > fell_silent + WINDOW_COUNTS_AS_OPEN
+    } else {
+        reason.since > fell_silent
+    }
+}
