@@ -155,6 +155,7 @@ impl CommandContext<'_> {
                 };
                 let mut granted = Accepted::default();
                 if let Some(guest) = guest {
+                    self.guests_are_seen()?;
                     granted.add(self.ask_for_guest(self.number(guest)?, &lease_request)?);
                 }
                 if !hosts.is_empty() || guest.is_none() {
@@ -281,6 +282,18 @@ impl CommandContext<'_> {
             ));
         }
         Ok(host)
+    }
+
+    /// While no guest is seen, nothing tells which host a guest needs.
+    fn guests_are_seen(&self) -> Result<(), CommandReply> {
+        let is_blind = self.seen.guests.is_empty() && !self.seen.is_complete();
+        match self.seen.gaps.first() {
+            Some(gap) if is_blind => Err(CommandReply::refused(
+                format!("spot does not know where this guest is, because it {gap}"),
+                "if its host is off, wake that first with spot up HOST",
+            )),
+            Some(_) | None => Ok(()),
+        }
     }
 
     fn known_hosts(&self) -> Text {
