@@ -58,6 +58,7 @@ use spot_model::HostName;
 pub use votes::QuorumHosts;
 
 pub use crate::blocked;
+use crate::ledger::NOTICE_BEFORE_SLEEP;
 
 type Reasons = fn(&Facts<'_>, &HostName) -> Vec<Reason>;
 
@@ -113,9 +114,33 @@ fn known_end(
     host: &HostName,
     before: Option<AnnouncedEnd>,
 ) -> Option<AnnouncedEnd> {
-    let Some(postponed) = facts.ledger.uses.postponed.get(host) else { return before };
+    let Some(postponed) = facts.ledger.uses.postponed.get(host) else {
+        return before.map(|end| renewed_by_a_late_stop(facts, host, end));
+    };
     let before = before.unwrap_or_default();
     Some(AnnouncedEnd { at: before.at.or(Some(postponed.due)), ..before })
+}
+
+/// A guest that may not be stopped can keep its host on long past the announced `end`. When a person
+/// stops it, perhaps only to give it more memory, the half hour of notice begins.
+fn renewed_by_a_late_stop(facts: &Facts<'_>, host: &HostName, end: AnnouncedEnd) -> AnnouncedEnd {
+    let Some(due) = end.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(end.at) else {
+        return end;
+    };
+    if facts.now < due || facts.ledger.host(host).drained().is_some() {
+        return end;
+    }
+    let could_hold_it = |guest: &Guest<'_>| {
+        !guest.may_sleep_with_host() && !guest.has_schedule() && !guest.preemptible()
+    };
+    let stops = facts
+        .guests_on(host)
+        .filter(|guest| could_hold_it(guest) && guest.record.stop_request.is_none())
+        .filter_map(|guest| guest.record.shut_since(due));
+    match stops.max() {
+        Some(stopped) if stopped > due => AnnouncedEnd { at: None, notice: Some(stopped), ..end },
+        Some(_) | None => end,
+    }
 }
 
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
