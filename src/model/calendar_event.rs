@@ -6,8 +6,8 @@
 use std::collections::BTreeSet;
 use std::ops::RangeInclusive;
 
-use jiff::civil::Date;
-use jiff::tz::TimeZone;
+use jiff::civil::{Date, DateTime};
+use jiff::tz::{AmbiguousOffset, TimeZone};
 use jiff::{Timestamp, ToSpan};
 
 const WEEKDAYS: [&str; 7] =
@@ -79,7 +79,12 @@ impl CalendarEvent {
         let runs = dates.flat_map(|date| {
             self.times().map(move |(hour, minute)| date.at(hour as i8, minute as i8, 0, 0))
         });
-        let mut later = runs.filter(|at| *at > now).filter_map(|at| zone.to_timestamp(at).ok());
+        // PVE skips a run whose time does not exist, because daylight saving time begins.
+        let exists = |at: &DateTime| {
+            !matches!(zone.to_ambiguous_timestamp(*at).offset(), AmbiguousOffset::Gap { .. })
+        };
+        let runs = runs.filter(|at| *at > now && exists(at));
+        let mut later = runs.filter_map(|at| zone.to_timestamp(at).ok());
         later.find(|at| *at > after)
     }
 
@@ -188,6 +193,14 @@ mod tests {
         ] {
             assert_eq!(next_two(schedule), runs, "{schedule}");
         }
+    }
+
+    #[test]
+    fn a_run_is_skipped_in_the_night_that_lacks_its_time() {
+        let berlin = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
+        let saturday: Timestamp = "2026-03-28T12:00:00Z".parse().unwrap();
+        let next = CalendarEvent::parse("02:30").unwrap().next_after(saturday, &berlin).unwrap();
+        assert_eq!(next.to_string(), "2026-03-30T00:30:00Z");
     }
 
     #[test]
