@@ -14,7 +14,7 @@ use spot_model::HostName;
 use super::file::{MachineFile, MachineKind, Power, WayFile, WorldFile};
 use super::guests::GuestRunState;
 use super::jobs::Job;
-use super::power::{Phase, TOO_RECENT_TO_SEE};
+use super::power::{Phase, TOO_RECENT_TO_SEE, firmware_takes};
 use super::script::Event;
 use super::tally::SafetyRule;
 use super::world::{QueuedEvent, World};
@@ -179,7 +179,7 @@ impl World {
         let machine = self.machine(name);
         let takes = Duration::from_secs(machine.file.boot_seconds.into());
         let takes = takes + std::mem::take(&mut machine.slower_by);
-        (machine.phase, machine.booted_at) = (Phase::Firmware, now + takes / 3);
+        (machine.phase, machine.booted_at) = (Phase::Firmware, now + firmware_takes(takes));
         machine.boot += 1;
         if !std::mem::take(&mut machine.no_boot) {
             self.stage_after(name, takes, MachineStage::Serves);

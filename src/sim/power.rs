@@ -35,6 +35,8 @@ const REFUSES_BEFORE_JOINING: Duration = Duration::from_secs(4);
 const GUESTS_START_AFTER_API: Duration = Duration::from_secs(2);
 /// From the first API answer to the first report of pvestatd.
 const FIRST_REPORT_AFTER_API: Duration = Duration::from_secs(7);
+/// From the start of the kernel until corosync joins, at most.
+const SYSTEM_STARTS_WITHIN: Duration = Duration::from_secs(60);
 /// The interval of pvestatd.
 const REPORT_EVERY: Duration = Duration::from_secs(10);
 /// Packets to a lost host go unanswered for this long; then there is no route to it.
@@ -287,6 +289,11 @@ impl Host {
     }
 }
 
+/// The part of a boot before the kernel starts. What makes a server slow is its firmware.
+pub(crate) fn firmware_takes(boot: Duration) -> Duration {
+    (boot / 3).max(boot.saturating_sub(SYSTEM_STARTS_WITHIN))
+}
+
 /// A fingerprint for simulations without real certificates.
 fn invented_fingerprint(number: u32) -> String {
     let pair = |index: u32| format!("{:02X}", (index * 7 + number * 31) % 256);
@@ -372,13 +379,14 @@ impl World {
         host.missed_quorum = false;
         host.next_pid = 1_000;
         let (boot, takes) = (host.boot, host.boot_takes + host.boot_slower_by);
+        let kernel_starts = firmware_takes(host.boot_takes) + host.boot_slower_by / 3;
         host.boot_slower_by = Duration::ZERO;
         if std::mem::take(&mut host.no_boot) {
             self.tell(name.as_str(), "stays in its firmware");
             return;
         }
         if !host.keeps_uptime {
-            host.booted_at = now + takes / 3;
+            host.booted_at = now + kernel_starts;
         }
         let kernel = takes.saturating_sub(REFUSES_BEFORE_JOINING);
         self.after(kernel, QueuedEvent::Host(name.clone(), boot, PowerStep::KernelUp));

@@ -105,7 +105,9 @@ fn ended_test_wake(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Opti
     let why = if is_proven {
         "the host woke".to_owned()
     } else if ways::test_is_through(facts, host, since) {
-        "the host is back, but its uptime does not show that spot woke it".to_owned()
+        "the host is back, but its uptime does not show that spot woke it; if it is slow to start, \
+         raise its `boot_within`"
+            .to_owned()
     } else if since + ways::PROOF_WITHIN <= facts.now {
         "it did not start within 3 hours".to_owned()
     } else if outage::suspends(facts, host) {

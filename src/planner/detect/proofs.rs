@@ -144,7 +144,8 @@ pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32)
         entries.push(Entry::WakeUnproven { host: host.clone(), why });
     }
     if ledger.test_wakes.contains_key(host) {
-        entries.push(Entry::TestWakeEnded { host: host.clone(), why: format!("it failed: {why}") });
+        let why = format!("it failed: {why}; if it is slow to start, raise its `boot_within`");
+        entries.push(Entry::TestWakeEnded { host: host.clone(), why });
     }
     entries
 }
