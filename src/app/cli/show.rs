@@ -347,7 +347,8 @@ pub fn acceptable(console: &Console, problems: &[Problem]) -> String {
     let mut out = String::new();
     for problem in problems.iter().filter(|problem| !problem.accepted) {
         out += &console.wrapped("  ", "  ", &console.text(&problem.sentence.as_str().into()));
-        out += "\n    To get no more notifications about it, add this line to the policy:";
+        let how = format!("To get no more notifications about it, {}:", Problem::HOW_TO_ACCEPT);
+        out += &format!("\n{}", console.wrapped("    ", "    ", &how));
         out += &format!("\n      {}\n", plain(&problem.accept_line()));
     }
     if out.is_empty() { out } else { heading(console, "PROBLEMS") + &out }
