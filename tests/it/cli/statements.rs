@@ -36,7 +36,7 @@ fn the_agenda_draws_a_distant_day_off_and_no_window_for_an_always_on_host() {
     assert_eq!(code, 0, "{said}");
     assert_eq!(home.run(&["agenda", "--from", "now"]).0, 0);
     let (_, said) = home.run(&["agenda"]);
-    assert!(!said.contains("\nhost1\n") && said.contains("host1 on from"), "{said}");
+    assert!(!said.contains("\nhost1\n") && said.contains("host1 on for guest"), "{said}");
 }
 
 #[test]
