@@ -588,12 +588,18 @@ pub struct EntryView {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "undertaking")]
     pub operation: Option<OperationId>,
+    /// It says only that a request was accepted, or that it is done.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_receipt: bool,
     /// The move that begins with it. Like `packets`, it is known only in the service's process.
     #[serde(skip)]
     pub begins: Option<Move>,
     /// It is a round of wake-up packets, or the answer to one.
     #[serde(skip)]
     pub packets: bool,
+    /// It names a limit of the cluster, and nothing that has happened.
+    #[serde(skip)]
+    pub is_limit: bool,
 }
 
 impl EntryView {

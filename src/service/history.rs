@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::HostName;
-use spot_model::operation::{OperationEvent, OperationId};
+use spot_model::operation::{OperationEvent, OperationId, OperationStage, Outcome};
 use spot_model::request::{Request, RequestResult};
 use spot_planner::ledger::Entry;
 use spot_planner::status::{ClusterHistory, EntryKind, EntryView, ServiceTrouble, Who};
@@ -40,12 +40,23 @@ pub fn entry_view(kept: &StoredEntry) -> EntryView {
             Entry::Begun { id, .. } | Entry::Progress { id, .. } => Some(id),
             _ => None,
         },
+        is_receipt: matches!(&kept.entry, Entry::Progress { event, .. } if is_receipt(event)),
         begins: match &kept.entry {
             Entry::Begun { purpose, .. } => Some(purpose.clone()),
             _ => None,
         },
         packets: matches!(&kept.entry, Entry::Progress { event, .. } if is_packets(event)),
+        is_limit: matches!(&kept.entry, Entry::Blocked { code, .. } if code.is_limit()),
     }
+}
+
+fn is_receipt(event: &OperationEvent) -> bool {
+    matches!(
+        event,
+        OperationEvent::Answered { answer: RequestResult::Accepted { .. }, .. }
+            | OperationEvent::Settled { outcome: Outcome::Effective, .. }
+            | OperationEvent::Ended { stage: OperationStage::Done, .. }
+    )
 }
 
 fn is_packets(event: &OperationEvent) -> bool {

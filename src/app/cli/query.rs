@@ -25,6 +25,11 @@ use crate::connect::{self, journal_error};
 use crate::terminal::output::{self, Console, plain};
 use crate::terminal::{Exit, OutputArgs};
 
+/// A request is followed by three receipts at most.
+const ENTRIES_PER_LINE: u32 = 4;
+/// The most entries that the service returns at once.
+const ENTRIES_AT_MOST: u32 = 10_000;
+
 pub async fn status(service: Target<'_>, args: &StatusArgs) -> anyhow::Result<Exit> {
     if args.watch {
         return watch::watch(service, args.host.as_ref(), args.look).await;
@@ -99,10 +104,13 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
     if args.week {
         return week(service, args).await;
     }
-    let look = Query::History { host: args.host.clone(), since: None, limit: Some(args.last) };
+    // The text leaves receipts out, and has its number of lines nonetheless.
+    let limit = if args.look.json { args.last } else { args.last * ENTRIES_PER_LINE };
+    let limit = limit.min(ENTRIES_AT_MOST);
+    let look = Query::History { host: args.host.clone(), since: None, limit: Some(limit) };
     let history: History = match query_service(service, look).await? {
         Some(history) => history,
-        None => remembered(service)?.history(args)?,
+        None => remembered(service)?.history(args.host.clone(), limit)?,
     };
     if let (Some(host), true) = (&args.host, history.entries.is_empty()) {
         output::remark(&format!(
@@ -118,7 +126,9 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
             let then = console.clone().at(one.at);
             vec![console.stamp(one.at), then.localised(&plain(&one.describe()))]
         };
-        let rows: Vec<Vec<String>> = history.entries.iter().map(line).collect();
+        let shown = history.entries.iter().rev().filter(|entry| !entry.is_receipt);
+        let mut rows = Vec::from_iter(shown.take(args.last as usize).map(line));
+        rows.reverse();
         output::raw(output::table(&console, &rows).as_bytes())?;
     }
     Ok(Exit::Success)
@@ -332,12 +342,8 @@ impl OfflineState {
         Ok(Week::of(&Published { policy, ..Published::unplanned(status) }, &past.on_times, host))
     }
 
-    fn history(&self, args: &HistoryArgs) -> anyhow::Result<History> {
-        let filter = HistoryFilter {
-            host: args.host.clone(),
-            limit: Some(args.last),
-            ..HistoryFilter::default()
-        };
+    fn history(&self, host: Option<HostName>, limit: u32) -> anyhow::Result<History> {
+        let filter = HistoryFilter { host, limit: Some(limit), ..HistoryFilter::default() };
         let kept = self.journal.history(&filter).map_err(journal_error)?;
         Ok(History {
             version: spot_planner::status::VERSION,

@@ -187,8 +187,10 @@ mod tests {
                 guest,
                 moved,
                 operation: None,
+                is_receipt: false,
                 begins: None,
                 packets: false,
+                is_limit: false,
             };
             assert_eq!(progress.entry(&entry).is_some(), reported, "{entry:?}");
         }

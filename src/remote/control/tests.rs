@@ -36,8 +36,10 @@ fn entry(seq: u64) -> EntryView {
         guest: None,
         moved: None,
         operation: None,
+        is_receipt: false,
         begins: None,
         packets: false,
+        is_limit: false,
     }
 }
 
