@@ -26,6 +26,7 @@ codes! {
         GuestMovedAway "guest_moved_away"
         GuestNotMoved "guest_not_moved"
         GuestParked "guest_parked"
+        GuestStopRequested "guest_stop_requested"
         HealthSeen "health_seen"
         Held "held"
         HoldLifted "hold_lifted"
@@ -47,6 +48,8 @@ codes! {
         PostponementEnded "postponement_ended"
         Progress "progress"
         Refused "refused"
+        ScheduleResumed "schedule_resumed"
+        ShutdownEnded "shutdown_ended"
         SleepPostponed "sleep_postponed"
         Started "started"
         StopFailed "stop_failed"
@@ -68,7 +71,6 @@ impl EntryKind {
     /// What matters to users: commands, hosts that go on and off, where guests run.
     pub const OUTCOMES: &[EntryKind] = &[
         LeaseGranted,
-        LeaseEnded,
         EmptyingAsked,
         EmptyingReleased,
         Frozen,
@@ -87,6 +89,10 @@ impl EntryKind {
         Held,
         Refused,
     ];
+    /// The commands that may end earlier instructions.
+    pub const COMMANDS: &[EntryKind] = &[LeaseGranted, EmptyingAsked, GuestStopRequested];
+    /// The ends of such instructions.
+    pub const ENDINGS: &[EntryKind] = &[LeaseEnded, ScheduleResumed, ShutdownEnded];
     /// What says how something was done, not what happened.
     pub const STEPS: &[EntryKind] = &[
         Progress,

@@ -378,7 +378,7 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         browser.until("location.pathname === '/host/host2'").await;
         let reasons = format!("return document.querySelector(\"{host2} .why\").innerText");
         let before = browser.script(&reasons).await;
-        assert!(before.to_string().contains("(films) · kept on until"), "{before}");
+        assert!(before.to_string().contains("(films). Kept on until"), "{before}");
         press("a.switch", "/ask/down/host2").await;
         // A pinned guest blocks the sleep, so the host is not said to be turning off.
         says(".why", "anna switched it off").await;
@@ -414,13 +414,13 @@ fn a_lease_is_begun_for_later_and_ended() {
         browser.script(&later.replace("30 *", "31 *")).await;
         // The first press only shows what happens at that time.
         browser.click("button.primary").await;
-        browser.until("document.body.innerText.includes('this books host3 to be on from')").await;
+        browser.until("document.body.innerText.includes('This books host3 to be on from')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host3'").await;
         let ends = "a[href^='/ask/cancel/host3']";
         browser.until(&format!("!!document.querySelector(\"{ends}\")")).await;
         browser.click(ends).await;
-        browser.until("document.body.innerText.includes('this cancels')").await;
+        browser.until("document.body.innerText.includes('This cancels')").await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/week'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
@@ -451,6 +451,10 @@ fn a_guest_is_started_by_its_name_given_back_and_stopped() {
         browser.until("document.body.innerText.includes('will be shut down')").await;
         browser.click("button.primary").await;
         browser.until("document.querySelector('#guest-203 [data-run=stopped]')").await;
+        browser.goto(&home.url("/history")).await;
+        let rows = "return [...document.querySelectorAll('#entries [data-kind]')]
+            .filter((row) => row.innerText.includes('games')).map((row) => row.dataset.kind)";
+        assert_eq!(browser.script(rows).await[0], "guest_stop_requested", "a Stop is one row");
     });
 }
 
@@ -484,7 +488,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         browser.until(&format!("{bars}.startsWith('host3: on Tue')")).await;
 
         browser.click("#ahead a[href^='/ask/book-off/host3']").await;
-        says("this books host3 to be off").await;
+        says("This books host3 to be off").await;
         enter("from", "2026-11-20T00:00").await;
         says("The beginning is in the past").await;
         enter("from", "2026-11-26T00:00").await;
@@ -495,7 +499,7 @@ fn week_skips_a_window_and_books_a_holiday_for_a_sleeping_host() {
         skipped(3).await;
 
         browser.click("#bookings a.button").await;
-        says("this cancels").await;
+        says("This cancels").await;
         browser.click("button.primary").await;
         skipped(2).await;
     });
@@ -758,7 +762,15 @@ fn a_demo_can_be_watched_live_and_accepts_commands() {
     });
 }
 
-/// Takes pictures on a desktop by day and on a phone by night, while something happens.
+/// The time on the page, in hours.
+const HOURS: &str = "(() => {
+    const time = document.getElementById('clock').innerText.split(' ')[1];
+    const [hour, minute] = time.split(':').map(Number);
+    return hour + minute / 60;
+})()";
+
+/// Takes pictures on a desktop by day and on a phone by night, while something happens. This takes
+/// minutes of real time, but a wait is limited to one, so it waits by quarters of an hour.
 async fn pictures(browser: &Browser, url: &str, place: &Path) {
     // One night of host3 is skipped, and it is booked for Saturday.
     for action in [
@@ -769,22 +781,18 @@ async fn pictures(browser: &Browser, url: &str, place: &Path) {
         browser.click("button.primary").await;
         browser.until("location.pathname === '/week'").await;
     }
-    browser.dressed(1400, "light").await;
+    browser.dressed(1280, "light").await;
+    for quarter in 32..=35 {
+        browser.until(&format!("{HOURS} * 4 >= {quarter}")).await;
+    }
     browser.until("document.querySelector('.lane[data-state=resting]')").await;
     browser.picture(&place.join("week.png")).await;
     browser.goto(url).await;
-    // This takes minutes of real time, but a wait is limited to one. So it waits by quarters of an
-    // hour, until a person asks for host3.
-    let hours = "(() => {
-        const time = document.getElementById('clock').innerText.split(' ')[1];
-        const [hour, minute] = time.split(':').map(Number);
-        return hour + minute / 60;
-    })()";
-    for quarter in 32..=41 {
-        browser.until(&format!("{hours} * 4 >= {quarter}")).await;
+    for quarter in 36..=41 {
+        browser.until(&format!("{HOURS} * 4 >= {quarter}")).await;
     }
     browser.until("document.querySelector('progress.guest')").await;
-    for (width, dress, name) in [(1400, "light", "page.png"), (400, "dark", "phone.png")] {
+    for (width, dress, name) in [(1280, "light", "page.png"), (PHONE, "dark", "phone.png")] {
         browser.dressed(width, dress).await;
         browser.goto(url).await;
         browser.picture(&place.join(name)).await;

@@ -498,6 +498,7 @@ fn a_wrong_token_wakes_no_host_and_the_right_one_may_wait() {
     // A waiting request is answered as soon as the guest runs.
     let waited = get(home.web_address(), &format!("/door/llm?token={TOKEN}&wait=5m"), "");
     assert_eq!(waited.status, 200, "{}", waited.body);
+    assert!(!waited.body.contains("http-equiv"), "a forgotten tab would keep the host on");
     let why = home.json(&["why", "host3", "--json"]);
     let reason = &why["host"]["reasons"][0];
     assert_eq!(reason["code"], "door", "{why}");
@@ -577,7 +578,8 @@ fn a_door_names_its_guest_by_name() {
     until(&home, |status| status["doors"][0]["guest"] == 100);
     let ask =
         |name: &str| get(home.web_address(), &format!("/door/{name}?token={TOKEN}&wait=5m"), "");
-    assert_eq!(ask("a").status, 200);
+    let open = ask("a");
+    assert!(open.status == 200 && open.body.contains("<h1>router is on"), "{}", open.body);
     until(&home, |status| !status["doors"][0]["until"].is_null());
     let misspelt = ask("b");
     assert!(misspelt.status == 503 && misspelt.body.contains("no guest is called ruter"));
@@ -609,7 +611,7 @@ fn a_door_waits_until_its_service_answers() {
     until(&home, |status| status["doors"][0]["state"] == "open");
     for name in ["url", "port"] {
         let answer = ask(name, "");
-        assert!(answer.status == 503 && answer.body.contains("waiting for"), "{}", answer.body);
+        assert!(answer.status == 503 && answer.body.contains("Waiting for"), "{}", answer.body);
     }
     let model = Model::at(service);
     for name in ["url", "port", "url", "url"] {

@@ -29,6 +29,7 @@ use tokio::sync::oneshot;
 use super::auth::{Session, is_same_origin};
 use super::buttons::{HostAction, address, encoded, start_guest};
 use super::page::{PageContext, host_path, refusal, refusal_with};
+use super::prose::with_capital;
 use super::{Web, bookings, guests, login};
 
 /// Longer than a request may wait for its turn.
@@ -132,21 +133,17 @@ impl Action {
         }
     }
 
-    /// The label of the button that confirms it.
+    /// The heading of its page.
     fn title(&self, ctx: &PageContext<'_>) -> String {
         match self {
             Action::Start(GuestRef::Name(guest)) => format!("Start {guest}"),
             Action::Start(GuestRef::Number(vmid)) => format!("Start {}", ctx.guest(*vmid)),
             Action::StopGuest(vmid) => format!("Stop {}", ctx.guest(*vmid)),
             Action::ReleaseGuest(vmid) => format!("End your request for {}", ctx.guest(*vmid)),
-            Action::Book(Wants::On, host) => format!("Book {} to be on", host.name),
-            Action::Book(Wants::Off, host) => format!("Book {} to be off", host.name),
+            Action::Book(Wants::On, host) => format!("When should {} be on", host.name),
+            Action::Book(Wants::Off, host) => format!("When should {} be off", host.name),
             Action::CancelBooking(_) => "Cancel this booking".to_owned(),
-            Action::Host(want, host) => {
-                let mut phrase = want.phrase(host);
-                phrase[..1].make_ascii_uppercase();
-                phrase
-            }
+            Action::Host(want, host) => with_capital(&want.phrase(host)),
         }
     }
 }
@@ -284,12 +281,12 @@ async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
 pub(super) fn switch(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     // The reason on the card of an always-on host says so already.
-    let fixed = host.tier.is_none().then_some("not managed");
+    let fixed = host.tier.is_none().then_some("Not managed");
     let first = HostAction::primary(ctx.status(), host)
         .map(|want| (want, want.label_and_description(host)));
     html! {
         @if let Some((want, (title, meaning))) = first.filter(|_| ctx.offers_actions()) {
-            a.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
+            a.button.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
                 (title) span.unseen { " " (plain(host.name.as_str())) }
             }
         } @else if let Some(fixed) = fixed { span.fixed { (fixed) } }
@@ -315,16 +312,15 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
                         // The card shows a block by itself, with its remedy.
                         @let held = one.hold.iter().any(shown);
                         p {
-                            @if held { "the command is waiting" } @else { (ctx.words(&one.sentence)) }
+                            @if held { "The command is waiting." } @else { (ctx.sentence(&one.sentence)) }
                             span.dim {
-                                @if let Some(by) = &one.by { " · " (ctx.localise(by)) }
-                                " · " (ctx.when(one.since))
+                                " Requested"
+                                @if let Some(by) = &one.by { " by " (ctx.localise(by)) }
+                                " at " (ctx.when(one.since)) "."
                             }
                         }
                         @let ended = one.state == CommandState::Cancelled;
-                        @if !held && !ended && !one.remedy.is_empty() {
-                            p.remedy { "→ " (ctx.text(&one.remedy)) }
-                        }
+                        @if !held && !ended { (ctx.remedy(&one.remedy)) }
                     }
                 }
             }
@@ -341,7 +337,9 @@ pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         section.card id="actions" data-live aria-labelledby="actions-title" {
             h2 id="actions-title" { "More actions" }
             (bookings::buttons(ctx, host))
-            @if fitting.is_empty() { p.empty { "No other action is available." } }
+            @if fitting.is_empty() && !(ctx.offers_actions() && host.switchable()) {
+                p.empty { "No other action is available." }
+            }
             ul.actions {
                 @for want in fitting {
                     @let (title, meaning) = want.label_and_description(host);
@@ -553,7 +551,7 @@ fn confirmation(
             // The script replaces this part when a time is changed.
             div id="effects" aria-live="polite" {
                 @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
-                    p.note.warn { (ctx.words(why)) }
+                    p.note.warn { (ctx.sentence(why)) }
                 }
                 @if possible && !given.form.is_empty() && !given.times_were_shown() {
                     p.note role="status" {
@@ -584,7 +582,9 @@ fn confirmation(
                     input id="because" name="because" type="text" maxlength="200" value=(given.because);
                 }
                 p.choice {
-                    button.primary type="submit" disabled[!possible && !has_time] { (action) }
+                    button.primary type="submit" disabled[!possible && !has_time] {
+                        @if is_booking { "Save booking" } @else { (action) }
+                    }
                     a.button href=(asked.result_page()) { "Back" }
                 }
             }
@@ -617,7 +617,7 @@ fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
 
 /// Links, so that the effects are shown for the chosen duration before it is confirmed.
 fn lengths(is_up: bool, given: &ActionForm) -> Markup {
-    let usual = if is_up { "as its policy says" } else { "until its next window" };
+    let usual = if is_up { "As its policy says" } else { "Until its next window" };
     let all = std::iter::once(("", usual)).chain(HOURS);
     let from = match given.from.as_str() {
         "" => String::new(),
@@ -640,7 +640,7 @@ fn what_happens(
     shown: &Result<CommandReply, ServiceTrouble>,
 ) -> Markup {
     let refused = |sentence: &str, remedy: Markup| {
-        html! { p.note.bad { strong { (ctx.words(sentence)) ". " } (remedy) } }
+        html! { p.note.bad { strong { (ctx.sentence(sentence)) } " " (remedy) } }
     };
     let (sentences, others, effects, plan) = match shown {
         Ok(CommandReply::Preview { sentences, others, effects, plan, .. }) => {
@@ -649,7 +649,7 @@ fn what_happens(
         Ok(CommandReply::Refused { sentence, remedy }) => {
             return refused(sentence, ctx.text(remedy));
         }
-        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, ctx.words(remedy)),
+        Err(ServiceTrouble { sentence, remedy }) => return refused(sentence, ctx.sentence(remedy)),
         Ok(CommandReply::Accepted { .. } | CommandReply::Confirm { .. }) => {
             return html! { p.note.bad { "No preview is available for this action." } };
         }
@@ -670,7 +670,7 @@ fn what_happens(
     html! {
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
-                @for reason in stays_on { p { strong { (ctx.words(reason)) "." } } }
+                @for reason in stays_on { p { strong { (ctx.sentence(reason)) } } }
                 p { "You can still confirm. spot then powers the host off as soon as it is no \
                      longer needed." }
             }
@@ -678,7 +678,7 @@ fn what_happens(
         @for one in others { p.note.warn { (ctx.text(one)) } }
         ul.plain {
             @for sentence in own { li.move { (ctx.text(sentence)) } }
-            @for sentence in effects { li.move { (ctx.words(&sentence)) } }
+            @for sentence in effects { li.move { (ctx.sentence(&sentence)) } }
         }
         @if is_for_now && !holds.is_empty() {
             h2 { "Blocked for now" }
@@ -688,8 +688,8 @@ fn what_happens(
             details.more {
                 summary { "The next steps" }
                 ul.plain { @for one in &plan.moves { li.move {
-                    p { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) }
-                    @for request in &one.requests { p.small { (ctx.words(request)) } }
+                    p { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) "." }
+                    @for request in &one.requests { p.small { (ctx.sentence(request)) } }
                 } } }
             }
         }

@@ -59,7 +59,8 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
         match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, &by).await) {
             // The further sentences name commands, which the visitor may not be able to give.
             Ok(sentences) => {
-                let said = html! { @if let Some(first) = sentences.first() { (ctx.words(first)) } };
+                let said =
+                    html! { @if let Some(first) = sentences.first() { (ctx.sentence(first)) } };
                 bare_page("spot", &html! { section.card { h1 { (said) } } })
             }
             Err(refused) => *refused,

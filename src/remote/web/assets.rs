@@ -7,6 +7,7 @@ use axum::routing::get;
 
 use super::Web;
 
+const STYLE: &str = concat!(include_str!("page/theme.css"), include_str!("page/style.css"));
 /// What a phone needs to put the page on its home screen.
 const MANIFEST: &[u8] = include_bytes!("page/manifest.json");
 
@@ -15,7 +16,7 @@ pub(super) fn routes() -> Router<Web> {
         get(move |headers: HeaderMap| async move { asset(&headers, kind, bytes) })
     };
     Router::new()
-        .route("/style.css", file("text/css; charset=utf-8", include_bytes!("page/style.css")))
+        .route("/style.css", file("text/css; charset=utf-8", STYLE.as_bytes()))
         .route("/live.js", file("text/javascript; charset=utf-8", include_bytes!("page/live.js")))
         .route("/icon.svg", file("image/svg+xml", include_bytes!("page/icon.svg")))
         .route("/icon-192.png", file("image/png", include_bytes!("page/icon-192.png")))

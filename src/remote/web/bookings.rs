@@ -37,8 +37,12 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         let tomorrow = ctx.local.at(ctx.status().at).tomorrow().ok()?.start_of_day().ok()?;
         let morning = tomorrow.with().hour(9).build().ok()?.timestamp();
         Some([
-            ("On", Wants::On, (morning, morning + PROPOSED_LENGTH)),
-            ("Off", Wants::Off, (tomorrow.timestamp(), tomorrow.tomorrow().ok()?.timestamp())),
+            ("Turn on later", Wants::On, (morning, morning + PROPOSED_LENGTH)),
+            (
+                "Turn off later",
+                Wants::Off,
+                (tomorrow.timestamp(), tomorrow.tomorrow().ok()?.timestamp()),
+            ),
         ])
     };
     html! {
@@ -46,7 +50,7 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
             p.book {
                 @for (label, wants, times) in proposals {
                     a.button href=(address(ctx, wants, &host.name, times)) {
-                        span.unseen { (plain(host.name.as_str())) ": " } (label) " from … until"
+                        span.unseen { (plain(host.name.as_str())) ": " } (label)
                     }
                 }
             }
@@ -90,9 +94,9 @@ fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
     html! {
         li {
             p {
-                strong { (what) } " " (times)
+                strong { (what) } " " span.hours { (times) }
                 span.small {
-                    "booked by " (ctx.localise(&booking.by))
+                    "Booked by " (ctx.localise(&booking.by))
                     @if let Some(guest) = booking.guest { " for " (ctx.guest(guest)) }
                 }
             }

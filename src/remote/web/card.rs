@@ -1,7 +1,7 @@
 //! A host as a card: its state, what is wrong with it, one line of why, and one button.
 
 use maud::{Markup, html};
-use spot_messages::BlockCode;
+use spot_messages::{BlockCode, ReasonCode};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
     BlockView, HostView, ModeCode, ReasonView, StateCode, WindowView, plain,
@@ -13,7 +13,7 @@ use super::{actions, another_hour, buttons};
 /// The card of the overview; the host's page has the rest.
 pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup {
     let body = html! {
-        @if let Some(fault) = ctx.fault(host) { p.fault { (ctx.words(&fault)) } }
+        @if let Some(fault) = ctx.fault(host) { p.fault { (ctx.sentence(&fault)) } }
         p.why { (why(ctx, host, windows)) }
     };
     framed(ctx, host, &body)
@@ -60,12 +60,12 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     let hold = hold.map(|hold| (&hold.sentence, hold.until_label(), hold.until));
     if let Some((sentence, label, until)) = obstacle.or(hold) {
         return html! {
-            (ctx.words(sentence))
-            @if let Some(until) = until { span.dim { " · " (label) " " (ctx.when(until)) } }
+            (ctx.sentence(sentence))
+            @if let Some(until) = until { (ctx.time_note(label, until)) }
         };
     }
     if let Some(down) = buttons::turning_off(ctx.status(), host) {
-        return ctx.words(&down.sentence);
+        return ctx.sentence(&down.sentence);
     }
     let first = host.reasons.first();
     let by_schedule = host.state == StateCode::Off && !host.frozen && !host.draining;
@@ -74,7 +74,7 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
     match (next(ctx, host, windows), first) {
         (Some(next), _) if by_schedule => next,
         (Some(next), Some(pause)) if wakes_at.is_some() && pause.until == wakes_at => {
-            html! { (ctx.words(&pause.sentence)) span.dim { " · " (next) } }
+            html! { (ctx.sentence(&pause.sentence)) " " span.dim { (next) } }
         }
         (_, Some(first)) => reason(ctx, host, first),
         (next, None) => next.unwrap_or_default(),
@@ -84,9 +84,12 @@ fn why(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Markup
 pub(super) fn reason(ctx: &PageContext<'_>, host: &HostView, reason: &ReasonView) -> Markup {
     let keeps_on = host.state == StateCode::On && !reason.keeps_off();
     html! {
-        (ctx.words(&reason.sentence))
+        // The sentence of a window is only the name of its policy.
+        @if reason.code == ReasonCode::Window {
+            "Scheduled by " (ctx.words(&reason.sentence)) "."
+        } @else { (ctx.sentence(&reason.sentence)) }
         @if let Some(until) = reason.until {
-            span.dim { " · " @if keeps_on { "kept on " } "until " (ctx.when(until)) }
+            (ctx.time_note(if keeps_on { "kept on until" } else { "until" }, until))
         }
     }
 }
@@ -109,11 +112,11 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     };
     Some(html! {
         @if let Some(wakes) = wakes.filter(|_| ctx.status().mode == ModeCode::Act) {
-            "turns on at " (ctx.when(wakes))
+            "Turns on at " (ctx.when(wakes))
             @if wakes < next.opens { " to be ready by " (ctx.when(next.opens)) }
         } @else {
-            "next window at " (ctx.when(next.opens))
+            "Next window at " (ctx.when(next.opens))
         }
-        " for " (kind) (ctx.localise(&next.named()))
+        " for " (kind) (ctx.localise(&next.named())) "."
     })
 }

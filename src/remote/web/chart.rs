@@ -7,6 +7,7 @@ use spot_planner::status::BookingView;
 use spot_planner::status::week::WeekPeriod;
 
 use super::page::{PageContext, percent};
+use super::prose::with_capital;
 
 pub(super) struct Chart<'a> {
     pub ctx: &'a PageContext<'a>,
@@ -36,12 +37,12 @@ impl Chart<'_> {
         html! {
             svg.bars role="img" aria-label=(label) width="100%" height="28" {
                 @for booking in off {
-                    @let why = format!("booked to be off by {}", booking.by);
+                    @let why = format!("{} booked it off", booking.by);
                     g.booked { (self.bar(booking.from, booking.until, &self.title(&why, booking.from, booking.until))) }
                 }
                 @for period in periods {
                     g.open[period.open] data-on=(code(period.kind)) {
-                        (self.bar(period.from, period.until, &self.title_of(period)))
+                        (self.bar(period.from, period.until, &self.describe(period)))
                     }
                 }
                 @for (day, _) in self.days.iter().skip(1) {
@@ -62,15 +63,21 @@ impl Chart<'_> {
         }
     }
 
-    fn title_of(&self, period: &WeekPeriod) -> String {
+    /// Whether a part of the period lies within the days of the chart.
+    pub fn shows(&self, period: &WeekPeriod) -> bool {
+        self.place(period.from) < self.place(period.until)
+    }
+
+    /// The times of a period and its reason, as a sentence.
+    pub fn describe(&self, period: &WeekPeriod) -> String {
         if !period.open {
             return self.title(&period.sentence, period.from, period.until);
         }
-        self.ctx.localise(&format!("May be on from {:.0}: {}", period.from, period.sentence))
+        self.ctx.localise(&format!("May be on from {:.0}: {}.", period.from, period.sentence))
     }
 
     fn title(&self, why: &str, from: Timestamp, until: Timestamp) -> String {
-        format!("{}: {}", self.ctx.period(from, until), self.ctx.localise(why))
+        format!("{}: {}.", with_capital(&self.ctx.period(from, until)), self.ctx.localise(why))
     }
 
     /// Where an instant lies, in percent. A day of 23 or 25 hours is as wide as the others.

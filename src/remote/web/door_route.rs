@@ -13,13 +13,12 @@ use std::time::Duration;
 use axum::extract::{Extension, Path, Query, State};
 use axum::http::{HeaderMap, HeaderName, HeaderValue, StatusCode, header};
 use axum::response::{Html, IntoResponse, Response};
-use maud::{DOCTYPE, Markup, html};
 use serde::Deserialize;
 use spot_backend::Secret;
-use spot_messages::ModeCode;
 use spot_model::door::Ignored;
-use spot_planner::status::{DoorState, about, plain};
+use spot_planner::status::DoorState;
 
+use super::door_page::DoorPage;
 use super::doors::{DoorOutcome, Doors, WAITS_AT_MOST};
 use super::page::PageContext;
 use super::{PeerAddress, Web, auth, buttons};
@@ -147,14 +146,16 @@ fn answer(
         (Some(door), _) => door.idle_seconds,
         (None, door) => door.map_or(0, |door| door.ready_in_seconds).max(COMES_BACK_SECONDS),
     };
-    let (title, more) = said(web, name, standing);
+    let ctx = PageContext::new(web, &HeaderMap::new());
+    let page = DoorPage::new(&ctx, name, standing);
     let retry = (header::RETRY_AFTER, seconds.to_string());
-    let comes_back = refused.is_none().then_some(COMES_BACK_SECONDS);
+    // Every request counts, so a forgotten tab that went on reloading would keep the host on.
+    let comes_back = (refused.is_none() && !open).then_some(COMES_BACK_SECONDS);
     let body = if accepts_pages(headers) {
         let button = start_anyway(web, doors, standing, headers);
-        Html(waiting(&title, &more, comes_back, button).into_string()).into_response()
+        Html(page.html(comes_back, button).into_string()).into_response()
     } else {
-        format!("{title}: {more}\n").into_response()
+        page.text().into_response()
     };
     // The page appears under the URL of the other service, so it must not use any further files.
     const HEADERS: [(HeaderName, &str); 3] = [
@@ -166,69 +167,5 @@ fn answer(
         (status, HEADERS, body).into_response()
     } else {
         (status, HEADERS, [retry], body).into_response()
-    }
-}
-
-/// A heading, and what is known about the door.
-fn said(web: &Web, name: &str, standing: &DoorOutcome) -> (String, String) {
-    let Some(door) = &standing.view else {
-        return (format!("{name} is starting"), "spot has not looked at it yet".into());
-    };
-    let what = match (&door.host, door.guest) {
-        (Some(host), Some(guest)) => format!("guest {guest} on {host}"),
-        (None, Some(guest)) => format!("guest {guest}"),
-        (Some(host), None) => host.to_string(),
-        (None, None) => name.to_owned(),
-    };
-    if let Some(why) = &standing.probe_failure {
-        let more = plain(&format!("{what} runs, and its service does not answer yet: {why}"));
-        return (format!("waiting for {name}"), more);
-    }
-    let ctx = PageContext::new(web, &HeaderMap::new());
-    let why = door.why.as_deref().map(|why| ctx.localise(why));
-    match door.state {
-        DoorState::Open => {
-            let more = format!("{} runs; its service may still be starting", plain(&what));
-            (format!("{name} is on"), more)
-        }
-        DoorState::Refused => (format!("{name} is off"), why.unwrap_or_default()),
-        DoorState::Opening | DoorState::Closed if ctx.status().mode != ModeCode::Act => {
-            let more = plain(&format!("{what} is off, and spot does not start it in a dry run"));
-            (format!("waiting for {name}"), more)
-        }
-        DoorState::Opening | DoorState::Closed => {
-            let ready = about(Duration::from_secs(door.ready_in_seconds));
-            let takes = format!("Starting {} usually takes {ready}", plain(&what));
-            (format!("{name} is starting"), why.unwrap_or(takes))
-        }
-    }
-}
-
-fn waiting(title: &str, more: &str, comes_back: Option<u64>, button: Option<String>) -> Markup {
-    html! {
-        (DOCTYPE)
-        html lang="en" {
-            head {
-                meta charset="utf-8";
-                meta name="viewport" content="width=device-width, initial-scale=1";
-                meta name="color-scheme" content="light dark";
-                @if let Some(seconds) = comes_back { meta http-equiv="refresh" content=(seconds); }
-                title { (title) }
-                style { "body{font:1.1rem system-ui,sans-serif;max-width:34rem;margin:20vh auto;padding:0 1rem}"
-                    "a{display:inline-block;padding:.8rem 1.3rem;border-radius:1.5rem;"
-                    "background:#1a56ad;color:#fff;font-weight:600;text-decoration:none}" }
-            }
-            body {
-                main {
-                    h1 { (title) }
-                    p { (more) "." }
-                    @if let Some(address) = button {
-                        // The address of this page may contain the door's token.
-                        p { a href=(address) rel="noreferrer" { "Start anyway" } }
-                    }
-                    @if comes_back.is_some() { p { small { "This page reloads by itself." } } }
-                }
-            }
-        }
     }
 }

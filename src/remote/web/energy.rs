@@ -1,5 +1,6 @@
 //! Energy and money by month, as a table.
 
+use jiff::civil::Date;
 use maud::{Markup, html};
 use spot_planner::status::{MonthView, Thousandths, plain};
 
@@ -30,8 +31,10 @@ pub(super) fn energy(ctx: &PageContext<'_>) -> Markup {
 fn month(ctx: &PageContext<'_>, rows: &[MonthView]) -> Markup {
     let mut shown = Vec::from_iter(rows.iter().filter(|row| row.host.is_some() || rows.len() > 2));
     shown.sort_by_key(|row| row.host.as_ref().map_or(usize::MAX, |host| ctx.place_of(host)));
+    let first_day = format!("{}-01", rows[0].month).parse::<Date>();
+    let name = first_day.map_or(rows[0].month.clone(), |day| day.strftime("%B %Y").to_string());
     html! { tbody {
-        tr { @for title in [rows[0].month.as_str(), "Used", "Saved"] { th scope="col" { (title) } } }
+        tr { @for title in [name.as_str(), "Used", "Saved"] { th scope="col" { (title) } } }
         @for row in shown { tr {
             td { @if let Some(host) = &row.host { (plain(host.as_str())) } @else { "Total" } }
             td { (amount(ctx, row.kwh, row.money, row.estimated)) }

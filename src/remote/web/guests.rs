@@ -160,7 +160,7 @@ fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             ", requested by you until " (ctx.when(until))
         }
         @if let Some(failed) = stop.filter(|stop| stop.state == CommandState::Cancelled) {
-            br; span.fault { (ctx.words(&failed.sentence)) }
+            br; span.fault { (ctx.sentence(&failed.sentence)) }
         }
     }
 }
@@ -179,14 +179,14 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"
                 @if host.is_some_and(|host| host.frozen) { " after you unfreeze its host" }
-                @if let Some(why) = &stop.why { ". " (plain(why)) }
+                @if let Some(why) = &stop.why { ". " (ctx.sentence(why)) } @else { "." }
             }
         } @else if let Some(since) = guest.left_off {
-            dt { "Stopped" } dd { "manually at " (ctx.when(since)) }
+            dt { "Stopped" } dd { "Manually at " (ctx.when(since)) "." }
         }
         @if let Some(rule) = &guest.rule && (rule.pinned || !rule.prefer.is_empty()) {
             dt { "Preferred hosts" }
-            dd { @if rule.pinned { "none: it is pinned to its host" } @else {
+            dd { @if rule.pinned { "None: it is pinned to its host." } @else {
                 @for (place, host) in rule.prefer.iter().enumerate() {
                     @if place > 0 { ", then " } (plain(host.as_str()))
                 }
@@ -197,7 +197,7 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
         } @else if let Some(forecast) =
             status.forecasts.iter().find(|known| known.guest == guest.vmid)
         {
-            dt { "Migration" } dd { (ctx.words(&forecast.sentence)) }
+            dt { "Migration" } dd { (ctx.sentence(&forecast.sentence)) }
         }
         @for (title, others) in [("Needs", &guest.needs), ("Needed by", &guest.needed_by)] {
             @if !others.is_empty() {
@@ -209,27 +209,27 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
 
 fn stopped_by(cause: StopCause) -> &'static str {
     match cause {
-        StopCause::Hibernated | StopCause::ShutDown => "by spot",
-        StopCause::ByPolicy => "by its policy",
-        StopCause::Died => "during a migration",
-        StopCause::WithHost => "with its host",
+        StopCause::Hibernated | StopCause::ShutDown => "By spot",
+        StopCause::ByPolicy => "By its policy",
+        StopCause::Died => "During a migration",
+        StopCause::WithHost => "With its host",
     }
 }
 
 fn when_host_sleeps(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     if let Some(forecast) = ctx.status().forecasts.iter().find(|known| known.guest == guest.vmid) {
-        return ctx.words(&forecast.sentence);
+        return ctx.sentence(&forecast.sentence);
     }
     let rule = guest.rule.as_ref();
     let may_move =
         rule.is_some_and(|rule| !rule.pinned && rule.prefer.iter().any(|host| *host != guest.host));
     html! {
-        @if may_move { "it moves to a preferred host that is on; if there is none, " }
+        @if may_move { "It moves to a preferred host that is on; if there is none, it " } @else { "It " }
         @match rule.map_or(&OtherwiseCode::Migrate, |rule| &rule.otherwise) {
-            OtherwiseCode::Migrate => "it moves to any other host",
-            OtherwiseCode::Hibernate => "it hibernates",
-            OtherwiseCode::ShutDown => "it shuts down",
-            _ => "it keeps its host on",
+            OtherwiseCode::Migrate => "moves to any other host.",
+            OtherwiseCode::Hibernate => "hibernates.",
+            OtherwiseCode::ShutDown => "shuts down.",
+            _ => "keeps its host on.",
         }
     }
 }

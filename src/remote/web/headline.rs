@@ -6,13 +6,13 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use maud::{Markup, html};
-use spot_messages::{list, phrase};
+use spot_messages::{BlockCode, list, phrase};
 use spot_planner::status::week::Outlook;
-use spot_planner::status::{HostView, ModeCode, Published, StateCode, Status, plain};
+use spot_planner::status::{HostView, ModeCode, Problem, Published, StateCode, Status, plain};
 
 use super::buttons::turning_off;
 use super::page::PageContext;
-use super::{guests, problems};
+use super::{guests, problem_titles, problems};
 
 /// More hosts than this are counted in place of being named.
 const NAMED: usize = 3;
@@ -22,33 +22,57 @@ const DAYS_AHEAD: u32 = 7;
 /// States that take precedence over all others.
 const PRESSING: [StateCode; 3] = [StateCode::Lost, StateCode::Starting, StateCode::ShuttingDown];
 
+/// What the title is about.
+enum Lead<'s> {
+    Problem(&'s Problem),
+    /// The loss of quorum or a fault of the service, before it is on the list of problems.
+    Standstill,
+    UnlistedFault(String),
+    AllIsWell,
+}
+
+/// Chooses the most urgent fault. If that is one of `unlisted`, it is taken from there.
+fn lead<'s>(status: &'s Status, unlisted: &mut Vec<String>) -> Lead<'s> {
+    let mut faults = status.problems.iter().filter(|problem| problem.fault);
+    if status.trouble.is_some() || status.quorate == Some(false) {
+        let code = if status.trouble.is_some() { BlockCode::Trouble } else { BlockCode::NoQuorum };
+        return faults.find(|problem| problem.code == code).map_or(Lead::Standstill, Lead::Problem);
+    }
+    match faults.next() {
+        Some(problem) => Lead::Problem(problem),
+        None if unlisted.is_empty() => Lead::AllIsWell,
+        None => Lead::UnlistedFault(unlisted.remove(0)),
+    }
+}
+
 pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
     let status = ctx.status();
-    let mut faults = ctx.faults();
-    if status.trouble.is_some() || status.quorate == Some(false) {
-        // Its cause and its remedy stand right below.
-        faults.insert(0, whole(status));
-    }
-    let worst = faults.first();
-    let (in_title, below): (Vec<_>, Vec<_>) =
-        status.problems.iter().partition(|problem| Some(&problem.sentence) == worst);
-    // That the status is stale, for example, is on no list of the service.
-    let unlisted = faults
-        .iter()
-        .skip(1)
-        .filter(|fault| status.problems.iter().all(|problem| problem.sentence != **fault));
+    let mut unlisted = ctx.unlisted_faults();
+    let lead = lead(status, &mut unlisted);
+    let is_bad = !matches!(lead, Lead::AllIsWell);
+    let below = status.problems.iter().filter(
+        |problem| !matches!(lead, Lead::Problem(in_title) if std::ptr::eq(in_title, *problem)),
+    );
     html! {
-        header.headline.bad[worst.is_some()] id="headline" data-live {
-            h1 { @if let Some(fault) = worst { (ctx.words(fault)) } @else { (whole(status)) } }
-            @for problem in in_title { (ctx.remedy(&problem.remedy)) (ctx.acceptance(problem)) }
-            @for fault in unlisted.take(NAMED) { p.fault { (ctx.words(fault)) } }
+        header.headline.bad[is_bad] id="headline" data-live {
+            @match &lead {
+                Lead::Problem(problem) => {
+                    h1 { (problem_titles::title(ctx, problem)) }
+                    p.cause { (ctx.sentence(&problem.sentence)) }
+                    (ctx.remedy(&problem.remedy))
+                    (ctx.acceptance(problem))
+                },
+                Lead::UnlistedFault(fault) => h1 { (ctx.title(fault)) },
+                Lead::Standstill | Lead::AllIsWell => h1 { (whole(status)) },
+            }
+            @for fault in unlisted.iter().take(NAMED) { p.fault { (ctx.sentence(fault)) } }
             (guests::shortcut(ctx))
             p.next {
                 @if status.mode != ModeCode::Act { "Dry run: only manual commands are carried out." " " }
                 @match status.blocked_actions() {
                     0 => {},
                     // The count would include the fault that the title has just named.
-                    _ if worst.is_some() => {},
+                    _ if is_bad => {},
                     1 => "1 action is blocked. ",
                     many => { (many) " actions are blocked. " }
                 }
@@ -57,7 +81,7 @@ pub(super) fn headline(ctx: &PageContext<'_>) -> Markup {
                 }
             }
         }
-        (problems::list(ctx, below.into_iter()))
+        (problems::list(ctx, below))
     }
 }
 

@@ -1,11 +1,14 @@
 //! `GET /history` with search and pages, and `GET /operation/N`: what happened, when, and why.
 
+use std::time::Duration;
+
 use axum::extract::{Path, Query, State};
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use serde::Deserialize;
 use spot_model::HostName;
+use spot_model::request::Move;
 use spot_planner::status::{EntryKind, EntryView, ServiceTrouble, plain};
 use spot_service::{HistorySearch, SearchResults};
 
@@ -18,6 +21,8 @@ const A_PAGE: usize = 100;
 const WORDS: usize = 8;
 /// The most entries of one operation; a failed wake has about a hundred.
 const OF_ONE: usize = 500;
+/// What is done to a guest later than this after a person's command gets a row of its own.
+const CARRIED_OUT_WITHIN: Duration = Duration::from_mins(10);
 
 #[derive(Debug, Default, Deserialize)]
 pub(super) struct HistoryQuery {
@@ -63,10 +68,10 @@ pub(super) async fn page(
         form.search method="get" action="/history" role="search" {
             label.unseen for="words" { "Search for" }
             input id="words" name="words" type="search" value=(wanted.words) maxlength="200"
-                placeholder="host, guest, person or #number";
+                placeholder="Host, guest, person or #number";
             label.unseen for="host" { "Host" }
             select id="host" name="host" {
-                option value="" { "all hosts" }
+                option value="" { "All hosts" }
                 @for host in &ctx.status().hosts {
                     option value=(host.name) selected[host.name.as_str() == wanted.host] {
                         (plain(host.name.as_str()))
@@ -136,7 +141,7 @@ pub(super) async fn operation(
     }
     let open = ctx.status().operations.iter().find(|one| one.id == id);
     let body = html! {
-        nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / action #" (id) }
+        nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / Action #" (id) }
         h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
         section.card id="standing" data-live {
             @match open {
@@ -171,13 +176,15 @@ pub(super) fn list(
         Ok(found) => found,
         Err(trouble) => {
             return html! {
-                p.note.bad { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
+                p.note.bad { (ctx.sentence(&trouble.sentence)) " " (ctx.sentence(&trouble.remedy)) }
             };
         }
     };
     let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
     let mut rows = without_repeats(&found.entries);
-    rows.retain(|(entry, _)| !only_events || !EntryKind::STEPS.contains(&entry.kind));
+    if only_events {
+        rows.retain(|(entry, _)| is_event(entry, &found.entries));
+    }
     html! {
         @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
@@ -187,6 +194,28 @@ pub(super) fn list(
             }
         }
     }
+}
+
+/// Whether an entry is more than a step, or a part of a command that has its own row.
+fn is_event(entry: &EntryView, all: &[EntryView]) -> bool {
+    !EntryKind::STEPS.contains(&entry.kind) && !all.iter().any(|command| is_part_of(entry, command))
+}
+
+fn is_part_of(entry: &EntryView, command: &EntryView) -> bool {
+    if !EntryKind::COMMANDS.contains(&command.kind) {
+        return false;
+    }
+    let is_of_guest = entry.guest.is_some() && entry.guest == command.guest;
+    if EntryKind::ENDINGS.contains(&entry.kind) {
+        return entry.at == command.at && (entry.host == command.host || is_of_guest);
+    }
+    let is_stop = command.kind == EntryKind::GuestStopRequested;
+    let carries_it_out = match &entry.begins {
+        Some(Move::Stop(guest, _)) => is_stop && command.guest == Some(*guest),
+        Some(Move::Place(guest, _)) => !is_stop && command.guest == Some(*guest),
+        Some(_) | None => is_stop && is_of_guest && entry.kind == EntryKind::GuestLeftAlone,
+    };
+    carries_it_out && (command.at..command.at + CARRIED_OUT_WITHIN).contains(&entry.at)
 }
 
 fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
@@ -205,7 +234,7 @@ fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
             }
             span.what {
                 // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.words(&spot_messages::web_user::reworded(&one.sentence)))
+                (ctx.sentence(&spot_messages::web_user::reworded(&one.sentence)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
                 @if let Some(id) = one.operation {
                     " " a.number href={ "/undertaking/" (id) }
@@ -240,6 +269,26 @@ fn without_repeats(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn a_stop_is_one_row_and_a_later_stop_in_pve_another() {
+        let entry = |time: &str, kind: &str| -> EntryView {
+            serde_json::from_value(serde_json::json!({ "seq": 1, "who": "guest 301", "kind": kind,
+                "at": format!("2026-11-23T{time}Z"), "sentence": time, "host": "host3",
+                "guest": 301 }))
+            .unwrap()
+        };
+        let begins = Some(Move::Stop(spot_model::Vmid(301), "host3".into()));
+        let entries = [
+            entry("10:00:00", "guest_stop_requested"),
+            entry("10:00:00", "lease_ended"),
+            EntryView { begins, ..entry("10:00:01", "begun") },
+            entry("10:00:20", "guest_left_alone"),
+            entry("15:00:00", "guest_left_alone"),
+        ];
+        let shown = entries.iter().filter(|entry| is_event(entry, &entries));
+        assert_eq!(Vec::from_iter(shown), [&entries[0], &entries[4]]);
+    }
 
     #[test]
     fn wake_packets_and_their_answers_are_a_row_each() {

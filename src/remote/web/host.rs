@@ -7,15 +7,17 @@ use maud::{Markup, html};
 use spot_messages::{Text, text};
 use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
-use spot_planner::status::{BlockView, ClusterHistory, HostView, Usage, WindowView, plain};
+use spot_planner::status::week::DAYS;
+use spot_planner::status::{
+    BlockView, ClusterHistory, HostView, QuietView, Usage, WindowView, plain,
+};
 use spot_service::HistorySearch;
 
 use super::buttons::HostAction;
 use super::card::{framed, is_hint, reason};
 use super::page::{PageContext, encoded, refusal};
-use super::{
-    Web, actions, another_hour, bookings, history, login, overview, problems, timeline, under_way,
-};
+use super::prose::with_capital;
+use super::{Web, actions, another_hour, bookings, history, login, problems, under_way, week};
 
 /// How many journal entries the page shows.
 const ENTRIES: usize = 50;
@@ -41,7 +43,6 @@ pub(super) async fn page(
         );
     };
     let past = web.past(ctx.status().at).await.unwrap_or_default();
-    let windows = overview::windows(&ctx);
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = web.search(search).await;
@@ -77,7 +78,7 @@ pub(super) async fn page(
             }
         }
         (ctx.visitor())
-        (timeline::draw(&ctx, &past, &windows, shown))
+        (week::of_host(&ctx, &past, shown))
         section.card id="events" data-live aria-labelledby="events-title" {
             h2 id="events-title" { "History" }
             (history::list(&ctx, &found, true))
@@ -110,13 +111,13 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
     };
     html! {
         @if wrong.is_empty() && let Some(fault) = ctx.fault(host) {
-            p.fault { (ctx.words(&fault)) }
+            p.fault { (ctx.sentence(&fault)) }
         }
         (listed(&wrong))
         div.why {
             @for one in &host.reasons {
                 p { (reason(ctx, host, one)) }
-                @if adds(&one.remedy) { p.small { "→ " (ctx.text(&one.remedy)) } }
+                @if adds(&one.remedy) { div.small { (ctx.remedy(&one.remedy)) } }
             }
         }
         (actions::commands(ctx, host))
@@ -148,7 +149,7 @@ fn usage(usage: &Usage) -> Markup {
             ul.usage aria-label="Load" {
                 @if let Some(percent) = usage.cpu_percent { li { "CPU " (percent) " %" } }
                 @if let Some((used, total)) = memory {
-                    li { "memory " (used.div_ceil(GIB)) " of " (total.div_ceil(GIB)) " GiB" }
+                    li { "Memory " (used.div_ceil(GIB)) " of " (total.div_ceil(GIB)) " GiB" }
                 }
                 @if let Some(watts) = usage.watts {
                     @if usage.measured { li title="measured" { (watts) " W" } } @else {
@@ -178,17 +179,17 @@ fn guests(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> Markup {
     let row = |name: &str, value: Markup| html! { dt { (name) } dd { (value) } };
     let tier = match host.tier {
-        Some(Tier::Low) => "low: always on",
-        Some(Tier::Medium) => "medium",
-        Some(Tier::High) => "high",
-        None => "none: no policy names it",
+        Some(Tier::Low) => "Low: always on",
+        Some(Tier::Medium) => "Medium",
+        Some(Tier::High) => "High",
+        None => "None: no policy names it",
     };
     html! { dl {
         @if let Some(node) = &host.node { (row("PVE node", html! { (plain(node)) })) }
         (row("Tier", html! { (tier) }))
         @if !host.always_on() {
             (row("Wake-on-LAN", html! {
-                @if host.proven { "tested" } @else {
+                @if host.proven { "Tested" } @else {
                     (ctx.text(&text!(PAGE, "untested", host = host.name)))
                 }
             }))
@@ -201,7 +202,7 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 match lease.wants { Wants::On => "Requested by", Wants::Off => "Paused by" },
                 html! {
                     (ctx.localise(&lease.by))
-                    @if let Some(guest) = lease.guest { " for guest " (guest.to_string()) }
+                    @if let Some(guest) = lease.guest { " for " (ctx.guest(guest)) }
                     @if let Some(until) = lease.until { " until " (ctx.when(until)) }
                     @if let Some(because) = &lease.because { ": " (plain(because)) }
                 },
@@ -213,6 +214,19 @@ fn facts(ctx: &PageContext<'_>, host: &HostView, next: Option<&WindowView>) -> M
                 @if let Some(closes) = next.closes { " to " (ctx.when(closes)) }
             }))
         }
-        @if let Some(ahead) = &host.ahead { (row("Next wake", html! { (ctx.localise(&ahead.sentence)) })) }
+        @if let Some(ahead) = &host.ahead { (row("Next wake", ctx.sentence(&ahead.sentence))) }
+        @if let Some(quiet) = next_quiet_hours(ctx, host) {
+            (row("Quiet hours", html! {
+                @match quiet.until {
+                    Some(until) => (with_capital(&ctx.period(quiet.from, until))),
+                    None => { "From " (ctx.when(quiet.from)) }
+                }
+            }))
+        }
     } }
+}
+
+fn next_quiet_hours(ctx: &PageContext<'_>, host: &HostView) -> Option<QuietView> {
+    let all = QuietView::between(ctx.published.policy.as_deref()?, ctx.status().at, DAYS);
+    all.into_iter().find(|quiet| quiet.host == host.name)
 }

@@ -72,11 +72,16 @@ impl HealthTracker {
     /// Everything that is not as it should be, the most urgent first.
     pub(super) fn of_all(&self, status: &Status) -> Vec<String> {
         let listed = faults(status).map(|fault| fault.sentence.clone());
+        listed.chain(self.unlisted(status)).collect()
+    }
+
+    /// The faults that are not on the service's list of problems, such as a stale status.
+    pub(super) fn unlisted(&self, status: &Status) -> Vec<String> {
         if let Some(blind) = self.blind(status) {
-            return listed.chain([blind]).collect();
+            return vec![blind];
         }
         let unlisted = status.hosts.iter().filter(|host| listed_fault(host, status).is_none());
-        listed.chain(unlisted.filter_map(|host| host_fault(host, status))).collect()
+        unlisted.filter_map(|host| host_fault(host, status)).collect()
     }
 }
 

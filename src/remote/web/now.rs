@@ -59,7 +59,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                     }
                     ul.plain {
                         @for one in planned.iter().take(SHOWN) {
-                            li.move { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) }
+                            li.move { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) "." }
                         }
                     }
                     (more(planned.len()))
@@ -70,7 +70,7 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
 }
 
 fn more(all: usize) -> Markup {
-    html! { @if all > SHOWN { p.small { "and " (all - SHOWN) " more" } } }
+    html! { @if all > SHOWN { p.small { "And " (all - SHOWN) " more." } } }
 }
 
 /// The first item of each kind, with the others collapsed behind it.

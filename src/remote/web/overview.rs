@@ -8,14 +8,15 @@ use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
 use spot_messages::{BlockCode, list};
+use spot_planner::status::week::DAYS;
 use spot_planner::status::{
     Agenda, HereCode, PeriodSavings, Savings, ServiceTrouble, StateCode, Status, VotesView,
     WindowView, about, plain,
 };
 
 use super::headline::headline;
-use super::page::{CARDS, DAYS, PageContext, percent};
-use super::{Web, card, guests, login, now, timeline};
+use super::page::{CARDS, PageContext, percent};
+use super::{Web, card, guests, login, now};
 
 /// Shorter times are not shown as savings.
 const SHORTEST_SAVING: Duration = Duration::from_secs(3600);
@@ -62,7 +63,7 @@ async fn draw(web: &Web, headers: &HeaderMap) -> Response {
 pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
     let Some(policy) = &ctx.published.policy else { return Vec::new() };
     let at = ctx.status().at;
-    let from = timeline::days_before(at, DAYS);
+    let from = at.checked_sub(Duration::from_hours(24) * DAYS).unwrap_or(at);
     Agenda::of(policy, &ctx.published.backups, None, from, 2 * DAYS)
         .with_booked(&ctx.status().booked)
         .with_booked(&ctx.published.upkeep)
@@ -81,7 +82,7 @@ fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
             }
             @for trouble in status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble)).chain(unread) {
                 p.note.bad role="alert" {
-                    strong { (ctx.words(&trouble.sentence)) ". " } (ctx.words(&trouble.remedy))
+                    strong { (ctx.sentence(&trouble.sentence)) } " " (ctx.sentence(&trouble.remedy))
                 }
             }
         }
@@ -96,14 +97,14 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
             @if let Some(refused) = &status.policy.refused && !status.has_problem(BlockCode::PolicyRefused) {
                 p.note.bad {
                     strong { "The newest policy is invalid; the one before stays in force." " " }
-                    (ctx.words(refused))
+                    (ctx.sentence(refused))
                 }
             }
             @if let Some(unreached) = &status.policy.unreached && !status.has_problem(BlockCode::PolicyUnreached) {
                 p.note.warn {
                     strong { "The policy repository does not answer; the last policy stays in \
                               force." " " }
-                    (ctx.words(unreached))
+                    (ctx.sentence(unreached))
                 }
             }
             @if status.here.is_none() {
@@ -125,12 +126,12 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
                 details.note id="gaps" {
                     summary {
                         @match status.gaps.as_slice() {
-                            [one] => (ctx.localise(one)),
+                            [gap] => (ctx.sentence(gap)),
                             many => (format!("spot could not read {many} items from the cluster, \
-                                and keeps hosts on until it can", many = many.len())),
+                                and keeps hosts on until it can.", many = many.len())),
                         }
                     }
-                    ul { @for gap in &status.gaps { li { (ctx.localise(gap)) } } }
+                    ul { @for gap in &status.gaps { li { (ctx.sentence(gap)) } } }
                 }
             }
         }
@@ -150,7 +151,7 @@ fn figures(ctx: &PageContext<'_>) -> Markup {
                 div.tile {
                     span.figure.word { "≈ " (watts.iter().sum::<u64>()) " W" }
                     span.label {
-                        "current power"
+                        "Current power"
                         @match unknown.len() {
                             0 => {},
                             1 => { " (" (list(&unknown)) " is not included)" },
@@ -181,15 +182,15 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
             @if let Some(off) = off {
                 span.figure.word { @if total.is_empty() { (about(off)) " off" } @else { (total) " saved" } }
                 span.label {
-                    @if !total.is_empty() { (about(off)) " off " }
+                    @if total.is_empty() { "Counted " } @else { (about(off)) " off " }
                     @if let Some(since) = savings.since {
                         "since " (ctx.local.at(since).strftime("%-d %b").to_string())
                     }
                 }
-                @if !week.is_empty() && savings.week != savings.total { span.label { "last 7 days: " (week) } }
+                @if !week.is_empty() && savings.week != savings.total { span.label { "Last 7 days: " (week) } }
             } @else {
                 span.figure.word { "Nothing saved yet" }
-                span.label { "savings are shown once hosts have been off for an hour" }
+                span.label { "Savings are shown once hosts have been off for an hour." }
             }
             a.label href="/week" { "See why hosts were on" }
         }
@@ -203,12 +204,12 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
         return html! {
             div.tile {
                 span.figure.word { "Standalone" }
-                span.label { "the host is not part of a cluster, so it needs no quorum" }
+                span.label { "The host is not part of a cluster, so it needs no quorum." }
             }
         };
     }
     let (word, bad) = match status.quorate {
-        Some(true) => ("Quorate", false),
+        Some(true) => ("The cluster has quorum", false),
         Some(false) => ("No quorum", true),
         None => ("Quorum unknown", true),
     };
@@ -219,7 +220,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
         return html! {
             div.tile {
                 span.figure.word.bad-text[bad] { (word) }
-                span.label { "the votes are not known" }
+                span.label { "The votes are not known." }
                 (quorum_details(ctx))
             }
         };
@@ -257,7 +258,7 @@ fn quorum_details(ctx: &PageContext<'_>) -> Markup {
                 ul.plain {
                     @for limit in limits { (ctx.blocked(limit)) }
                     @if let Some(weaker) = &status.evidence_weaker {
-                        li.hold { (ctx.words(weaker)) }
+                        li.hold { (ctx.sentence(weaker)) }
                     }
                 }
             }

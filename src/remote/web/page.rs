@@ -16,12 +16,11 @@ use spot_planner::status::{
 
 use super::auth::Session;
 pub(super) use super::buttons::encoded;
+use super::prose::{capitalised, full_stop, with_capital};
 use super::{Web, buttons};
 
 /// With more hosts than this, cards are smaller, and blocks are grouped by kind.
 pub(super) const CARDS: usize = 8;
-/// Days that the timeline covers, back and ahead.
-pub(super) const DAYS: u32 = 7;
 
 /// The context for rendering a page: its data, the user and the time zone.
 pub(super) struct PageContext<'a> {
@@ -53,9 +52,9 @@ impl<'a> PageContext<'a> {
         hosts.iter().position(|one| one.name == *host).unwrap_or(hosts.len())
     }
 
-    /// Everything that is wrong, the most urgent first; `/ok` says the same.
-    pub(super) fn faults(&self) -> Vec<String> {
-        self.web.0.watch.of_all(self.status())
+    /// What is wrong beside the listed problems; `/ok` says the same.
+    pub(super) fn unlisted_faults(&self) -> Vec<String> {
+        self.web.0.watch.unlisted(self.status())
     }
 
     /// What is wrong with this host.
@@ -92,9 +91,20 @@ impl<'a> PageContext<'a> {
         plain(&self.local.with_names(&web_user::unmarked(sentence).into(), &self.names))
     }
 
+    /// A heading or a label: it has a capital, and no full stop.
+    pub(super) fn title(&self, words: &str) -> String {
+        capitalised(&self.localise(words), |word| self.is_name(word))
+    }
+
+    fn is_name(&self, word: &str) -> bool {
+        self.status().hosts.iter().any(|host| host.name.as_str() == word)
+            || self.status().doors.iter().any(|door| door.name == word)
+            || self.names.values().any(|name| name == word)
+    }
+
     /// The description of an operation.
     pub(super) fn purpose(&self, purpose: &Purpose) -> String {
-        self.localise(&spot_messages::purpose(&purpose.0))
+        with_capital(&self.localise(&spot_messages::purpose(&purpose.0)))
     }
 
     /// A sentence with buttons in place of the commands that it offers.
@@ -102,20 +112,35 @@ impl<'a> PageContext<'a> {
         let hosts = if self.offers_actions() { &self.status().hosts[..] } else { &[] };
         let text = text.reworded(|words, _| web_user::unmarked(words));
         let text = self.local.with_names(&text, &self.names);
+        let pieces = text.pieces().into_iter().filter(|(piece, _)| !piece.is_empty());
         html! {
-            @for (piece, offer) in text.pieces() {
+            @for (place, (piece, offer)) in pieces.enumerate() {
                 @if let Some(offer) = offer
                     && let Some((label, address)) = buttons::offered(offer, hosts) {
-                    @if offer.until { "until you " }
+                    @if offer.until { @if place == 0 { "Until you " } @else { "until you " } }
+                    @let label = if place == 0 && !offer.until { with_capital(&label) } else { label };
                     a.offer href=(address) { (plain(&label)) }
+                } @else if place == 0 {
+                    (with_code(&capitalised(&plain(piece), |word| self.is_name(word))))
                 } @else { (with_code(&plain(piece))) }
             }
+            (full_stop(&text))
         }
     }
 
-    /// A sentence in which text between backticks is shown as code.
-    pub(super) fn words(&self, sentence: &str) -> Markup {
-        with_code(&self.localise(sentence))
+    /// A complete sentence, with a capital and a full stop.
+    pub(super) fn sentence(&self, words: &str) -> Markup {
+        html! { (with_code(&self.title(words))) (full_stop(words)) }
+    }
+
+    /// A part of a sentence, in which text between backticks is shown as code.
+    pub(super) fn words(&self, words: &str) -> Markup {
+        with_code(&self.localise(words))
+    }
+
+    /// A short sentence about a time, after another one: `Until 18:00.`
+    pub(super) fn time_note(&self, label: &str, at: Timestamp) -> Markup {
+        html! { " " span.dim { (with_capital(label)) " " (self.when(at)) "." } }
     }
 
     /// A time: exact in the attributes, short in the text.
@@ -148,8 +173,8 @@ impl<'a> PageContext<'a> {
         html! {
             li.hold.bad[self.is_fault(hold)] {
                 p {
-                    (self.words(&hold.sentence))
-                    @if let Some(until) = hold.until { span.dim { " · " (hold.until_label()) " " (self.when(until)) } }
+                    (self.sentence(&hold.sentence))
+                    @if let Some(until) = hold.until { (self.time_note(hold.until_label(), until)) }
                 }
                 (self.remedy(&hold.remedy))
                 (below)
@@ -182,7 +207,11 @@ impl<'a> PageContext<'a> {
 
     /// A guest by its name, or by its number if it has none of its own.
     pub(super) fn guest(&self, guest: Vmid) -> String {
-        self.names.get(&guest).cloned().unwrap_or_else(|| format!("guest {guest}"))
+        self.guest_name(guest).map_or_else(|| format!("guest {guest}"), str::to_owned)
+    }
+
+    pub(super) fn guest_name(&self, guest: Vmid) -> Option<&str> {
+        self.names.get(&guest).map(String::as_str)
     }
 
     /// The time of the last observation, with the time zone that the page uses.
@@ -217,7 +246,7 @@ impl<'a> PageContext<'a> {
                 @if let Some(session) = &self.session {
                     form.inline method="post" action="/logout" {
                         input type="hidden" name="form" value=(session.form);
-                        button.quiet type="submit" title={ "Logged in as " (self.localise(&session.by)) } { "Log out" }
+                        button type="submit" title={ "Logged in as " (self.localise(&session.by)) } { "Log out" }
                     }
                 } @else if self.offers_actions() {
                     a.button href="/login" { "Log in" }
@@ -284,15 +313,16 @@ pub(super) async fn unknown() -> Response {
 
 /// A page that shows only a sentence and its remedy.
 pub(super) fn refusal(status: StatusCode, sentence: &str, remedy: &str) -> Response {
-    refusal_with(status, sentence, &html! { (plain(remedy)) })
+    let remedy = capitalised(&plain(remedy), |_| false);
+    refusal_with(status, sentence, &html! { (with_code(&remedy)) (full_stop(&remedy)) })
 }
 
 pub(super) fn refusal_with(status: StatusCode, sentence: &str, remedy: &Markup) -> Response {
     let body = html! {
         section.card {
-            h1 { (plain(sentence)) }
+            h1 { (capitalised(&plain(sentence), |_| false)) (full_stop(sentence)) }
             p { (remedy) }
-            p { a href="/" { "Overview" } }
+            p { a.button href="/" { "Go to the overview" } }
         }
     };
     (status, bare_page("spot", &body)).into_response()

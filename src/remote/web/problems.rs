@@ -4,6 +4,7 @@ use maud::{Markup, html};
 use spot_planner::status::{Problem, Severity};
 
 use super::page::PageContext;
+use super::problem_titles::title;
 
 /// More problems than this would push the hosts off a phone's screen, so the rest is folded.
 const SHOWN: usize = 2;
@@ -31,10 +32,10 @@ fn is_pressing(problem: &Problem) -> bool {
     problem.fault || problem.needs_attention()
 }
 
-fn folded(ctx: &PageContext<'_>, id: &str, title: &str, problems: &[&Problem]) -> Markup {
+fn folded(ctx: &PageContext<'_>, id: &str, label: &str, problems: &[&Problem]) -> Markup {
     html! {
         @if !problems.is_empty() {
-            details.more id=(id) { summary { (title) " (" (problems.len()) ")" } (rows(ctx, problems)) }
+            details.more id=(id) { summary { (label) " (" (problems.len()) ")" } (rows(ctx, problems)) }
         }
     }
 }
@@ -46,13 +47,14 @@ fn rows(ctx: &PageContext<'_>, problems: &[&Problem]) -> Markup {
                 problem.fault || problem.severity == Severity::Urgent && !problem.accepted;
             li.hold.bad[is_red].warn[is_pressing(problem) && !is_red] {
                 p {
-                    (ctx.words(&problem.sentence))
+                    strong { (title(ctx, problem)) }
                     span.dim {
                         " · since " (ctx.when(problem.since)) @if problem.accepted { " · accepted" }
                     }
                 }
+                p { (ctx.sentence(&problem.sentence)) }
                 (ctx.remedy(&problem.remedy))
-                    (ctx.acceptance(problem))
+                (ctx.acceptance(problem))
             }
         } }
     }

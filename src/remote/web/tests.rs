@@ -818,7 +818,7 @@ fn the_page_of_a_host_says_each_thing_once_with_faults_first_and_hints_last() {
         let parts = [
             "<p>wake_failing",
             "accept: [{ problem: wake_failing, of: host3 }]",
-            "its only reason",
+            "Its only reason",
             "min_off",
             "CPU 7 %",
             "<p>unproven",

@@ -11,6 +11,7 @@ use spot_planner::status::{
 };
 
 use super::page::{PageContext, counted};
+use super::prose::with_capital;
 
 pub(super) fn row(ctx: &PageContext<'_>, one: &OperationView, past: &ClusterHistory) -> Markup {
     let host = ctx.status().hosts.iter().find(|host| host.name == one.host);
@@ -26,7 +27,7 @@ pub(super) fn row(ctx: &PageContext<'_>, one: &OperationView, past: &ClusterHist
                 }
                 @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
             }
-            @for request in &one.requests { p.small { (ctx.localise(request)) } }
+            @for request in &one.requests { p.small { (ctx.sentence(request)) } }
             @for far in &one.carried { (moving(&ctx.guest(far.guest), far)) }
         }
     }
@@ -35,11 +36,6 @@ pub(super) fn row(ctx: &PageContext<'_>, one: &OperationView, past: &ClusterHist
 /// The stages of a wake that can be observed: packets, API, ready.
 fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
     let elapsed = seconds_between(wake.since, ctx.status().at);
-    let stage = |done: bool, name: &str| {
-        html! {
-            li.done[done] { span aria-hidden="true" { @if done { "✓" } @else { "·" } } " " (name) }
-        }
-    };
     // If `spot` has never seen the host start, the bar uses the wake's time limit.
     let limit = wake.until.map(|until| seconds_between(wake.since, until));
     let whole = wake.usual_seconds.or(limit).unwrap_or(elapsed).max(1);
@@ -48,20 +44,27 @@ fn starting(ctx: &PageContext<'_>, host: &HostView, wake: &WakeView) -> Markup {
             progress value=(elapsed.min(whole)) max=(whole)
                 aria-label={ "Starting " (plain(host.name.as_str())) } {}
             p.small {
-                "starting for " (about(Duration::from_secs(elapsed)))
+                "Starting for " (about(Duration::from_secs(elapsed)))
                 @match (wake.usual_seconds, wake.until) {
                     (Some(usual), _) => { "; usually ready after " (about(Duration::from_secs(usual))) },
                     (None, Some(until)) => { "; gives up at " (ctx.when(until)) },
                     (None, None) => {}
                 }
+                "."
             }
             ol.stages {
                 @let wake_rounds = usize::try_from(wake.wake_rounds).unwrap_or(usize::MAX);
-                (stage(wake.wake_rounds > 0, &format!("{} sent", counted(wake_rounds, "wake-up packet"))))
+                (stage(wake.wake_rounds > 0, &with_capital(&format!("{} sent", counted(wake_rounds, "wake-up packet")))))
                 (stage(host.answering.is_some(), "API answers"))
-                (stage(host.ready.is_some(), "ready"))
+                (stage(host.ready.is_some(), "Ready"))
             }
         }
+    }
+}
+
+pub(super) fn stage(is_done: bool, name: &str) -> Markup {
+    html! {
+        li.done[is_done] { span aria-hidden="true" { @if is_done { "✓" } @else { "○" } } " " (name) }
     }
 }
 
@@ -78,6 +81,7 @@ fn draining(one: &OperationView, host: &HostView, past: &ClusterHistory) -> Mark
                 p.small {
                     (gone.len()) " of " (counted(all, "guest")) " moved or stopped"
                     @if let Some(pace) = pace { ", the last at " (pace / 1_000_000) " MB/s" }
+                    "."
                 }
             }
         }

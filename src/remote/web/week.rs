@@ -1,19 +1,22 @@
 //! `GET /week`: the coming days, with the buttons that plan exceptions. Below them are the past
-//! days, with the hours of each cause and the change that would save most.
+//! days, with the hours of each cause and the change that would save most. The page of a host has
+//! the same two charts.
 
 use std::collections::BTreeSet;
 
 use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
+use jiff::{Timestamp, Zoned};
 use maud::{Markup, html};
 use spot_messages::phrase;
 use spot_planner::ledger::{OnKind, Wants};
 use spot_planner::status::week::{CauseTotal, DAYS, HostWeek, Week, WeekPeriod, days, kind_name};
-use spot_planner::status::{HostView, plain};
+use spot_planner::status::{BookingView, ClusterHistory, HostView, plain};
 
 use super::chart::{Chart, code};
 use super::page::{PageContext, encoded, host_path};
+use super::prose::with_capital;
 use super::{Web, bookings, energy, login, overview, windows};
 
 pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response {
@@ -26,30 +29,34 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     let past = past.unwrap_or_default();
     let week = Week::of(&ctx.published, &past.on_times, None);
     let days = days(&week, &ctx.local.zone);
-    let today = days.iter().position(|(_, end)| week.at < *end).unwrap_or(0);
-    let ahead = Chart { ctx: &ctx, days: &days[today..days.len().min(today + DAYS as usize)] };
-    let back = Chart { ctx: &ctx, days: &days[..days.len().min(today + 1)] };
+    let (back, ahead) = charts(&ctx, &days);
     let body = html! {
         section.card id="ahead" data-live aria-labelledby="ahead-title" {
             h1 id="ahead-title" { "The coming week" }
             div.chart {
                 (ahead.axis())
                 @for (hours, host) in week.hosts.iter().zip(&ctx.status().hosts) {
-                    (coming_row(&ahead, hours, host))
+                    div.lane data-state=(host.state) {
+                        p.name { (link(hours)) " " span.state { (host.state.word()) } }
+                        (coming_hours(&ahead, hours, &bookings::buttons(&ctx, host)))
+                    }
                 }
             }
-            (coming_legend(&ahead, &week))
+            (legend(&ctx, &week))
         }
         (bookings::list(&ctx, None))
         (windows::coming(&ctx, &overview::windows(&ctx), past.backup))
         section.card id="past" data-live aria-labelledby="past-title" {
             h2 id="past-title" { "The past week" }
             @if let Some(trouble) = &unread {
-                p.fault role="alert" { (ctx.words(&trouble.sentence)) ". " (ctx.words(&trouble.remedy)) }
+                p.fault role="alert" { (ctx.sentence(&trouble.sentence)) " " (ctx.sentence(&trouble.remedy)) }
             } @else {
                 (best_change(&ctx, &week))
             }
-            div.chart { (back.axis()) @for host in &week.hosts { (past_row(&back, host)) } }
+            div.chart {
+                (back.axis())
+                @for hours in &week.hosts { div.lane { p.name { (link(hours)) } (past_hours(&back, hours)) } }
+            }
             p.small {
                 "Without a bar, the host was off or spot was not running. "
                 "Energy is estimated from what each host usually draws while it is on."
@@ -60,12 +67,42 @@ pub(super) async fn page(State(web): State<Web>, headers: HeaderMap) -> Response
     ctx.draw("Week", "/week", &body)
 }
 
+/// The coming and the past week on the page of a host.
+pub(super) fn of_host(ctx: &PageContext<'_>, past: &ClusterHistory, host: &HostView) -> Markup {
+    let week = Week::of(&ctx.published, &past.on_times, Some(&host.name));
+    let days = days(&week, &ctx.local.zone);
+    let (back, ahead) = charts(ctx, &days);
+    html! {
+        section.card id="timeline" data-live aria-label="Hours" {
+            @for hours in &week.hosts {
+                h2 { "The coming week" }
+                div.chart.single { (ahead.axis()) (coming_hours(&ahead, hours, &Markup::default())) }
+                (legend(ctx, &week))
+                h2 { "The past week" }
+                div.chart.single { (back.axis()) (past_hours(&back, hours)) }
+            }
+        }
+    }
+}
+
+/// The charts of the past and of the coming days. Today is in both.
+fn charts<'a>(ctx: &'a PageContext<'a>, days: &'a [(Zoned, Timestamp)]) -> (Chart<'a>, Chart<'a>) {
+    let today = days.iter().position(|(_, end)| ctx.status().at < *end).unwrap_or(0);
+    let back = Chart { ctx, days: &days[..days.len().min(today + 1)] };
+    let ahead = Chart { ctx, days: &days[today..days.len().min(today + DAYS as usize)] };
+    (back, ahead)
+}
+
+fn link(hours: &HostWeek) -> Markup {
+    html! { a href=(host_path(&hours.host)) { (plain(hours.host.as_str())) } }
+}
+
 fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
     let is_unknown = week.hosts.iter().all(|host| host.past.is_empty());
     html! {
         @if let Some(change) = &week.saves_most {
             div.hold {
-                p { strong { (phrase!(WEEK, "saves_most/title")) ": " } (ctx.words(&change.sentence)) }
+                p { strong { (phrase!(WEEK, "saves_most/title")) ": " } (ctx.words(&change.sentence)) "." }
                 (ctx.remedy(&change.remedy))
             }
         } @else if is_unknown {
@@ -76,21 +113,30 @@ fn best_change(ctx: &PageContext<'_>, week: &Week) -> Markup {
     }
 }
 
-fn coming_row(chart: &Chart<'_>, hours: &HostWeek, host: &HostView) -> Markup {
-    let (ctx, name) = (chart.ctx, plain(host.name.as_str()));
+/// The bar of a host from this morning on, with `beside` next to it and its periods in words below.
+fn coming_hours(chart: &Chart<'_>, hours: &HostWeek, beside: &Markup) -> Markup {
+    let ctx = chart.ctx;
     let periods = Vec::from_iter(hours.past.iter().chain(&hours.planned));
-    let own = ctx.status().bookings.iter().filter(|booking| booking.host == host.name);
-    let off = Vec::from_iter(own.filter(|booking| booking.wants == Wants::Off));
-    let label = format!("{name}: {}", in_words(ctx, &hours.planned));
+    let label = format!("{}: {}", plain(hours.host.as_str()), in_words(ctx, &hours.planned));
+    let drawn = Vec::from_iter(periods.iter().copied().filter(|period| chart.shows(period)));
+    let kinds = BTreeSet::from_iter(drawn.iter().map(|period| period.kind));
     html! {
-        div.lane data-state=(host.state) {
-            p.name {
-                a href=(host_path(&host.name)) { (name) } " " span.state { (host.state.word()) }
+        (chart.bars(&label, &drawn, &booked_off(ctx, hours)))
+        (beside)
+        @if !drawn.is_empty() {
+            details.causes id={ "hours-of-" (encoded(hours.host.as_str())) } {
+                summary { @for kind in kinds { span.total { (key(kind)) " " (kind_label(kind)) } " " } }
+                ul.plain {
+                    @for period in drawn { li { (key(period.kind)) " " (chart.describe(period)) } }
+                }
             }
-            (chart.bars(&label, &periods, &off))
-            (bookings::buttons(ctx, host))
         }
     }
+}
+
+fn booked_off<'c>(ctx: &'c PageContext<'_>, hours: &HostWeek) -> Vec<&'c BookingView> {
+    let all = ctx.status().bookings.iter();
+    all.filter(|booking| booking.host == hours.host && booking.wants == Wants::Off).collect()
 }
 
 /// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
@@ -103,46 +149,44 @@ fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
     if periods.is_empty() { "off".to_owned() } else { Vec::from_iter(spans).join(", ") }
 }
 
-fn coming_legend(chart: &Chart<'_>, week: &Week) -> Markup {
-    let today = chart.days.first().map(|(day, _)| day.timestamp());
-    let periods = week.hosts.iter().flat_map(|host| host.past.iter().chain(&host.planned));
-    let periods = Vec::from_iter(periods.filter(|period| Some(period.until) > today));
-    let kinds = BTreeSet::from_iter(periods.iter().map(|period| period.kind));
-    let has_open = periods.iter().any(|period| period.open);
-    let has_booked = chart.ctx.status().bookings.iter().any(|booking| booking.wants == Wants::Off);
+/// What the colours below each bar leave unexplained.
+fn legend(ctx: &PageContext<'_>, week: &Week) -> Markup {
+    let has_open = week.hosts.iter().flat_map(|hours| &hours.planned).any(|period| period.open);
+    let has_booked = week.hosts.iter().any(|hours| !booked_off(ctx, hours).is_empty());
     html! {
         ul.legend {
-            @for kind in kinds { li { (key(kind)) (kind_name(kind)) } }
-            @if has_open { li { span.key.open data-on="schedule" {} "pale: may be on, end unknown" } }
-            li { span.key.off {} "off" }
-            @if has_booked { li { span.key.booked {} "booked to be off" } }
+            li { span.key.off {} "Off" }
+            @if has_booked { li { span.key.booked {} "Booked off" } }
+            @if has_open { li { span.key.open data-on="schedule" {} "Pale: may be on, end unknown" } }
+            li { span.key.now {} "Now" }
         }
     }
 }
 
-fn past_row(chart: &Chart<'_>, host: &HostWeek) -> Markup {
-    let (ctx, name) = (chart.ctx, plain(host.host.as_str()));
-    let label = format!("{name}: {}", in_words(ctx, &host.past));
+fn past_hours(chart: &Chart<'_>, hours: &HostWeek) -> Markup {
+    let ctx = chart.ctx;
+    let label = format!("{}: {}", plain(hours.host.as_str()), in_words(ctx, &hours.past));
     html! {
-        div.lane {
-            p.name { a href=(host_path(&host.host)) { (name) } }
-            (chart.bars(&label, &Vec::from_iter(&host.past), &[]))
-            @if !host.causes.is_empty() {
-                details.causes id={ "causes-of-" (encoded(host.host.as_str())) } {
-                    summary {
-                        @for total in by_kind(&host.causes) {
-                            span.total { (key(total.kind)) " " (kind_name(total.kind)) " " (amount(&total)) } " "
-                        }
+        (chart.bars(&label, &Vec::from_iter(&hours.past), &[]))
+        @if !hours.causes.is_empty() {
+            details.causes id={ "causes-of-" (encoded(hours.host.as_str())) } {
+                summary {
+                    @for total in by_kind(&hours.causes) {
+                        span.total { (key(total.kind)) " " (kind_label(total.kind)) " " (amount(&total)) } " "
                     }
-                    ul.plain {
-                        @for total in &host.causes {
-                            li { (key(total.kind)) " " (amount(total)) ": " (ctx.words(&total.sentence)) }
-                        }
+                }
+                ul.plain {
+                    @for total in &hours.causes {
+                        li { (key(total.kind)) " " (amount(total)) ": " (ctx.words(&total.sentence)) "." }
                     }
                 }
             }
         }
     }
+}
+
+fn kind_label(kind: OnKind) -> String {
+    with_capital(&kind_name(kind))
 }
 
 /// The sums of each kind, the longest first.

@@ -1,8 +1,11 @@
-//! The coming windows with their Skip buttons, and the doors that can wake a host in between.
+//! The coming windows by day with their Skip buttons, and the doors that can wake a host in between.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
+use jiff::civil::Date;
 use maud::{Markup, html};
+use spot_messages::list;
 use spot_planner::ledger::Wants;
 use spot_planner::status::{WindowView, plain};
 
@@ -10,7 +13,7 @@ use super::bookings;
 use super::buttons::start_anyway;
 use super::page::PageContext;
 
-/// So many windows are visible at once, and so many at most after unfolding the rest.
+/// Whole days are visible until they have so many windows, and so many at most after unfolding.
 const VISIBLE: usize = 14;
 const LISTED: usize = 200;
 
@@ -28,25 +31,28 @@ pub(super) fn coming(
                 .iter()
                 .any(|it| (&it.host, &it.policy) == (&window.host, &window.policy))
     });
-    let coming = Vec::from_iter(coming.take(LISTED));
-    let (first, later) = coming.split_at(VISIBLE.min(coming.len()));
+    let mut coming = Vec::from_iter(coming.take(LISTED));
+    coming.sort_by_key(|window| day_of(ctx, window));
+    let last_visible_day = coming.get(VISIBLE - 1).map_or(Date::MAX, |window| day_of(ctx, window));
+    let (first, later) =
+        coming.split_at(coming.partition_point(|window| day_of(ctx, window) <= last_visible_day));
     html! {
         section.card id="coming" data-live aria-labelledby="coming-title" {
             h2 id="coming-title" { "Next windows" }
             @if coming.is_empty() { p.empty { "No policy has a window in the next 7 days." } } @else {
-                ul.rows { @for window in first { (row(ctx, window, backup)) } }
+                (by_day(ctx, first, backup))
                 @if !later.is_empty() {
                     details.more id="later-windows" {
                         summary { "Later windows (" (later.len()) ")" }
-                        ul.rows { @for window in later { (row(ctx, window, backup)) } }
+                        (by_day(ctx, later, backup))
                     }
                 }
-                p.small { "To change the regular hours, edit the file that the window names." }
+                (where_to_edit(ctx, &coming))
             }
-            @for door in &ctx.status().doors {
+            @for door in ctx.status().doors.iter().filter(|door| door.host.is_some()) {
                 p.small {
                     (ctx.localise(&door.describe())) "."
-                    @for sentence in door.describe_address() { br; (sentence) "." }
+                    @for sentence in door.describe_address() { br; (ctx.sentence(&sentence)) }
                     @if let Some(address) = start_anyway(door).filter(|_| ctx.offers_actions()) {
                         " It does not wake anything at the moment. "
                         a href=(address) { "Start anyway" }
@@ -57,32 +63,70 @@ pub(super) fn coming(
     }
 }
 
-fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> Markup {
-    let (now, host) = (ctx.status().at, plain(window.host.as_str()));
-    let times = match window.closes {
-        Some(closes) => ctx.period(window.opens, closes),
-        None => format!("from {}", ctx.local.when(window.opens)),
+/// A window that is open belongs to today.
+fn day_of(ctx: &PageContext<'_>, window: &WindowView) -> Date {
+    ctx.local.at(window.opens.max(ctx.status().at)).date()
+}
+
+fn by_day(ctx: &PageContext<'_>, windows: &[&WindowView], backup: Option<Duration>) -> Markup {
+    let today = ctx.local.at(ctx.status().at).date();
+    html! {
+        @for windows in windows.chunk_by(|window, next| day_of(ctx, window) == day_of(ctx, next)) {
+            @let day = day_of(ctx, windows[0]);
+            div.day-group {
+                h3 {
+                    @if day == today { "Today" } @else { (day.strftime("%A").to_string()) }
+                    " " span.small { (day.strftime("%-d %b").to_string()) }
+                }
+                ul.rows { @for window in windows { (row(ctx, window, backup)) } }
+            }
+        }
+    }
+}
+
+fn where_to_edit(ctx: &PageContext<'_>, windows: &[&WindowView]) -> Markup {
+    let file_of = |window: &&WindowView| {
+        ctx.published.policy.as_ref()?.rule_files.0.get(&window.policy).map(|file| plain(file))
     };
-    let policy = ctx.published.policy.as_ref();
-    let file = policy.and_then(|policy| policy.rule_files.0.get(&window.policy));
+    let files = BTreeSet::from_iter(windows.iter().filter_map(file_of));
+    html! {
+        @if !files.is_empty() { p.small { "To change the regular hours, edit " (list(&files)) "." } }
+    }
+}
+
+/// `08:00 – 18:00`. A time has its own day only if that is not the day of the heading.
+fn times(ctx: &PageContext<'_>, window: &WindowView) -> String {
+    let time = |at| {
+        let local = ctx.local.at(at);
+        let form = if local.date() == day_of(ctx, window) { "%H:%M" } else { "%a %H:%M" };
+        local.strftime(form).to_string()
+    };
+    match window.closes {
+        Some(closes) => format!("{} – {}", time(window.opens), time(closes)),
+        None => format!("from {}", time(window.opens)),
+    }
+}
+
+fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> Markup {
+    let now = ctx.status().at;
+    let host = plain(window.host.as_str());
     let can_switch = ctx.status().hosts.iter().any(|it| it.name == window.host && it.switchable());
     // A backup that was short may be due long after its window has opened.
     let end = window.drawn_until(backup, now).max(window.drawn_until(None, now));
     html! {
         li.skipped[window.paused] {
             p {
-                strong { (host) } " " span.hours { (times) }
+                strong { (host) } " " span.hours { (times(ctx, window)) }
                 span.small {
                     (plain(&window.policy))
                     @if let Some(price) = &window.cheapest { " (" (plain(price)) ")" }
-                    @if let Some(file) = file { " · " (plain(file)) }
                 }
             }
             @if window.paused { span.badge { "skipped" } }
             @else if window.opens <= now { span.badge data-run="running" { "now" } }
             @else if ctx.offers_actions() && can_switch {
                 a.button href=(bookings::address(ctx, Wants::Off, &window.host, (window.opens, end))) {
-                    "Skip" span.unseen { " " (host) " " (times) }
+                    "Skip" span.unseen { " " (host) " " (ctx.period(window.opens, end)) }
                 }
             }
         }

@@ -6,10 +6,8 @@ use std::sync::Arc;
 use jiff::Timestamp;
 use jiff::tz::TimeZone;
 use serde_json::{Value, json};
-use spot_planner::ledger::Wants;
-use spot_planner::status::cluster_history::{
-    GuestDeparture, HostTrack, LeasePeriod, MarkKind, StatePeriod, TimelineMark,
-};
+use spot_planner::ledger::{Entry, OnCause, OnKind};
+use spot_planner::status::cluster_history::GuestDeparture;
 use spot_planner::status::{ClusterHistory, HostView, Published, Status};
 use spot_policy::text::must_read;
 use spot_service::SearchResults;
@@ -174,15 +172,15 @@ fn the_overview_shows_which_hosts_are_on_and_why_and_what_is_blocked() {
             "Mon 11:00 CET",
             "4 of 5 votes, 3 needed · 1 to spare",
             "host1 on since 09:00",
-            "it is always on (tier low)",
-            "policy office-hours · until 18:00",
-            "starting for 60 s; usually ready after 90 s",
-            "✓ 2 wake-up packets sent · API answers · ready",
+            "It is always on (tier low).",
+            "Scheduled by policy office-hours. Until 18:00",
+            "Starting for 60 s; usually ready after 90 s.",
+            "✓ 2 wake-up packets sent ○ API answers ○ Ready",
             "3 of 7 guests moved or stopped",
             "guest 201: 2.1 of 8.5 GB, 118 MB/s",
-            "host3 may sleep, but it came up only just now · until 11:10",
+            "host3 may sleep, but it came up only just now. Until 11:10",
             "Quorum details host2 and host3 can never rest together",
-            "current power (2 hosts are not included)",
+            "Current power (2 hosts are not included)",
             "5.0 kWh · 1.60 EUR saved 4 days off since 16 Nov",
         ],
     );
@@ -240,11 +238,15 @@ fn a_failed_wake_is_red_in_the_headline_and_first_on_its_card() {
     published.status.holds = published.status.hosts[2].holds.clone();
     ProblemList::default().update(&mut published.status, Vec::new(), &[], None);
     let page = drawn(published, ClusterHistory::default());
-    assert!(page.contains("class=\"headline bad\"") && page.contains(&format!("<h1>{failed}")));
+    assert!(page.contains("class=\"headline bad\"") && page.contains("<h1>host3 did not wake<"));
+    assert!(page.contains(&format!("<p class=\"cause\">{failed}.")), "{page}");
     let cards: Vec<&str> = page.split("<article").skip(1).collect();
     let red = |card: &&str| card.contains(" data-fault");
     assert_eq!(cards.iter().map(red).collect::<Vec<_>>(), [false, false, true], "{page}");
-    says(&read(cards[2]), &[&format!("host3 off since 09:00 {failed} policy evenings")]);
+    says(
+        &read(cards[2]),
+        &[&format!("host3 off since 09:00 {failed}. Scheduled by policy evenings")],
+    );
 }
 
 #[test]
@@ -264,7 +266,10 @@ fn problems_stand_above_the_hosts_and_only_open_warnings_are_amber() {
         .unwrap();
         let page = drawn(published, ClusterHistory::default());
         let (above, _) = page.split_once("<article").expect("a host");
-        says(&read(above), &["a backup failed · since 11:00", "start it earlier"]);
+        says(
+            &read(above),
+            &["A backup failed · since 11:00 A backup failed.", "Start it earlier."],
+        );
         assert_eq!(page.contains(" warn\""), is_amber, "{page}");
     }
 }
@@ -288,8 +293,8 @@ fn a_host_on_its_way_says_so_and_since_when() {
     let page = read(&drawn(blocked, ClusterHistory::default()));
     assert!(page.contains("host2 is on") && !page.contains("is turning off"), "{page}");
     let page = read(&drawn(published, ClusterHistory::default()));
-    says(&page, &["host2 is turning off", "turning off since 09:30", "guests leave host2"]);
-    assert!(!page.contains("the lease ended"), "{page}");
+    says(&page, &["host2 is turning off", "turning off since 09:30", "Guests leave host2"]);
+    assert!(!page.contains("lease ended"), "{page}");
 
     let mut by_button = blank();
     by_button.status.hosts = vec![host("host3", "waking", &json!({ "stage": "booting" }))];
@@ -347,64 +352,36 @@ policies:
   - { name: evenings, hosts: [host3], run: [{ from: "0 18 * * *", for: 4h }] }
 "#;
 
-/// All events and future windows of a host, each with a drawing of its own.
 #[test]
-fn the_timeline_shows_windows_leases_quiet_hours_and_past_states() {
+fn the_page_of_a_host_tells_its_coming_and_past_hours_in_words() {
     let mut published = blank();
     published.policy = Some(Arc::new(must_read(POLICY)));
-    let lease = json!({ "lease": { "wants": "awake", "until": "2026-11-23T14:00:00Z",
-        "because": null, "by": "anna" } });
-    published.status.hosts = vec![host("host3", "awake", &lease)];
-    let stretch = |state, from, until| StatePeriod { state, from: Some(at(from)), until };
-    let mark = |kind, sentence: &str| TimelineMark {
-        at: at("2026-11-23T08:02:00Z"),
-        kind,
-        sentence: sentence.into(),
+    published.status.hosts = vec![host("host3", "awake", &json!({}))];
+    let cause = OnCause {
+        kind: OnKind::Person,
+        code: "lease_awake".into(),
+        guest: None,
+        sentence: "it was requested by anna".into(),
+        remedy: Default::default(),
     };
-    let track = HostTrack {
-        stretches: vec![
-            stretch("resting".into(), "2026-11-20T08:00:00Z", Some(at("2026-11-23T08:00:00Z"))),
-            stretch("waking".into(), "2026-11-23T08:00:00Z", Some(at("2026-11-23T08:02:00Z"))),
-            stretch("awake".into(), "2026-11-23T08:02:00Z", None),
-        ],
-        leases: vec![LeasePeriod {
-            guest: None,
-            wants: Wants::On,
-            by: "bert".into(),
-            from: at("2026-11-22T08:00:00Z"),
-            until: Some(at("2026-11-22T09:00:00Z")),
-        }],
-        marks: vec![
-            mark(MarkKind::Booted, "host3 is ready 112 s after our first packet"),
-            mark(MarkKind::Guest, "guest 201 moved: host2 → host3"),
-            mark(MarkKind::Refused, "the gate refused to power off host3"),
-        ],
-    };
-    let past =
-        ClusterHistory { tracks: [("host3".into(), track)].into(), ..ClusterHistory::default() };
+    let on = Entry::OnFor { host: "host3".into(), cause, watts: None };
+    let past = ClusterHistory::of(at("2026-11-16T10:00:00Z"), [(at("2026-11-23T08:00:00Z"), &on)]);
     let name = axum::extract::Path("host3".to_owned());
     let page = sent(published, past, async |web| {
         let query = axum::extract::RawQuery(None);
         crate::web::host::page(State(web), HeaderMap::new(), name, query).await
     });
-    let (_, line) = page.split_once("id=\"timeline\"").expect("a timeline");
-    for (class, title) in [
-        ("s resting", "host3 off, Fri 09:00 to 09:00"),
-        ("s waking", "host3 starting, 09:00 to 09:02"),
-        ("s awake", "host3 on, 09:02 to 11:00"),
-        ("w", "window of evenings, 18:00 to 22:00"),
-        ("w gone", "window of evenings, Sun 18:00 to Sun 22:00"),
-        ("quiet", "quiet hours of host3, 22:00 to Tue 07:00"),
-        ("l", "requested by anna, 11:00 to 15:00"),
-        ("l", "requested by bert, Sun 09:00 to Sun 10:00"),
-        ("m boot", "09:02 host3 is ready 112 s after our first packet"),
-        ("m guest", "09:02 guest 201 moved: host2 → host3"),
-        ("m refused", "09:02 the gate refused to power off host3"),
-    ] {
-        let drawn = line.split("<title>").any(|part| part.starts_with(&format!("{title}</title>")));
-        assert!(drawn, "{title} is missing in {line}");
-        assert!(line.contains(&format!("class=\"{class}\"")), "{class}: {title}");
-    }
+    let (_, charts) = page.split_once("id=\"timeline\"").expect("its hours");
+    let lists = charts.split("<details").skip(1).filter_map(|rest| rest.split("</details>").next());
+    says(
+        &read(&String::from_iter(lists)),
+        &[
+            "Today 09:00 – 11:00: it was requested by anna.",
+            "Tue 18:00 – 22:00: policy evenings.",
+            "Asked for 2.0 h",
+        ],
+    );
+    says(&read(&page), &["Quiet hours Today 22:00 – Tue 07:00"]);
 }
 
 #[test]
@@ -427,12 +404,12 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     at_night.status.hosts = vec![host("host2", "resting", &json!({ "desired": "rest" }))];
     says(&page(&at_night), &["Next: host2 ready at 08:00"]);
     // Its card promises a wake only if one is planned.
-    says(&page(&at_night), &["next window at"]);
+    says(&page(&at_night), &["Next window at"]);
     let ahead = json!({ "host": "host2", "policy": "day", "wakes_at": "2026-11-23T06:55:00Z",
         "serves_at": "2026-11-23T07:00:00Z", "boot_seconds": 300, "guests": 0, "move_seconds": 0,
         "late_seconds": 0, "sentence": "" });
     at_night.status.hosts[0].ahead = serde_json::from_value(ahead).expect("a wake");
-    says(&page(&at_night), &["turns on at 07:55"]);
+    says(&page(&at_night), &["Turns on at 07:55"]);
 
     let night =
         json!([{ "host": "host2", "guests": [201], "sentence": "it stays on", "remedy": "" }]);

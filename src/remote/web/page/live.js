@@ -126,9 +126,6 @@
   };
   for (const field of times) field.addEventListener("input", () => setTimeout(preview, TYPING_MS, ++newest));
 
-  // The timeline starts centred on the current time.
-  const strip = document.getElementById("strip");
-  if (strip) strip.scrollLeft = (strip.scrollWidth - strip.clientWidth) / 2;
   if (parts().length) {
     document.addEventListener("visibilitychange", look);
     follow();

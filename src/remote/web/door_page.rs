@@ -1,0 +1,152 @@
+//! What a door answers: whether its guest or host is on, and how far the start is.
+//!
+//! Proxies show the page under the address of another service, so it loads no other file.
+
+use std::time::Duration;
+
+use maud::{DOCTYPE, Markup, PreEscaped, html};
+use spot_messages::ModeCode;
+use spot_planner::status::{DoorState, DoorView, HostView, about, plain};
+
+use super::doors::DoorOutcome;
+use super::page::PageContext;
+use super::under_way::stage;
+
+const STYLE: &str = concat!(include_str!("page/theme.css"), include_str!("page/door.css"));
+const ICON: &str = include_str!("page/icon.svg");
+
+/// How full the bar is, in percent, when the start has begun, when the host is ready, and when the
+/// guest runs. The boot takes most of the time.
+const BEGUN: u64 = 5;
+const HOST_READY: u64 = 85;
+const GUEST_RUNS: u64 = 95;
+
+pub(super) struct DoorPage<'a> {
+    ctx: &'a PageContext<'a>,
+    /// The name of the guest, or else of the door.
+    name: String,
+    standing: &'a DoorOutcome,
+}
+
+impl<'a> DoorPage<'a> {
+    pub fn new(ctx: &'a PageContext<'a>, door: &str, standing: &'a DoorOutcome) -> DoorPage<'a> {
+        let guest = standing.view.as_ref().and_then(|view| ctx.guest_name(view.guest?));
+        DoorPage { ctx, name: plain(guest.unwrap_or(door)), standing }
+    }
+
+    /// One line, for scripts.
+    pub fn text(&self) -> String {
+        let (title, detail) = self.wording();
+        format!("{title}: {}\n", self.ctx.localise(&detail))
+    }
+
+    /// `start_anyway` is the address of the button for a refused door.
+    pub fn html(&self, reloads_after: Option<u64>, start_anyway: Option<String>) -> Markup {
+        let (title, detail) = self.wording();
+        let title = self.ctx.title(&title);
+        let door = self.standing.view.as_ref();
+        let is_ready = reloads_after.is_none() && door.is_some_and(is_open);
+        html! {
+            (DOCTYPE)
+            html lang="en" {
+                head {
+                    meta charset="utf-8";
+                    meta name="viewport" content="width=device-width, initial-scale=1";
+                    meta name="color-scheme" content="light dark";
+                    @if let Some(seconds) = reloads_after { meta http-equiv="refresh" content=(seconds); }
+                    title { (title) }
+                    style { (PreEscaped(STYLE)) }
+                }
+                body { main.card.ready[is_ready] {
+                    p.brand { span aria-hidden="true" { (PreEscaped(ICON)) } "spot" }
+                    h1 { (title) }
+                    p { (self.ctx.sentence(&detail)) }
+                    @if let Some(door) = door { (self.progress(door, is_ready)) }
+                    @if let Some(address) = start_anyway {
+                        // The address of this page may contain the door's token.
+                        p { a href=(address) class="button primary" rel="noreferrer" { "Start anyway" } }
+                    }
+                    @if reloads_after.is_some() { p.small { "This page reloads by itself." } }
+                    @if is_ready { p.small { "You can close this page." } }
+                } }
+            }
+        }
+    }
+
+    /// A heading, and what is known about the door.
+    fn wording(&self) -> (String, String) {
+        let name = &self.name;
+        let Some(door) = &self.standing.view else {
+            return (format!("{name} is starting"), "spot has not looked at it yet".into());
+        };
+        if let Some(why) = &self.standing.probe_failure {
+            let detail = format!("it runs, but its service does not answer yet: {why}");
+            return (format!("waiting for {name}"), detail);
+        }
+        match door.state {
+            DoorState::Open => {
+                let host = door.host.as_ref().map(|host| format!(" on {host}")).unwrap_or_default();
+                (
+                    format!("{name} is on"),
+                    format!("it runs{host}; its service may still be starting"),
+                )
+            }
+            DoorState::Refused => (format!("{name} is off"), door.why.clone().unwrap_or_default()),
+            DoorState::Opening | DoorState::Closed if self.is_dry_run() => {
+                let detail = "it is off, and spot does not start it in a dry run";
+                (format!("waiting for {name}"), detail.into())
+            }
+            DoorState::Opening | DoorState::Closed => {
+                let left = about(Duration::from_secs(door.ready_in_seconds));
+                let usual = || match door.ready_in_seconds {
+                    0 => "it should be ready in a moment".to_owned(),
+                    _ => format!("it should be ready in about {left}"),
+                };
+                (format!("{name} is starting"), door.why.clone().unwrap_or_else(usual))
+            }
+        }
+    }
+
+    fn is_dry_run(&self) -> bool {
+        self.ctx.status().mode != ModeCode::Act
+    }
+
+    /// A bar and the stages of the start; nothing if no start is to be expected.
+    fn progress(&self, door: &DoorView, is_ready: bool) -> Markup {
+        if door.state == DoorState::Refused || self.is_dry_run() && !is_open(door) {
+            return Markup::default();
+        }
+        let mut hosts = self.ctx.status().hosts.iter();
+        let host = hosts.find(|host| door.host.as_ref() == Some(&host.name));
+        let is_host_ready = is_open(door) || host.is_some_and(|host| host.ready.is_some());
+        let percent = if is_ready {
+            100
+        } else if is_open(door) {
+            GUEST_RUNS
+        } else if is_host_ready {
+            HOST_READY
+        } else {
+            host.map_or(BEGUN, |host| self.boot_progress(door, host))
+        };
+        html! {
+            progress value=(percent) max="100" aria-label={ "Starting " (self.name) } {}
+            ol.stages {
+                @if let Some(host) = &door.host {
+                    (stage(is_host_ready, &format!("Turn on {}", plain(host.as_str()))))
+                }
+                @if door.guest.is_some() { (stage(is_open(door), &format!("Start {}", self.name))) }
+                @if is_open(door) && !is_ready { (stage(false, "Wait for its service")) }
+            }
+        }
+    }
+
+    fn boot_progress(&self, door: &DoorView, host: &HostView) -> u64 {
+        let Some(wake) = &host.wake else { return BEGUN };
+        let elapsed = self.ctx.status().at.duration_since(wake.since).as_secs().unsigned_abs();
+        BEGUN + (HOST_READY - BEGUN) * elapsed / (elapsed + door.ready_in_seconds).max(1)
+    }
+}
+
+fn is_open(door: &DoorView) -> bool {
+    door.state == DoorState::Open
+}
