@@ -72,7 +72,7 @@ policies:
 
   - name: night-render
     hosts: [host3]
-    run: [{ from: "Mon-Fri 00:00", to: "Mon-Fri 08:00" }]
+    run: [{ from: "Mon-Fri 00:00", to: "Mon-Fri 08:30" }]
 
 quorum:
   spare: 0            # votes to keep above the bare majority after every power-off

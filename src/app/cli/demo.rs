@@ -1,13 +1,16 @@
 //! `spot demo`: the unchanged service on a simulated cluster, reported line by line.
 //!
-//! Only the cluster and the commands of one user are simulated. The service is the one of `spot
-//! run`: it talks TLS to a server on loopback and wakes hosts by real magic packets. The simulated
-//! cluster counts the outcomes independently. Time jumps, so that a day takes seconds. The demo
-//! cannot reach the owner's network, because packets go only to the simulated listener.
+//! Only the cluster and the commands of one user are simulated. The service and its client of PVE
+//! are those of `spot run`. The simulated cluster counts the outcomes independently. Time jumps, so
+//! that a day takes seconds. The demo cannot reach the owner's network, because requests and wake-up
+//! packets stay in memory.
 
 mod advice;
+mod hours;
 mod narrator;
+mod pace;
 mod page;
+mod script;
 mod setup;
 mod stories;
 mod summary;
@@ -15,53 +18,44 @@ mod summary;
 mod tests;
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::SocketAddr;
+use std::ops::Range;
 use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::Context;
-use jiff::civil::Time;
-use jiff::tz::TimeZone;
-use jiff::{SignedDuration, Timestamp};
-use narrator::{EventPrinter, Narrator};
+use jiff::Timestamp;
+use narrator::{Aside, EventPrinter, Narrator};
+use pace::{Publications, SkippingBackend};
+use script::{Act, Script};
+use serde_json::Value;
 use spot_backend::{AnyBackend, Backend, Clock, WorkGuard};
-use spot_io::wol::NetworkWaker;
 use spot_messages::list;
-use spot_model::{Here, HostName, Mode, Tier};
+use spot_model::{HostName, Mode, Tier};
+use spot_planner::status::{CommandState, Published};
 use spot_policy::text::{self, PolicyFile};
 use spot_policy::{GuestTraits, Policy};
-use spot_pve::{
-    Access, ApiAddress, Endpoint, Endpoints, Fingerprint, PveBackend, Secret, TlsTransport, Trust,
+use spot_pve::{Endpoint, Endpoints, PveBackend};
+use spot_service::journal::{Journal, JournalStore};
+use spot_service::{InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission};
+use spot_sim::{
+    LeapClock, Log, MemoryTransport, MemoryWaker, SharedWorld, Tally, World, draw_faults,
 };
-use spot_service::journal::Journal;
-use spot_service::{Command, InboxReceivers, PolicyUpdate, Service, ServiceSettings, Submission};
-use spot_sim::{LeapClock, RunningServer, Scripted, World, draw_faults, serve};
 use summary::DemoSummary;
-use tokio::sync::{Notify, mpsc, oneshot};
+use tokio::sync::{Notify, mpsc, oneshot, watch};
 
 use super::bundle::Bundle;
 use super::{DemoArgs, simulate};
 use crate::check;
+use crate::connect::journal_error;
 use crate::terminal::Exit;
 use crate::terminal::output::{self, Console, Style};
 
 /// The defaults without `--policies` and `--world`: three hosts with equal votes on a working day.
 const POLICIES: &str = include_str!("../../../policies/homelab.yaml");
 const WORLD: &str = include_str!("demo/world.yaml");
-/// Any port of this machine.
-const LOOPBACK: SocketAddr =
-    SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 0);
-/// The simulated user sends a command at this time of the first day …
-const ASKS_AT: Time = Time::constant(10, 15, 0, 0);
-/// … for this long.
-const LEASE_LENGTH: Duration = Duration::from_secs(150 * 60);
-/// A guest that the API token may not see appears on that host this long before the lease ends …
-const HIDES_BEFORE: SignedDuration = SignedDuration::from_mins(10);
-/// … and its owner makes it visible this long after that.
-const SHOWS_AFTER: SignedDuration = SignedDuration::from_mins(60);
-const HIDDEN_GUEST: u32 = 299;
-const ASKED_BY: &str = "anna";
+/// This long after a command, the service knows whether it can be carried out.
+const JUDGED_WITHIN: Duration = Duration::from_secs(40);
 /// The number of commands that wait for the next turn.
 const MAILBOX: usize = 16;
 
@@ -80,33 +74,51 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
     if args.advise {
         return advice::show(args).await;
     }
-    let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
-    let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
-    let (policy, mut world) = match &bundle {
-        Some(bundle) => {
-            (bundle.policy()?, World::read(&bundle.world()).map_err(anyhow::Error::msg)?)
-        }
-        None => (policy(args.policies.as_deref())?, world(args.world.as_deref())?),
-    };
-    if args.policies.is_some() {
-        name_unused_rules(&policy, &world);
-    }
-    let mut cast = DemoRoles::of(&policy, &world);
-    if let Some(bundle) = &bundle {
-        // With a bundle, no commands are added to those in its journal.
-        cast.wanted = None;
-        cast.here = bundle.here();
-    }
-    let scenes = cast.scenes(&world)?;
-    world.add_script(scenes);
-    if let Some(seed) = args.seed {
-        world.add_script(draw_faults(seed, &simulate::fault_scope(&world, days)));
-    }
-    let cluster = world.cluster().to_owned();
-    let standalone = world.is_standalone();
-    let start = world.start();
-    let end = Duration::from_secs(u64::from(days) * 24 * 3600);
+    play(args, Home::read(args)?).await
+}
 
+/// The cluster of a demo, its policy, and what happens there.
+struct Home {
+    policy: Policy,
+    world: World,
+    script: Script,
+    bundle: Option<Bundle>,
+    days: u16,
+}
+
+impl Home {
+    fn read(args: &DemoArgs) -> anyhow::Result<Home> {
+        let days = args.days.unwrap_or(if args.page.is_some() { DAYS_AT_MOST } else { 1 });
+        let bundle = args.bundle.as_deref().map(Bundle::read).transpose()?;
+        let policy = match &bundle {
+            Some(bundle) => bundle.policy()?,
+            None => policy(args.policies.as_deref())?,
+        };
+        let world = match (&bundle, &args.world) {
+            (Some(bundle), _) => bundle.world(),
+            (None, Some(path)) => simulate::text(path)?,
+            (None, None) => built_in_world(&policy)?,
+        };
+        let mut world = World::read(&world).map_err(anyhow::Error::msg)?;
+        if args.policies.is_some() {
+            name_unused_rules(&policy, &world);
+        }
+        let mut script = Script::of(&policy, &world);
+        if let Some(bundle) = &bundle {
+            // With a bundle, no commands are added to those in its journal.
+            script = script.without_people(bundle.here());
+        }
+        world.add_script(script.scenes(&policy)?);
+        if let Some(seed) = args.seed {
+            world.add_script(draw_faults(seed, &simulate::fault_scope(&world, days)));
+        }
+        Ok(Home { policy, world, script, bundle, days })
+    }
+}
+
+async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
+    let Home { policy, world, script, bundle, days } = home;
+    let start = world.start();
     let clock = LeapClock::among_sockets(start);
     // Time stands still until the service runs.
     let setting_up = clock.working();
@@ -114,64 +126,49 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
         Some(_) => tokio::task::spawn_local(clock.clone().leap_at_pace(page::pause)),
         None => tokio::task::spawn_local(clock.clone().leap_when_quiet()),
     };
+    let cluster = world.cluster().to_owned();
     let world = world.share(&clock);
     let log = args.requests.as_deref().map(simulate::log).transpose()?;
-    let serving = serve(world.clone(), LOOPBACK, LOOPBACK, clock.clone(), log)
-        .await
-        .map_err(anyhow::Error::msg)?;
-    let backend = backend(&policy, &serving, clock.clone())?;
-    let backend = backend.standalone(standalone);
-    let backend = spot_story::with_machines(backend, &world);
-    // Without `--page` the web page is optional: if its journal folder cannot be created, the demo
-    // runs without it.
-    let folder = match args.page {
-        Some(_) => Some(page::JournalFolder::new()?),
-        None if args.json => None,
-        None => page::JournalFolder::new().ok(),
-    };
-    let store = match &folder {
-        Some(folder) => Journal::open(&folder.journal(), &cluster, "spot demo"),
-        None => Journal::in_memory(&cluster, "spot demo"),
-    };
-    let mut store = store.map_err(crate::connect::journal_error)?;
+    let publications = Publications::default();
+    let backend = backend(&policy, &world, &clock, log);
+    let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
+    let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
+    let mut store = journal(folder.as_ref(), &cluster)?;
     if let Some(bundle) = &bundle {
-        let standing = bundle.entries(&policy);
-        store.record(backend.now(), &standing).map_err(crate::connect::journal_error)?;
+        store.record(backend.now(), &bundle.entries(&policy)).map_err(journal_error)?;
     }
-    let settings = ServiceSettings {
-        cluster,
-        mode: Mode::Act,
-        here: cast.here.clone(),
-        price: Some(page::price()),
-    };
+    let (here, price) = (script.here.clone(), Some(page::price()));
+    let settings = ServiceSettings { cluster, mode: Mode::Act, here, price };
     let mut service = Service::new(AnyBackend::new(backend), store, settings);
     if let Some(bundle) = &bundle {
         service.set_doors(&bundle.doors());
     }
+    let published = service.published();
 
-    let console = Console::stdout(start).in_zone(cast.zone.clone());
+    let console = Console::stdout(start).in_zone(script.zone.clone());
     let broken = Arc::new(Notify::new());
     let lines = EventPrinter::new(console.clone(), args.json, args.verbose);
-    let story = Narrator::new(lines, world.clone(), broken.clone());
+    let (asides, heard) = mpsc::unbounded_channel();
+    let story = Narrator::new(lines, world.clone(), heard, broken.clone());
     story.begin(days, &policy, bundle.as_ref())?;
     let telling = tokio::task::spawn_local(story.tell(service.entries().subscribe()));
 
     let (mailbox, asks) = mpsc::channel(MAILBOX);
-    if let Some(folder) = &folder {
-        let page = page::open(args.page, folder, &service, mailbox.clone(), &cast.zone).await?;
+    if let Some((listen, folder)) = args.page.zip(folder.as_ref()) {
+        let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone).await?;
         tokio::task::spawn_local(page);
+    } else {
+        // The clock of a page must go on evenly, so turns are skipped only without one.
+        publications.get_or_init(|| published.clone());
     }
     let (news, policies) = mpsc::channel(1);
-    let commit = match (&bundle, &args.policies) {
-        (Some(_), _) => "bundle".to_owned(),
-        (None, Some(_)) => "policies".to_owned(),
-        (None, None) => "homelab".to_owned(),
-    };
-    news.send(PolicyUpdate::Valid { policy: Box::new(policy), commit: commit.into() }).await?;
+    let commit = policy_name(args).to_owned().into();
+    news.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
     let (over, ended) = oneshot::channel();
-    let acts = cast.acts(start, days);
-    let watch = clock.clone();
-    let directing = tokio::task::spawn_local(direct(clock, acts, mailbox, end, over, setting_up));
+    let length = Duration::from_hours(24) * u32::from(days);
+    let user = User { clock: clock.clone(), mailbox, published: published.clone(), asides };
+    let directing = user.act(script.acts(days), length, over, setting_up);
+    let directing = tokio::task::spawn_local(directing);
     let stop = async {
         tokio::select! {
             _ = ended => {}
@@ -180,43 +177,74 @@ pub async fn demo(args: &DemoArgs, yes: bool) -> anyhow::Result<Exit> {
             _ = spot_service::terminated(), if folder.is_some() => {}
         }
     };
-    let (_site, _books) = service.run(InboxReceivers::new(asks, policies), stop).await;
+    let (_backend, store) = service.run(InboxReceivers::new(asks, policies), stop).await;
     directing.abort();
     let refusals = telling.await??;
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let summary = DemoSummary::of(&tally, refusals);
-    let length = watch.true_instant().duration_since(start);
-    summary.print(&console, args.json, length)?;
-    if !args.json && args.bundle.is_none() {
-        suggest(&console, args)?;
+    if args.json {
+        summary.print_json()?;
+    } else {
+        let published = published.borrow().clone();
+        print_hours(&console, &store, &published, &tally, start..clock.true_instant())?;
+        summary.print_briefly(&console)?;
+        if bundle.is_none() {
+            suggest(&console, args)?;
+        }
     }
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
 }
 
+/// A page reads the journal from disk; otherwise it stays in memory.
+fn journal(folder: Option<&page::JournalFolder>, cluster: &str) -> anyhow::Result<JournalStore> {
+    let store = match folder {
+        Some(folder) => Journal::open(&folder.journal(), cluster, "spot demo"),
+        None => Journal::in_memory(cluster, "spot demo"),
+    };
+    store.map_err(journal_error)
+}
+
+/// What the journal calls the policy, in place of a commit.
+fn policy_name(args: &DemoArgs) -> &'static str {
+    match (&args.bundle, &args.policies) {
+        (Some(_), _) => "bundle",
+        (None, Some(_)) => "policies",
+        (None, None) => "homelab",
+    }
+}
+
+fn print_hours(
+    console: &Console,
+    store: &JournalStore,
+    published: &Published,
+    tally: &Tally,
+    played: Range<Timestamp>,
+) -> anyhow::Result<()> {
+    let week = hours::week(store.journal(), published)?;
+    output::line(&hours::bars(console, &week, tally, played.start, played.end))?;
+    let length = played.end.duration_since(played.start).unsigned_abs();
+    let saved = hours::saved(&published.status.savings, length);
+    for line in console.wrapped("", "", &saved).lines() {
+        output::line(&console.style(Style::Bold, line))?;
+    }
+    Ok(())
+}
+
 /// Ends with the commands that a new user tries next.
 fn suggest(console: &Console, args: &DemoArgs) -> anyhow::Result<()> {
-    let program = program();
-    let all = [
-        (
-            args.page.is_none(),
-            "demo --page 127.0.0.1:8010",
-            "watch the demo in the web UI at a slow pace, and try its buttons".to_owned(),
-        ),
-        (args.seed.is_none(), "demo --seed 7", "the same day with random faults".to_owned()),
-        (true, "demo --advise", "see how a policy is found from a month of history".to_owned()),
-        (
-            true,
-            "demo --story FILE",
-            "simulate a scenario of your own (`--help` shows how)".to_owned(),
-        ),
-        (true, "demo --setup", "go through the setup on a simulated cluster".to_owned()),
-        (true, "setup", "set spot up for your cluster, beginning with a dry run".to_owned()),
+    let first = match args.page {
+        Some(_) => ("demo --seed 7", "the same day with random faults"),
+        None => ("demo --page 127.0.0.1:8010", "the same day in the web UI"),
+    };
+    let commands = [
+        first,
+        ("demo --setup", "the setup, on a simulated cluster"),
+        ("setup", "the setup of your own cluster"),
     ];
-    let mut out = format!("\n{}\n", console.style(Style::Bold, "What to try next"));
-    for (_, command, what) in all.into_iter().filter(|(fits, ..)| *fits) {
-        out += &format!("  {what}:\n    {program} {command}\n");
-    }
-    Ok(output::raw(out.as_bytes())?)
+    let program = program();
+    let rows = commands.map(|(command, what)| vec![format!("  {program} {command}"), what.into()]);
+    let title = console.style(Style::Bold, "What to try next");
+    Ok(output::raw(format!("\n{title}\n{}", output::table(console, &rows)).as_bytes())?)
 }
 
 /// The program as it was called, because after `cargo run` it is not on the path.
@@ -255,126 +283,104 @@ fn policy(named: Option<&Path>) -> anyhow::Result<Policy> {
     text::read(&[file]).policy.context("the built-in policies are not valid")
 }
 
-fn world(named: Option<&Path>) -> anyhow::Result<World> {
-    let text = match named {
-        Some(path) => simulate::text(path)?,
-        None => WORLD.to_owned(),
+/// The built-in cluster, with the hosts on that `policy` keeps always on. If those have the quorum,
+/// the others begin the day off, because `spot` powers off only hosts that it has seen to wake.
+fn built_in_world(policy: &Policy) -> anyhow::Result<String> {
+    let mut world: Value = serde_yaml::from_str(WORLD)?;
+    let is_low = |name: &Value| {
+        let name = HostName::new(name.as_str().unwrap_or_default());
+        policy.host(&name).is_some_and(|host| host.tier == Tier::Low)
     };
-    World::read(&text).map_err(anyhow::Error::msg)
-}
-
-/// The hosts and guests of the demo, chosen by the policies, so that any home can be shown.
-struct DemoRoles {
-    /// The host that the simulated user wants on, and when.
-    wanted: Option<(HostName, Timestamp)>,
-    here: Here,
-    zone: TimeZone,
-}
-
-impl DemoRoles {
-    fn of(policy: &Policy, world: &World) -> DemoRoles {
-        let known = |host: &&HostName| world.host(host).is_some();
-        let of_tier = |tier: Tier| {
-            let hosts = policy.hosts().iter().filter(move |(_, host)| host.tier == tier);
-            hosts.map(|(name, _)| name).find(known).cloned()
-        };
-        let zone = policy.rules().iter().flat_map(|rule| &rule.run).map(|one| one.zone().clone());
-        let zone = zone.min_by_key(|zone| zone.iana_name().map(str::to_owned));
-        let zone = zone.unwrap_or(TimeZone::UTC);
-        let day = world.start().to_zoned(zone.clone()).date();
-        let asks_at = day.to_datetime(ASKS_AT).to_zoned(zone.clone()).ok();
-        let host = of_tier(Tier::High).or_else(|| of_tier(Tier::Medium));
-        DemoRoles {
-            wanted: host.zip(asks_at.map(|at| at.timestamp())),
-            here: of_tier(Tier::Low).map_or(Here::Outside, Here::Host),
-            zone,
+    let hosts = world["hosts"].as_array_mut().context("the built-in cluster has no hosts")?;
+    if 2 * hosts.iter().filter(|host| is_low(&host["name"])).count() <= hosts.len() {
+        return Ok(WORLD.to_owned());
+    }
+    for host in hosts {
+        host["state"] = if is_low(&host["name"]) { "on" } else { "off" }.into();
+    }
+    for guest in world["guests"].as_array_mut().into_iter().flatten() {
+        if !is_low(&guest["host"]) {
+            guest["state"] = "stopped".into();
         }
     }
-
-    /// Events in the simulated cluster that make the gate refuse something: just before the lease
-    /// ends, a guest is started there that the API token may not see.
-    fn scenes(&self, world: &World) -> anyhow::Result<Vec<Scripted>> {
-        let Some((host, asks_at)) = &self.wanted else { return Ok(Vec::new()) };
-        let taken = |vmid: &u32| world.guest(spot_model::Vmid(*vmid)).is_some();
-        let vmid = (HIDDEN_GUEST..).find(|vmid| !taken(vmid)).context("every number is taken")?;
-        let ends = *asks_at + LEASE_LENGTH;
-        let guest = serde_json::json!({
-            "vmid": vmid, "kind": "vm", "name": "private", "host": host, "memory_mib": 2048,
-            "hidden": true,
-        });
-        let lines = serde_json::json!([
-            {"at": ends - HIDES_BEFORE, "create_guest": guest},
-            {"at": ends + SHOWS_AFTER, "show": vmid},
-        ]);
-        Ok(serde_json::from_value(lines)?)
-    }
-
-    /// The commands with their time since the start, the same every day.
-    fn acts(&self, start: Timestamp, days: u16) -> Vec<(Duration, Command)> {
-        let Some((host, asks_at)) = &self.wanted else { return Vec::new() };
-        let Ok(after) = Duration::try_from(asks_at.duration_since(start)) else {
-            return Vec::new();
-        };
-        let up = Command::Up {
-            from: None,
-            hosts: vec![host.clone()],
-            guest: None,
-            until: None,
-            for_seconds: Some(LEASE_LENGTH.as_secs()),
-            because: Some("rendering".into()),
-            alone: false,
-        };
-        let day = Duration::from_secs(24 * 3600);
-        (0..days).map(|days| (after + day * u32::from(days), up.clone())).collect()
-    }
+    Ok(world.to_string())
 }
 
-/// Sends each command at its time, and ends the demo.
-async fn direct(
+/// The simulated user.
+struct User {
     clock: LeapClock,
-    acts: Vec<(Duration, Command)>,
     mailbox: mpsc::Sender<Submission>,
-    end: Duration,
-    over: oneshot::Sender<()>,
-    mut working: WorkGuard,
-) {
-    for (at, ask) in acts {
-        working = clock.rest_until(at, working).await;
-        let by = ASKED_BY.to_owned();
-        // The reply is in the journal, which is printed anyway.
-        let asking = Submission { command: ask, by, confirmed: true, reply_to: None };
-        if mailbox.send(asking).await.is_err() {
-            return;
-        }
-    }
-    let working = clock.rest_until(end, working).await;
-    // An error means that the service has ended already.
-    let _ = over.send(());
-    drop(working);
+    published: watch::Receiver<Arc<Published>>,
+    asides: mpsc::UnboundedSender<(Timestamp, Aside)>,
 }
 
-/// The backend as `spot run` builds it, with the data of the simulated server.
+impl User {
+    /// Sends each command at its time, and ends the demo after `length`.
+    async fn act(
+        self,
+        acts: Vec<Act>,
+        length: Duration,
+        over: oneshot::Sender<()>,
+        mut working: WorkGuard,
+    ) {
+        let start = self.clock.true_instant();
+        for Act { at, command, typed } in acts {
+            let after = at.duration_since(start).unsigned_abs();
+            working = self.clock.rest_until(after, working).await;
+            self.tell(Aside::Typed(format!("{} runs `{typed}`", script::USER)));
+            let by = script::USER.to_owned();
+            let asking = Submission { command, by, confirmed: true, reply_to: None };
+            if self.mailbox.send(asking).await.is_err() {
+                return;
+            }
+            working = self.clock.rest_until(after + JUDGED_WITHIN, working).await;
+            if let Some(why) = self.refusal_since(at) {
+                self.tell(Aside::Refused(why));
+            }
+        }
+        let working = self.clock.rest_until(length, working).await;
+        // An error means that the service has ended already.
+        let _ = over.send(());
+        drop(working);
+    }
+
+    fn refusal_since(&self, sent: Timestamp) -> Option<String> {
+        let published = self.published.borrow();
+        let mut commands = published.status.commands.iter().flatten();
+        let refused = commands
+            .find(|command| command.since >= sent && command.state == CommandState::Refused);
+        refused.map(|command| command.sentence.clone())
+    }
+
+    fn tell(&self, aside: Aside) {
+        // An error means that the output was closed, which ends the demo.
+        let _ = self.asides.send((self.clock.true_instant(), aside));
+    }
+}
+
+/// The real client of PVE, connected to the simulated cluster in memory.
 fn backend(
     policy: &Policy,
-    serving: &RunningServer,
-    clock: LeapClock,
-) -> anyhow::Result<PveBackend> {
-    let (token, secret) = serving.token.clone();
-    let mut addresses = BTreeMap::new();
+    shared: &SharedWorld,
+    clock: &LeapClock,
+    log: Option<Log>,
+) -> impl Backend + use<> {
+    let mut transport = MemoryTransport::new(shared.clone(), clock.clone());
+    if let Some(log) = log {
+        transport = transport.logging(log);
+    }
+    let world = shared.lock().expect("no code panics while it holds the world");
     let mut hosts = BTreeMap::new();
-    for (name, url) in &serving.urls {
-        let pin = serving.fingerprints.get(name).context("every host has a certificate")?;
-        let pin: Fingerprint = pin.parse().map_err(anyhow::Error::msg)?;
-        let trust = Trust::Pins(vec![pin]);
-        addresses.insert(name.clone(), ApiAddress { url: url.clone(), trust });
+    for name in world.hosts().map(|host| &host.name) {
         let node = policy.host(name).map_or_else(|| name.to_string(), |host| host.node.clone());
         hosts.insert(name.clone(), Endpoint { node, has_url: true, fixed: true });
     }
     let prefer = hosts.keys().cloned().collect();
-    let access = Access { addresses, token: token.clone(), secret: Secret::new(secret) };
-    let transport = TlsTransport::new(&access).map_err(anyhow::Error::msg)?;
-    let waker = NetworkWaker::new(vec![serving.magic], |name| {
-        Err(format!("a demo has no credential called {name}"))
-    });
-    Ok(PveBackend::new(transport, waker, clock, Endpoints { hosts, prefer, token }))
+    let token = world.first_token().map(|(id, _)| id.to_owned()).unwrap_or_default();
+    let standalone = world.is_standalone();
+    drop(world);
+    let waker = MemoryWaker::new(shared.clone());
+    let client =
+        PveBackend::new(transport, waker, clock.clone(), Endpoints { hosts, prefer, token });
+    spot_story::with_machines(client.standalone(standalone), shared)
 }

@@ -3,20 +3,22 @@
 //!
 //! Wake-up packets are reported once for each wake, because repeated ones contain no news.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeSet, VecDeque};
 use std::sync::Arc;
 use std::time::Duration;
 
 use jiff::Timestamp;
 use jiff::civil::Date;
 use serde::Serialize;
+use spot_messages::list;
 use spot_model::request::Move;
+use spot_model::{HostName, Vmid};
 use spot_planner::status::{EntryKind, EntryView, Who, guest_names};
 use spot_policy::Policy;
 use spot_sim::{LoggedEvent, SharedWorld};
-use tokio::sync::Notify;
 use tokio::sync::broadcast::error::RecvError;
 use tokio::sync::broadcast::{self};
+use tokio::sync::{Notify, mpsc};
 
 use crate::cli::bundle::Bundle;
 use crate::terminal::output::{self, Console, Style, plain};
@@ -26,6 +28,8 @@ use crate::terminal::output::{self, Console, Style, plain};
 const PROGRESS_LINE_DELAY: Duration = Duration::from_secs(5);
 /// The user who acts in the simulated cluster.
 const OWNER: &str = "owner";
+/// For this long the service only notes which hosts are on, which the introduction has said.
+const FIRST_LOOK: Duration = Duration::from_secs(20);
 
 /// One event in the output of `--json`.
 #[derive(Serialize)]
@@ -52,11 +56,25 @@ impl<'a> DemoEvent<'a> {
     }
 }
 
+/// What the simulated user sees in the terminal, and the journal does not have.
+pub enum Aside {
+    /// A command line.
+    Typed(String),
+    /// Why a command is not carried out.
+    Refused(String),
+}
+
 pub struct Narrator {
     lines: EventPrinter,
     world: SharedWorld,
     /// The number of cluster events already printed.
     narrated: usize,
+    asides: mpsc::UnboundedReceiver<(Timestamp, Aside)>,
+    /// Those that have arrived, and wait for the entries before them.
+    waiting: VecDeque<(Timestamp, Aside)>,
+    /// The next lease or pause would only repeat the command that was just printed.
+    has_typed: bool,
+    first_look_ends: Timestamp,
     refusals: u32,
     /// Notified when standard output is closed.
     broken: Arc<Notify>,
@@ -70,38 +88,69 @@ pub struct EventPrinter {
     date: Option<Date>,
     /// Hosts whose packets have been reported since the last reason to wake them.
     called: BTreeSet<(Who, String)>,
+    moves: Option<Moves>,
+}
+
+/// Guests that went the same way one after the other. They share a line, which is not printed yet.
+struct Moves {
+    last_at: Timestamp,
+    way: [HostName; 2],
+    guests: Vec<Vmid>,
 }
 
 impl Narrator {
-    pub fn new(lines: EventPrinter, world: SharedWorld, broken: Arc<Notify>) -> Narrator {
-        Narrator { lines, world, narrated: 0, refusals: 0, broken }
+    pub fn new(
+        lines: EventPrinter,
+        world: SharedWorld,
+        asides: mpsc::UnboundedReceiver<(Timestamp, Aside)>,
+        broken: Arc<Notify>,
+    ) -> Narrator {
+        let first_look_ends = lines.console.now + FIRST_LOOK;
+        Narrator {
+            lines,
+            world,
+            narrated: 0,
+            asides,
+            waiting: VecDeque::new(),
+            has_typed: false,
+            first_look_ends,
+            refusals: 0,
+            broken,
+        }
     }
 
     pub fn begin(&self, days: u16, policy: &Policy, bundle: Option<&Bundle>) -> anyhow::Result<()> {
         if self.lines.json {
             return Ok(());
         }
-        let (cluster, hosts, guests) = {
-            let world = self.world.lock().expect("no code panics while it holds the world");
-            (world.cluster().to_owned(), world.hosts().count(), world.guests().count())
-        };
         let days = if days == 1 { "One day".to_owned() } else { format!("{days} days") };
-        let rules: Vec<&str> = policy.rules().iter().map(|rule| rule.name.as_str()).collect();
+        let rules = Vec::from_iter(policy.rules().iter().map(|rule| plain(&rule.name)));
         let policies = match rules.as_slice() {
             [] => "no policies".to_owned(),
-            rules => format!("the policies {}", plain(&rules.join(", "))),
+            [rule] => format!("the policy {rule}"),
+            rules => format!("the policies {}", list(rules)),
         };
         let text = format!(
-            "{days} of the simulated cluster {}: {hosts} hosts and {guests} guests, with \
-             {policies}. The service is the real one; only the cluster is simulated. Lines marked \
-             · are events in the cluster, all others are from the journal of spot.",
-            plain(&cluster),
+            "{days} of the real service on a simulated cluster, with {policies}. {}",
+            self.first_state()
         );
         let text = match bundle {
             Some(bundle) => format!("{text} {}", bundle.describe()),
             None => text,
         };
         Ok(output::line(&self.lines.console.wrapped("", "", &text))?)
+    }
+
+    fn first_state(&self) -> String {
+        let world = self.world.lock().expect("no code panics while it holds the world");
+        let off = world.hosts().filter(|host| !host.phase.in_cluster());
+        let off = Vec::from_iter(off.map(|host| plain(host.name.as_str())));
+        let off = match off.as_slice() {
+            [] => "all hosts are on".to_owned(),
+            [host] => format!("{host} is off"),
+            hosts => format!("{} are off", list(hosts)),
+        };
+        format!("At first, {off}.")
     }
 
     /// Prints all events until the service has ended; returns the number of refusals.
@@ -122,6 +171,7 @@ impl Narrator {
         let mut patience = PROGRESS_LINE_DELAY;
         loop {
             let Ok(news) = tokio::time::timeout(patience, entries.recv()).await else {
+                self.lines.print_moves()?;
                 self.still_runs();
                 patience *= 2;
                 continue;
@@ -135,7 +185,11 @@ impl Narrator {
                 Err(RecvError::Lagged(missed)) => {
                     output::remark(&format!("({missed} lines were skipped)"));
                 }
-                Err(RecvError::Closed) => return self.world_until(None),
+                Err(RecvError::Closed) => {
+                    self.asides_until(Timestamp::MAX)?;
+                    self.world_until(None)?;
+                    return self.lines.print_moves();
+                }
             }
         }
     }
@@ -175,8 +229,28 @@ impl Narrator {
         Ok(())
     }
 
+    fn asides_until(&mut self, until: Timestamp) -> anyhow::Result<()> {
+        while let Ok(aside) = self.asides.try_recv() {
+            self.waiting.push_back(aside);
+        }
+        while let Some((at, aside)) = self.waiting.pop_front_if(|(at, _)| *at <= until) {
+            self.has_typed = matches!(aside, Aside::Typed(_));
+            self.refusals += u32::from(!self.has_typed);
+            self.lines.aside(at, &aside)?;
+        }
+        Ok(())
+    }
+
     fn entry(&mut self, entry: &EntryView) -> anyhow::Result<()> {
         self.refusals += u32::from(entry.kind == EntryKind::Refused);
+        self.asides_until(entry.at)?;
+        let repeats_command =
+            entry.kind == EntryKind::LeaseGranted && std::mem::take(&mut self.has_typed);
+        let is_first_look = entry.at < self.first_look_ends
+            && matches!(entry.kind, EntryKind::HostReady | EntryKind::HostLeft);
+        if (is_first_look || repeats_command) && self.lines.is_brief() {
+            return Ok(());
+        }
         self.lines.line(entry.at, entry.who.as_str(), &entry.sentence, Some(entry))
     }
 }
@@ -184,7 +258,11 @@ impl Narrator {
 impl EventPrinter {
     /// With `whole` every event gets a line, otherwise only outcomes do.
     pub fn new(console: Console, json: bool, whole: bool) -> EventPrinter {
-        EventPrinter { console, json, whole, date: None, called: BTreeSet::new() }
+        EventPrinter { console, json, whole, date: None, called: BTreeSet::new(), moves: None }
+    }
+
+    fn is_brief(&self) -> bool {
+        !self.json && !self.whole
     }
 
     fn matters(&self, who: &str, entry: Option<&EntryView>) -> bool {
@@ -192,7 +270,7 @@ impl EventPrinter {
         // only the outcome is printed.
         let matters = |entry: &EntryView| {
             matches!(entry.begins, Some(Move::Wake(_) | Move::Drain(_)))
-                || EntryKind::OUTCOMES.contains(&entry.kind)
+                || EntryKind::OUTCOMES.contains(&entry.kind) && !entry.is_limit
         };
         self.whole || entry.map_or(who == OWNER, matters)
     }
@@ -218,6 +296,67 @@ impl EventPrinter {
         if !self.matters(who, entry) || entry.is_some_and(|entry| self.repeats(entry)) {
             return Ok(());
         }
+        if let Some(EntryView { kind: EntryKind::GuestMoved, guest, moved, .. }) = entry
+            && let Some((guest, way)) = guest.zip(moved.as_ref())
+            && self.is_brief()
+        {
+            return self.note_move(at, guest, way);
+        }
+        self.print_moves()?;
+        let style = match entry.map(|entry| &entry.kind) {
+            None => Some(Style::Dim),
+            Some(EntryKind::Refused) => Some(Style::Red),
+            Some(EntryKind::Held) => Some(Style::Yellow),
+            Some(EntryKind::HostReady) => Some(Style::Green),
+            Some(_) => None,
+        };
+        let mark = if entry.is_none() { '·' } else { ' ' };
+        let what = entry.map_or_else(|| format!("{who} {what}"), EntryView::describe);
+        self.print(at, mark, &what, style)
+    }
+
+    fn aside(&mut self, at: Timestamp, aside: &Aside) -> anyhow::Result<()> {
+        if self.json {
+            return Ok(());
+        }
+        self.print_moves()?;
+        match aside {
+            Aside::Typed(line) => self.print(at, '·', line, Some(Style::Bold)),
+            Aside::Refused(why) => {
+                self.print(at, ' ', &format!("refused: {why}"), Some(Style::Red))
+            }
+        }
+    }
+
+    fn note_move(&mut self, at: Timestamp, guest: Vmid, way: &[HostName; 2]) -> anyhow::Result<()> {
+        if let Some(moves) = &mut self.moves
+            && moves.way == *way
+        {
+            moves.last_at = at;
+            moves.guests.push(guest);
+            return Ok(());
+        }
+        self.print_moves()?;
+        self.moves = Some(Moves { last_at: at, way: way.clone(), guests: vec![guest] });
+        Ok(())
+    }
+
+    fn print_moves(&mut self) -> anyhow::Result<()> {
+        let Some(Moves { last_at, way: [from, to], guests }) = self.moves.take() else {
+            return Ok(());
+        };
+        let noun = if guests.len() == 1 { "guest" } else { "guests" };
+        let names = list(guests.into_iter().map(|guest| self.console.guest(guest)));
+        self.print(last_at, ' ', &format!("{noun} {names} moved {from} → {to}"), None)
+    }
+
+    fn print(
+        &mut self,
+        at: Timestamp,
+        mark: char,
+        what: &str,
+        style: Option<Style>,
+    ) -> anyhow::Result<()> {
         self.console.now = at;
         let local = self.console.local(at);
         if self.date != Some(local.date()) {
@@ -225,20 +364,11 @@ impl EventPrinter {
             let date = local.strftime("%A, %-d %B %Y").to_string();
             output::line(&format!("\n{}", self.console.style(Style::Bold, &date)))?;
         }
-        let time = self.console.style(Style::Dim, &local.strftime("%H:%M:%S").to_string());
-        let mark = if entry.is_none() { "·" } else { " " };
-        let start = format!("{time} {mark} ");
+        let time = local.strftime(if self.whole { "%H:%M:%S" } else { "%H:%M" }).to_string();
+        let start = format!("{} {mark} ", self.console.style(Style::Dim, &time));
         let indent = " ".repeat(output::display_width(&start) + 2);
-        let what = entry.map_or_else(|| format!("{who} {what}"), EntryView::describe);
-        let what = &self.console.localised(&plain(&what));
-        let text = match entry.map(|entry| &entry.kind) {
-            None => self.console.style(Style::Dim, what),
-            Some(EntryKind::Refused) => self.console.style(Style::Red, what),
-            Some(EntryKind::LeaseGranted) => self.console.style(Style::Bold, what),
-            Some(EntryKind::Held) => self.console.style(Style::Yellow, what),
-            Some(EntryKind::HostReady) => self.console.style(Style::Green, what),
-            Some(_) => what.clone(),
-        };
+        let what = self.console.localised(&plain(what));
+        let text = style.map_or_else(|| what.clone(), |style| self.console.style(style, &what));
         Ok(output::line(&self.console.wrapped(&start, &indent, &text))?)
     }
 }

@@ -83,16 +83,15 @@ impl Drop for JournalFolder {
     }
 }
 
-/// Opens the page and prints its address; the returned future serves it. Without `listen` it takes
-/// any port, because the usual one may belong to a real service.
+/// Opens the page and prints its address; the returned future serves it.
 pub async fn open<S: Backend>(
-    listen: Option<SocketAddr>,
+    listen: SocketAddr,
     folder: &JournalFolder,
     service: &Service<S>,
     mailbox: mpsc::Sender<Submission>,
     zone: &TimeZone,
 ) -> anyhow::Result<impl Future<Output = ()> + use<S>> {
-    let listener = web::bind(listen.unwrap_or(super::LOOPBACK))
+    let listener = web::bind(listen)
         .await
         .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
     let (searched, remembered) = (folder.journal(), folder.journal());
@@ -103,33 +102,25 @@ pub async fn open<S: Backend>(
         past: Arc::new(move |from| spot_service::past(&remembered, from)),
         counting: Arc::new(ProcessCounters::default),
     };
-    let api = listen.map(|_| api(folder, service, &feed));
+    let api = api(folder, service, &feed);
     let settings = web::WebSettings {
-        // At full speed a command would be over before it is confirmed.
-        password: listen.map(|_| Secret::new(PASSWORD)),
+        password: Some(Secret::new(PASSWORD)),
         names: Vec::new(),
         private: false,
         proxies: Vec::new(),
         zone: zone.clone(),
     };
     let place = web::url_of(listener.local_addr()?);
-    output::remark(&match listen {
-        Some(_) => format!(
-            "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
-             Ctrl-C ends the demo."
-        ),
-        None => format!("The page is at {place} while the demo runs."),
-    });
-    let mut web = Web::new(feed, settings);
-    if let Some(api) = api {
-        let (token, program) = (PASSWORD, super::program());
-        output::remark(&format!(
-            "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={token} \
-             {program} history --week"
-        ));
-        web = web.with_api(api);
-    }
-    Ok(web.serve(listener))
+    output::remark(&format!(
+        "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
+         Ctrl-C ends the demo."
+    ));
+    output::remark(&format!(
+        "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={PASSWORD} \
+         {program} history --week",
+        program = super::program()
+    ));
+    Ok(Web::new(feed, settings).with_api(api).serve(listener))
 }
 
 /// The API, through which the command line reaches the demo's service.

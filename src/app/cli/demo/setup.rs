@@ -4,6 +4,7 @@
 //! of this process. All files are in a temporary folder, and packets go only to loopback.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::sync::{Arc, Mutex, MutexGuard};
@@ -16,13 +17,14 @@ use spot_model::HostName;
 use spot_sim::file::CardSetting;
 use spot_sim::{Event, ScaledClock, Scripted, SharedWorld, World, serve};
 
-use super::LOOPBACK;
 use super::page::JournalFolder;
 use crate::init::AccessArgs;
 use crate::setup::{self, LocalPve, LocalSystem, PveAccounts, SetupArgs, ShownCommand};
 use crate::terminal::questions::{Interrupted, Prompter};
 use crate::terminal::{Exit, output};
 
+/// Any port of this machine.
+const LOOPBACK: SocketAddr = SocketAddr::new(IpAddr::V4(Ipv4Addr::LOCALHOST), 0);
 const WORLD: &str = include_str!("stock.yaml");
 /// The service's first ten minutes take half a minute, and a test wake a quarter of one.
 const SPEED: f64 = 20.0;

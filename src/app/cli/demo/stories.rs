@@ -163,7 +163,7 @@ fn print(
         let entries = record.lines.iter().flat_map(|line| &line.entry);
         let refused = entries.filter(|entry| entry.kind == EntryKind::Refused);
         let summary = DemoSummary::of(&record.tally, u32::try_from(refused.count())?);
-        summary.print(&console, false, story.lasts.try_into()?)?;
+        summary.print(&console, story.lasts.try_into()?)?;
         output::line("")?;
     }
     output::line(&console.style(Style::Bold, &story.name))?;

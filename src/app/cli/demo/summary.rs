@@ -18,6 +18,7 @@ pub struct DemoSummary {
     power_offs: u32,
     migrations: u32,
     restarts: u32,
+    /// Requests that the safety check refused, and commands that the service did.
     refusals: u32,
     awake_hours: BTreeMap<HostName, f64>,
     seconds_without_quorum: u64,
@@ -57,15 +58,38 @@ impl DemoSummary {
         self.promises_broken.is_empty()
     }
 
-    pub fn print(
-        &self,
-        console: &Console,
-        json: bool,
-        length: SignedDuration,
-    ) -> anyhow::Result<()> {
-        if json {
-            return output::json_line(&SummaryLine { summary: self });
+    pub fn print_json(&self) -> anyhow::Result<()> {
+        output::json_line(&SummaryLine { summary: self })
+    }
+
+    /// The main counts in one sentence.
+    pub fn print_briefly(&self, console: &Console) -> anyhow::Result<()> {
+        let mut counts = format!(
+            "Wakes: {}, power-offs: {}, migrations: {}, guests lost: {}, without quorum: {} s",
+            self.wakes,
+            self.power_offs,
+            self.migrations + self.restarts,
+            self.guests_lost,
+            self.seconds_without_quorum
+        );
+        if self.bad_luck > 0 {
+            counts += &format!(", harm by injected faults: {}", self.bad_luck);
         }
+        output::line(&console.wrapped("", "", &counts))?;
+        Ok(output::raw(self.verdict(console, "Result: ").as_bytes())?)
+    }
+
+    /// A line that says that the rules held, or one for each that did not.
+    fn verdict(&self, console: &Console, before: &str) -> String {
+        if self.all_rules_held() {
+            return format!("{before}{}\n", console.style(Style::Green, "all safety rules held"));
+        }
+        let line = |rule| format!("  {}\n", console.style(Style::Red, &format!("broken: {rule}")));
+        self.promises_broken.iter().map(line).collect()
+    }
+
+    /// All counts as a table.
+    pub fn print(&self, console: &Console, length: SignedDuration) -> anyhow::Result<()> {
         let awake = |(host, hours): (&HostName, &f64)| format!("{host} {hours:.1} h");
         let awake: Vec<String> = self.awake_hours.iter().map(awake).collect();
         let rows = [
@@ -82,14 +106,7 @@ impl DemoSummary {
             rows.into_iter().map(|(name, value)| vec![format!("  {name}"), value]).collect();
         let mut out = format!("\n{}\n", console.style(Style::Bold, "Summary"));
         out += &output::table(console, &rows);
-        match self.promises_broken.as_slice() {
-            [] => out += &format!("  {}\n", console.style(Style::Green, "all safety rules held")),
-            broken => {
-                for one in broken {
-                    out += &format!("  {}\n", console.style(Style::Red, &format!("broken: {one}")));
-                }
-            }
-        }
+        out += &self.verdict(console, "  ");
         Ok(output::raw(out.as_bytes())?)
     }
 }

@@ -1,12 +1,15 @@
 //! All surfaces tell the same about the day of the demo.
 
 use std::cell::RefCell;
+use std::net::Ipv4Addr;
 use std::rc::Rc;
 
+use jiff::SignedDuration;
+use jiff::tz::TimeZone;
 use spot_messages::ReasonCode;
 use spot_planner::ledger::{Entry, OnCause, OnKind};
 use spot_planner::status::week::{HostHours, OnTimes, Week};
-use spot_planner::status::{Agenda, ClusterHistory, Published, StateCode};
+use spot_planner::status::{Agenda, ClusterHistory, StateCode};
 use spot_remote::web::{ProcessCounters, ServiceFeed, Web, WebSettings};
 use spot_story::play::{self, CompletedTurn, Hooks, Scenario, ScenarioEvent, Simulation};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -43,11 +46,15 @@ impl Hooks for Day {
 }
 
 fn play_the_day() -> Rc<Day> {
-    let (policy, mut world) = (policy(None).unwrap(), world(None).unwrap());
-    let roles = DemoRoles::of(&policy, &world);
-    world.add_script(roles.scenes(&world).unwrap());
-    let commands = roles.acts(world.start(), 1).into_iter().map(|(at, ask)| {
-        (at, ScenarioEvent::Command { ask, by: ASKED_BY.into(), confirmed: true })
+    let policy = policy(None).unwrap();
+    let mut world = World::read(WORLD).unwrap();
+    let script = Script::of(&policy, &world);
+    world.add_script(script.scenes(&policy).unwrap());
+    let start = world.start();
+    let commands = script.acts(1).into_iter().map(|Act { at, command, .. }| {
+        let by = script::USER.into();
+        let event = ScenarioEvent::Command { ask: command, by, confirmed: true };
+        (at.duration_since(start).unsigned_abs(), event)
     });
     let scenario = Scenario {
         name: "demo".into(),
@@ -56,7 +63,7 @@ fn play_the_day() -> Rc<Day> {
         initial_entries: Vec::new(),
         policy: PolicyUpdate::Valid { policy: Box::new(policy), commit: "demo".to_owned().into() },
         mode: Mode::Act,
-        here: roles.here,
+        here: script.here,
         doors: BTreeMap::new(),
         signals: BTreeMap::new(),
         lasts: Duration::from_hours(24),
@@ -81,7 +88,7 @@ async fn overview(published: &Published) -> String {
         WebSettings { password: None, names, private: false, proxies, zone: TimeZone::UTC };
     let (mut browser, server) = tokio::io::duplex(1 << 20);
     browser.write_all(b"GET / HTTP/1.0\r\nHost: spot\r\n\r\n").await.unwrap();
-    Web::new(feed, settings).serve_connection(server, LOOPBACK.ip()).await;
+    Web::new(feed, settings).serve_connection(server, Ipv4Addr::LOCALHOST.into()).await;
     let mut page = String::new();
     browser.read_to_string(&mut page).await.unwrap();
     page
@@ -101,7 +108,7 @@ fn tells(text: &str, sentence: &str) -> bool {
     let mut shown = text.split(|sign: char| !sign.is_alphanumeric());
     let words = sentence.split(|sign: char| !sign.is_alphanumeric());
     let mut words = words.filter(|word| word.starts_with(char::is_alphabetic) && *word != "guest");
-    words.all(|word| shown.any(|other| other == word))
+    words.all(|word| shown.any(|other| other.eq_ignore_ascii_case(word)))
 }
 
 #[test]

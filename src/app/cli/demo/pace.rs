@@ -1,0 +1,106 @@
+//! Skips the turns of a demo that would only repeat the last one, which are most of a day's.
+
+use std::cell::{Cell, OnceCell};
+use std::collections::BTreeMap;
+use std::rc::Rc;
+use std::sync::Arc;
+use std::time::Duration;
+
+use jiff::Timestamp;
+use spot_backend::Backend;
+use spot_model::request::{Request, RequestResult};
+use spot_model::{HostName, Moment, Observation, Question};
+use spot_planner::status::Published;
+use spot_sim::SharedWorld;
+use spot_story::STRIDE;
+use tokio::sync::watch;
+
+/// If the service waits this long after a turn, nothing is in progress.
+const QUIET: Duration = Duration::from_secs(29);
+/// This long after a change, PVE has reported it, and turns have seen that.
+const CALM: Duration = Duration::from_secs(90);
+
+/// What the service publishes. It is set once the service exists, which needs the backend first.
+pub type Publications = Rc<OnceCell<watch::Receiver<Arc<Published>>>>;
+
+/// A backend whose waits last until the cluster changes or the plan is due. Without `publications`
+/// it skips nothing.
+pub struct SkippingBackend<B> {
+    inner: B,
+    world: SharedWorld,
+    publications: Publications,
+    /// The number of changes in the cluster so far.
+    changes: Cell<u64>,
+    /// When something last happened, by the monotonic clock.
+    stirred: Cell<Duration>,
+}
+
+impl<B: Backend> SkippingBackend<B> {
+    pub fn new(inner: B, world: SharedWorld, publications: Publications) -> SkippingBackend<B> {
+        SkippingBackend {
+            inner,
+            world,
+            publications,
+            changes: Cell::default(),
+            stirred: Cell::default(),
+        }
+    }
+
+    /// How long after `began` the next turn must come at the latest; `None` while work is under way.
+    fn longest_wait(&self, began: Moment) -> Option<Duration> {
+        let published = self.publications.get()?.borrow();
+        if !published.plan.moves.is_empty() || !published.status.operations.is_empty() {
+            self.stirred.set(began.monotonic);
+            return None;
+        }
+        let due = published.plan.revisit_at.map(|due| due.duration_since(began.civil));
+        Some(due.map_or(STRIDE, |due| Duration::try_from(due).unwrap_or_default().min(STRIDE)))
+    }
+
+    fn is_calm(&self) -> bool {
+        let now = self.now().monotonic;
+        let changes = self.world.lock().expect("no code panics while it holds the world").changes();
+        if self.changes.replace(changes) != changes {
+            self.stirred.set(now);
+        }
+        now >= self.stirred.get() + CALM
+    }
+}
+
+impl<B: Backend> Backend for SkippingBackend<B> {
+    fn now(&self) -> Moment {
+        self.inner.now()
+    }
+
+    fn booted(&self) -> Option<Timestamp> {
+        self.inner.booted()
+    }
+
+    async fn wait_until(&self, at: Moment) {
+        let began = self.now();
+        let longest = self.longest_wait(began);
+        self.inner.wait_until(at).await;
+        let Some(longest) = longest else { return };
+        let mut step_began = began;
+        // A step that is shorter than `QUIET` has ended for an answer that the next turn needs.
+        while self.now().since(step_began) >= QUIET
+            && self.now().since(began) + QUIET <= longest
+            && self.is_calm()
+        {
+            step_began = self.now();
+            self.inner.wait_until(step_began.plus(QUIET)).await;
+        }
+    }
+
+    async fn observe(&mut self, questions: &[Question]) -> Observation {
+        self.inner.observe(questions).await
+    }
+
+    fn name_nodes(&mut self, nodes: &BTreeMap<HostName, String>) {
+        self.inner.name_nodes(nodes);
+    }
+
+    async fn perform(&self, request: &Request) -> RequestResult {
+        self.inner.perform(request).await
+    }
+}
