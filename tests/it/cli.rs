@@ -90,6 +90,8 @@ fn every_read_command_prints_the_documented_json() {
     // Names come from the cluster, so control characters are escaped on a terminal.
     let (_, out, _) = home.spot(&["history"]);
     assert!(!out.contains('\u{1b}'), "{out:?}");
+    let is_receipt = |line: &str| line.ends_with(": accepted") || line.ends_with(": done");
+    assert!(!out.lines().any(is_receipt), "{out}");
 }
 
 /// A hypothetical cluster needs no configuration, service or real cluster.
@@ -900,7 +902,8 @@ fn the_demo_shows_a_day_without_a_violation() {
     }
     assert!(summary["awake_hours"]["host1"].as_f64().is_some_and(|hours| hours > 23.9));
     let kinds = |kind: &str| events.iter().any(|one| one["kind"] == kind);
-    assert!(kinds("lease_granted") && kinds("refused"));
+    assert!(kinds("lease_granted"));
+    assert!(events.iter().any(|event| event["what"] == "blocked: a backup runs on host3"));
     // host2 and host3 take turns with the vote, so each of them sleeps for hours.
     for host in ["host2", "host3"] {
         assert!(summary["awake_hours"][host].as_f64().is_some_and(|on| on < 18.0), "{summary}");
@@ -910,6 +913,20 @@ fn the_demo_shows_a_day_without_a_violation() {
     for key in ["method", "path", "query", "form", "token", "status", "at"] {
         assert!(first.get(key).is_some(), "{key}: {first}");
     }
+}
+
+#[test]
+#[ignore = "slow; tests/run cli runs it"]
+fn the_demo_wakes_a_host_and_lets_it_sleep_by_the_policy_of_the_readme() {
+    let readme = include_str!("../../README.md");
+    let policy = readme.split("```yaml\n").nth(1).and_then(|rest| rest.split("```").next());
+    let folder = TempDir::new().expect("a folder");
+    fs::write(folder.path().join("home.yaml"), policy.expect("a policy")).expect("written");
+    let demo = spot().args(["demo", "--policies"]).arg(folder.path()).output();
+    let (code, out, err) = exit_and_output(&demo.expect("it runs"));
+    assert_eq!(code, 0, "{err}");
+    let (_, evening) = out.split_once("wake host3: policy evenings").expect(&out);
+    assert!(evening.contains("host3 is off") && evening.contains("··████████████··"), "{out}");
 }
 
 /// A guest that stays keeps its host on for months.
