@@ -273,7 +273,7 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     let after: u64 = first.header("retry-after").expect("a time").parse().expect("seconds");
     assert!((3..=600).contains(&after), "{after}");
     assert!(
-        first.body.contains("http-equiv=\"refresh\"") && first.body.contains("llm is starting")
+        first.body.contains("http-equiv=\"refresh\"") && first.body.contains("waiting for llm")
     );
     loop {
         let answer = get(at, "/chat", "Authorization: Bearer of-the-visitor\r\n");

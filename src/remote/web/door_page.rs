@@ -77,7 +77,7 @@ impl<'a> DoorPage<'a> {
     fn wording(&self) -> (String, String) {
         let name = &self.name;
         let Some(door) = &self.standing.view else {
-            return (format!("{name} is starting"), "spot has not looked at it yet".into());
+            return (format!("waiting for {name}"), "spot has not looked at it yet".into());
         };
         if let Some(why) = &self.standing.probe_failure {
             let detail = format!("it runs, but its service does not answer yet: {why}");
@@ -96,7 +96,12 @@ impl<'a> DoorPage<'a> {
                 let detail = "it is off, and spot does not start it in a dry run";
                 (format!("waiting for {name}"), detail.into())
             }
-            DoorState::Opening | DoorState::Closed => {
+            // The service has yet to judge this request, and may refuse it.
+            DoorState::Closed => {
+                let detail = "it is off, and spot checks whether it may be started";
+                (format!("waiting for {name}"), detail.into())
+            }
+            DoorState::Opening => {
                 let left = about(Duration::from_secs(door.ready_in_seconds));
                 let usual = || match door.ready_in_seconds {
                     0 => "it should be ready in a moment".to_owned(),
