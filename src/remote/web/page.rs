@@ -190,7 +190,7 @@ impl<'a> PageContext<'a> {
             @if !problem.accepted {
                 details.accept id=(encoded(&format!("accept-{}-{subjects}", problem.code))) {
                     summary { "Accept this problem" }
-                    p { "To get no more notifications about it, add this line to the policy:" }
+                    p { "To get no more notifications about it, " (self.words(Problem::HOW_TO_ACCEPT)) ":" }
                     code { (line) }
                 }
             }
