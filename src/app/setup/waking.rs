@@ -224,7 +224,7 @@ async fn follow_test(config: &Config, host: &HostName, ids: Vec<String>) -> anyh
         };
         if !test.hold.as_ref().is_some_and(BlockCode::is_lasting) {
             say(&format!("The setup waits for {} at most.", about(TEST_BEGINS_WITHIN)))?;
-            let until = test.since + TEST_BEGINS_WITHIN;
+            let until = test.at + TEST_BEGINS_WITHIN;
             if command::await_release(config.into(), &test.id, until).await? {
                 continue;
             }
