@@ -23,7 +23,7 @@ use spot_messages::problems::AT_ONCE;
 use spot_planner::status::{Problem, Status};
 
 /// How often the warnings that are still open are named.
-const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
+pub(crate) const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
 /// The most sentences in one notice; further ones are only counted.
 const SENTENCES: usize = 12;
 /// The most alerts that are tracked; a cluster with more faults has already been reported.

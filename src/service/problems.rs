@@ -10,6 +10,7 @@ mod faults;
 mod monitors;
 mod proof;
 mod renewal;
+mod skipped_backups;
 mod symptoms;
 
 use std::cmp::Reverse;
@@ -130,6 +131,8 @@ pub struct ProblemList {
     unjudged: Vec<BlockCode>,
     /// What came of the last run of each backup job.
     backup_results: BTreeMap<String, JobResult>,
+    /// The backups that the owner has skipped on purpose.
+    skipped_backups: Vec<AlertKey>,
     /// The guests whose signal is a problem, and has not been read since.
     unread_guests: Vec<Vmid>,
     /// What the journal has, as far as a change of it is worth a write.
@@ -171,7 +174,10 @@ impl ProblemList {
             tracked.is_found = false;
         }
         // Of two alerts with the same key, the later one sets the delay.
-        for alert in alerts::states(status).into_iter().chain(findings) {
+        for mut alert in alerts::states(status).into_iter().chain(findings) {
+            if self.skipped_backups.contains(&alert.key) {
+                alert.severity = Severity::Remark;
+            }
             self.note(alert, status);
         }
         self.end_those_not_found(status, stopped);
@@ -396,6 +402,7 @@ impl<S: Backend> Service<S> {
         }
         self.problems.unjudged = proof::unjudged(seen);
         self.problems.backup_results.clone_from(&self.store.ledger().backups.results);
+        self.problems.skipped_backups = skipped_backups::intended(self.store.ledger(), status.at);
         let tracked = self.problems.tracked.values();
         self.problems.unread_guests = tracked
             .filter_map(|tracked| proof::guest_with_unread_signal(&tracked.problem))

@@ -48,6 +48,8 @@ pub enum LossKind {
     Unfinished,
     /// The host slept, as its policy says.
     Asleep,
+    /// The policy has the host on for the job, but the owner had told it to stay off.
+    Skipped,
 }
 
 /// A host or guest that `spot` switches, and that serves a storage of the job.

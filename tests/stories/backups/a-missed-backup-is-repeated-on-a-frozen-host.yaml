@@ -22,5 +22,6 @@ events:
 ends: Tue 03:15
 expect:
   - { at: "Tue 02:55", off: [backup, host3] }
-  - { warned: [backup_held_off, backup_failed], of: [host3] }
+  - { warned: [backup_held_off], of: [host3] }
+  - { at: "Tue 02:55", shown: [backup_failed], of: [host3] }
   - { at: "Tue 03:15", on: [backup, host3] }

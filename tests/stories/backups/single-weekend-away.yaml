@@ -39,5 +39,5 @@ expect:
   - { from: "Wed 17:05", until: "Wed 22:59", running: [110, 111, 112] }
   - { from: "Thu 02:00", backed_up: [110] }
   - { from: "Mon 13:00", at_most: { notices: 2 } }
-  - { warned: [backup_held_off, backup_failed] }
+  - { warned: [backup_held_off] }
   - { warned: [goes_off], of: [host1] }

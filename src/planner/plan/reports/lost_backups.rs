@@ -38,15 +38,20 @@ pub fn report(ctx: &PlanContext<'_>, all: &mut StageOutput, findings: &mut Vec<B
         let result = ctx.ledger.backups.results.get(&job.id);
         let Some(loss) = result.and_then(|result| result.problem.as_ref()) else { continue };
         let problem = describe(ctx, job, loss);
-        match &loss.kind {
-            LossKind::NeededHostOff(host) if is_off_since(ctx, host, loss.due) => {
-                all.blocked.push(problem)
-            }
-            LossKind::NeededHostOff(_)
-            | LossKind::Failed { .. }
-            | LossKind::Unfinished
-            | LossKind::Asleep => findings.push(problem),
+        if missing_host(loss).is_some_and(|host| is_off_since(ctx, host, loss.due)) {
+            all.blocked.push(problem);
+        } else {
+            findings.push(problem);
         }
+    }
+}
+
+/// The host that the policy has on for the job, if the run had to do without it.
+fn missing_host(loss: &Loss) -> Option<&HostName> {
+    match &loss.kind {
+        LossKind::NeededHostOff(host) => Some(host),
+        LossKind::Skipped => Some(&loss.host),
+        LossKind::Failed { .. } | LossKind::Unfinished | LossKind::Asleep => None,
     }
 }
 
@@ -92,8 +97,11 @@ impl<'a> Run<'a> {
         // With `repeat-missed`, another host may stay pending for weeks.
         let earlier = earlier.filter(|loss| {
             let mut pending = hosts.iter().filter(|(_, result)| **result == HostResult::Pending);
-            pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
-                || hosts.get(&loss.host) == Some(&HostResult::Excused)
+            let is_left_out = match hosts.get(&loss.host) {
+                Some(HostResult::Lost(LossKind::Skipped)) => loss.kind != LossKind::Skipped,
+                result => result == Some(&HostResult::Excused),
+            };
+            is_left_out || pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
         });
         let problem =
             earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
@@ -105,6 +113,7 @@ impl<'a> Run<'a> {
     fn is_final(self, result: &HostResult) -> bool {
         let after = match result {
             HostResult::Succeeded => return true,
+            HostResult::Lost(LossKind::Skipped) => BEGINS_WITHIN,
             HostResult::Lost(LossKind::NeededHostOff(host)) if is_kept_off(self.ctx, host) => {
                 BEGINS_WITHIN
             }
@@ -180,6 +189,9 @@ impl<'a> Run<'a> {
         // The owner's wish to have it off does not excuse a run that its crash has cut short.
         if !was_off && record.off.is_some_and(|off| off.is_unwanted()) {
             return Some(HostResult::Lost(LossKind::Unfinished));
+        }
+        if was_off && is_told_to_stay_off(ctx, host) && relies_on(ctx, host, job, due) {
+            return Some(HostResult::Lost(LossKind::Skipped));
         }
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
         self.without(host).or(Some(HostResult::Lost(kind)))
@@ -316,18 +328,8 @@ impl<'a> Run<'a> {
 fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
     let (job, time, on) = (&of.id, format!("{:.0}", loss.due), &loss.host);
     match &loss.kind {
-        LossKind::NeededHostOff(host) => {
-            // The server may still be on, but it sleeps by the time the owner repeats the run.
-            let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
-            let server = others.find(|other| sleeps_with_storage(ctx, other, of));
-            let server =
-                server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
-            if ctx.ledger.host(host).frozen().is_some() {
-                blocked!("backup_failed/frozen", host, job, time, server)
-            } else {
-                blocked!("backup_failed", host, job, time, server)
-            }
-        }
+        LossKind::NeededHostOff(host) => describe_absence(ctx, of, host, &time),
+        LossKind::Skipped => describe_absence(ctx, of, on, &time),
         LossKind::Failed { status, server } => match server {
             Some(StorageServer { host, guest: Some(guest) }) => {
                 blocked!("backup_lost/guest", job, on, time, status, guest = *guest).host(host)
@@ -339,6 +341,20 @@ fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
         },
         LossKind::Unfinished => blocked!("backup_lost/unfinished", job, host = on, time),
         LossKind::Asleep => blocked!("backup_lost/skipped", job, host = on, time),
+    }
+}
+
+/// The loss of a run for which `host` was off.
+fn describe_absence(ctx: &PlanContext<'_>, of: &BackupJob, host: &HostName, time: &str) -> Blocked {
+    let job = &of.id;
+    // The server may still be on, but it sleeps by the time the owner repeats the run.
+    let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
+    let server = others.find(|other| sleeps_with_storage(ctx, other, of));
+    let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
+    if ctx.ledger.host(host).frozen().is_some() {
+        blocked!("backup_failed/frozen", host, job, time, server)
+    } else {
+        blocked!("backup_failed", host, job, time, server)
     }
 }
 
@@ -354,9 +370,15 @@ fn is_off_since(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
 /// Whether the owner has chosen to do without this host.
 fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
+    is_told_to_stay_off(ctx, host)
+        || ctx.pausing_signal(host).is_some()
+        || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
+}
+
+/// Whether a command of the owner keeps this host from waking for its backups.
+fn is_told_to_stay_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
     record.frozen().is_some()
         || record.drained().is_some()
         || paused(ctx, host).is_some_and(|pause| pause.is_instruction())
-        || ctx.pausing_signal(host).is_some()
-        || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
 }

@@ -1,0 +1,35 @@
+//! Backups that the owner has skipped on purpose. The warning came before the job, so afterwards
+//! they are only listed, until the command behind them may have been forgotten.
+
+use jiff::Timestamp;
+use spot_messages::BlockCode;
+use spot_planner::ledger::backup_results::LossKind;
+use spot_planner::ledger::{HostRecord, Ledger};
+
+use crate::alerts::{AlertKey, AlertTopic};
+use crate::outbox::REMINDER_INTERVAL;
+
+/// The problems of such backups, which are no more than remarks.
+pub(super) fn intended(ledger: &Ledger, now: Timestamp) -> Vec<AlertKey> {
+    let skipped = ledger.backups.results.iter().filter_map(|(job, result)| {
+        let loss = result.problem.as_ref().filter(|loss| loss.kind == LossKind::Skipped)?;
+        if may_be_forgotten(ledger.host(&loss.host), now) {
+            return None;
+        }
+        Some(AlertKey {
+            topic: AlertTopic::Blocked(BlockCode::BackupFailed),
+            host: Some(loss.host.to_string()),
+            guest: None,
+            part: Some(job.clone()),
+        })
+    });
+    skipped.collect()
+}
+
+/// Whether a freeze or a pause without an end has lasted for a week. A drain has a reminder of its
+/// own.
+fn may_be_forgotten(host: &HostRecord, now: Timestamp) -> bool {
+    let frozen = host.frozen().map(|freeze| freeze.since);
+    let paused = host.down_since().filter(|_| !host.pause_has_named_end());
+    frozen.into_iter().chain(paused).any(|since| since + REMINDER_INTERVAL <= now)
+}
