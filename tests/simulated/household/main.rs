@@ -2,7 +2,8 @@
 //! (docs/contributing/testing.md).
 //!
 //! `tests/run household` passes its options on as `SPOT_HOUSEHOLD_FROM`, `_SEEDS`, `_DAYS` and
-//! `_SHRINK`. A home that goes wrong leaves its log and a story in `target/tmp/household`.
+//! `_SHRINK`. A home that goes wrong leaves its log and a story in `target/tmp/household`. The long
+//! play of `--year` always leaves its notifications there.
 
 mod chores;
 mod costs;
@@ -13,6 +14,7 @@ mod forecast;
 mod hardware;
 mod home;
 mod house;
+mod inbox;
 mod judge;
 mod life;
 mod members;
@@ -25,7 +27,7 @@ mod seeds;
 mod setup;
 mod shrink;
 
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::rc::Rc;
 use std::{fs, thread};
 
@@ -34,6 +36,7 @@ use diary::Subject;
 use exceptions::{COUNTS, Count};
 use home::{Home, Shape};
 use house::{read_story, story_with};
+use inbox::Inbox;
 use judge::Finding;
 use libtest_mimic::{Arguments, Failed, Trial};
 use run::{Household, Outcome};
@@ -65,6 +68,10 @@ fn main() {
     conclusion.exit();
 }
 
+fn folder() -> PathBuf {
+    Path::new(env!("CARGO_TARGET_TMPDIR")).join("household")
+}
+
 fn first_seed() -> u64 {
     sample::size("SPOT_HOUSEHOLD_FROM", 1, 1)
 }
@@ -94,7 +101,10 @@ fn quiet_turns_are_cheap() -> Result<(), Failed> {
 fn costs_do_not_grow() -> Result<(), Failed> {
     let household = Household::draw(first_seed(), days(28, 28).max(28));
     let meter = Rc::new(Meter::new(true));
-    let outcome = household.play(Some(meter.clone()));
+    let path = folder().join(format!("{}-notifications.tsv", first_seed()));
+    let inbox = Inbox::create(&path, &household.home);
+    let outcome = household.play_with(Some(meter.clone()), Some(inbox));
+    eprintln!("The notifications are in {}.", path.display());
     print_findings(first_seed(), &household, &outcome);
     let (costs, grown) = meter.growth();
     let mut figures = figures(&[outcome], household.days);
@@ -180,7 +190,7 @@ fn print_findings(seed: u64, household: &Household, outcome: &Outcome) {
 
 /// Writes the log and the story of a case, and returns the story.
 fn write_files(seed: u64, case: &Case, outcome: &mut Outcome) -> String {
-    let folder = Path::new(env!("CARGO_TARGET_TMPDIR")).join("household");
+    let folder = folder();
     let times = story_with(&case.household.home.story, &[]).times;
     let findings = outcome.findings.iter();
     outcome

@@ -27,6 +27,7 @@ use crate::costs::Meter;
 use crate::diary::{Diary, ProblemKey, Warning, host_named};
 use crate::home::Home;
 use crate::house::{House, story_with};
+use crate::inbox::Inbox;
 use crate::judge::{Finding, judge};
 use crate::life::{self, Episode, Running};
 use crate::periods::{NEVER, instant, local, widened};
@@ -76,7 +77,12 @@ impl Household {
 
     /// With a meter, the outcome has no events and no log, which would count as memory.
     pub fn play(&self, meter: Option<Rc<Meter>>) -> Outcome {
-        let run = self.run(local(self.days, Duration::ZERO), NEVER, meter);
+        self.play_with(meter, None)
+    }
+
+    /// The same, and every notification is written to the `inbox`.
+    pub fn play_with(&self, meter: Option<Rc<Meter>>, inbox: Option<Inbox>) -> Outcome {
+        let run = self.run(local(self.days, Duration::ZERO), NEVER, meter, inbox);
         let diary = run.house().diary();
         let findings = judge(&self.home, &diary, self.days);
         Outcome { findings, uses: diary.uses.len(), ..run.outcome.take() }
@@ -84,13 +90,19 @@ impl Household {
 
     /// Nobody does anything `from` that time, and the run goes on for `length` after the snapshot.
     pub fn play_and_leave_alone(&self, from: Duration, length: Duration) -> LeftAlone {
-        let run = self.run(from + SETTLES_WITHIN + STRIDE + length, from, None);
+        let run = self.run(from + SETTLES_WITHIN + STRIDE + length, from, None, None);
         let diary = std::mem::take(&mut *run.house().diary());
         let snapshot = run.snapshot.get().expect("the service has run").clone();
         LeftAlone { snapshot, diary, log: run.outcome.take().log }
     }
 
-    fn run(&self, lasts: Duration, left_alone: Duration, meter: Option<Rc<Meter>>) -> Rc<Run> {
+    fn run(
+        &self,
+        lasts: Duration,
+        left_alone: Duration,
+        meter: Option<Rc<Meter>>,
+        inbox: Option<Inbox>,
+    ) -> Rc<Run> {
         let scenario = Scenario { lasts, ..story_with(&self.home.story, &[]).home() };
         if let PolicyUpdate::Refused { sentence } = &scenario.policy {
             panic!("the drawn policy is refused: {sentence}");
@@ -103,6 +115,7 @@ impl Household {
             ),
             running: RefCell::default(),
             outbox: RefCell::new(Outbox::for_all(Severity::Warning, TimeZone::UTC)),
+            inbox: RefCell::new(inbox),
             outcome: RefCell::default(),
             changes: Cell::default(),
             statements: Statements::default(),
@@ -123,6 +136,7 @@ struct Run {
     /// The episodes under way, each with the time at which it is broken off.
     running: RefCell<Vec<(Duration, Running<'static>)>>,
     outbox: RefCell<Outbox>,
+    inbox: RefCell<Option<Inbox>>,
     outcome: RefCell<Outcome>,
     /// The simulated cluster's count of events at the last look.
     changes: Cell<u64>,
@@ -218,6 +232,9 @@ impl Run {
 impl Hooks for Run {
     fn journal(&self, before: Option<JournalStore>) -> JournalStore {
         self.outbox.borrow_mut().restart();
+        if let Some(inbox) = &mut *self.inbox.borrow_mut() {
+            inbox.restart();
+        }
         let opened = match (&self.meter, before) {
             (Some(meter), before) => {
                 drop(before);
@@ -318,7 +335,11 @@ impl Hooks for Run {
             self.log(stored.monotonic, format!("{}: {}", entry.who, entry.sentence));
         }
         let status = turn.report.status();
-        for notice in self.outbox.borrow_mut().contents(status) {
+        let notices = self.outbox.borrow_mut().contents(status);
+        if let Some(inbox) = &mut *self.inbox.borrow_mut() {
+            inbox.receive(&notices, status, turn.at);
+        }
+        for notice in notices {
             self.receive(notice, turn.at);
         }
         let listed = status.problems.iter().map(|problem| {
