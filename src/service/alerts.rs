@@ -104,11 +104,13 @@ impl From<&BlockView> for AlertKey {
     fn from(block: &BlockView) -> AlertKey {
         // A guest that was left off is the same news on whichever host it lies.
         let host = block.host.as_ref().filter(|_| block.code != BlockCode::GuestOff);
+        // A guest's wait is one problem, whatever it waits for.
+        let part = if waits_for_its_turn(block) { None } else { block.part.clone() };
         AlertKey {
             topic: AlertTopic::Blocked(block.code.clone()),
             host: host.map(ToString::to_string),
             guest: block.guest.map(|guest| guest.to_string()),
-            part: block.part.clone(),
+            part,
         }
     }
 }
@@ -447,6 +449,11 @@ fn is_intended(hold: &BlockView, status: &Status) -> bool {
     hold.code == BlockCode::GuestWaits
         && concerns_unneeded_host(hold, status, &StateCode::Off)
         && !is_interrupted(hold, status)
+}
+
+/// Whether a guest waits only for what an ordinary start takes, such as PVE's startup delays.
+pub(crate) fn waits_for_its_turn(block: &BlockView) -> bool {
+    block.code == BlockCode::GuestWaits && block.part.as_deref() == Some(Blocked::IN_TURN)
 }
 
 /// Whether a guest waits for nothing but the end of a drain.

@@ -1,5 +1,7 @@
 //! What the owner reads in notifications and in the log is true, and is said once.
 
+mod monitors;
+
 use spot_policy::text::PolicyFile;
 use spot_story::{Story, block_on_local, no_bundles, record};
 

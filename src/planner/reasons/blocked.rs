@@ -111,6 +111,8 @@ impl Blocked {
     pub const UNREAD: &str = "unread";
     /// The part of the block of a lost host, if a power cut explains the loss.
     pub const POWER_CUT: &str = "power_cut";
+    /// The part of the block of a guest that only waits for its turn in an ordinary start.
+    pub const IN_TURN: &str = "in_turn";
 
     pub fn temporary<T>(self) -> PlanResult<T> {
         Err(Blocker::Temporary(self))

@@ -45,6 +45,7 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
         return None;
     }
     let holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
+    let holds = holds.filter(|hold| !alerts::waits_for_its_turn(hold));
     let mut alerts = holds.filter_map(|hold| alerts::block_alert(hold, status));
     let cause =
         alerts.find(|alert| alert.kind == AlertKind::Guests && alert.severity > Severity::Remark);
@@ -64,10 +65,11 @@ pub fn guest_fault(guest: &GuestView, status: &Status) -> Option<String> {
     cause.map(|cause| cause.sentence).or(symptom).or(of_host)
 }
 
-/// Whether a guest is stopped, or its host is down. After a boot, PVE may take minutes to report
-/// guests that already run.
+/// Whether a guest is stopped and not about to start, or its host is down. After a boot, PVE may
+/// take minutes to report guests that already run.
 pub fn is_known_to_be_off(guest: &GuestView, status: &Status) -> bool {
-    guest.is_stopped()
+    let mut holds = status.holds.iter().filter(|hold| hold.guest == Some(guest.vmid));
+    (guest.is_stopped() && !holds.any(alerts::waits_for_its_turn))
         || status.hosts.iter().any(|host| host.name == guest.host && host.state.is_down())
 }
 

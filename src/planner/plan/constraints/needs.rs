@@ -7,8 +7,8 @@ use spot_messages::{BlockCode, Text, list, phrase, text};
 use spot_model::{HostName, Question, RunState, TaskKind};
 
 use super::needed::{is_being_stopped, serves_disks};
-use super::rules::waits;
-use crate::ledger::{GuestState, LeaseOrigin};
+use super::rules::{failed, waits};
+use crate::ledger::{AttemptKind, GuestState, LeaseOrigin};
 use crate::plan::context::PlanContext;
 use crate::plan::state::HostState;
 use crate::reasons::dependencies::UnknownNeed;
@@ -190,7 +190,10 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     let Some(started) = started else {
         let blocked =
             waits(user.vmid, &user.host, format!("it needs guest {vmid}, which does not run yet"));
-        return blocked.until(expected_start(ctx, needed, user)).temporary();
+        let expected = expected_start(ctx, needed, user);
+        let is_in_turn = expected.is_some() && failed(ctx, vmid, AttemptKind::Guest).is_none();
+        let blocked = if is_in_turn { blocked.part(&Blocked::IN_TURN) } else { blocked };
+        return blocked.until(expected).temporary();
     };
     let Some(missing) = missing_for_readiness(ctx, needed, started, &user.host)? else {
         return Ok(());
@@ -201,7 +204,8 @@ fn is_ready(ctx: &PlanContext<'_>, needed: Guest<'_>, user: Guest<'_>) -> PlanRe
     }
     ctx.replan_if_future(ctx.now + READINESS_CHECKED_EVERY);
     let why = format!("it needs guest {vmid}, which is not ready yet: {missing}");
-    waits(user.vmid, &user.host, why).until(started + READY_TIMEOUT).temporary()
+    let blocked = waits(user.vmid, &user.host, why).part(&Blocked::IN_TURN);
+    blocked.until(started + READY_TIMEOUT).temporary()
 }
 
 /// Whether `needed` runs, and is not about to stop.

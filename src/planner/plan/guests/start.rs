@@ -178,7 +178,8 @@ pub fn report_hibernated(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Bloc
         "{host} was just switched on manually, and if you shut it down again, a guest that had \
          resumed would lose its saved state"
     );
-    Some(waits(vmid, host, why).remedy(text!(CAUSES, "remedy/resume", vmid)).until(Some(at)))
+    let block = waits(vmid, host, why).part(&Blocked::IN_TURN);
+    Some(block.remedy(text!(CAUSES, "remedy/resume", vmid)).until(Some(at)))
 }
 
 fn is_long_use_of_host(ctx: &PlanContext<'_>, lease: &Lease) -> bool {
@@ -404,7 +405,7 @@ fn may_start(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult {
     }
     backoff(ctx, vmid, host)?;
     if startall_runs(ctx, host) {
-        let waits = waits(vmid, host, phrase!(CAUSES, "startall", host));
+        let waits = waits(vmid, host, phrase!(CAUSES, "startall", host)).part(&Blocked::IN_TURN);
         return waits.remedy(phrase!(CAUSES, "remedy/startall", host)).temporary();
     }
     copies::may_start(ctx, guest)?;
