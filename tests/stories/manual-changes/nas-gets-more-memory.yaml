@@ -37,4 +37,4 @@ expect:
   - { from: "Mon 23:35", until: "Tue 16:45", off: [host2] }
   - { from: "Tue 17:05", running: [110, 111, 112] }
   - { from: "Mon 13:00", at_most: { notices: 0 } }
-  - { warned: [goes_off], of: [host2, host3] }
+  - { warned: [goes_off], of: [host2] }
