@@ -72,8 +72,31 @@ pub enum RunState {
     Running,
     Stopped,
     Unknown,
-    /// Any other state that PVE reports; the guest is running.
+    /// Any other state that PVE reports, or an [`Interruption`]; the guest uses its host.
     Other(String),
+}
+
+/// Why PVE has stopped a guest that it will start again by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Interruption {
+    Backup,
+    Restart,
+}
+
+impl Interruption {
+    fn state(self) -> &'static str {
+        match self {
+            Interruption::Backup => "stopped for a backup",
+            Interruption::Restart => "restarting",
+        }
+    }
+
+    fn lock(self) -> &'static str {
+        match self {
+            Interruption::Backup => "backup",
+            Interruption::Restart => "restart",
+        }
+    }
 }
 
 impl RunState {
@@ -108,6 +131,11 @@ impl RunState {
     /// Whether a VM has suspended itself to its memory. A pause and a hibernation are other states.
     pub fn is_suspended(&self) -> bool {
         matches!(self, RunState::Other(word) if word == "suspended")
+    }
+
+    /// Whether PVE has stopped it, and will start it again by itself.
+    pub fn is_interrupted(&self) -> bool {
+        [Interruption::Backup, Interruption::Restart].iter().any(|why| why.state() == self.word())
     }
 
     /// Whether it can be shut down: it runs, or does so once it is resumed.
@@ -194,6 +222,12 @@ impl ObservedGuest {
             uptime_seconds: None,
             traffic: None,
         }
+    }
+
+    /// From now on it counts as using its host, and as locked even if PVE has released it already.
+    pub fn interrupt(&mut self, cause: Interruption) {
+        self.status = RunState::Other(cause.state().to_owned());
+        self.lock.get_or_insert_with(|| cause.lock().to_owned());
     }
 
     pub fn locked_by_migration(&self) -> bool {

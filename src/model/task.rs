@@ -17,6 +17,9 @@ pub enum TaskStarter {
     Program,
     /// PVE itself: while a host boots or shuts down, or in its daily update.
     System,
+    /// A backup in mode `stop`, which shuts a VM down and starts it again without a task. PVE shows
+    /// the same if root shuts a VM down during a backup.
+    Backup,
 }
 
 /// What a task does.
@@ -25,6 +28,8 @@ pub enum TaskKind {
     Start,
     /// A shutdown or a stop of a guest.
     Stop,
+    /// A reboot of a guest or a rollback, which stop it and may start it again without a task.
+    Restart,
     Hibernate,
     Migrate,
     Delete,
@@ -66,6 +71,11 @@ impl ObservedTask {
     /// Whether it moves a guest to another host.
     pub fn moves(&self) -> bool {
         self.kind == TaskKind::Migrate
+    }
+
+    /// Whether it is a backup that may cover `guest`. One of several guests names none of them.
+    pub fn may_back_up(&self, guest: Vmid) -> bool {
+        self.kind == TaskKind::Backup && self.guest.is_none_or(|only| only == guest)
     }
 
     pub fn running(&self) -> bool {
@@ -131,6 +141,7 @@ pub fn shutdown_began(
             task.starter != TaskStarter::Program && task.starter != TaskStarter::Us
         }
         TaskKind::Start
+        | TaskKind::Restart
         | TaskKind::Hibernate
         | TaskKind::Delete
         | TaskKind::Backup

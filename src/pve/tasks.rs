@@ -75,6 +75,7 @@ impl TaskList {
         let seen = |entry: TaskEntry| seen(entry, host, &endpoints.token);
         let mut tasks = tasks(body)?.into_iter().map(seen).collect::<Result<Vec<_>, _>>()?;
         attribute(&mut tasks);
+        attribute_to_backups(&mut tasks);
         Ok(TaskList { body: body.to_vec().into(), tasks: tasks.into() })
     }
 }
@@ -115,6 +116,7 @@ fn what(kind: &str) -> TaskKind {
     match kind {
         "qmstart" | "qmresume" | "vzstart" | "hastart" => TaskKind::Start,
         "qmshutdown" | "qmstop" | "vzshutdown" | "vzstop" | "hastop" => TaskKind::Stop,
+        "qmreboot" | "vzreboot" | "qmrollback" | "vzrollback" => TaskKind::Restart,
         "qmsuspend" => TaskKind::Hibernate,
         "qmigrate" | "vzmigrate" | "hamigrate" => TaskKind::Migrate,
         "qmdestroy" | "vzdestroy" => TaskKind::Delete,
@@ -147,6 +149,27 @@ fn attribute(tasks: &mut [ObservedTask]) {
         };
         if task.label.ends_with(" of root@pam") && whole.iter().any(part_of) {
             task.starter = TaskStarter::System;
+        }
+    }
+}
+
+/// A backup in mode `stop` shuts a VM down as `root@pam`, whoever has started that backup. It stops
+/// a container without a task.
+fn attribute_to_backups(tasks: &mut [ObservedTask]) {
+    let backups =
+        Vec::from_iter(tasks.iter().filter(|task| task.kind == TaskKind::Backup).cloned());
+    for task in tasks {
+        let is_part_of = |backup: &ObservedTask| {
+            backup.host == task.host
+                && task.guest.is_some_and(|guest| backup.may_back_up(guest))
+                && backup.started <= task.started
+                && backup.ended_at.is_none_or(|ended| task.started <= ended)
+        };
+        if task.starter == TaskStarter::Person
+            && task.label == "qmshutdown of root@pam"
+            && backups.iter().any(is_part_of)
+        {
+            task.starter = TaskStarter::Backup;
         }
     }
 }

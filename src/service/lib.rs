@@ -64,6 +64,7 @@ use spot_backend::Backend;
 use spot_backend::revision::Reachability;
 use spot_messages::phrase;
 use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
+use spot_planner::detect::Interruptions;
 use spot_planner::plan::PreviousTurn;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::reasons::{activity, signal};
@@ -134,6 +135,7 @@ pub struct Service<S: Backend> {
     doors: BTreeMap<String, Door>,
     door_addresses: door_addresses::DoorAddresses,
     activity: GuestActivity,
+    interruptions: Interruptions,
     signals: Signals,
     /// What the last plan and safety check still need to know; the next observation reads it.
     questions: BTreeSet<Question>,
@@ -202,6 +204,7 @@ impl<S: Backend> Service<S> {
             doors: BTreeMap::new(),
             door_addresses: door_addresses::DoorAddresses::default(),
             activity: GuestActivity::default(),
+            interruptions: Interruptions::default(),
             signals,
             questions: BTreeSet::new(),
             last_observation: None,
@@ -321,6 +324,7 @@ impl<S: Backend> Service<S> {
         seen.own_boot = self.backend.booted();
         let zone = self.policy().and_then(|policy| policy.zone());
         spot_planner::detect::complete_standalone(&mut seen, self.store.ledger(), zone);
+        self.interruptions.mark(&mut seen, self.store.ledger());
         seen.doors = self.observed_doors(&seen);
         self.pause_signals_of_stopped_guests(&seen);
         self.resume_signals(seen.at.civil);

@@ -2,7 +2,7 @@
 //!
 //! PVE does not say why a guest stopped, but its tasks do if there are any: those of `spot`, of a
 //! person, or of a host that shuts down. A guest that stopped without a task was shut down from
-//! inside, or died.
+//! inside, or died. One that PVE will start again has not stopped (`interruptions`).
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -16,8 +16,9 @@ use spot_model::{
 };
 
 use super::hosts::LONG_UP;
+use super::interruptions::EXPLAINS_STOP_FOR;
 use super::outcome::{failed_at, gone};
-use super::{ChangeDetector, whole_seconds};
+use super::{ChangeDetector, REPORT_KEPT_FOR, whole_seconds};
 use crate::ledger::{
     AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause,
     Ledger, StopCause,
@@ -255,13 +256,7 @@ impl ChangeDetector<'_> {
         let (kind, host) = (observed.kind, observed.host.clone());
         let stays_off = |why: String| Entry::GuestLeftAlone { guest, why };
         let starts_again = |how: StopCause| self.stopped(guest, kind, host.clone(), how);
-        let stops = |what: TaskKind| matches!(what, TaskKind::Stop | TaskKind::Hibernate);
-        // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
-        let task = self
-            .tasks_of(guest, stops)
-            .filter(|task| task.started + REPORTED_WITHIN >= last.at)
-            .filter(|task| task.succeeded() != Some(false))
-            .max_by_key(|task| task.started);
+        let task = self.stopping_task(guest, last);
         let moved =
             self.tasks_of(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
         let with_host = self.stopped_with_host(guest, &host, last);
@@ -276,7 +271,7 @@ impl ChangeDetector<'_> {
             Some(task) if self.ledger.tasks.may_be_ours(task) => {
                 starts_again(self.stopped_for(guest, &host, None))
             }
-            Some(task) if task.by_others() && !with_host => {
+            Some(task) if task.starter != TaskStarter::Us && !with_host => {
                 stays_off(format!("it was shut down ({label})", label = task.label))
             }
             _ if with_host => starts_again(StopCause::WithHost),
@@ -292,6 +287,21 @@ impl ChangeDetector<'_> {
             _ if !reported => return None,
             Some(_) | None => stays_off("it was shut down from inside, or died".to_owned()),
         })
+    }
+
+    /// The task that has stopped a guest since `last`, if one has.
+    fn stopping_task(&self, guest: Vmid, last: &LastGuestEvent) -> Option<&ObservedTask> {
+        let stops = |what| matches!(what, TaskKind::Stop | TaskKind::Hibernate | TaskKind::Restart);
+        // The start that follows these tasks may have no task of its own.
+        let is_outdated = |task: &ObservedTask| {
+            (task.kind == TaskKind::Restart || task.starter == TaskStarter::Backup)
+                && task.ended_at.is_some_and(|ended| ended + EXPLAINS_STOP_FOR <= self.at)
+        };
+        // A task that failed, such as a shutdown that the guest ignored, stopped nothing.
+        self.tasks_of(guest, stops)
+            .filter(|task| task.started + REPORTED_WITHIN >= last.at)
+            .filter(|task| task.succeeded() != Some(false) && !is_outdated(task))
+            .max_by_key(|task| task.started)
     }
 
     /// Whether its host is shutting down, or has stopped all guests and rebooted since `last`.
@@ -386,7 +396,8 @@ impl ChangeDetector<'_> {
     }
 
     /// Guests that were stopped manually before their host went down: they did not stop with it.
-    pub(super) fn note_stopped_before(&mut self, host: &HostName) {
+    /// `spot` saw the host until `last_seen`.
+    pub(super) fn note_stopped_before(&mut self, host: &HostName, last_seen: Timestamp) {
         let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
             let last = record.runs().filter(|last| last.host == *host)?;
             let turns =
@@ -395,6 +406,11 @@ impl ChangeDetector<'_> {
                 .filter(|task| task.started > last.at && task.succeeded() == Some(true))
                 .max_by_key(|task| task.started);
             let task = latest.filter(|task| task.kind == TaskKind::Stop && self.by_person(task))?;
+            // It was seen to run long after that stop, so it had been started without a task. The
+            // backup that did this may no longer be listed.
+            if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
+                return None;
+            }
             // PVE still showed it as running.
             let shown = self.seen.guests.get(guest).is_none_or(|observed| observed.host == *host);
             shown.then(|| (*guest, format!("it was shut down ({label})", label = task.label)))

@@ -109,7 +109,8 @@ impl ChangeDetector<'_> {
             began: shutdown_began.filter(|_| by_others),
             gone: self.unobserved_since(leaving, back),
         };
-        self.note_stopped_before(host);
+        let last_seen = self.unobserved_since(LeaveCause::Vanished, back).unwrap_or(self.at);
+        self.note_stopped_before(host, last_seen);
         self.note(left);
     }
 

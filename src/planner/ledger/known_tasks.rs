@@ -85,7 +85,8 @@ impl KnownTasks {
     pub fn is_from_other_instance(&self, task: &ObservedTask, now: Timestamp) -> bool {
         let of_a_kind = match task.kind {
             TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate | TaskKind::Migrate => true,
-            TaskKind::Delete
+            TaskKind::Restart
+            | TaskKind::Delete
             | TaskKind::Backup
             | TaskKind::StartAll
             | TaskKind::StopAll

@@ -75,7 +75,10 @@ fn end_of_late_task(
 /// Backup jobs and the HA manager also act as root, so their kinds of task do not count.
 fn is_manual_work(task: &ObservedTask) -> bool {
     task.starter == TaskStarter::Person
-        && matches!(task.kind, TaskKind::Restore | TaskKind::Console | TaskKind::Other)
+        && matches!(
+            task.kind,
+            TaskKind::Restore | TaskKind::Restart | TaskKind::Console | TaskKind::Other
+        )
 }
 
 /// The announced end of a host that has the vote in place of a cheaper one: that of its own

@@ -157,8 +157,9 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
         return BTreeSet::new();
     }
     let matcher = policy.matcher();
-    let running =
-        seen.guests.iter().filter(|(_, it)| it.status.may_run() && seen.is_member(&it.host));
+    let running = seen.guests.iter().filter(|(_, guest)| {
+        guest.status.may_run() && !guest.status.is_interrupted() && seen.is_member(&guest.host)
+    });
     for (vmid, guest) in running {
         let rule = matcher.rule(&GuestTraits::of(*vmid, guest, || None));
         for condition in rule.into_iter().flat_map(GuestRule::conditions) {
