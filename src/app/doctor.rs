@@ -9,6 +9,7 @@ mod apis;
 mod backups;
 pub mod candidates;
 mod door_addresses;
+mod firewall;
 mod guest_use;
 mod here;
 mod hooks;
@@ -239,6 +240,21 @@ pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings
     Ok(SetupFindings { text: drawn(&is_shown), has_faults, power_cut_warnings, disarmed })
 }
 
+/// The rules that PVE's firewall lacks, as `spot setup` shows them; empty if there are none.
+pub async fn missing_firewall_rules(config: &Config) -> anyhow::Result<String> {
+    let policy = config.policies.in_force(&config.state).read().policy;
+    let mut backend = connect::backend(config, policy.as_ref(), RealClock::new(true))?;
+    let seen = backend.observe_once(&[], ANSWER_TIMEOUT).await;
+    let transport = TlsTransport::new(config).map_err(anyhow::Error::msg)?;
+    let survey = Survey::new(transport, config.access.token.clone());
+    let mut checks = DoctorFindings::default();
+    firewall::firewall((config, policy.as_ref()), (&survey, &seen), &mut checks).await;
+    for finding in &mut checks.0 {
+        finding.how.clear();
+    }
+    Ok(draw_findings(&Console::stdout(crate::now()), &checks.0, false))
+}
+
 /// The results of all checks, and the hosts whose card is not set to wake them.
 async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostName>)> {
     let mut checks = DoctorFindings::default();
@@ -258,6 +274,7 @@ async fn examine(config: &Config) -> anyhow::Result<(DoctorFindings, Vec<HostNam
     hooks::hooks(&visit, &mut checks).await;
     http_doors::http_doors(&visit, &mut checks);
     door_addresses::door_addresses(&visit, &mut checks).await?;
+    firewall::firewall((config, visit.policy), (&visit.survey, &visit.seen), &mut checks).await;
     guest_use::guest_use(&visit, &mut checks).await?;
     signals::signals(&visit, &mut checks).await;
     backups::backups(&visit, &mut checks);

@@ -10,4 +10,5 @@ pub mod machines;
 pub mod policy_source;
 pub mod process;
 pub mod signals;
+pub mod subnet;
 pub mod wol;

@@ -9,6 +9,7 @@
 //! `guest` for the calls on one guest, `report` for the text of `/nodes/{n}/report`.
 
 mod cluster;
+mod firewall;
 mod guest;
 mod host_services;
 mod node;
@@ -439,6 +440,13 @@ fn route(mut asking: RequestContext) -> Answer {
     let parts: Vec<&str> = path.split('/').filter(|part| !part.is_empty()).collect();
     let method = asking.method.clone();
     match (method.as_str(), parts.as_slice()) {
+        ("GET", ["cluster", "firewall", _, ..]) => firewall::read(&asking, "/", "Sys.Audit"),
+        ("GET", ["nodes", node, "firewall", _]) => {
+            firewall::read(&asking, &format!("/nodes/{node}"), "Sys.Audit")
+        }
+        ("GET", ["nodes", _, "qemu" | "lxc", vmid, "firewall", _]) => {
+            firewall::read(&asking, &format!("/vms/{vmid}"), "VM.Audit")
+        }
         (_, ["nodes", node, rest @ ..]) => node::route(asking, &method, node, rest),
         ("GET", ["version"]) => {
             asking.takes_only(&[], &[])?;

@@ -66,6 +66,9 @@ pub struct WorldFile {
     /// `ha-manager crm-command disarm-ha freeze`: the HA manager carries out no requests.
     #[serde(default)]
     pub ha_disarmed: bool,
+    /// The options, rules and security groups of PVE's firewall, by their paths in its API.
+    #[serde(default)]
+    pub firewall: BTreeMap<String, serde_json::Value>,
     /// Ceph's flag `noout`.
     #[serde(default)]
     pub noout: bool,

@@ -68,6 +68,8 @@
 //!   - { id: "spot@pve!spot", secret: "…", rights: suffices }    # full, {by: {PATH: [PRIVILEGE]}}
 //! backups:                         # entries of /cluster/backup, which run; schedules are in UTC
 //!   - { id: nightly, schedule: "02:30", storage: shared, all: 1, lasts: 20m }
+//! firewall:                        # what PVE answers about it, by path; nothing is filtered
+//!   /cluster/firewall/options: { enable: 1 }
 //! script:                          # events; `script::Event` lists all of them
 //!   - { after: 2h, press: host3 }
 //!   - { at: 2026-01-05T09:00:00Z, crash: host2 }

@@ -72,6 +72,8 @@ pub struct World {
     /// Hosts that the HA manager considers offline, and until when.
     pub(crate) ha_blind: BTreeMap<HostName, Timestamp>,
     pub(crate) noout: bool,
+    /// What PVE answers about its firewall, by path.
+    pub(crate) firewall: BTreeMap<String, serde_json::Value>,
     /// Ceph considers none of its daemons safe to stop.
     pub(crate) ceph_needed: bool,
     pub(crate) answer_faults: Vec<AnswerFault>,
@@ -225,6 +227,7 @@ impl World {
             in_maintenance: BTreeSet::new(),
             ha_blind: BTreeMap::new(),
             noout: file.noout,
+            firewall: file.firewall,
             ceph_needed: false,
             answer_faults: Vec::new(),
             task_faults: Vec::new(),

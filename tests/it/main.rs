@@ -11,6 +11,7 @@ mod config;
 mod deploy;
 mod doctor;
 mod doors;
+mod firewall;
 mod fixture;
 mod init;
 mod machines;

@@ -273,6 +273,19 @@ fn a_script_changes_only_what_it_agrees_to_and_goes_on_after_a_failure() {
 
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
+fn the_rule_for_pves_firewall_is_only_printed() {
+    let firewall = "firewall: { /cluster/firewall/options: { enable: 1 } }\n";
+    let host = Host::of(&format!("{WORLD}{firewall}"));
+    let port = host.home.web_address().port();
+    let page = format!("--page=0.0.0.0:{port}");
+    let (code, said, ran) = host.setup(&["--yes", "--test-wake=no", &page]);
+    assert_eq!(code, 0, "{said}\n{}", host.text("log"));
+    let rule = format!("--source 127.0.0.0/8 --proto tcp --dport {port} ");
+    assert!(said.contains(&rule) && !ran.contains("firewall"), "{said}\n{ran}");
+}
+
+#[test]
+#[ignore = "slow; tests/run setup runs it"]
 fn a_host_that_a_guest_keeps_on_is_not_granted_tested_or_missed() {
     let host = Host::of(WORLD_WITH_GUESTS);
     // The first run knows it from the advice, and the second from the policy.

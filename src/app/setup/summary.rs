@@ -12,6 +12,7 @@ use super::{LocalSystem, Setup, say, token};
 use crate::advise::AcceptedAdvice;
 use crate::client::query_service;
 use crate::config::Config;
+use crate::doctor;
 use crate::terminal::hints;
 use crate::terminal::output::{self, Console, Style};
 
@@ -28,6 +29,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         };
         output::line(&format!("\n{}", console.style(Style::Bold, &title)))?;
         self.print_page(&config)?;
+        output::raw(doctor::missing_firewall_rules(&config).await?.as_bytes())?;
         if config.mode == Mode::Act {
             let agenda = Query::Agenda { days: AGENDA_DAYS, from: None };
             let agenda: Option<Agenda> = query_service(&config, agenda).await?;

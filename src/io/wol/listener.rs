@@ -22,7 +22,7 @@ use tokio::net::UdpSocket;
 use super::PORTS;
 
 /// The ports to which `spot` itself sends, and that of pfSense and OPNsense.
-const HEARD_AT: [u16; 3] = [PORTS[0], PORTS[1], 40_000];
+pub const HEARD_AT: [u16; 3] = [PORTS[0], PORTS[1], 40_000];
 /// All frame types (`ETH_P_ALL`), captured before a bridge forwards them …
 const EVERYTHING: u16 = 3;
 /// … and a filter for Wake-on-LAN: load the type, compare it, accept or drop the frame.

@@ -28,7 +28,7 @@ impl AddressRange {
         (AddressRange::parse(text)?.first != address).then_some(address)
     }
 
-    fn subnet(address: IpAddr, length: u32) -> Option<AddressRange> {
+    pub fn subnet(address: IpAddr, length: u32) -> Option<AddressRange> {
         let (first, last) = match address {
             IpAddr::V4(address) if length <= Ipv4Addr::BITS => {
                 let hosts = Ipv4Addr::from_bits(u32::MAX.checked_shr(length).unwrap_or(0));
@@ -41,6 +41,14 @@ impl AddressRange {
             IpAddr::V4(_) | IpAddr::V6(_) => return None,
         };
         Some(AddressRange { first, last })
+    }
+
+    pub fn first(&self) -> IpAddr {
+        self.first
+    }
+
+    pub fn includes(&self, other: AddressRange) -> bool {
+        self.contains(other.first) && self.contains(other.last)
     }
 
     pub fn contains(&self, address: IpAddr) -> bool {

@@ -1,0 +1,180 @@
+//! Whether PVE's firewall lets requests reach `spot`: those for the web UI, for doors, and knocks.
+//! The rules that are missing are printed, and never added.
+
+use std::net::{IpAddr, SocketAddr};
+
+use spot_io::address::host_of;
+use spot_io::subnet::Subnet;
+use spot_io::wol::listener::HEARD_AT;
+use spot_messages::list;
+use spot_model::door::{PortRange, Protocol};
+use spot_model::{Here, HostName, Observation};
+use spot_policy::Policy;
+use spot_pve::{Firewall, FirewallOwner, Survey};
+
+use super::DoctorFindings;
+use crate::config::Config;
+use crate::terminal::hints;
+
+const CODE: &str = "firewall";
+
+/// Ports at which `spot` listens for one purpose.
+struct Listener {
+    /// As in "the firewall blocks …".
+    name: String,
+    protocol: Protocol,
+    ports: Vec<PortRange>,
+    /// An address in the subnet of its clients, unless that is the subnet of the hosts.
+    address: Option<IpAddr>,
+}
+
+impl Listener {
+    /// `None` if only this machine can reach it.
+    fn tcp(name: String, listen: SocketAddr) -> Option<Listener> {
+        let (protocol, address) = (Protocol::Tcp, listen.ip());
+        (!address.is_loopback()).then(|| Listener {
+            name,
+            protocol,
+            ports: vec![single_port(protocol, listen.port())],
+            address: (!address.is_unspecified()).then_some(address),
+        })
+    }
+
+    fn is_admitted(&self, firewall: &Firewall, subnet: Subnet) -> bool {
+        self.ports.iter().all(|ports| firewall.admits(*ports, subnet.range()))
+    }
+
+    /// The command that adds its rule, in front of all others.
+    fn command(&self, owner: &FirewallOwner, subnet: Subnet) -> String {
+        let protocol = match self.protocol {
+            Protocol::Tcp => "tcp",
+            Protocol::Udp => "udp",
+        };
+        format!(
+            "pvesh create {path} --type in --action ACCEPT --enable 1 --source {subnet} \
+             --proto {protocol} --dport {ports} --comment {comment}",
+            path = owner.rules_path(),
+            ports = Vec::from_iter(self.ports.iter().map(in_pve_notation)).join(","),
+            comment = hints::quoted(&format!("{} (spot)", self.name)),
+        )
+    }
+}
+
+pub(super) async fn firewall(
+    (config, policy): (&Config, Option<&Policy>),
+    (survey, seen): (&Survey, &Observation),
+    checks: &mut DoctorFindings,
+) {
+    let listeners = listeners(config, policy);
+    let (Some((owner, label)), Some(asked)) = (owner(&config.here, seen), &seen.seen_from) else {
+        return;
+    };
+    if listeners.is_empty() {
+        return;
+    }
+    let mut results = checks.start(CODE, format!("PVE's firewall options and rules for {label}"));
+    let manual = "if it is on, add the rules in \"PVE's firewall\" of the manual's \"Installing\"";
+    let firewall = match survey.firewall(asked, &owner).await {
+        Ok(Some(firewall)) => firewall,
+        Ok(None) => return results.good(CODE, format!("PVE's firewall is off for {label}")),
+        Err(why) => {
+            return results.unknown(
+                CODE,
+                format!("PVE's firewall could not be read: {why}"),
+                manual,
+            );
+        }
+    };
+    let of_hosts = subnet_of_hosts(config, survey, asked).await;
+    let mut blocked = Vec::new();
+    let mut commands = String::new();
+    for listener in &listeners {
+        let Some(subnet) = listener.address.and_then(Subnet::around).or(of_hosts) else {
+            let sentence = format!(
+                "PVE's firewall is on for {label}, and this machine is in no subnet of the hosts, \
+                 so spot cannot tell which rules it needs"
+            );
+            return results.warning(CODE, sentence, manual);
+        };
+        if !listener.is_admitted(&firewall, subnet) {
+            blocked.push(&listener.name);
+            commands += &format!("\n    {}", listener.command(&owner, subnet));
+        }
+    }
+    blocked.dedup();
+    if blocked.is_empty() {
+        let names = list(listeners.iter().map(|listener| &listener.name));
+        return results.good(CODE, format!("PVE's firewall for {label} admits {names}"));
+    }
+    results.warning(
+        CODE,
+        format!("PVE's firewall is on for {label}, and has no rule that admits {}", list(blocked)),
+        format!("to admit the local subnet, run this as root on any host:{commands}"),
+    );
+}
+
+/// The host or guest in which `spot` runs, and what a sentence calls it.
+fn owner(here: &Here, seen: &Observation) -> Option<(FirewallOwner, String)> {
+    let (host, guest, label) = match here {
+        Here::Host(host) => (host, None, host.to_string()),
+        Here::Guest(vmid) => {
+            let guest = seen.guests.get(vmid)?;
+            (&guest.host, Some((guest.kind, *vmid)), format!("guest {vmid}"))
+        }
+        Here::Outside | Here::Unknown => return None,
+    };
+    Some((FirewallOwner { node: seen.hosts.get(host)?.node.clone(), guest }, label))
+}
+
+fn listeners(config: &Config, policy: Option<&Policy>) -> Vec<Listener> {
+    let page = config.page.as_ref();
+    let mut listeners =
+        Vec::from_iter(page.and_then(|page| Listener::tcp("the web UI".to_owned(), page.listen)));
+    for (name, door) in &config.doors {
+        let name = format!("door {name}");
+        if let Some(forward) = &door.forward {
+            listeners.extend(Listener::tcp(name.clone(), forward.listen));
+        }
+        // On a host, such a door reads its packets before the firewall does.
+        let (Some(own), Here::Guest(_)) = (&door.door.own_address, &config.here) else { continue };
+        for protocol in [Protocol::Tcp, Protocol::Udp] {
+            let ports = own.ports.iter().filter(|ports| ports.protocol == protocol);
+            let ports = Vec::from_iter(ports.copied());
+            if !ports.is_empty() {
+                let address = own.address.map(IpAddr::V4);
+                listeners.push(Listener { name: name.clone(), protocol, ports, address });
+            }
+        }
+    }
+    if policy.is_some_and(has_knocks) {
+        let protocol = Protocol::Udp;
+        let ports = HEARD_AT.map(|port| single_port(protocol, port)).to_vec();
+        listeners.push(Listener { name: "knocks".to_owned(), protocol, ports, address: None });
+    }
+    listeners
+}
+
+fn has_knocks(policy: &Policy) -> bool {
+    policy.hosts().values().any(|host| host.knock)
+        || policy.guest_rules().iter().any(|rule| rule.knock)
+}
+
+/// The subnet that this machine shares with the hosts. spot.yaml may have only their names.
+async fn subnet_of_hosts(config: &Config, survey: &Survey, asked: &HostName) -> Option<Subnet> {
+    let subnet = |address: String| Subnet::around(address.parse().ok()?);
+    let mut written = config.access.addresses.values().map(|address| host_of(&address.url));
+    if let Some(subnet) = written.find_map(subnet) {
+        return Some(subnet);
+    }
+    let nodes = survey.cluster(asked).await.ok()?.nodes;
+    nodes.into_iter().filter_map(|node| node.address).find_map(subnet)
+}
+
+fn single_port(protocol: Protocol, port: u16) -> PortRange {
+    PortRange { protocol, first: port, last: port }
+}
+
+fn in_pve_notation(ports: &PortRange) -> String {
+    let PortRange { first, last, .. } = ports;
+    if first == last { first.to_string() } else { format!("{first}:{last}") }
+}
