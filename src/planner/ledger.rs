@@ -399,4 +399,9 @@ impl Ledger {
     pub fn has_request_for(&self, guest: Vmid) -> bool {
         self.requested().any(|request| request.guest() == Some(guest))
     }
+
+    /// Whether `spot` has asked this guest to stop, and waits for that.
+    pub fn is_stopping(&self, guest: Vmid) -> bool {
+        self.requested().any(|request| request.stops_guest() && request.guest() == Some(guest))
+    }
 }

@@ -11,7 +11,6 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use spot_model::{CpuModel, Equipment, HookRun, HostName};
 
-use super::SHORT_STAY;
 use super::declined::DeclinedPowerOff;
 use super::energy::MonthlyEnergy;
 use super::entry::{BootCause, Entry, LeaveCause, Wants};
@@ -117,10 +116,10 @@ impl Lease {
         }
     }
 
-    /// Whether the guests that belong on the host come along.
+    /// Whether the guests that wait on the host are started. Others migrate there only if it stays
+    /// on for long enough.
     pub fn brings_guests(&self) -> bool {
-        let long = self.until.is_none_or(|until| until > self.since + SHORT_STAY);
-        self.origin.asked() && self.guest.is_none() && !self.alone && long
+        self.origin.asked() && self.guest.is_none() && !self.alone
     }
 }
 

@@ -7,7 +7,7 @@
 
 use spot_messages::{Text, list, text};
 use spot_model::request::Request;
-use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, Vmid};
+use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, TaskKind, Vmid};
 use spot_planner::plan::outlasts_lease;
 use spot_planner::reasons::obstacle::migration_method;
 use spot_planner::reasons::{Blocker, Guest};
@@ -45,10 +45,17 @@ impl CommandContext<'_> {
         let host = &goal.host;
         let settings = self.known_host(host)?;
         self.can_run_on(vmid, guest, host)?;
+        if lease_request.from.is_none() {
+            self.not_being_shut_down(vmid, guest)?;
+        }
         let mut granted = self.lease(host, settings, lease_request, Some(vmid))?;
         let for_backup = guest.locked_by_backup() && self.ledger.guest(vmid).runs().is_none();
         let runs = guest.status == RunState::Running && self.seen.is_member(&guest.host);
-        let runs = runs && !for_backup;
+        let is_stopping = self.ledger.is_stopping(vmid) && lease_request.from.is_none();
+        let runs = runs && !for_backup && !is_stopping;
+        if is_stopping {
+            granted.sentences.push(format!("guest {vmid} first has to finish its shutdown").into());
+        }
         granted.sentences.push(describe(vmid, guest, runs, &goal));
         let facts = self.facts().filter(|_| !runs);
         let needed = Vec::from_iter(facts.iter().flat_map(|it| it.dependencies.needs_of(vmid)));
@@ -190,6 +197,27 @@ impl CommandContext<'_> {
             )),
             Ok(_) | Err(_) => Ok(TargetHost { host: first.clone(), because: None }),
         }
+    }
+
+    /// A shutdown in PVE ends the requests that came before its end, so a new one would be lost. A
+    /// backup that stops the guest locks it, and the request waits for that.
+    fn not_being_shut_down(&self, vmid: Vmid, guest: &ObservedGuest) -> Result<(), CommandReply> {
+        let is_shut_down_in_pve = self.seen.tasks.iter().any(|task| {
+            let stops_it = task.guest == Some(vmid) && task.kind == TaskKind::Stop;
+            stops_it && task.running() && task.by_others()
+        });
+        if is_shut_down_in_pve
+            && guest.status == RunState::Running
+            && self.seen.is_member(&guest.host)
+            && guest.busy_lock().is_none()
+            && !self.ledger.is_stopping(vmid)
+        {
+            return Err(CommandReply::refused(
+                format!("guest {vmid} is being shut down in PVE"),
+                "ask again when it has stopped",
+            ));
+        }
+        Ok(())
     }
 
     /// Whether the guest can run on that host at all.

@@ -127,8 +127,10 @@ impl CommandContext<'_> {
             text!(REPLIES, "up/drained", host = name)
         } else if guest.is_some() || self.seen.is_machine(name) {
             Text::default()
-        } else if lease_request.alone || short {
+        } else if lease_request.alone {
             Text::from(", without its guests")
+        } else if short {
+            Text::from(", with the guests that are on it; no guest moves there")
         } else {
             Text::from(", and guests that prefer it move there")
         };

@@ -350,8 +350,9 @@ impl TurnSnapshot<'_> {
                 let is_in_doubt =
                     there.locked_by_backup() || starts.any(|task| task.succeeded() != Some(true));
                 let has_started = !is_in_doubt || self.ledger.guest(guest).runs().is_some();
+                let is_stopping = self.ledger.is_stopping(guest);
                 let guest = format!("guest {guest}");
-                (runs && !placing && has_started)
+                (runs && !placing && has_started && !is_stopping)
                     .then(|| (format!("{guest} runs on {host}"), true))?
             }
             (CommandWant::Up, None) => {

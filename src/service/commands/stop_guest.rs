@@ -45,7 +45,12 @@ impl CommandContext<'_> {
         let is_request =
             |lease: &Lease| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Start;
         for (host, lease) in self.ledger.leases().filter(|(_, lease)| is_request(lease)) {
-            granted.entries.push(self.end_lease(host, lease, by));
+            // The sender of a wake-up packet is an address, and nobody who has to be told.
+            granted.entries.push(if lease.origin == LeaseOrigin::Knock {
+                lease.ended(host, format!("{by} ended it"), None)
+            } else {
+                self.end_lease(host, lease, by)
+            });
             if lease.by == by {
                 granted.sentences.push(format!("your request no longer keeps {host} on").into());
             } else {

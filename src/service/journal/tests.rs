@@ -430,6 +430,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
         ("journal-3", 3, 1333),
         ("journal-4", 4, 1589),
         ("journal-5", 5, 1789),
+        ("journal-6", 6, 1849),
     ];
     for (name, old, entries) in journals {
         let folder = tempfile::tempdir().unwrap();
@@ -442,7 +443,7 @@ fn the_state_of_an_older_version_is_copied_before_it_is_converted() {
             drop(Journal::open(&path, "home", "host1").unwrap());
         }
         let kept = folder.path().join(concat!("before-", env!("CARGO_PKG_VERSION")));
-        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 6));
+        assert_eq!((schema(&kept.join("journal.db")), schema(&path)), (old, 7));
         let permissions = std::fs::metadata(kept.join("journal.db")).unwrap().permissions();
         assert_eq!(std::os::unix::fs::PermissionsExt::mode(&permissions) & 0o777, 0o600);
         assert_eq!(history(&kept.join("journal.db")).unwrap().len(), entries);

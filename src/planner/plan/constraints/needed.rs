@@ -91,7 +91,7 @@ pub(super) fn may_be_running(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether `spot` has asked this guest to stop, and waits for that.
 pub fn is_being_stopped(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
-    ctx.ledger.requested().any(|request| request.stops_guest() && request.guest() == Some(vmid))
+    ctx.ledger.is_stopping(vmid)
 }
 
 /// One of `others` that has a disk on a storage of `server`, by a configuration that is up to date.

@@ -15,8 +15,8 @@ use crate::plan::constraints::rules::{locked, may_go_anywhere};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
 use crate::reasons::{
-    ActivePause, Blocked, Guest, GuestScope, Reason, Wish, blocked, cheapest, pause_against,
-    signal, timed,
+    ActivePause, Blocked, Guest, GuestScope, Reason, ReasonSource, Wish, blocked, cheapest,
+    pause_against, signal, timed,
 };
 
 /// A request that takes longer is reported.
@@ -269,7 +269,12 @@ fn short_stays(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         let lasted = |reason: &Reason| {
             reason.guests == GuestScope::All && reason.lasts(reason.since.max(ready))
         };
-        let short = desired.brings_guests()
+        // Nobody expects migrations from a lease of a few minutes.
+        let invites_guests = |reason: &Reason| {
+            let is_lease = matches!(reason.source, ReasonSource::Lease { .. } | ReasonSource::Use);
+            reason.guests == GuestScope::All && (!is_lease || reason.lasts(reason.since))
+        };
+        let short = desired.reasons.iter().any(invites_guests)
             && !desired.brings(guest.vmid, ctx.now)
             && !desired.reasons.iter().any(lasted);
         let moves = guest.status.may_run() && !guest.pinned() && ctx.open_to_guests(host);
