@@ -381,7 +381,12 @@ impl Judge<'_> {
             |guest: Vmid| self.diary.times_up(Subject::Guest(guest)).any(|up| up.contains(&at));
         let host =
             warning.host.or(warning.guest.and_then(|it| self.diary.host_of.get(&it).copied()));
-        let Some(subject) = host.map(Subject::Host) else { return false };
+        let Some(host) = host else { return false };
+        // The reminder of a drain says nothing about a defect that its host has as well.
+        if warning.code == "drained_long" {
+            return periods_of(&self.diary.repairs, host).any(|repair| repair.contains(&at));
+        }
+        let subject = Subject::Host(host);
         let is_up = self
             .diary
             .times_up(subject)
