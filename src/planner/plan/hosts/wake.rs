@@ -18,6 +18,7 @@ use crate::ledger::{AttemptKind, Failure, LeaveCause};
 use crate::plan::constraints::machines::storage_first;
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::plan::state::{HostState, is_outside};
+use crate::reasons::ways::PROOF_WITHIN;
 use crate::reasons::{
     DesiredState, Facts, PlanResult, Reason, ReasonSource, Urgency, Wish, blocked, pause_against,
     wake_blocks,
@@ -336,21 +337,31 @@ fn backoff(ctx: &PlanContext<'_>, host: &HostName, failed: &Failure) -> PlanResu
 /// Whether the present reasons of `host` will still wake it `at` that time.
 fn is_woken_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
     let mut reasons = ctx.reasons(host).to_vec();
-    reasons.retain(|reason| match reason.until {
-        Some(end) => at < end,
-        // These end by themselves, at a time that is not known.
-        None => {
-            !reason.for_backups()
-                && !matches!(
-                    reason.code,
-                    ReasonCode::Storage | ReasonCode::NeededGuest | ReasonCode::NextVoter
-                )
-        }
-    });
+    reasons.retain(|reason| lasts_until(ctx, reason, at));
     let then = Facts::new(ctx.policy, ctx.seen, ctx.ledger, at);
     !reasons.is_empty()
         && !may_be_under_repair(ctx, host, &reasons)
         && wake_blocks::may_wake(&then, host, &reasons).is_ok()
+}
+
+/// Whether a reason still holds `at` that time, unless something new occurs.
+fn lasts_until(ctx: &PlanContext<'_>, reason: &Reason, at: Timestamp) -> bool {
+    // A condition that is no longer fulfilled counts only for some minutes more.
+    if reason.source == (ReasonSource::Signal { holds: false }) {
+        return false;
+    }
+    if let Some(end) = reason.until {
+        return at < end;
+    }
+    // The votes may be needed only in place of a host whose test wake is over by then.
+    let test_lapses = ctx.ledger.test_wakes.values().any(|since| *since + PROOF_WITHIN <= at);
+    let ends_at_unknown_time = reason.for_backups()
+        || matches!(
+            reason.code,
+            ReasonCode::Storage | ReasonCode::NeededGuest | ReasonCode::NextVoter
+        );
+    let has_ended = ends_at_unknown_time || (reason.code == ReasonCode::Rescue && test_lapses);
+    !has_ended
 }
 
 /// The last failed wake, unless a new reason has appeared since, or another policy, which may
