@@ -133,6 +133,12 @@ pub const ROWS: &[Row] = &[
         "",
     ),
     ("shut_by_hand/lately", "it was shut down or rebooted manually", ""),
+    ("shut_by_hand/machine", "it was shut down manually, has crashed or lost its power", ""),
+    (
+        "shut_by_hand/machine_at_first",
+        "it was shut down manually, has crashed or lost its power (new demand can wake it from {at})",
+        "",
+    ),
     ("unmanaged", "no policy names it, so spot leaves it alone", ""),
     ("idle", "it was idle, so its schedule is paused", "[spot up {host}]"),
     ("nothing", "nothing needs it", ""),

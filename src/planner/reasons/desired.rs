@@ -32,6 +32,8 @@ pub struct DesiredState {
     pub delayed_window: Option<DelayedWindow>,
     /// It was shut down manually so recently that this may be a reboot.
     pub may_be_rebooting: bool,
+    /// It is a machine, whose crash looks like a manual shutdown.
+    pub may_have_crashed: bool,
     /// Set if a signal pauses its schedule, with the name of that signal.
     pub paused_by_signal: Option<ReasonText>,
     /// A test wake needs it off now, whatever its reasons. `spot down` sets `paused` instead.
@@ -108,6 +110,7 @@ impl DesiredState {
             pauses,
             may_be_rebooting: facts.shut_down_manually(host).is_some()
                 && facts.may_be_rebooting(host),
+            may_have_crashed: facts.seen.is_machine(host),
             paused_by_signal: signal::schedule_pause(facts, host).map(ReasonText::new),
             off_for_test_wake: ways::test_wants_it_off(facts, host),
         }
@@ -199,6 +202,17 @@ impl DesiredState {
         texts
     }
 
+    fn describe_shutdown(&self, pause: &ActivePause) -> (&'static str, String) {
+        let drops_at = if self.drained.is_none() { pause.drops_at() } else { None };
+        match (drops_at.map(|at| format!("{at:.0}")), self.may_have_crashed) {
+            (Some(at), true) => coded!(REASONS, "shut_by_hand/machine_at_first", at),
+            (None, true) => coded!(REASONS, "shut_by_hand/machine"),
+            (_, false) if self.may_be_rebooting => coded!(REASONS, "shut_by_hand/lately"),
+            (Some(at), false) => coded!(REASONS, "shut_by_hand/at_first", at),
+            (None, false) => coded!(REASONS, "shut_by_hand"),
+        }
+    }
+
     fn describe_pause(&self, pause: &ActivePause) -> ReasonText {
         let mut text = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
@@ -206,11 +220,7 @@ impl DesiredState {
             // It is on for another reason.
             PausedBy::Command(by) if self.wanted() => coded!(REASONS, "lease_rest/on", by),
             PausedBy::Command(by) => coded!(REASONS, "lease_rest", by),
-            PausedBy::Shutdown if self.may_be_rebooting => coded!(REASONS, "shut_by_hand/lately"),
-            PausedBy::Shutdown => match pause.drops_at().filter(|_| self.drained.is_none()) {
-                Some(at) => coded!(REASONS, "shut_by_hand/at_first", at = format!("{at:.0}")),
-                None => coded!(REASONS, "shut_by_hand"),
-            },
+            PausedBy::Shutdown => self.describe_shutdown(pause),
         };
         if let Some(delay) = &self.delayed_window
             && self.paused() == Some(pause)

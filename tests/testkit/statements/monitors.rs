@@ -141,10 +141,12 @@ impl HostHistory {
         // No other host sees how a standalone host has left. Its shutdown may count as a loss, and
         // its loss on battery counts as a shutdown.
         let is_on_battery = view.holds.iter().any(|block| block.code == BlockCode::OffOnBattery);
-        if world.is_standalone()
-            && is_down
-            && (is_on_battery || (!self.is_lost && view.state == StateCode::Lost))
-        {
+        let is_unclear_alone = world.is_standalone()
+            && (is_on_battery || (!self.is_lost && view.state == StateCode::Lost));
+        // A machine does not tell how it went off either, and `spot` must say so.
+        let admits_crash = world.host(name).is_none()
+            && view.reasons.iter().any(|reason| reason.sentence.contains("has crashed"));
+        if is_down && (is_unclear_alone || admits_crash) {
             Health::Undecided
         } else if self.is_lost {
             if is_down { Health::Lost } else { Health::Undecided }
