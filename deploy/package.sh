@@ -96,7 +96,7 @@ export CARGO_TARGET_X86_64_UNKNOWN_LINUX_GNU_LINKER=${CARGO_TARGET_X86_64_UNKNOW
 folder=${CARGO_TARGET_DIR:-target}
 profile=release
 case " ${architectures[*]} " in *" $own "*) profile=dist ;; esac
-if [ -n "$build" ]; then cargo build --locked --profile "$profile" >&2; fi
+if [ -n "$build" ]; then cargo build --locked --package spot --profile "$profile" >&2; fi
 spot=$folder/$profile/spot
 made=target/package
 rm -rf "$made"
@@ -108,7 +108,7 @@ for architecture in "${architectures[@]}"; do
     target=()
     if [ "$architecture" != "$own" ]; then
         target=(--target "$(triple "$architecture")")
-        if [ -n "$build" ]; then cargo build --locked --profile dist "${target[@]}" >&2; fi
+        if [ -n "$build" ]; then cargo build --locked --package spot --profile dist "${target[@]}" >&2; fi
     fi
     cargo deb --no-build --profile dist --deb-revision "$revision" $fast "${target[@]}"
 done

@@ -25,7 +25,7 @@ jobs:
       - name: Build the program on Debian 12, as for the release
         run: |
           docker run --rm --volume "$PWD:/spot" --workdir /spot docker.io/library/rust:1-bookworm \
-            cargo build --locked --profile dist
+            cargo build --locked --package spot --profile dist
       - name: Install what the test needs
         run: |
           sudo apt-get update

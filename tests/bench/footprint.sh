@@ -8,7 +8,7 @@ cd "$(dirname "${BASH_SOURCE[0]}")/../.."
 SPEED=60
 QUIET_TURNS=120 # one hour of a turn each 30 s
 
-if [ -z "${SPOT:-}" ]; then cargo build --locked --profile dist >&2; fi
+if [ -z "${SPOT:-}" ]; then cargo build --locked --package spot --profile dist >&2; fi
 spot=$(realpath "${SPOT:-${CARGO_TARGET_DIR:-target}/dist/spot}")
 
 folder=$(mktemp -d)
