@@ -22,10 +22,13 @@ pub struct BookingView {
 }
 
 impl Status {
-    /// When the bookings of `host` begin.
+    /// When the bookings of `host` begin, or have begun.
     pub fn booking_beginnings(&self, host: &HostName) -> Vec<Timestamp> {
         let bookings = self.bookings.iter().filter(|booking| booking.host == *host);
-        bookings.map(|booking| booking.from).collect()
+        let leases =
+            self.hosts.iter().filter(|view| view.name == *host).flat_map(|view| &view.leases);
+        let begun = leases.filter_map(|lease| lease.booked_from);
+        bookings.map(|booking| booking.from).chain(begun).collect()
     }
 }
 

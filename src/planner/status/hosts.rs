@@ -227,6 +227,9 @@ pub struct LeaseView {
     /// The guest that the lease is for.
     #[serde(default)]
     pub guest: Option<Vmid>,
+    /// The beginning of the booking that has become this lease.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub booked_from: Option<Timestamp>,
 }
 
 /// The leases that others ended, unless `spot undo` has brought them back.
@@ -248,6 +251,7 @@ impl LeaseView {
             because: lease.because.clone(),
             by: lease.by.clone(),
             guest: lease.guest,
+            booked_from: lease.tag.booked_from,
         };
         let mut pauses = Vec::from_iter(&record.pauses);
         pauses.sort_by_key(|pause| std::cmp::Reverse(pause.until));
@@ -257,6 +261,7 @@ impl LeaseView {
             because: None,
             by: pause.by.clone().into(),
             guest: None,
+            booked_from: None,
         });
         leases.into_iter().map(lease).chain(pauses).collect()
     }

@@ -124,6 +124,14 @@ impl TypedTime {
         self.on_or_after(today, &after.tomorrow().ok()?)
     }
 
+    /// Whether these words meant `beginning` when they were typed shortly before it.
+    fn could_have_named(self, beginning: &Zoned) -> bool {
+        let just_before = beginning.saturating_sub(Duration::from_secs(1));
+        let days = [beginning.date()].into_iter().chain(beginning.date().yesterday());
+        days.filter_map(|today| self.next(today, &just_before))
+            .any(|at| at == beginning.timestamp())
+    }
+
     /// The start of an agenda. A day of the week may be today.
     pub fn within(self, zone: &TimeZone) -> Option<Timestamp> {
         let now = crate::now().to_zoned(zone.clone());
@@ -177,7 +185,8 @@ fn time_on(flag: &str, text: &str, today: Date, now: &Zoned) -> Result<Timestamp
 }
 
 /// The beginning of a booking, which may have passed; `None` stands for the word `now`. A whole day
-/// means the only one of the host's `beginnings` on that day, and otherwise its midnight.
+/// means the only one of the host's `beginnings` on that day, and otherwise its midnight. Words such
+/// as `Sat 09:00` mean a booking that has begun if they fit no coming one.
 pub fn booking(
     text: &str,
     now: &Zoned,
@@ -191,10 +200,17 @@ pub fn booking(
     let at = typed.next(now.date(), now).ok_or_else(unreadable)?;
     let date = |at: Timestamp| now.time_zone().to_datetime(at).date();
     let on_that_day = Vec::from_iter(beginnings.iter().filter(|begins| date(**begins) == date(at)));
-    Ok(Some(match (typed, on_that_day.as_slice()) {
+    let coming = match (typed, on_that_day.as_slice()) {
         (TypedTime::WholeDay(_), [only]) => **only,
         _ => at,
-    }))
+    };
+    if beginnings.iter().any(|begins| begins.as_second() / 60 == coming.as_second() / 60) {
+        return Ok(Some(coming));
+    }
+    let begun = beginnings.iter().copied().filter(|begins| *begins <= now.timestamp());
+    let named =
+        begun.filter(|begins| typed.could_have_named(&begins.to_zoned(now.time_zone().clone())));
+    Ok(Some(named.max().unwrap_or(coming)))
 }
 
 #[cfg(test)]
@@ -256,6 +272,20 @@ mod tests {
         let begins = |text| start(text).unwrap().within(&berlin).unwrap().to_string();
         assert_eq!(begins("2026-11-02"), "2026-11-01T23:00:00Z");
         assert_eq!(begins("2026-11-02T00:00:00Z"), "2026-11-02T00:00:00Z");
+    }
+
+    #[test]
+    fn the_words_that_made_a_booking_name_it_after_it_has_begun() {
+        let now: Zoned = "2026-11-23T17:30:00+01:00[Europe/Berlin]".parse().unwrap();
+        let begun: Timestamp = "2026-11-20T17:00:00Z".parse().unwrap();
+        let coming: Timestamp = "2026-11-27T17:00:00Z".parse().unwrap();
+        for text in ["Fri 18:00", "18:00", "tomorrow 18:00", "2026-11-20 18:00"] {
+            assert_eq!(booking(text, &now, &[begun]), Ok(Some(begun)), "{text}");
+        }
+        for text in ["Sat 18:00", "19:00", "2026-11-27 18:00"] {
+            assert_ne!(booking(text, &now, &[begun]), Ok(Some(begun)), "{text}");
+        }
+        assert_eq!(booking("Fri 18:00", &now, &[begun, coming]), Ok(Some(coming)));
     }
 
     #[test]
