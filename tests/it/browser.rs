@@ -29,6 +29,9 @@ const LIMIT: Duration = Duration::from_secs(60);
 const STRETCH: Duration = Duration::from_secs(1);
 const SPEED: u32 = 20;
 const START: &str = "2026-11-23T06:30:00Z";
+/// What the form of an action would send.
+const FORM_FIELDS: &str =
+    "return new URLSearchParams(new FormData(document.querySelector('form.ask'))).toString()";
 const PASSWORD: &str = "correct horse battery";
 
 /// host2 is on, with a guest that cannot migrate, so its power-off is blocked. host3 boots fast.
@@ -390,9 +393,22 @@ fn turning_off_is_shown_and_undone_and_a_lease_is_ended() {
         let ends = "#actions a[href='/ask/release/host2']";
         browser.click(ends).await;
         browser.until("location.pathname === '/ask/release/host2'").await;
+        let old_form = browser.script(FORM_FIELDS).await;
         browser.click("button.primary").await;
         browser.until("location.pathname === '/host/host2'").await;
         browser.until(&format!("!document.querySelector(\"{ends}\")")).await;
+        // A tab that was left open with that form ends no newer lease.
+        browser.goto(&home.url("/ask/up/host2?hours=2&because=games")).await;
+        browser.click("button.primary").await;
+        browser.until("location.pathname === '/host/host2'").await;
+        let again = format!(
+            "fetch('/ask/release/host2', {{ method: 'POST', body: new URLSearchParams({old_form}) }})\
+             .then(answer => window.answered = answer.ok)"
+        );
+        browser.script(&again).await;
+        browser.until("window.answered").await;
+        browser.goto(&home.url("/host/host2")).await;
+        browser.loads("(games)").await;
     });
 }
 

@@ -53,7 +53,7 @@ impl Standing {
         let host = items(&document["hosts"]).find(|host| host["name"] == name).expect("the host");
         let is_its = |item: &&Value| item["host"] == name;
         let mut instructions = BTreeSet::new();
-        for lease_or_pause in items(&host["leases"]).chain(items(&host["pauses"])) {
+        for lease_or_pause in items(&host["leases"]) {
             instructions.insert(Instruction::read(lease_or_pause, Kind::Pause));
         }
         for booking in items(&document["bookings"]).filter(is_its) {
