@@ -19,6 +19,7 @@ mod door_clients;
 mod doors;
 mod durations;
 mod effect;
+mod ended_wakes;
 mod energy;
 mod entry;
 mod evictions;

@@ -8,7 +8,7 @@ use spot_model::{HostName, WolState};
 use spot_policy::Host;
 
 use super::BOOT_MARGIN;
-use crate::ledger::{AttemptKind, Entry, LeaveCause, Presence};
+use crate::ledger::{Entry, LeaveCause, Presence};
 use crate::reasons::{Facts, wake_card};
 
 /// A test wake requires this much silence before the first packet: the host may still have been
@@ -31,15 +31,13 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     if off.is_some_and(|off| off.by == LeaveCause::Vanished && off.gone.is_none()) {
         return Vec::new();
     }
-    let open_wake = facts.ledger.waking(host);
-    let proving = open_wake.filter(|wake| is_caused_by(facts, host, wake, booted));
-    let (mut entries, print) = match proving {
-        Some(wake @ Operation { fingerprint: Some(print), .. }) => {
-            (ways_tried(host, wake), Some(print.clone()))
-        }
-        Some(_) | None => (Vec::new(), proven_by_abandoned_wake(facts, host, booted)),
-    };
-    entries.extend(print.map(|print| Entry::WakeProven { host: host.clone(), print }));
+    // Its wake may have been given up or cancelled while it booted.
+    let ended = facts.ledger.host(host).ended_wakes.possible_causes(booted);
+    let mut wakes = facts.ledger.waking(host).into_iter().chain(ended);
+    let cause = wakes.find(|wake| is_caused_by(facts, host, wake, booted));
+    let Some(wake @ Operation { fingerprint: Some(print), .. }) = cause else { return Vec::new() };
+    let mut entries = ways_tried(host, wake);
+    entries.push(Entry::WakeProven { host: host.clone(), print: print.clone() });
     entries
 }
 
@@ -61,23 +59,6 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
     };
     let booted_in_time = booted + BOOT_MARGIN >= wake.since && booted <= last_way + starts_within;
     was_silent && booted_in_time && !wake.settings_changed
-}
-
-/// The fingerprint of the settings that woke a host in time, although it joined so late that its
-/// wake had been given up.
-fn proven_by_abandoned_wake(
-    facts: &Facts<'_>,
-    host: &HostName,
-    booted: Timestamp,
-) -> Option<String> {
-    let (record, settings) = (facts.ledger.host(host), facts.policy.host(host)?);
-    let given_up = record.failure(AttemptKind::Wake)?.at;
-    // A boot after the notice of the failure may be the owner's answer to it.
-    let booted_in_time =
-        booted <= given_up.min(given_up - settings.boot_within + MAX_FIRMWARE_TIME);
-    let settings_changed = facts.ledger.waking(host).is_some_and(|wake| wake.settings_changed)
-        || facts.ledger.policy_in_force_since() > record.last_wake_packet;
-    (booted_in_time && !settings_changed).then(|| settings.wake_fingerprint())
 }
 
 /// The last way of a wake has woken the host, and those before it have not.

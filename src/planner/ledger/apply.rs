@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::operation::{Operation, OperationEvent, OperationId, OperationStage, OutOfOrder};
-use spot_model::request::{Migration, Request, RequestResult};
+use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::{HostName, Hours, Vmid};
 
 use super::effect::Effect;
@@ -440,6 +440,11 @@ impl Ledger {
             | OperationEvent::Ended { .. } => {}
         }
         let after = before.after(event)?;
+        if let (OperationEvent::Ended { .. }, Move::Wake(host)) = (event, &after.purpose)
+            && self.host(host).off.is_some()
+        {
+            self.host_mut(host).ended_wakes.add(after.clone(), at);
+        }
         // An operation is kept while it is open or has requests in flight.
         if after.open() || !after.in_flight.is_empty() {
             self.operations.insert(id, after);

@@ -2,6 +2,7 @@
 
 use jiff::{SignedDuration, Timestamp};
 use serde::{Deserialize, Serialize};
+use spot_model::operation::Operation;
 
 /// Every time that was read from the clock after `since` is wrong by the same amount.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -14,6 +15,15 @@ impl ClockCorrection {
     /// Corrects the times of past events.
     pub fn shift<'a>(self, times: impl IntoIterator<Item = &'a mut Timestamp>) {
         times.into_iter().filter(|at| **at > self.since).for_each(|at| *at += self.by);
+    }
+
+    pub(super) fn shift_operation(self, operation: &mut Operation) {
+        self.shift(operation.last_wake_round.iter_mut().chain([&mut operation.since]));
+        self.shift(operation.in_flight.values_mut().map(|sent| &mut sent.requested_at));
+        for way in &mut operation.ways {
+            self.shift(way.accepted_at.iter_mut().chain(&mut way.cut));
+            self.shift([&mut way.since]);
+        }
     }
 
     /// Corrects the time of an event together with one that was computed from it, such as the
@@ -56,6 +66,7 @@ impl super::Ledger {
             correction.shift(host.since.iter_mut().chain(&mut host.came_up).chain(&mut host.ready));
             correction.shift(host.last_wake_packet.iter_mut().chain(&mut host.plug_restored));
             correction.shift(host.mark.iter_mut().map(|mark| &mut mark.since));
+            host.ended_wakes.correct_times(correction);
             correction.shift(host.failures.values_mut().map(|failure| &mut failure.at));
         }
         for guest in self.guests.values_mut() {
@@ -66,12 +77,7 @@ impl super::Ledger {
             correction.shift(guest.failures.values_mut().map(|failure| &mut failure.at));
         }
         for operation in self.operations.values_mut() {
-            correction.shift(operation.last_wake_round.iter_mut().chain([&mut operation.since]));
-            correction.shift(operation.in_flight.values_mut().map(|sent| &mut sent.requested_at));
-            for way in &mut operation.ways {
-                correction.shift(way.accepted_at.iter_mut().chain(&mut way.cut));
-                correction.shift([&mut way.since]);
-            }
+            correction.shift_operation(operation);
         }
         for block in self.blocked.values_mut() {
             correction.shift([&mut block.since, &mut block.reported_at]);

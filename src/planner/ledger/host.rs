@@ -12,6 +12,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{CpuModel, Equipment, HookRun, HostName};
 
 use super::declined::DeclinedPowerOff;
+use super::ended_wakes::EndedWakes;
 use super::energy::MonthlyEnergy;
 use super::entry::{BootCause, Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
@@ -278,6 +279,8 @@ pub struct HostRecord {
     /// When the last wake-up packet was sent.
     #[serde(rename = "called")]
     pub last_wake_packet: Option<Timestamp>,
+    #[serde(skip_serializing_if = "EndedWakes::is_empty")]
+    pub ended_wakes: EndedWakes,
     /// When `spot` last switched on a plug of it that it still owed, which may start it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[serde(rename = "socket_restored")]
@@ -530,10 +533,13 @@ impl HostRecord {
                     self.on_periods.came(at);
                 }
             }
-            Entry::HostUp { how: BootCause::Watchdog, booted, .. } => {
-                (self.off, self.reset_by_watchdog) = (None, Some(*booted));
+            Entry::HostUp { how, booted, .. } => {
+                self.off = None;
+                self.ended_wakes.clear();
+                if *how == BootCause::Watchdog {
+                    self.reset_by_watchdog = Some(*booted);
+                }
             }
-            Entry::HostUp { .. } => self.off = None,
             Entry::HostLeft { seconds, leaving, .. } => {
                 if *leaving == LeaveCause::BySpot {
                     keep(&mut self.power_offs, at);
