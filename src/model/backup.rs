@@ -4,6 +4,7 @@
 //! PVE does not list the storage that a running backup writes to, so a run is identified by its
 //! start time.
 
+use std::borrow::Cow;
 use std::collections::BTreeSet;
 
 use jiff::Timestamp;
@@ -90,6 +91,24 @@ pub struct BackupRun {
     pub stage: BackupStage,
     /// The schedule of its job, if this is the job's next run.
     pub schedule: Option<String>,
+    /// The hosts that it needs nothing of, although they are woken for backups to its storage.
+    pub spares: BTreeSet<HostName>,
+}
+
+impl BackupRun {
+    pub fn new(storage: &str, stage: BackupStage) -> BackupRun {
+        BackupRun { storage: storage.into(), stage, schedule: None, spares: BTreeSet::new() }
+    }
+
+    /// Those of `runs` that may need `host`.
+    pub fn needing<'r>(host: &HostName, runs: &'r [BackupRun]) -> Cow<'r, [BackupRun]> {
+        let may_need = |run: &&BackupRun| !run.spares.contains(host);
+        if runs.iter().all(|run| may_need(&run)) {
+            Cow::Borrowed(runs)
+        } else {
+            runs.iter().filter(may_need).cloned().collect()
+        }
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

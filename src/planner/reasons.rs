@@ -17,6 +17,7 @@ pub mod door;
 pub mod door_address;
 pub mod door_stop;
 pub(crate) mod facts;
+pub mod foreign_backups;
 pub mod identity;
 pub mod idle;
 pub mod in_use;

@@ -93,17 +93,17 @@ mod tests {
     }
 
     fn due(time: &str) -> BackupRun {
-        BackupRun { storage: "pbs".into(), stage: BackupStage::Due(at(time)), schedule: None }
+        BackupRun::new("pbs", BackupStage::Due(at(time)))
     }
 
     fn running(since: &str) -> BackupRun {
         let stage = BackupStage::Running { since: at(since) };
-        BackupRun { storage: "pbs".into(), stage, schedule: None }
+        BackupRun::new("pbs", stage)
     }
 
     fn ended(since: &str, until: &str) -> BackupRun {
         let stage = BackupStage::Ended { since: at(since), at: at(until) };
-        BackupRun { storage: "pbs".into(), stage, schedule: None }
+        BackupRun::new("pbs", stage)
     }
 
     /// The current window as `02:20-?`, and the next one.
@@ -162,7 +162,7 @@ mod tests {
                 1 | 2 => BackupStage::Ended { since: since_at, at: minute((since + length) * 2) },
                 _ => BackupStage::Due(since_at),
             };
-            BackupRun { storage: if ours { "pbs" } else { "nas" }.into(), stage, schedule: None }
+            BackupRun::new(if ours { "pbs" } else { "nas" }, stage)
         })
     }
 

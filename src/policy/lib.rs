@@ -160,7 +160,7 @@ impl Policy {
             Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
         let jobs = self.backups(host).filter_map(move |(policy, jobs)| {
-            let opening = jobs.open_at(backups, now)?;
+            let opening = jobs.open_at(&BackupRun::needing(host, backups), now)?;
             Some(ScheduledWindow { policy, opening, for_backups: true })
         });
         windows.chain(jobs)
@@ -178,7 +178,7 @@ impl Policy {
             Some(ScheduledWindow { policy: &rule.name, opening, for_backups: false })
         });
         let jobs = self.backups(host).filter_map(move |(policy, jobs)| {
-            let opening = jobs.next_after(backups, after)?;
+            let opening = jobs.next_after(&BackupRun::needing(host, backups), after)?;
             Some(ScheduledWindow { policy, opening, for_backups: true })
         });
         windows.chain(jobs)

@@ -135,7 +135,13 @@ impl HostFacts<'_> {
     }
 
     fn is_scheduled(&self) -> bool {
-        let backups = self.ledger.backups.runs(self.now);
+        // A job that is limited to another node can need this host only for what it serves.
+        let serves = self.seen.is_machine(self.name)
+            || self.policy.host(self.name).is_some_and(|settings| !settings.serves.is_empty());
+        let backups = self.ledger.backups.runs(self.now, |job| {
+            let is_foreign = job.node.as_ref().is_some_and(|node| node != self.name);
+            BTreeSet::from_iter((is_foreign && !serves).then(|| self.name.clone()))
+        });
         self.policy.opening(self.name, self.now, &backups).is_some()
             || self.policy.signalled(self.name, self.now).any(|rule| self.holds(rule.condition))
     }

@@ -66,6 +66,7 @@ use spot_messages::phrase;
 use spot_model::{Door, GuestActivity, Here, Mac, Mode, Moment, Observation, Question};
 use spot_planner::detect::Interruptions;
 use spot_planner::plan::PreviousTurn;
+use spot_planner::reasons::foreign_backups::ForeignBackups;
 pub use spot_planner::reasons::knock::KnockTarget;
 use spot_planner::reasons::{activity, signal};
 use spot_planner::status::{
@@ -414,7 +415,9 @@ impl<S: Backend> Service<S> {
         let mut status = Status::of(policy.as_deref(), &seen, ledger, &plan, &service_state);
         status.energy = self.energy.shown(ledger, self.settings.price.as_ref());
         let shown = PlanView::of(&plan, &status);
-        let backups = ledger.backups.runs(now.civil);
+        let backups = policy.as_deref().map_or_else(Vec::new, |policy| {
+            ForeignBackups { policy, seen: &seen, ledger }.runs(now.civil)
+        });
         let stopped = stopped_guests(policy.as_deref(), &seen, ledger, &status.guests);
         self.list_problems(&mut status, &plan, &seen, &stopped);
         let entries = self.store.take_new_entries();

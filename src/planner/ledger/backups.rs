@@ -159,31 +159,41 @@ impl Backups {
         })
     }
 
-    /// Every run that is due or in progress, as the policies' windows need them.
-    pub fn runs(&self, now: Timestamp) -> Vec<BackupRun> {
+    /// Every run that is due or in progress, as the policies' windows need them. `spared_by` names
+    /// the hosts that a job needs nothing of.
+    pub fn runs(
+        &self,
+        now: Timestamp,
+        spared_by: impl Fn(&BackupJob) -> BTreeSet<HostName>,
+    ) -> Vec<BackupRun> {
+        let job_of = |slot: &BackupSlot| self.jobs.iter().find(|job| job.id == slot.job);
+        let spares = |slot: &BackupSlot| job_of(slot).map(&spared_by).unwrap_or_default();
         let waits = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
         let due = self.slots.iter().filter(waits).map(|slot| BackupRun {
             storage: slot.storage.clone(),
             stage: BackupStage::Due(slot.at),
-            schedule: self
-                .jobs
-                .iter()
-                .find(|job| job.id == slot.job && job.next_run == Some(slot.at))
+            schedule: job_of(slot)
+                .filter(|job| job.next_run == Some(slot.at))
                 .map(|job| job.schedule.clone()),
+            spares: spares(slot),
         });
-        let running = self.running.values().flat_map(|backup| {
-            backup.storages.iter().map(|storage| {
-                // A running backup counts from the time it was due. Otherwise its window would seem
-                // to open a second time when the task starts.
-                let due = self.slots.iter().filter(|slot| {
+        let mut runs = Vec::from_iter(due);
+        for backup in self.running.values() {
+            for storage in &backup.storages {
+                let slots = self.slots.iter().filter(|slot| {
                     slot.storage == *storage && slot.fits(&backup.host, backup.started)
                 });
-                let since = due.map(|slot| slot.at).min().unwrap_or(backup.started);
-                let stage = BackupStage::Running { since: since.min(backup.started) };
-                BackupRun { storage: storage.clone(), stage, schedule: None }
-            })
-        });
-        due.chain(running).collect()
+                // A running backup counts from the time it was due. Otherwise its window would seem
+                // to open a second time when the task starts.
+                let since = slots.clone().map(|slot| slot.at).fold(backup.started, Timestamp::min);
+                let spared_by_all = slots.map(&spares).reduce(|all, next| &all & &next);
+                runs.push(BackupRun {
+                    spares: spared_by_all.unwrap_or_default(),
+                    ..BackupRun::new(storage, BackupStage::Running { since })
+                });
+            }
+        }
+        runs
     }
 }
 
@@ -240,7 +250,7 @@ mod tests {
             BackupStage::Running { since } => format!("{} runs {}", run.storage, time(since)),
             BackupStage::Ended { .. } => format!("{} is over", run.storage),
         };
-        backups.runs(at(now)).into_iter().map(tell).collect()
+        backups.runs(at(now), |_| BTreeSet::new()).into_iter().map(tell).collect()
     }
 
     #[test]

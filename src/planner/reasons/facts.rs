@@ -14,6 +14,7 @@ use spot_policy::{
 };
 
 use super::dependencies::Dependencies;
+use super::foreign_backups::ForeignBackups;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
 /// A guest that has just started takes up its memory within this time.
@@ -184,7 +185,7 @@ impl<'a> Facts<'a> {
         ledger: &'a Ledger,
         now: Timestamp,
     ) -> Facts<'a> {
-        let backups = ledger.backups.runs(now);
+        let backups = ForeignBackups { policy, seen, ledger }.runs(now);
         let windows = |host: &'a HostName| {
             let open = policy.scheduled(host, now, &backups).collect();
             (host, Windows { open, next: next_windows(policy, ledger, host, now, &backups) })

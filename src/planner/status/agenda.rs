@@ -306,13 +306,17 @@ impl Agenda {
         let backups = with_later_runs(policy, backups, from, end);
         let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
-            let jobs =
-                rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &backups, from, end));
             // One more than fits, which gives the time at which the list ends.
             let run = stretches::between(&rule.run, from, list.end).take(list.most + 1);
-            for one in joined(run.collect(), jobs.collect()) {
-                let shown = rule.hosts.iter().map(|host| shown(rule, host, one));
-                list.windows.extend(shown.filter(|one| one.closes.is_none_or(|end| from < end)));
+            let run = Vec::from_iter(run);
+            for host in &rule.hosts {
+                let runs = BackupRun::needing(host, &backups);
+                let jobs =
+                    rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &runs, from, end));
+                let windows = joined(run.clone(), jobs.collect()).into_iter();
+                let windows = windows.map(|window| shown(rule, host, window));
+                list.windows
+                    .extend(windows.filter(|window| window.closes.is_none_or(|end| from < end)));
             }
             list.cut();
         }
@@ -514,7 +518,7 @@ policies:
 
     fn due(storage: &str, at: &str) -> BackupRun {
         let stage = spot_model::BackupStage::Due(at.parse().expect("an instant"));
-        BackupRun { storage: storage.into(), stage, schedule: None }
+        BackupRun::new(storage, stage)
     }
 
     #[test]

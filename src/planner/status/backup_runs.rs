@@ -33,11 +33,7 @@ pub(super) fn later_runs(
         return Vec::new();
     };
     let runs = event.runs_after(next.max(from), &zone);
-    let due = |at| BackupRun {
-        storage: run.storage.clone(),
-        stage: BackupStage::Due(at),
-        schedule: None,
-    };
+    let due = |at| BackupRun { stage: BackupStage::Due(at), schedule: None, ..run.clone() };
     runs.take_while(|at| *at < end).take(RUNS_AT_MOST).map(due).collect()
 }
 
@@ -88,7 +84,7 @@ mod tests {
             ("monthly", "2026-11-30T23:00:00Z", 0),
         ] {
             let stage = BackupStage::Due(next.parse().unwrap());
-            let run = BackupRun { storage: "pbs".into(), stage, schedule: Some(schedule.into()) };
+            let run = BackupRun { schedule: Some(schedule.into()), ..BackupRun::new("pbs", stage) };
             let runs = later_runs(&run, Some(&berlin), from, from + Duration::from_hours(14 * 24));
             assert_eq!(runs.len(), later, "{schedule} {next}");
         }

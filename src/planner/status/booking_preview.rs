@@ -13,6 +13,7 @@ use super::Agenda;
 use super::backup_runs::{later_runs, with_later_runs};
 use crate::ledger::OffBooking;
 use crate::plan::{Ending, Plan, VoteOutlook};
+use crate::reasons::foreign_backups::ForeignBackups;
 use crate::reasons::time_off::{delayed_window, end_of_whole_days, is_not_ready, last_midnight};
 use crate::reasons::{Facts, Guest, active_with_ends};
 
@@ -246,6 +247,10 @@ impl Preview<'_> {
 
     fn is_needed_by(&self, job: &BackupJob) -> bool {
         let Preview { facts, host, .. } = *self;
+        let Facts { policy, seen, ledger, .. } = *facts;
+        if (ForeignBackups { policy, seen, ledger }).spared_by(job).contains(host) {
+            return false;
+        }
         let has_storage = job.storage.as_ref().is_some_and(|storage| {
             facts.policy.is_on_for_backups(host, storage) || self.storages().contains(&storage)
         });
@@ -258,8 +263,8 @@ impl Preview<'_> {
 
     fn runs(&self, job: &BackupJob) -> Vec<Timestamp> {
         let Some(next) = job.next_run else { return Vec::new() };
-        let (stage, schedule) = (BackupStage::Due(next), Some(job.schedule.clone()));
-        let run = BackupRun { storage: String::new(), stage, schedule };
+        let schedule = Some(job.schedule.clone());
+        let run = BackupRun { schedule, ..BackupRun::new("", BackupStage::Due(next)) };
         let just_before = self.from - Duration::from_secs(1);
         let later =
             later_runs(&run, self.facts.policy.zone(), just_before, self.until + LOOKS_BEYOND_END);

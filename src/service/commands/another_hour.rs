@@ -86,8 +86,7 @@ impl CommandContext<'_> {
         let facts = self.facts()?;
         let leases = self.active_leases(host).into_iter().filter_map(|lease| lease.until);
         let leased = leases.fold(end, Timestamp::max);
-        let backups = self.ledger.backups.runs(self.now.civil);
-        let window = facts.policy.opening(host, leased, &backups);
+        let window = facts.policy.opening(host, leased, &facts.backups);
         let window = window.filter(|_| paused(&facts, host).is_none());
         let last = window.and_then(|(_, opening)| opening.closes).unwrap_or(leased);
         (last > end).then_some(last)

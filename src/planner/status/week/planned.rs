@@ -83,14 +83,15 @@ impl<'p> Outlook<'p> {
         let agenda = Agenda::of(policy, &[], None, from, days);
         let (times, mut known) = (from..agenda.end(), voters.clone());
         for rule in policy.rules() {
-            let stays = uncertain_windows(policy, rule, backups, &times);
             let unpriced = unpriced_windows(rule, &times);
             for host in &rule.hosts {
                 let by_policy =
                     || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
                 let outlook = known.hosts.entry(host.clone()).or_insert_with(by_policy);
                 let lead = outlook.backup_leads.get(&rule.name).copied();
-                outlook.stays.extend(stays.iter().map(|it| ForeseenStay { lead, ..it.clone() }));
+                let runs = BackupRun::needing(host, backups);
+                let stays = uncertain_windows(policy, rule, &runs, &times).into_iter();
+                outlook.stays.extend(stays.map(|stay| ForeseenStay { lead, ..stay }));
                 outlook.stays.extend(unpriced.iter().cloned());
                 outlook
                     .unpriced

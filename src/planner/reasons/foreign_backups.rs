@@ -1,0 +1,81 @@
+//! Which backup jobs need nothing of a host that is woken for backups to their storage.
+//!
+//! A needless wake costs less than a lost backup, so a job is left out only if that is certain.
+
+use std::collections::BTreeSet;
+
+use jiff::Timestamp;
+use spot_model::{BackupJob, BackupRun, HostName, Observation};
+use spot_policy::{Host, Policy, Serves};
+
+use super::dependencies::Dependencies;
+use crate::ledger::Ledger;
+
+/// What is known of the jobs, and of what serves their storages.
+#[derive(Clone, Copy)]
+pub struct ForeignBackups<'a> {
+    pub policy: &'a Policy,
+    pub seen: &'a Observation,
+    pub ledger: &'a Ledger,
+}
+
+impl ForeignBackups<'_> {
+    /// PVE's backups that are due or running, each with the hosts that it spares.
+    pub fn runs(self, now: Timestamp) -> Vec<BackupRun> {
+        self.ledger.backups.runs(now, |job| self.spared_by(job))
+    }
+
+    pub fn spared_by(self, job: &BackupJob) -> BTreeSet<HostName> {
+        let (Some(node), Some(storage)) = (&job.node, &job.storage) else { return BTreeSet::new() };
+        let others = self.policy.hosts().iter().filter(|(host, settings)| {
+            *host != node && settings.serves.is_empty() && self.has_own_job(host, storage)
+        });
+        let mut hosts = BTreeSet::from_iter(others.map(|(host, _)| host.clone()));
+        // A hook script may need any host.
+        if hosts.is_empty() || job.has_script {
+            return BTreeSet::new();
+        }
+        let dependencies = Dependencies::of(self.policy, self.seen, self.ledger);
+        if !self.is_location_known(storage, node, &dependencies) {
+            return BTreeSet::new();
+        }
+        hosts.retain(|host| !self.may_run_a_server(host, &dependencies));
+        hosts
+    }
+
+    /// Whether a job explains why `host` is woken for backups to `storage`. If none does, the owner
+    /// must have meant the jobs of other hosts.
+    fn has_own_job(self, host: &HostName, storage: &str) -> bool {
+        let is_own = |job: &BackupJob| {
+            job.enabled
+                && job.storage.as_deref() == Some(storage)
+                && job.node.as_ref().is_none_or(|node| node == host)
+        };
+        self.policy.is_on_for_backups(host, storage)
+            && !self.seen.is_machine(host)
+            && self.ledger.backups.jobs.iter().any(is_own)
+    }
+
+    /// Whether `storage` lies on `node` itself, or the policy says what serves it. Any host may
+    /// serve another shared storage.
+    fn is_location_known(self, storage: &str, node: &HostName, guests: &Dependencies) -> bool {
+        let mut listed = self.seen.storages.iter();
+        let is_local = listed.any(|own| own.host == *node && own.name == storage && !own.shared);
+        let serves_it = |(host, settings): (&HostName, &Host)| {
+            let mut served = settings.serves.iter();
+            served.any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
+                || (self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage))
+        };
+        is_local
+            || self.policy.hosts().iter().any(serves_it)
+            || guests.servers().any(|(served, _)| served == storage)
+    }
+
+    /// Whether a guest that serves any storage, or that such a guest needs, may be on `host`.
+    fn may_run_a_server(self, host: &HostName, dependencies: &Dependencies) -> bool {
+        let mut servers = dependencies.servers().flat_map(|(_, server)| {
+            [server].into_iter().chain(dependencies.transitive_needs_of(server))
+        });
+        servers.any(|vmid| self.seen.guests.get(&vmid).is_none_or(|guest| guest.host == *host))
+    }
+}
