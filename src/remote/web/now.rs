@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use maud::{Markup, html};
+use spot_messages::problems::Flag;
 use spot_planner::status::{BlockView, ClusterHistory, ModeCode, MoveView, OperationView, plain};
 
 use super::page::{CARDS, PageContext};
@@ -20,8 +21,8 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let status = ctx.status();
     let carded = status.hosts.len() <= CARDS;
     let is_shown_elsewhere = |hold: &&BlockView| {
-        carded
-            && hold.host.as_ref().is_some_and(|at| status.hosts.iter().any(|one| one.name == *at))
+        let is_of_host = status.hosts.iter().any(|host| hold.host.as_ref() == Some(&host.name));
+        hold.code.has(Flag::Event) || (carded && is_of_host)
     };
     let holds: Vec<&BlockView> =
         status.current_blocks().filter(|hold| !is_shown_elsewhere(hold)).collect();

@@ -7,6 +7,7 @@ use axum::extract::State;
 use axum::http::HeaderMap;
 use axum::response::Response;
 use maud::{Markup, html};
+use spot_messages::problems::Flag;
 use spot_messages::{BlockCode, list};
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
@@ -106,6 +107,10 @@ fn warnings(ctx: &PageContext<'_>) -> Markup {
                               force." " " }
                     (ctx.sentence(unreached))
                 }
+            }
+            // The owner is notified of these, but they never join the list.
+            @for event in status.holds.iter().filter(|hold| hold.code.has(Flag::Event)) {
+                div.note.warn { p { (ctx.sentence(&event.sentence)) } (ctx.remedy(&event.remedy)) }
             }
             @if status.here.is_none() {
                 p.note.warn {

@@ -416,3 +416,14 @@ policies: [{ name: day, hosts: [host2], run: [{ from: '08:00', to: '18:00' }] }]
     published.status.night = serde_json::from_value(night).expect("a host that stays on");
     assert!(!page(&published).contains("Next:"), "{}", page(&published));
 }
+
+#[test]
+fn the_overview_shows_a_backup_that_a_paused_host_will_miss() {
+    let mut published = blank();
+    let warning = hold("backup_held_off", Some("host3"), "the backup job nightly needs this host");
+    let more = json!({ "desired": null, "holds": [warning] });
+    published.status.hosts = vec![host("host3", "resting", &more)];
+    published.status.holds = vec![serde_json::from_value(warning).expect("a block")];
+    let text = read(&drawn(published, ClusterHistory::default()));
+    assert_eq!(text.matches("backup job nightly needs this host").count(), 1, "{text}");
+}
