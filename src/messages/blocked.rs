@@ -705,6 +705,11 @@ pub const ROWS: &[Row] = &[
         "[spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
     ),
     (
+        "backup_failed/drained",
+        "backup job {job} failed or left guests out, because {host} was off ({time})",
+        "when your work on {host} is done: [spot undrain {host}]; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
+    ),
+    (
         "backup_failed/frozen",
         "backup job {job} failed or left guests out, because {host} was off ({time})",
         "[spot unfreeze {host}] first; [spot up {host}]{server}, then in PVE: Datacenter → Backup → Run now",
@@ -780,6 +785,11 @@ pub const ROWS: &[Row] = &[
         "check /etc/cron.d/zfsutils-linux on {host}, and run `zpool scrub {names}` there",
     ),
     ("certificate_ends", "the certificate of {host} expires on {date}", "{renewal}{prevention}"),
+    (
+        "certificate_ends/pinned",
+        "PVE renews the certificate of {host} on {date} or soon after, and spot would then refuse {host}",
+        "replace `pins` of {host} in spot.yaml by `{key}`",
+    ),
     (
         "certificate_ends/expired",
         "the certificate of {host} expired on {date}",

@@ -273,6 +273,16 @@ cases:
         policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
       events: [{ at: Mon 07:58, down: host3, for: 2h }]
       ends: Mon 08:40
+  blocked backup_failed/drained:
+    at: Mon 08:30
+    then: { on: [host3] }
+    story:
+      guests: [{ vmid: 130, kind: ct, host: host3, state: stopped, disks: [{ storage: nas }] }]
+      backups: [{ id: morning, schedule: "08:25", storage: nas, vmid: "130", lasts: 1m }]
+      policy:
+        policies: [{ name: backups, hosts: [host3], for_backups: { storage: nas } }]
+      events: [{ at: Mon 07:58, drain: host3 }]
+      ends: Mon 08:40
   blocked backup_missed/disabled:
     at: Mon 08:05
     then: { backed_up: [100] }

@@ -353,6 +353,8 @@ fn describe_absence(ctx: &PlanContext<'_>, of: &BackupJob, host: &HostName, time
     let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
     if ctx.ledger.host(host).frozen().is_some() {
         blocked!("backup_failed/frozen", host, job, time, server)
+    } else if ctx.ledger.host(host).drained().is_some() {
+        blocked!("backup_failed/drained", host, job, time, server)
     } else {
         blocked!("backup_failed", host, job, time, server)
     }

@@ -113,6 +113,10 @@ fn of_certificates(
     };
     let certificates = record.health.certificates.iter().filter(needs_owner);
     let certificate = certificates.min_by_key(|certificate| certificate.ends)?;
+    if let Some(renewed) = certificate.renewed_from().filter(|at| certificate.pinned && now < *at) {
+        let key = key_in_place_of_pins(certificate);
+        return Some(blocked!("certificate_ends/pinned", host, date = renewed.strftime("%F"), key));
+    }
     let (date, renewal) = (certificate.ends.strftime("%F"), renewal(host, certificate));
     let wake_would_help = settings.tier != Tier::Low
         && certificate.renewed_from().is_some()
@@ -140,26 +144,31 @@ fn is_due(certificate: &Certificate, now: Timestamp) -> bool {
 
 /// How the owner renews a certificate.
 fn renewal(host: &HostName, certificate: &Certificate) -> String {
-    let (renewal, key) = match certificate.issuer {
-        CertificateIssuer::Cluster => (
-            format!("run `pvecm updatecerts --force && systemctl restart pveproxy` on {host}"),
-            "ca",
-        ),
-        CertificateIssuer::Acme => {
-            (format!("run `pvenode acme cert renew` on {host}"), "certificate_name")
+    let renewal = match certificate.issuer {
+        CertificateIssuer::Cluster => {
+            format!("run `pvecm updatecerts --force && systemctl restart pveproxy` on {host}")
         }
-        CertificateIssuer::Custom => (
-            format!("upload a new one for {host} in PVE, under System, Certificates"),
-            "certificate_name",
-        ),
+        CertificateIssuer::Acme => format!("run `pvenode acme cert renew` on {host}"),
+        CertificateIssuer::Custom => {
+            format!("upload a new one for {host} in PVE, under System, Certificates")
+        }
     };
     if certificate.pinned {
+        let key = key_in_place_of_pins(certificate);
         format!(
             "spot would refuse a renewed one, so replace `pins` of {host} in spot.yaml by \
              `{key}`; then {renewal}"
         )
     } else {
         renewal
+    }
+}
+
+/// The key of `spot.yaml` with which `spot` also accepts a renewed certificate.
+fn key_in_place_of_pins(certificate: &Certificate) -> &'static str {
+    match certificate.issuer {
+        CertificateIssuer::Cluster => "ca",
+        CertificateIssuer::Acme | CertificateIssuer::Custom => "certificate_name",
     }
 }
 
