@@ -364,8 +364,13 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "backup_lost",
-        "backup job {job} failed on {host} ({time}): {status}",
+        "backup job {job} failed on {host}, where it covers {guests} ({time}): {status}",
         "read the log of that task in PVE, then repeat the backup",
+    ),
+    (
+        "backup_lost/sleeper",
+        "backup job {job} failed on {host}, where it covers {guests} ({time}): {status}",
+        "PVE shows the log of that task only while {host} is on, so wake it if it sleeps; then repeat the backup",
     ),
     (
         "backup_lost/server",
@@ -944,22 +949,22 @@ pub const ROWS: &[Row] = &[
     (
         "obstacle/disk",
         "has a local disk without replication ({volume})",
-        "move its disks to a shared storage, or set `local_disks: move` in its rule; on ZFS, `pvesr create-local-job {guest}-0 HOST` replicates it",
+        "move its disks to a shared storage, or set `local_disks: move` in its rule; each move then copies the disks, and a container is down for that time; on ZFS, `pvesr create-local-job {guest}-0 HOST` replicates it",
     ),
     (
         "obstacle/disk_file",
         "has a local disk ({volume})",
-        "move its disks to a shared storage, or give its rule `local_disks: move`",
+        "move its disks to a shared storage, or give its rule `local_disks: move`; each move then copies the disks, and a container is down for that time",
     ),
     (
         "obstacle/disk_stays",
         "has a local disk ({volume}), and its rule says `local_disks: stay`",
-        "set `local_disks: move` in the rule of guest {guest}",
+        "set `local_disks: move` in the rule of guest {guest}; each move then copies the disks, and a container is down for that time",
     ),
     (
         "obstacle/unused",
         "has an unused local volume ({volume})",
-        "move that volume to a shared storage, remove it, or set `local_disks: move` in the rule of guest {guest}",
+        "move that volume to a shared storage, remove it, or set `local_disks: move` in the rule of guest {guest}; each move then copies the disks, and a container is down for that time",
     ),
     (
         "obstacle/iso",

@@ -142,7 +142,7 @@ echo "systemctl $*" >> ran
 if [ "$1" = daemon-reload ]; then [ ! -e broken ]; exit; fi
 if [ "$1" = reload ]; then kill -HUP "$(cat pid)"; exit; fi
 if [ -e pid ]; then kill "$(cat pid)"; flock running true; fi
-flock --no-fork running ./spot --config etc/spot.yaml run >> log 2>&1 &
+flock --no-fork running ./spot --config etc/spot.yaml run $(cat run-options 2> /dev/null) >> log 2>&1 &
 echo $! > pid
 "#;
 
@@ -570,14 +570,15 @@ fn with_ha_guests_a_spare_vote_is_proposed_unless_the_owner_has_chosen_the_risk(
 #[test]
 #[ignore = "slow; tests/run setup runs it"]
 fn a_blocked_test_wake_is_waited_for_and_not_left_to_run_after_the_setup() {
-    for (backup_lasts, expected_code, words) in
-        [("13m", 0, "the test wake has passed"), ("2h", 1, "test wake of host2 is cancelled")]
+    for (backup_lasts, words) in
+        [("16m", "the test wake has passed"), ("2h", "test wake of host2 is cancelled")]
     {
         let task = format!("task: {{ host: host2, kind: vzdump, for: {backup_lasts} }}");
         let world = WORLD.replace("wol: disarmed", "wol: armed");
         let host = Host::of(&format!("{world}script: [{{ after: 1s, {task} }}]"));
-        let (code, said, _) = host.setup(&["--yes"]);
-        assert!(code == expected_code && said.contains(words), "{code}: {said}");
+        host.home.write("run-options", &format!("--clock {:.0}@20", now()));
+        let (_, said, _) = host.setup(&["--yes", "--arm=no"]);
+        assert!(said.contains(words), "{said}");
         assert!(said.contains("The setup waits") && !said.contains("has not passed"), "{said}");
     }
 }

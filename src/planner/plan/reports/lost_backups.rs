@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::text;
+use spot_messages::{list, text};
 use spot_model::{
     Answer, BackupJob, BackupSelection, CLOCK_SKEW, HostName, ObservedTask, Question, TaskKind,
     Vmid,
@@ -337,7 +337,17 @@ fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
             Some(StorageServer { host, .. }) => {
                 blocked!("backup_lost/server", job, on, time, status, host)
             }
-            None => blocked!("backup_lost", job, host = on, time, status),
+            None => {
+                let covered = Run { ctx, job: of, due: loss.due }.guests_on(on);
+                let guests = list(covered.iter().map(|guest| format!("guest {guest}")));
+                let guests =
+                    if guests.is_empty() { "no guest any more".to_owned() } else { guests };
+                if may_sleep(ctx, on) {
+                    blocked!("backup_lost/sleeper", job, host = on, guests, time, status)
+                } else {
+                    blocked!("backup_lost", job, host = on, guests, time, status)
+                }
+            }
         },
         LossKind::Unfinished => blocked!("backup_lost/unfinished", job, host = on, time),
         LossKind::Asleep => blocked!("backup_lost/skipped", job, host = on, time),
