@@ -82,7 +82,8 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         self.unfrozen(name)?;
         let record = self.ledger.host(name);
-        let on = self.seen.is_member(name) || record.presence() == Presence::On;
+        let was_seen_on = record.presence() == Presence::On && self.ledger.unseen_since().is_none();
+        let on = self.seen.is_member(name) || was_seen_on;
         if !host.can_wake() && !on {
             return Err(refused!("no_address", host = name));
         }
