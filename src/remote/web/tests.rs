@@ -184,6 +184,7 @@ async fn answered_naming(fixture: &mut Fixture, others: &[&str]) -> (Command, St
             sentences: vec!["so it would".into()],
             others: others.iter().map(|one| (*one).into()).collect(),
             effects: Vec::new(),
+            ends: Default::default(),
             plan: Box::default(),
         },
         _ => CommandReply::Accepted { sentences: Vec::new(), follow: Vec::new() },
