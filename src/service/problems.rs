@@ -19,7 +19,7 @@ use std::time::Duration;
 
 use counts::SymptomCounts;
 use faults::is_fault;
-pub use faults::{host_fault, listed_fault};
+pub use faults::{guest_fault, host_fault, listed_fault};
 use jiff::Timestamp;
 pub use monitors::{MonitorAnswer, monitor_answer};
 use proof::Ending;

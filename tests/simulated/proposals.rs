@@ -88,6 +88,7 @@ impl AcceptedHome {
                 world: self.world.clone(),
                 policy: Default::default(),
                 here: self.here.clone(),
+                doors: Default::default(),
                 at: self.world["start"].as_str().unwrap().parse().unwrap(),
                 initial_entries: Box::new(|_, _| Vec::new()),
             })

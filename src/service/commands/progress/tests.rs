@@ -5,7 +5,7 @@ use spot_model::request::{Migration, Request};
 use spot_model::{Answer, GuestKind, Moment, ObservedHost, StampedAnswer};
 use spot_planner::ledger::{Failure, Lease, LeaveCause};
 use spot_planner::plan::{PowerOffStage, WakeStage};
-use spot_planner::reasons::{DesiredState, blocked};
+use spot_planner::reasons::{ActivePause, DesiredState, blocked};
 
 use super::*;
 
