@@ -19,6 +19,7 @@ mod namesakes;
 mod outcome;
 mod proofs;
 mod standalone;
+mod usual_hours;
 mod votes;
 mod watchdog;
 

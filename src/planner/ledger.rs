@@ -63,8 +63,8 @@ pub use declined::DeclinedPowerOff;
 pub use door_clients::{ClientsOfDoor, DoorClients, WakesInVain};
 pub use doors::DoorsInUse;
 pub use durations::{
-    HA_FOLLOW_TIMEOUT, NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN, SAVING_LASTS,
-    SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
+    HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN, NOTICE_BEFORE_SLEEP, QUICK_RESTART, RESTART_WITHIN,
+    SAVING_LASTS, SHORT_STAY, SHORTEST_SLEEP, WINDOW_COUNTS_AS_OPEN,
 };
 pub use effect::Effect;
 pub use energy::{EnergyAmount, EnergyUse, MonthlyEnergy};
@@ -73,7 +73,7 @@ pub use evictions::Evictions;
 pub use failure::{AttemptKind, Failure};
 pub use going_off::PowerOffProgress;
 pub use guest::{
-    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, StopRequest,
+    BroughtUp, EarlierRun, GuestRecord, GuestState, Home, LastGuestEvent, RunOrigin, StopRequest,
 };
 pub use harm::{Circumstances, Harm};
 pub use hooks::{AFTER_ON_TRIES, HookRecord};

@@ -505,6 +505,7 @@ impl Bundle {
             how: one.how,
             beside: std::collections::BTreeSet::new(),
             not_moved: None,
+            stays_off: false,
         }));
         entries.extend(frozen.iter().map(|host| Entry::Frozen {
             host: host.clone(),

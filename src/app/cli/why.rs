@@ -146,7 +146,7 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
             since = console.when(since)
         ));
     } else if one.is_stopped() && one.asked.is_none() {
-        lines.push("spot did not stop it, and has not seen it run.".to_owned());
+        lines.push("spot has not seen it run, or it only ran for a request.".to_owned());
     }
     if !lines.is_empty() && one.asked.is_none() {
         lines.push(adapt_commands(&format!(

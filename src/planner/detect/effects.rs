@@ -14,6 +14,7 @@ use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
 use super::links::paces;
+use super::usual_hours;
 use crate::ledger::{
     AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
     Ledger, OffRecord, RunningBackup, StopCause, Wants,
@@ -33,7 +34,8 @@ pub(super) fn in_same_outage(one: Timestamp, other: Timestamp) -> bool {
 
 /// Applies an entry with its effects, and returns these.
 pub fn apply(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Effect>, OutOfOrder> {
-    let effects = effects(ledger, at, entry);
+    let mut effects = effects(ledger, at, entry);
+    effects.extend(usual_hours::effects(ledger, at, entry));
     ledger.write(at, entry, &effects).map(|()| effects)
 }
 

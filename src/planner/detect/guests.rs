@@ -18,15 +18,13 @@ use spot_model::{
 use super::hosts::LONG_UP;
 use super::interruptions::EXPLAINS_STOP_FOR;
 use super::outcome::{failed_at, gone};
-use super::{ChangeDetector, REPORT_KEPT_FOR, whole_seconds};
+use super::{ChangeDetector, REPORT_KEPT_FOR, usual_hours, whole_seconds};
 use crate::ledger::{
-    AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LastGuestEvent, LeaveCause,
-    Ledger, StopCause,
+    AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN,
+    LastGuestEvent, LeaveCause, Ledger, StopCause,
 };
 use crate::reasons::{Facts, Guest, timed};
 
-/// A guest whose shutdown timed out may still stop by itself within this time.
-const LATE_STOP_WITHIN: Duration = Duration::from_secs(3600);
 /// A guest that was just started or stopped may show its old state for this long.
 const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
 /// A host that came up has reported its guests by then.
@@ -502,12 +500,22 @@ impl ChangeDetector<'_> {
 
     fn stopped(&self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) -> Entry {
         let command = self.ledger.guest(guest).stop_request.as_ref();
-        if let Some(stop) = command.filter(|stop| self.at < stop.expires() + LATE_STOP_WITHIN) {
-            return Entry::GuestLeftAlone { guest, why: format!("{} stopped it", stop.by) };
-        }
+        let how = match command.filter(|stop| stop.explains_stop(self.at)) {
+            Some(stop) if !stop.returns => {
+                return Entry::GuestLeftAlone { guest, why: format!("{} stopped it", stop.by) };
+            }
+            // It waits for a reason that brings guests, as it did before it was requested.
+            Some(_) if how == StopCause::ByPolicy => StopCause::ShutDown,
+            Some(_) | None => how,
+        };
+        let stays_off = how.is_for_drain()
+            && self.policy.is_some_and(|policy| {
+                let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
+                usual_hours::stays_off_after_sleep(&facts, guest, &host)
+            });
         let beside = self.ran_beside(guest, &host);
         let not_moved = self.ledger.guest(guest).not_moved.clone().filter(|_| how.is_for_drain());
-        Entry::GuestStopped { guest, kind, host, how, beside, not_moved }
+        Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off }
     }
 
     /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it

@@ -12,7 +12,7 @@ use spot_model::{HostName, Hours, Vmid};
 use super::effect::Effect;
 use super::entry::{Entry, StopCause};
 use super::failure::AttemptKind;
-use super::guest::{GuestRecord, GuestState, Home, StopRequest};
+use super::guest::{GuestRecord, GuestState, Home, RunOrigin, StopRequest};
 use super::host::HostRecord;
 use super::learned::{LastMigration, keep};
 use super::lease::{Lease, LeaseOrigin};
@@ -169,12 +169,15 @@ impl Ledger {
             Entry::GuestSurvived { host, .. } => {
                 self.host_mut(host).failures.remove(&AttemptKind::Arrival);
             }
-            Entry::GuestStopped { guest, kind, host, how, beside, not_moved } => {
+            Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off } => {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);
                 let what = GuestState::Stopped { how: *how, beside: beside.clone() };
                 record.happened(at, host, what);
                 record.not_moved.clone_from(not_moved);
+                if *stays_off {
+                    record.run_origin = Some(RunOrigin::EndedRequest);
+                }
             }
             Entry::GuestNotMoved { guest, why } => {
                 self.guest_mut(*guest).not_moved = Some(why.clone());
@@ -206,7 +209,8 @@ impl Ledger {
                 let record = self.guest_mut(*guest);
                 let beside = match record.last.take().map(|last| last.what) {
                     Some(GuestState::Stopped { beside, .. }) => beside,
-                    Some(GuestState::Runs | GuestState::Off) | None => Default::default(),
+                    Some(GuestState::Runs | GuestState::Off | GuestState::OffAfterRequest)
+                    | None => Default::default(),
                 };
                 record.happened(at, host, GuestState::Stopped { how: StopCause::WithHost, beside });
             }
@@ -216,9 +220,10 @@ impl Ledger {
                     record.happened(at, &host, GuestState::Off);
                 }
             }
-            Entry::GuestStopRequested { guest, by, .. } => {
+            Entry::GuestStopRequested { guest, by, returns, .. } => {
                 let record = self.guest_mut(*guest);
-                record.stop_request = Some(StopRequest { by: by.clone(), since: at });
+                record.stop_request =
+                    Some(StopRequest { by: by.clone(), since: at, returns: *returns });
                 record.brought_up = None;
                 record.failures.remove(&AttemptKind::Guest);
                 record.failures.remove(&AttemptKind::Stop);
@@ -382,6 +387,8 @@ impl Ledger {
             Effect::StartedOnRequest(guest, is_so) => {
                 self.guest_mut(guest).started_on_request = is_so
             }
+            Effect::RunOrigin(guest, origin) => self.guest_mut(guest).run_origin = origin,
+            Effect::OffAfterRequest(guest) => self.guest_mut(guest).end_requested_run(),
             Effect::LeftForTest(guest, host) => {
                 self.guest_mut(guest).left_for_test = host.map(|host| (host, at));
             }

@@ -24,6 +24,9 @@ pub const SAVING_LASTS: Duration = Duration::from_hours(2);
 /// Guests that the HA manager moves along with one of ours arrive within this time.
 pub const HA_FOLLOW_TIMEOUT: Duration = Duration::from_mins(15);
 
+/// A guest whose shutdown timed out may still stop by itself within this time.
+pub const LATE_STOP_WITHIN: Duration = Duration::from_hours(1);
+
 /// A host or guest that is back within this time has only been restarted.
 pub const RESTART_WITHIN: Duration = Duration::from_mins(10);
 

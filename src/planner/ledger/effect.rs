@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
 use super::failure::AttemptKind;
-use super::guest::BroughtUp;
+use super::guest::{BroughtUp, RunOrigin};
 use super::host::OffRecord;
 use super::lease::Lease;
 use super::pause::Pause;
@@ -35,6 +35,9 @@ pub enum Effect {
     WentDown(HostName, Timestamp, BTreeSet<Vmid>),
     BroughtUp(Vmid, Option<BroughtUp>),
     StartedOnRequest(Vmid, bool),
+    RunOrigin(Vmid, Option<RunOrigin>),
+    /// This guest is not due back with the host that has gone off.
+    OffAfterRequest(Vmid),
     /// The host for whose test wake a guest was moved or stopped.
     LeftForTest(Vmid, Option<HostName>),
     /// A VM did not survive its migration to this host.

@@ -226,6 +226,9 @@ pub enum Entry {
         guest: Vmid,
         host: HostName,
         by: String,
+        /// It returns with the next window of its host.
+        #[serde(default, skip_serializing_if = "is_default")]
+        returns: bool,
     },
     /// Ends one lease; with neither `by` nor `guest`, all leases of the host and the pause of its
     /// schedule.
@@ -239,6 +242,9 @@ pub enum Entry {
         /// Who ended it, if not its holder.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         ended_by: Option<String>,
+        /// The command that took it has been undone.
+        #[serde(default, skip_serializing_if = "is_default")]
+        undone: bool,
     },
     /// The request that opens a door. `guest` is set if it wakes a guest.
     DoorCalled {
@@ -575,6 +581,9 @@ pub enum Entry {
         /// Why it was stopped instead of being migrated.
         #[serde(default, skip_serializing_if = "Option::is_none")]
         not_moved: Option<NotMoved>,
+        /// It only ran for a request, so it is started again only if its host stays on after all.
+        #[serde(default, skip_serializing_if = "is_default")]
+        stays_off: bool,
     },
     /// A drain is about to shut it down or hibernate it.
     GuestNotMoved {

@@ -65,7 +65,8 @@ impl Ledger {
     pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
         let record = self.host(host);
         let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
-        let down = self.guests.values().filter_map(GuestRecord::stopped);
+        let down = self.guests.values().filter(|guest| guest.stopped_by_command().is_none());
+        let down = down.filter_map(GuestRecord::stopped);
         let down = down.filter(|(last, how)| {
             last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
         });

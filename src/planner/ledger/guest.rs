@@ -11,12 +11,12 @@ use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
-use super::RESTART_WITHIN;
 use super::entry::StopCause;
 use super::failure::{AttemptKind, Failure};
 use super::harm::Harm;
 use super::learned::LastMigration;
 use super::not_moved::NotMoved;
+use super::{LATE_STOP_WITHIN, RESTART_WITHIN};
 
 /// How long `spot down --guest` waits for something that is in its way, such as a lock.
 const STOP_REQUEST_LASTS: Duration = Duration::from_mins(5);
@@ -42,6 +42,21 @@ pub enum GuestState {
     },
     /// Shut down by a person, another program or from inside, or it died: it stays off.
     Off,
+    /// It only ran for a request, and its host has slept since. Like a guest that never ran, it is
+    /// started when it is requested or needed.
+    OffAfterRequest,
+}
+
+/// How the last run of a guest relates to its usual hours, which a request must not change.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum RunOrigin {
+    /// It was due back with its host when it started.
+    DueBack,
+    /// It would be off without a request, which does not count as a start in PVE.
+    Request,
+    /// That request has ended, and `spot` has stopped the guest for the sleep of its host.
+    EndedRequest,
 }
 
 /// Where a person or another program last put a guest.
@@ -73,9 +88,17 @@ pub struct EarlierRun {
 pub struct StopRequest {
     pub by: String,
     pub since: Timestamp,
+    /// The guest was due back before it was requested, so it returns with the next window.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub returns: bool,
 }
 
 impl StopRequest {
+    /// Whether a shutdown that ends `at` this time may be its work.
+    pub fn explains_stop(&self, at: Timestamp) -> bool {
+        at < self.expires() + LATE_STOP_WITHIN
+    }
+
     /// When it is given up if the shutdown has not begun. A later one would surprise the user.
     pub fn expires(&self) -> Timestamp {
         self.since + STOP_REQUEST_LASTS
@@ -103,6 +126,9 @@ pub struct GuestRecord {
     /// `spot` began its last run because a person or a door asked for this very guest.
     #[serde(skip_serializing_if = "std::ops::Not::not")]
     pub started_on_request: bool,
+    /// `None`: it counts as started in PVE.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub run_origin: Option<RunOrigin>,
     /// The command that is to end its last run, or has ended it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub stop_request: Option<StopRequest>,
@@ -137,6 +163,20 @@ impl GuestRecord {
         self.stopped().is_some()
     }
 
+    /// Whether it would be off without a request, and is not due back after that.
+    pub fn is_only_requested(&self) -> bool {
+        matches!(self.run_origin, Some(RunOrigin::Request | RunOrigin::EndedRequest))
+    }
+
+    pub fn is_off_after_request(&self) -> bool {
+        self.last.as_ref().is_some_and(|last| last.what == GuestState::OffAfterRequest)
+    }
+
+    /// The `spot down --guest` that has stopped it until its usual hours.
+    pub fn stopped_by_command(&self) -> Option<&StopRequest> {
+        self.stop_request.as_ref().filter(|stop| stop.returns && self.should_run())
+    }
+
     /// The command for which it is to be shut down now. As in PVE, that is tried only once.
     pub fn pending_stop(&self, now: Timestamp) -> Option<&StopRequest> {
         let is_open = self.runs().is_some() && !self.failures.contains_key(&AttemptKind::Guest);
@@ -153,7 +193,7 @@ impl GuestRecord {
         let last = self.last.as_ref()?;
         match &last.what {
             GuestState::Stopped { how, .. } => Some((last, *how)),
-            GuestState::Runs | GuestState::Off => None,
+            GuestState::Runs | GuestState::Off | GuestState::OffAfterRequest => None,
         }
     }
 
@@ -215,17 +255,33 @@ impl GuestRecord {
         self.failures.insert(tried, failure);
     }
 
+    /// Its host has gone off, so the sleep for which it was stopped can no longer be called off.
+    pub(super) fn end_requested_run(&mut self) {
+        self.run_origin = None;
+        self.not_moved = None;
+        if let Some(last) = &mut self.last {
+            last.what = GuestState::OffAfterRequest;
+        }
+    }
+
     /// It started or stopped, so earlier failures no longer count.
     pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
         // A guest whose host goes down before the shutdown that a person asked for stays off too.
         let is_meant = what != GuestState::Runs && self.pending_stop(at).is_some();
-        let what = if is_meant { GuestState::Off } else { what };
-        if self.runs().is_none() || matches!(what, GuestState::Stopped { .. }) {
+        let is_by_spot =
+            matches!(what, GuestState::Stopped { how, .. } if how != StopCause::WithHost);
+        let stop = self.stop_request.as_ref().filter(|stop| stop.explains_stop(at));
+        let returns = stop.is_some_and(|stop| stop.returns) && (is_meant || is_by_spot);
+        let what = if is_meant && !returns { GuestState::Off } else { what };
+        if self.runs().is_none() || (matches!(what, GuestState::Stopped { .. }) && !returns) {
             self.stop_request = None;
+        }
+        if what == GuestState::Off {
+            self.run_origin = None;
         }
         self.earlier_run = match what {
             GuestState::Runs => self.earlier_run,
-            GuestState::Stopped { .. } => None,
+            GuestState::Stopped { .. } | GuestState::OffAfterRequest => None,
             GuestState::Off => self.run_began().map(|(began, started_manually)| EarlierRun {
                 began,
                 started_manually,

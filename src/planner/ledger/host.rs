@@ -103,7 +103,7 @@ impl Lease {
     /// The entry that ends this lease; `ended_by` is set if a user other than its holder ended it.
     pub fn ended(&self, host: &HostName, why: String, ended_by: Option<String>) -> Entry {
         let (host, by, guest) = (host.clone(), Some(self.by.clone()), self.guest);
-        Entry::LeaseEnded { host, why, by, guest, ended_by }
+        Entry::LeaseEnded { host, why, by, guest, ended_by, undone: false }
     }
 
     /// The entry that ends it as a booking.

@@ -235,7 +235,17 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
         // A host had one lease, and each new one replaced it.
         Entry::LeaseOrPause { host, .. } => {
             let (host, why) = (host.clone(), "a newer lease replaced it".to_owned());
-            vec![Entry::LeaseEnded { host, why, by: None, guest: None, ended_by: None }, entry]
+            vec![
+                Entry::LeaseEnded {
+                    host,
+                    why,
+                    by: None,
+                    guest: None,
+                    ended_by: None,
+                    undone: false,
+                },
+                entry,
+            ]
         }
         Entry::LeaseFollowed { guest, from, to } => {
             let leases = &ledger.host(from).leases;
@@ -243,8 +253,14 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
                 return Vec::new();
             };
             let (host, why) = (from.clone(), phrase!(CAUSES, "done/runs", guest, host = to));
-            let ended =
-                Entry::LeaseEnded { host, why, by: None, guest: Some(*guest), ended_by: None };
+            let ended = Entry::LeaseEnded {
+                host,
+                why,
+                by: None,
+                guest: Some(*guest),
+                ended_by: None,
+                undone: false,
+            };
             vec![ended, grant(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]
         }
         Entry::GuestAsked { guest, host, until, by, .. } => {

@@ -508,6 +508,14 @@ impl fmt::Display for Entry {
             Entry::GuestNameDecided { guest, means: None } => format!(
                 "rules and doors that use the name of guest {guest} now apply to this guest"
             ),
+            Entry::GuestStopped { guest, host, how, stays_off: true, .. } => {
+                let stopped =
+                    if *how == StopCause::Hibernated { "hibernated" } else { "shut down" };
+                format!(
+                    "guest {guest} {stopped} on {host}; it stays off, because it only ran for a \
+                     request"
+                )
+            }
             Entry::GuestStopped { guest, host, how, not_moved: Some(why), .. } => {
                 if *how == StopCause::Hibernated {
                     format!(

@@ -60,6 +60,7 @@ fn ended(by: &str, guest: Option<Vmid>) -> Entry {
         by: Some(by.into()),
         guest,
         ended_by: None,
+        undone: false,
     }
 }
 
@@ -99,7 +100,14 @@ fn leases_are_counted_by_holder_and_end_separately() {
     assert_eq!(without(ended("by hand", None)), [anna, for_guest, bert]);
     let why = String::new();
     assert_eq!(
-        without(Entry::LeaseEnded { host: host3(), why, by: None, guest: None, ended_by: None }),
+        without(Entry::LeaseEnded {
+            host: host3(),
+            why,
+            by: None,
+            guest: None,
+            ended_by: None,
+            undone: false
+        }),
         []
     );
 }
@@ -143,7 +151,15 @@ fn an_outage_ends_only_the_leases_of_hosts_that_came_up_with_it() {
 fn only_guests_that_ran_when_their_host_stopped_are_started_again() {
     let parked = |how| {
         let (kind, host, beside) = (GuestKind::Vm, host3(), BTreeSet::new());
-        Entry::GuestStopped { guest: GUEST, kind, host, how, beside, not_moved: None }
+        Entry::GuestStopped {
+            guest: GUEST,
+            kind,
+            host,
+            how,
+            beside,
+            not_moved: None,
+            stays_off: false,
+        }
     };
     let off = Entry::GuestLeftAlone { guest: GUEST, why: String::new() };
     let table = [

@@ -54,7 +54,7 @@ impl Bearer {
             Some(GuestState::Runs) => Service::Running,
             Some(GuestState::Stopped { .. }) => Service::Interrupted,
             None if is_seen_running => Service::Running,
-            Some(GuestState::Off) | None => Service::Off,
+            Some(GuestState::Off | GuestState::OffAfterRequest) | None => Service::Off,
         };
         Bearer { vmid, claim, service }
     }

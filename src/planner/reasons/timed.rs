@@ -10,8 +10,9 @@ use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
 use super::in_use::keeps_running;
-use super::lease::for_guest;
+use super::lease::{active, for_guest};
 use super::originals::original_of;
+use super::pause::condition_counts_since;
 use crate::ledger::{LeaseOrigin, NOTICE_BEFORE_SLEEP};
 
 /// A guest that is first seen this soon after a policy came into force ran before it.
@@ -44,9 +45,28 @@ fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
 /// Whether a stopped guest is to be started: it ran until its host went down or `spot` stopped it,
 /// or a window of its own has opened since it stopped.
 pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let is_due = guest.record.should_run()
+    let is_due = (guest.record.should_run() && !awaits_next_window(facts, guest))
         || (has_window_opened_since_last_event(facts, guest) && guest.record.runs().is_none());
     is_due && down(facts, guest).is_none() && original_of(facts, guest).is_none()
+}
+
+/// Whether `spot down --guest` has stopped a guest that is due back, and its host is still on for
+/// what it was on for then.
+fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let Some(stop) = guest.record.stopped_by_command() else { return false };
+    let host = &guest.host;
+    let windows = facts.open(host).iter().filter(|window| !window.for_backups);
+    let leases =
+        active(facts, host).filter(|lease| lease.brings_guests() || lease.origin.is_manual());
+    let beginnings = windows
+        .map(|window| window.opening.opens)
+        .chain(leases.map(|lease| lease.since))
+        .chain(condition_counts_since(facts, host));
+    let record = facts.ledger.host(host);
+    match beginnings.max() {
+        Some(newest) => newest <= stop.since,
+        None => record.member && record.came_up <= Some(stop.since),
+    }
 }
 
 /// Whether a window of its own is open, and the guest has neither started nor stopped in it.

@@ -8,6 +8,7 @@
 use spot_messages::{Text, list, text};
 use spot_model::request::Request;
 use spot_model::{GuestFacts, HostName, ObservedGuest, RunState, TaskKind, Vmid};
+use spot_planner::ledger::LeaseOrigin;
 use spot_planner::plan::outlasts_lease;
 use spot_planner::reasons::obstacle::migration_method;
 use spot_planner::reasons::{Blocker, Guest};
@@ -31,8 +32,36 @@ impl CommandContext<'_> {
         let mut granted = self.up_guest(vmid, lease_request)?;
         let host = self.goal(vmid, self.seen_guest(vmid)?)?.host;
         let afterwards = self.facts().and_then(|facts| outlasts_lease(&facts, vmid, &host));
+        let afterwards = afterwards.or_else(|| self.usual_hours(vmid, &host, lease_request));
         granted.sentences.extend(afterwards.map(Text::from));
         Ok(granted)
+    }
+
+    /// What a request with an end means for the later windows of a host that sleeps.
+    fn usual_hours(
+        &self,
+        vmid: Vmid,
+        host: &HostName,
+        lease_request: &LeaseRequest<'_>,
+    ) -> Option<String> {
+        let facts = self.facts()?;
+        let guest = facts.guest(vmid)?;
+        let follows_host =
+            !facts.is_always_on(host) && !guest.has_schedule() && !guest.preemptible();
+        if lease_request.origin != LeaseOrigin::Requested || !follows_host {
+            return None;
+        }
+        let has_open_request = self
+            .ledger
+            .leases()
+            .any(|(_, lease)| lease.guest == Some(vmid) && lease.origin != LeaseOrigin::Requested);
+        let is_in_service = guest.record.runs().is_some() || guest.record.should_run();
+        if has_open_request || (is_in_service && !guest.record.is_only_requested()) {
+            return Some(format!("guest {vmid} keeps its usual hours after that"));
+        }
+        Some(format!(
+            "if spot then stops guest {vmid} because {host} sleeps, it stays off, as it was before"
+        ))
     }
 
     pub(super) fn up_guest(

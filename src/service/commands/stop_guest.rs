@@ -2,7 +2,7 @@
 
 use spot_messages::{Text, list, text};
 use spot_model::{Here, Vmid};
-use spot_planner::ledger::{Entry, Lease, LeaseOrigin};
+use spot_planner::ledger::{Entry, Lease, LeaseOrigin, RunOrigin};
 use spot_planner::reasons::activity::use_state;
 use spot_planner::reasons::{Facts, Guest};
 use spot_policy::Qnetd;
@@ -32,10 +32,7 @@ impl CommandContext<'_> {
         let mut granted = if runs {
             self.unfrozen(host)?;
             self.may_stop(&facts, guest, by)?;
-            let entry =
-                Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned() };
-            let sentence = format!("guest {vmid} will be shut down on {host}, and then stays off");
-            Accepted::one(entry, sentence.into()).followed(stop_id(vmid))
+            shut_down(&facts, guest, by).followed(stop_id(vmid))
         } else {
             Accepted::said(format!("guest {vmid} is not running").into())
         };
@@ -107,4 +104,25 @@ impl CommandContext<'_> {
         };
         Err(CommandReply::Refused { sentence, remedy })
     }
+}
+
+/// Shuts the guest down, and says when it runs again. It keeps the hours that it had before.
+fn shut_down(facts: &Facts<'_>, guest: Guest<'_>, by: &str) -> Accepted {
+    let (vmid, host) = (guest.vmid, &guest.host);
+    let returns = guest.record.run_origin == Some(RunOrigin::DueBack)
+        && !guest.has_schedule()
+        && !facts.is_always_on(host);
+    let afterwards = if returns {
+        format!("runs again in the next window of {host}, or when you next ask for {host}")
+    } else if guest.has_schedule() {
+        "runs again in its next window".to_owned()
+    } else {
+        "then stays off".to_owned()
+    };
+    let entry =
+        Entry::GuestStopRequested { guest: vmid, host: host.clone(), by: by.to_owned(), returns };
+    Accepted::one(
+        entry,
+        format!("guest {vmid} will be shut down on {host}, and {afterwards}").into(),
+    )
 }

@@ -84,12 +84,16 @@ impl CommandContext<'_> {
         leases.chain([lease]).cloned().collect()
     }
 
-    /// Ends these leases and no others. An entry ends all leases of a holder for one guest, so the
+    /// Takes these leases back, and no others. An entry ends all leases of a holder for one guest, so the
     /// holder's other ones are granted again.
     pub(super) fn end_only(&self, host: &HostName, leases: &[Lease], by: &str) -> Accepted {
         let mut granted = Accepted::default();
         for lease in leases {
-            granted.entries.push(self.end_lease(host, lease, by));
+            let mut entry = self.end_lease(host, lease, by);
+            if let Entry::LeaseEnded { undone, .. } = &mut entry {
+                *undone = true;
+            }
+            granted.entries.push(entry);
             let ended = text!(REPLIES, "others/end", leases = describe_lease(host, lease, by));
             if lease.by == by {
                 granted.sentences.push(ended);

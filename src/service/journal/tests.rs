@@ -51,6 +51,7 @@ fn story(round: u64) -> Vec<Vec<Entry>> {
                 by: None,
                 guest: None,
                 ended_by: None,
+                undone: false,
             },
             Entry::Unfrozen { host: "host2".into(), by: "anna".into() },
         ],

@@ -145,6 +145,7 @@ fn bundle_with(names: Anonymiser) -> (Bundle, String) {
             how: StopCause::Hibernated,
             beside: std::collections::BTreeSet::new(),
             not_moved: None,
+            stays_off: false,
         },
         Entry::BackupJobs {
             jobs: vec![BackupJob {

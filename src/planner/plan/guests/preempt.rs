@@ -52,7 +52,7 @@ fn takes_batch_work(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 fn may_start_again(ctx: &PlanContext<'_>, vmid: Vmid) -> bool {
     ctx.ledger.since_boot(vmid).is_none_or(|last| match last.what {
         GuestState::Off => false,
-        GuestState::Runs => true,
+        GuestState::Runs | GuestState::OffAfterRequest => true,
         GuestState::Stopped { .. } => !ctx.replan_if_future(last.at + PAUSE_AFTER_PREEMPTION),
     })
 }

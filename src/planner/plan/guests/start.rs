@@ -94,7 +94,9 @@ fn requesting_host<'c>(ctx: &'c PlanContext<'_>, guest: Guest<'_>) -> Option<&'c
     let stopped_at = guest.record.last.as_ref().map(|last| last.at);
     ctx.desired.keys().find(|host| {
         ctx.reasons(host).iter().any(|reason| {
-            let still_stands = Some(reason.since) > stopped_at || guest.record.should_run();
+            let still_stands = Some(reason.since) > stopped_at
+                || guest.record.should_run()
+                || guest.record.is_off_after_request();
             reason.guests == GuestScope::Only(guest.vmid) && still_stands
         })
     })

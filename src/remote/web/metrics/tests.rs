@@ -104,6 +104,7 @@ fn eventful() -> (Arc<Published>, ProcessCounters) {
             how: StopCause::Hibernated,
             beside: std::collections::BTreeSet::new(),
             not_moved: None,
+            stays_off: false,
         },
         Entry::Refused {
             request: spot_model::request::Request::PowerOff { host: name() },

@@ -401,7 +401,10 @@ fn a_command_that_no_longer_stands_tells_who_ended_it() {
     home.desired().reasons.clear();
     let (by, why) = (Some("anna".into()), "bert ended it".into());
     let ended_by = Some("bert".into());
-    home.happened(5, &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by }]);
+    home.happened(
+        5,
+        &[Entry::LeaseEnded { host: host3(), why, by, guest: None, ended_by, undone: false }],
+    );
     let ended = home.one(5, HostState::Off);
     assert_eq!(ended.state, CommandState::Cancelled);
     assert!(ended.sentence.ends_with("bert ended it"), "{ended:#?}");

@@ -1,0 +1,96 @@
+//! Whether a guest is due back with its host after a request: only if it was before.
+//!
+//! A request without an end counts as a start in PVE, and so does a door or a knock. Such a request
+//! can still be undone, so it counts only once it has ended in another way.
+
+use jiff::Timestamp;
+use spot_model::operation::OperationEvent;
+use spot_model::request::Request;
+use spot_model::{HostName, Vmid};
+
+use crate::ledger::{Effect, Entry, Lease, LeaseOrigin, Ledger, RunOrigin, StopCause, Wants};
+use crate::reasons::{Facts, lease, outage};
+
+/// Whether a guest that `spot` stops now for the power-off of `host` is not due back. A drain, an
+/// outage and a test wake restore all that ran.
+pub(super) fn stays_off_after_sleep(facts: &Facts<'_>, guest: Vmid, host: &HostName) -> bool {
+    facts.ledger.guest(guest).is_only_requested()
+        && lease::for_guest(facts, guest).next().is_none()
+        && facts.ledger.host(host).drained().is_none()
+        && !facts.ledger.test_wakes.contains_key(host)
+        && outage::affecting(facts, host, None).is_none()
+}
+
+#[expect(clippy::wildcard_enum_match_arm, reason = "no other entry concerns the usual hours")]
+pub(super) fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
+    let (guest, origin) = match entry {
+        // The request may be undone before the guest is seen to run.
+        Entry::Progress {
+            event: OperationEvent::Intended { request: Request::StartGuest { guest, .. }, .. },
+            ..
+        } => (*guest, origin_of_start(ledger, at, *guest)),
+        Entry::GuestRunning { guest, by_others: true, .. } => (*guest, None),
+        Entry::GuestRunning { guest, .. } if ledger.guest(*guest).is_only_requested() => {
+            (*guest, Some(RunOrigin::Request))
+        }
+        Entry::GuestRunning { guest, .. } => (*guest, origin_of_start(ledger, at, *guest)),
+        Entry::LeaseOrPause { wants: Wants::On, guest: Some(guest), origin, .. }
+            if is_a_use(*origin) && ledger.guest(*guest).is_only_requested() =>
+        {
+            (*guest, None)
+        }
+        Entry::LeaseEnded { host, by, guest: Some(guest), undone: false, .. }
+            if ledger.guest(*guest).is_only_requested()
+                && has_open_request(ledger, host, by.as_deref(), *guest) =>
+        {
+            (*guest, None)
+        }
+        Entry::HostLeft { host, .. } => return guests_left_behind(ledger, host),
+        _others => return Vec::new(),
+    };
+    let has_changed = origin != ledger.guest(guest).run_origin;
+    Vec::from_iter(has_changed.then_some(Effect::RunOrigin(guest, origin)))
+}
+
+/// The origin of the run that begins now. One that was only interrupted keeps its origin.
+fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOrigin> {
+    let record = ledger.guest(guest);
+    let is_request = |lease: &&Lease| {
+        let lasts = lease.until.is_none_or(|until| at < until);
+        lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && lasts
+    };
+    let requests = Vec::from_iter(ledger.leases().map(|(_, lease)| lease).filter(is_request));
+    if record.runs().is_some() {
+        return record.run_origin;
+    }
+    let Some((stop, cause)) = record.stopped() else {
+        let is_used = requests.iter().any(|request| is_a_use(request.origin));
+        return (!requests.is_empty() && !is_used).then_some(RunOrigin::Request);
+    };
+    let was_interrupted = cause == StopCause::WithHost
+        || record.is_only_requested()
+        || (record.started_on_request && requests.iter().any(|request| request.since < stop.at));
+    if was_interrupted { record.run_origin } else { Some(RunOrigin::DueBack) }
+}
+
+fn is_a_use(origin: LeaseOrigin) -> bool {
+    matches!(origin, LeaseOrigin::Knock | LeaseOrigin::Door)
+}
+
+/// Whether `holder`, or anybody, has asked for the guest without naming an end.
+fn has_open_request(ledger: &Ledger, host: &HostName, holder: Option<&str>, guest: Vmid) -> bool {
+    ledger.host(host).leases.iter().any(|lease| {
+        lease.origin == LeaseOrigin::RequestedWithoutLength
+            && lease.guest == Some(guest)
+            && holder.is_none_or(|holder| lease.by == holder)
+    })
+}
+
+/// The guests that were stopped for this sleep of `host` after their requests had ended.
+fn guests_left_behind(ledger: &Ledger, host: &HostName) -> Vec<Effect> {
+    let left = ledger.guests.iter().filter(|(_, record)| {
+        record.run_origin == Some(RunOrigin::EndedRequest)
+            && record.stopped().is_some_and(|(stop, _)| stop.host == *host)
+    });
+    left.map(|(guest, _)| Effect::OffAfterRequest(*guest)).collect()
+}
