@@ -214,7 +214,12 @@ pub(super) fn guests(
         let left_off =
             last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
         let there = |asked: &GuestLeaseView| uses && asked.host == guest.host;
-        let asked = asked_for.get(vmid).and_then(|vmid| GuestLeaseView::of(leases(), *vmid));
+        // The lease of a guest that a person has stopped since starts it no more.
+        let may_start_it = |(_, lease): &(&HostName, &Lease)| {
+            ledger.guest(*vmid).shut_since(lease.since).is_none()
+        };
+        let asked = asked_for.get(vmid);
+        let asked = asked.and_then(|vmid| GuestLeaseView::of(leases().filter(may_start_it), *vmid));
         let asked = asked.filter(|asked| !there(asked));
         let listed = uses || put_away.is_some() || asked.is_some() || left_off.is_some();
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
