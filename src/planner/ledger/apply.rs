@@ -227,6 +227,7 @@ impl Ledger {
                 record.brought_up = None;
                 record.failures.remove(&AttemptKind::Guest);
                 record.failures.remove(&AttemptKind::Stop);
+                self.forget_replaced_leases(*guest);
             }
             Entry::GuestGone { guest } => {
                 self.guests.remove(guest);
@@ -234,10 +235,8 @@ impl Ledger {
                 for record in self.hosts.values_mut() {
                     record.leases.retain(is_for_another);
                     record.bookings.retain(is_for_another);
-                    for replaced in record.undo_log.records_mut() {
-                        replaced.leases.retain(is_for_another);
-                    }
                 }
+                self.forget_replaced_leases(*guest);
             }
             Entry::GuestKnown { guest, name, memory_bytes } => {
                 let record = self.guest_mut(*guest);
@@ -402,6 +401,13 @@ impl Ledger {
             Effect::MovedUnharmed(guest, to) => drop(self.guest_mut(guest).harms.remove(&to)),
             Effect::Begun(job, due) => self.backups.begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
+        }
+    }
+
+    /// No undo brings back a lease for a guest that was deleted, or stopped on request.
+    fn forget_replaced_leases(&mut self, guest: Vmid) {
+        for replaced in self.hosts.values_mut().flat_map(|record| record.undo_log.records_mut()) {
+            replaced.leases.retain(|lease| lease.guest != Some(guest));
         }
     }
 

@@ -54,10 +54,19 @@ impl LeaseTally {
     }
 
     pub(super) fn apply(&mut self, entry: &Entry) {
-        if let Entry::LeaseOrPause { host, wants: Wants::On, by, guest, until, .. } = entry {
+        if let Entry::LeaseOrPause {
+            host,
+            wants: Wants::On,
+            by,
+            guest,
+            until,
+            restored_since,
+            ..
+        } = entry
+        {
             let claims = self.0.entry(host.clone()).or_default();
             // A manual shutdown has ended the holder's earlier claim.
-            let shut = claims.contains_key(SHUT);
+            let shut = claims.contains_key(SHUT) && restored_since.is_none();
             let held = claims.entry(key(by, *guest)).or_insert(*until);
             let longest = held.zip(*until).map(|(held, until)| held.max(until));
             *held = if shut { *until } else { longest };

@@ -33,7 +33,12 @@ impl CommandContext<'_> {
             return Err(CommandReply::Confirm { sentence });
         }
         let spares_others = leave_others && !others.is_empty();
-        let is_ended = |lease: &Lease| !(spares_others && others.contains(lease));
+        // An entry ends all leases of a holder for one guest, so even one that has run out is spared.
+        let is_ended = |lease: &Lease| {
+            let has_its_holder =
+                |other: &Lease| (&other.by, other.guest) == (&lease.by, lease.guest);
+            !(spares_others && others.iter().any(has_its_holder))
+        };
         let arriving = self.arriving_leases(name).map(|(_, lease)| lease);
         let leases = self.ledger.host(name).leases.iter().chain(arriving);
         let mut granted = Accepted::default();
@@ -144,7 +149,12 @@ impl CommandContext<'_> {
         let off_until = until.or(opens).or(bookings.iter().map(|booked| booked.since).min());
         for booked in bookings.iter().filter(|booked| Some(booked.since) <= off_until) {
             let from = format!("{:.0}", booked.since);
-            sentences.push(text!(REPLIES, "down/booked", by = booked.by, from, host));
+            sentences.push(if self.ledger.host(host).drained().is_some() {
+                format!("the booking by {} from {from} waits while {host} is drained", booked.by)
+                    .into()
+            } else {
+                text!(REPLIES, "down/booked", by = booked.by, from, host)
+            });
         }
         if self.seen.is_member(host) && !self.seen.clock_is_trusted() {
             sentences

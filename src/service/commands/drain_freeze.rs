@@ -111,11 +111,40 @@ impl CommandContext<'_> {
             }
             granted.sentences.dedup();
             // The host is back in service, so a `spot down` for the same work ends too.
-            granted.add(self.end_pauses(name, by, |pause| pause.asked() && may_end(pause)));
+            let ends = |pause: &Pause| pause.asked() && may_end(pause);
+            granted.add(self.end_pauses(name, by, ends));
+            if !record.pauses.is_empty() && record.pauses.iter().all(ends) {
+                granted.sentences.push(text!(REPLIES, "release/pause", host = name));
+            }
             return Ok(granted);
         }
         self.known_host(name)?;
         Ok(Accepted::said(Text::from(format!("{name} is not drained"))))
+    }
+
+    /// Ends the drain of `by`. If somebody else has drained the host too, it stays drained.
+    pub(super) fn end_own_drain(
+        &self,
+        host: &HostName,
+        by: &str,
+        may_end: impl Fn(&Pause) -> bool,
+    ) -> Result<Accepted, CommandReply> {
+        let drains = self.ledger.host(host).drain_commands();
+        if drains.iter().all(|drain| drain.by == by) {
+            return self.undrain(host, by, may_end);
+        }
+        let mut granted = Accepted::default();
+        for drain in drains {
+            let described = Instruction::Drain(drain.clone()).describe(host, by);
+            if drain.by == by {
+                let only = Some(drain.number);
+                let ended = Entry::DrainReleased { host: host.clone(), by: by.to_owned(), only };
+                granted.add(Accepted::one(ended, text!(REPLIES, "others/end", leases = described)));
+            } else {
+                granted.sentences.push(format!("{described} still applies").into());
+            }
+        }
+        Ok(granted)
     }
 
     pub(super) fn freeze(&self, name: &HostName, by: &str) -> Result<Accepted, CommandReply> {

@@ -61,7 +61,7 @@ impl CommandContext<'_> {
             | JobStep::CheckReboot(host)
             | JobStep::CheckApi(host)
             | JobStep::CheckGuests { host, .. } => Err(refused!("job/unchecked", host)),
-            JobStep::Undrain(host) => self.undrain(&host, asker.by, |_| false),
+            JobStep::Undrain(host) => self.end_own_drain(&host, asker.by, |_| false),
         }
     }
 

@@ -25,10 +25,17 @@ impl CommandContext<'_> {
         let record = self.ledger.host(host);
         let by = asker.by;
         let may_end_pause = |pause: &Pause| scope == ReleaseScope::All || pause.is_of(by);
-        if record.drained().is_some_and(|drain| scope == ReleaseScope::All || drain.by == by) {
+        if record.drained().is_some() && scope == ReleaseScope::All {
             return self.undrain(host, by, may_end_pause);
         }
+        if record.drain_commands().iter().any(|drain| drain.by == by) {
+            return self.end_own_drain(host, by, may_end_pause);
+        }
         let mut granted = self.end_pauses(host, by, may_end_pause);
+        let is_resumed = !record.pauses.is_empty() && record.pauses.iter().all(may_end_pause);
+        if is_resumed && record.drained().is_none() {
+            granted.sentences.push(text!(REPLIES, "release/pause", host));
+        }
         if record.manual_shutdown().is_some() && scope == ReleaseScope::All {
             granted.add(self.end_manual_shutdown(host, by));
             granted.sentences.dedup();
@@ -38,8 +45,11 @@ impl CommandContext<'_> {
             granted.add(self.cancel_test_wake(host, by));
         }
         for lease in record.leases.iter().filter(|lease| lease.by == by) {
-            let ended = text!(REPLIES, "others/end", leases = describe_lease(host, lease, by));
-            granted.add(Accepted::one(self.end_lease(host, lease, by), ended));
+            granted.entries.push(self.end_lease(host, lease, by));
+        }
+        for lease in self.unexpired_leases(host).filter(|lease| lease.by == by) {
+            let lease = describe_lease(host, lease, by);
+            granted.sentences.push(text!(REPLIES, "others/end", leases = lease));
         }
         if granted.entries.is_empty() && scope == (ReleaseScope::Own { repeatable: true }) {
             self.known_host(host)?;
@@ -87,9 +97,6 @@ impl CommandContext<'_> {
             } else {
                 format!("{described} still applies").into()
             });
-        }
-        if record.pauses.iter().all(ends) {
-            granted.sentences.push(text!(REPLIES, "release/pause", host));
         }
         granted
     }

@@ -17,7 +17,7 @@ impl CommandContext<'_> {
     ) -> Result<Accepted, CommandReply> {
         let all = self.instructions(host, asker.by);
         let own = all.iter().rfind(|instruction| instruction.is_of(asker.by));
-        let of_others = if asker.confirmed { all.last() } else { self.pending_down(host, &all) };
+        let of_others = self.pending_down(host, &all).or(all.last().filter(|_| asker.confirmed));
         let Some(latest) = own.or(of_others) else {
             return Err(self.nothing_to_end(host, asker.by));
         };

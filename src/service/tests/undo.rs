@@ -117,3 +117,31 @@ async fn an_old_page_ends_no_newer_instruction() {
     assert!(reply.starts_with("refused: nothing was done"), "{reply}");
     assert_eq!(home.holders(), ["bert", "carl"]);
 }
+
+#[tokio::test]
+async fn a_down_that_spares_others_spares_a_holder_with_a_lease_that_has_run_out() {
+    let mut home = with_host3_on().await;
+    home.ask_by("bert", up_for(1), false).await;
+    home.later(HOUR + 60).await;
+    home.ask(down("host3").leaving_others().unwrap()).await;
+    assert!(home.holders().contains(&"bert"));
+}
+
+#[tokio::test]
+async fn a_confirmation_does_not_change_what_is_undone() {
+    let mut home = with_host3_on().await;
+    home.ask_as(down("host3"), true).await;
+    home.ask_by("carl", up_for(1), false).await;
+    home.ask_by("dora", undo(), true).await;
+    assert_eq!(home.holders(), ["carl", "bert"]);
+    assert!(home.host3().pauses.is_empty());
+}
+
+#[tokio::test]
+async fn a_token_ends_only_its_own_drain() {
+    let mut home = with_host3_on().await;
+    home.ask_as(drain("host3"), true).await;
+    home.ask_by("carl", drain("host3"), true).await;
+    home.ask(Command::ReleaseOwn { host: "host3".into(), repeatable: true }).await;
+    assert_eq!(home.host3().drained().map(|drain| drain.by.as_str()), Some("carl"));
+}

@@ -143,8 +143,12 @@ impl RollingDrain<'_> {
             // next host refuses it, that shows in its own turn.
             self.submit(self.lease_of(vec![host.clone(), next.clone()]), false).await?;
         }
-        self.job.take_step(JobStep::Undrain(host.clone())).await?;
-        remark(&text!(REPLIES, "undrain", host));
+        // The host stays drained if somebody else has drained it too.
+        match self.job.submit(JobStep::Undrain(host.clone()), true).await? {
+            CommandReply::Accepted { sentences, .. } => sentences.iter().for_each(remark),
+            CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
+            other => return Err(unexpected(&other)),
+        }
         Ok(())
     }
 
