@@ -25,6 +25,15 @@ pub(super) fn may_be_running(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         && matches!(ctx.ledger.host(host).presence(), Presence::On | Presence::Unseen)
 }
 
+/// Whether a standalone host counts as lost only because PVE does not answer there. It may run on,
+/// unless the power has failed since.
+pub(super) fn is_only_silent(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let is_standalone = ctx.seen.standalone.as_ref().is_some_and(|only| only.host == *host);
+    let lost =
+        ctx.ledger.host(host).off.filter(|off| off.by == LeaveCause::Vanished && !off.in_order);
+    is_standalone && lost.is_some_and(|lost| !outage::power_returned_after(ctx, lost.at))
+}
+
 /// Asks a host that may be running whether PVE answers there, if only with an error.
 pub(super) fn ask_whether_up(ctx: &PlanContext<'_>, host: &HostName) {
     if may_be_running(ctx, host)

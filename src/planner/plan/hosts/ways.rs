@@ -17,7 +17,7 @@ use spot_model::request::{Request, WakeStep};
 use spot_model::{HostName, Observation, PACKET, PowerDeviceKind, Question};
 use spot_policy::{Host, Policy};
 
-use super::silent::may_be_running;
+use super::silent::{is_only_silent, may_be_running};
 use crate::detect::SILENT_FOR;
 use crate::ledger::LeaveCause;
 use crate::plan::context::PlanContext;
@@ -86,7 +86,7 @@ pub fn may_begin(ctx: &PlanContext<'_>, host: &HostName) -> PlanResult {
 /// The ways that a wake of `host` tries, in their order.
 fn in_order<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Vec<&'a String> {
     let mut ways = usable(ctx, host);
-    if may_be_running(ctx, host) {
+    if may_be_running(ctx, host) || is_only_silent(ctx, host) {
         ways.retain(|way| !is_button(ctx, way));
     }
     ways.sort_by_key(|way| !untested(ctx, host, way));
