@@ -24,6 +24,8 @@ use spot_planner::reasons::Blocked;
 pub use spot_planner::status::{AlertKind, Severity};
 use spot_planner::status::{BlockView, HostView, NOTHING, PolicyView, Problem, ReasonView, Status};
 
+/// How often the warnings that are still open are named.
+pub const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
 /// The name of each kind.
 pub const KINDS: [(&str, AlertKind); 6] = [
     ("quorum", AlertKind::Quorum),

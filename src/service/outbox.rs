@@ -12,6 +12,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::ops::RangeInclusive;
 use std::time::Duration;
 
+use super::alerts::REMINDER_INTERVAL;
 use super::alerts::{Alert, AlertKey, AlertKind, AlertTopic, Severity, UNDONE_WITHIN, events};
 use super::problems::{SETTLED, TAKEN_ALONG};
 use jiff::Timestamp;
@@ -22,8 +23,6 @@ use spot_messages::Text;
 use spot_messages::problems::AT_ONCE;
 use spot_planner::status::{Problem, Status};
 
-/// How often the warnings that are still open are named.
-pub(crate) const REMINDER_INTERVAL: Duration = Duration::from_hours(7 * 24);
 /// The most sentences in one notice; further ones are only counted.
 const SENTENCES: usize = 12;
 /// The most alerts that are tracked; a cluster with more faults has already been reported.

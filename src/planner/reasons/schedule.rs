@@ -13,7 +13,6 @@ use super::facts::Facts;
 use super::order::Wish;
 use super::pause::{pause_against, paused};
 use super::reason::{GuestScope, Reason, ReasonSource};
-use super::time_off::skips_rest_of;
 use crate::ledger::{HostRecord, SHORTEST_SLEEP};
 
 /// The assumed duration of a shutdown and of a boot until they have been measured.
@@ -41,6 +40,29 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
         Some(window(facts, host, &rule.name, next.filter(|next| next.opens <= soon)?))
     });
     all.flat_map(reasons).chain(prepared).collect()
+}
+
+/// Whether so little of a window is left after a time off that the host is not woken for it.
+pub fn is_too_short_a_rest(off_until: Timestamp, closes: Timestamp, min_on: Duration) -> bool {
+    closes < off_until + min_on
+}
+
+/// Whether a time off has left too little of `window` to wake `host` for it.
+fn skips_rest_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> bool {
+    let record = facts.ledger.host(host);
+    let (Some(settings), Some(closes)) = (facts.policy.host(host), window.opening.closes) else {
+        return false;
+    };
+    let bookings = record.off_bookings.iter().map(|booking| booking.until);
+    let pauses = record.pauses.iter().filter_map(|pause| pause.until);
+    let mut ends =
+        bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause);
+    !record.member
+        && ends.any(|end| {
+            window.opening.opens < end
+                && end <= facts.now
+                && is_too_short_a_rest(end, closes, settings.min_on)
+        })
 }
 
 fn window(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {

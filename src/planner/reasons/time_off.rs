@@ -8,7 +8,6 @@ use std::time::Duration;
 use jiff::civil::Time;
 use jiff::{Timestamp, ToSpan, Zoned};
 use spot_model::{BackupRun, BackupStage, HostName};
-use spot_policy::ScheduledWindow;
 
 use super::facts::Facts;
 use super::schedule::{boot_time, lead_of_servers};
@@ -17,33 +16,6 @@ const DAY_SECONDS: i64 = 24 * 3_600;
 /// A window that is open at midnight belongs to the evening before if it closes by this time.
 const NIGHT_ENDS: Time = Time::constant(6, 0, 0, 0);
 const MOMENT: Duration = Duration::from_nanos(1);
-
-/// Whether so little of a window is left after a time off that the host is not woken for it.
-pub fn is_too_short_a_rest(off_until: Timestamp, closes: Timestamp, min_on: Duration) -> bool {
-    closes < off_until + min_on
-}
-
-/// Whether a time off has left too little of `window` to wake `host` for it.
-pub(super) fn skips_rest_of(
-    facts: &Facts<'_>,
-    host: &HostName,
-    window: &ScheduledWindow<'_>,
-) -> bool {
-    let record = facts.ledger.host(host);
-    let (Some(settings), Some(closes)) = (facts.policy.host(host), window.opening.closes) else {
-        return false;
-    };
-    let bookings = record.off_bookings.iter().map(|booking| booking.until);
-    let pauses = record.pauses.iter().filter_map(|pause| pause.until);
-    let mut ends =
-        bookings.chain(pauses).chain(record.last_booked_off).chain(record.last_timed_pause);
-    !record.member
-        && ends.any(|end| {
-            window.opening.opens < end
-                && end <= facts.now
-                && is_too_short_a_rest(end, closes, settings.min_on)
-        })
-}
 
 /// A window for whose beginning a host will not be ready.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -121,7 +93,7 @@ pub fn end_of_whole_days(
     let evening_ends = open.map(|window| window.opening.closes.unwrap_or(Timestamp::MAX)).max();
     match (evening_ends, morning) {
         (Some(closes), Ok(morning)) if closes <= morning.min(needed_from) => closes,
-        _ => midnight,
+        (Some(_) | None, _) => midnight,
     }
 }
 

@@ -6,8 +6,7 @@ use spot_messages::BlockCode;
 use spot_planner::ledger::backup_results::LossKind;
 use spot_planner::ledger::{HostRecord, Ledger};
 
-use crate::alerts::{AlertKey, AlertTopic};
-use crate::outbox::REMINDER_INTERVAL;
+use crate::alerts::{AlertKey, AlertTopic, REMINDER_INTERVAL};
 
 /// The problems of such backups, which are no more than remarks.
 pub(super) fn intended(ledger: &Ledger, now: Timestamp) -> Vec<AlertKey> {

@@ -145,7 +145,9 @@ impl RollingDrain<'_> {
         }
         // The host stays drained if somebody else has drained it too.
         match self.job.submit(JobStep::Undrain(host.clone()), true).await? {
-            CommandReply::Accepted { sentences, .. } => sentences.iter().for_each(remark),
+            CommandReply::Accepted { sentences, .. } => {
+                sentences.iter().for_each(|said| remark(said))
+            }
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
             other => return Err(unexpected(&other)),
         }

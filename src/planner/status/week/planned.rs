@@ -17,7 +17,7 @@ use super::claims::{self, OnClaim, Wakes};
 use super::{WeekPeriod, cause};
 use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
 use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
-use crate::reasons::time_off::is_too_short_a_rest;
+use crate::reasons::schedule::is_too_short_a_rest;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use crate::status::{Agenda, HostView, Published, WindowView};
 
