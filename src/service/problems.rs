@@ -402,7 +402,11 @@ impl<S: Backend> Service<S> {
         }
         self.problems.unjudged = proof::unjudged(seen);
         self.problems.backup_results.clone_from(&self.store.ledger().backups.results);
-        self.problems.skipped_backups = skipped_backups::intended(self.store.ledger(), status.at);
+        self.problems.skipped_backups = skipped_backups::intended(
+            self.store.ledger(),
+            &self.problems.skipped_backups,
+            status.at,
+        );
         let tracked = self.problems.tracked.values();
         self.problems.unread_guests = tracked
             .filter_map(|tracked| proof::guest_with_unread_signal(&tracked.problem))

@@ -8,8 +8,9 @@ use spot_planner::ledger::{HostRecord, Ledger};
 
 use crate::alerts::{AlertKey, AlertTopic, REMINDER_INTERVAL};
 
-/// The problems of such backups, which are no more than remarks.
-pub(super) fn intended(ledger: &Ledger, now: Timestamp) -> Vec<AlertKey> {
+/// The problems of such backups, which are no more than remarks. Those of the `earlier` turn stay so
+/// until the job has a new problem, because the plan reports one for a turn after it has ended.
+pub(super) fn intended(ledger: &Ledger, earlier: &[AlertKey], now: Timestamp) -> Vec<AlertKey> {
     let skipped = ledger.backups.results.iter().filter_map(|(job, result)| {
         let loss = result.problem.as_ref().filter(|loss| loss.kind == LossKind::Skipped)?;
         if may_be_forgotten(ledger.host(&loss.host), now) {
@@ -22,7 +23,11 @@ pub(super) fn intended(ledger: &Ledger, now: Timestamp) -> Vec<AlertKey> {
             part: Some(job.clone()),
         })
     });
-    skipped.collect()
+    let has_ended = |key: &&AlertKey| {
+        let result = key.part.as_ref().and_then(|job| ledger.backups.results.get(job));
+        result.is_some_and(|result| result.problem.is_none())
+    };
+    skipped.chain(earlier.iter().filter(has_ended).cloned()).collect()
 }
 
 /// Whether a freeze or a pause without an end has lasted for a week. A drain has a reminder of its
