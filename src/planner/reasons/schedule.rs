@@ -126,8 +126,16 @@ pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Durat
     }
     let begun = facts.ledger.stopped_for_power_off(host).is_some();
     let sleep = if begun { off_and_on(record, settings) } else { shortest_sleep(record, settings) };
-    let until_backups = off_and_on(record, settings) + backup_needs::time_for_starts(facts, host);
-    sleep.max(until_backups).max(facts.lead(host))
+    sleep.max(sleep_before_backups(facts, host, settings)).max(facts.lead(host))
+}
+
+/// The time that a host needs to go off, and to be back with the guests that its backups need.
+pub(crate) fn sleep_before_backups(
+    facts: &Facts<'_>,
+    host: &HostName,
+    settings: &Host,
+) -> Duration {
+    off_and_on(facts.ledger.host(host), settings) + backup_needs::time_for_starts(facts, host)
 }
 
 /// A host does not begin to go off for less than this time.

@@ -8,7 +8,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_messages::phrase;
+use spot_messages::{BlockCode, phrase};
 use spot_model::{BackupRun, HostName, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::{Policy, Rule, stretches};
@@ -19,7 +19,7 @@ use crate::ledger::{NOTICE_BEFORE_SLEEP, OnKind};
 use crate::plan::{Ending, ForeseenStay, HostOutlook, TURN_LASTS, Trust, VoteOutlook};
 use crate::reasons::schedule::is_too_short_a_rest;
 use crate::status::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
-use crate::status::{Agenda, HostView, Published, WindowView};
+use crate::status::{Agenda, HostView, Published, StateCode, Status, WindowView};
 
 /// The time by which a host is woken ahead of a window is shown only if it is longer than this.
 const SHOWN_LEAD: Duration = Duration::from_mins(10);
@@ -126,6 +126,7 @@ impl<'p> Outlook<'p> {
                 ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
             }));
             outlook.stays.extend(blocked_sleep(host, status.at));
+            outlook.stays.extend(blocked_power_offs(host, status));
         }
         Some(Outlook::new(policy.as_deref()?, backups, &known, status.at, days))
     }
@@ -380,6 +381,20 @@ fn uncertain_windows(
         .take(STAYS_AT_MOST)
         .map(stay)
         .collect()
+}
+
+/// While no host at all is powered off, nobody knows whether this one sleeps when its reasons end.
+fn blocked_power_offs(host: &HostView, status: &Status) -> Option<ForeseenStay> {
+    let stops_all = |code: &BlockCode| code.blocks_all() || code.stops_all_power_offs();
+    let block = status.holds.iter().find(|block| stops_all(&block.code))?;
+    let end = host.reasons_end().filter(|end| block.end().is_none_or(|lifted| *end < lifted))?;
+    let stay = ForeseenStay::open(end, OnKind::Blocked, block.sentence.clone());
+    let latest_end = block.end().unwrap_or(stay.latest_end);
+    (host.state == StateCode::On).then_some(ForeseenStay {
+        latest_end,
+        lead: Some(Duration::ZERO),
+        ..stay
+    })
 }
 
 /// A host that should be off stays on for as long as something blocks its sleep.

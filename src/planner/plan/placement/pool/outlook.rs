@@ -21,7 +21,7 @@ use crate::plan::state::HostState;
 use crate::reasons::activity::use_state;
 use crate::reasons::in_use::{self, USUAL_WAIT_AT_MOST};
 use crate::reasons::load::UseState;
-use crate::reasons::schedule::shortest_sleep;
+use crate::reasons::schedule::{shortest_sleep, sleep_before_backups};
 use crate::reasons::storage::keeps_server_on;
 use crate::reasons::{Reason, ReasonSource, Wish, backup_needs, pause_against, paused, wake_card};
 
@@ -140,7 +140,8 @@ impl HostOutlook {
             may_be_broken,
             may_be_off_until: signal_ends,
             users: users(ctx, host),
-            shortest_sleep: shortest_sleep(record, settings),
+            shortest_sleep: shortest_sleep(record, settings)
+                .max(sleep_before_backups(ctx, host, settings)),
             ..outlook
         }
     }
