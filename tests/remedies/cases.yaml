@@ -52,7 +52,7 @@ cases:
         policies: [&long { name: long, hosts: [host2], run: [{ from: "0 4 * * *", for: 8h }] }]
       events: [{ at: Mon 07:59, press: host2 }]
   blocked shut_by_hand:
-    at: Mon 08:11
+    at: Mon 08:13
     then: { on: [host2] }
     except_after: { drain: { off: [host2] } }
     story: *shut

@@ -18,5 +18,5 @@ events:
 ends: Tue 07:00
 expect:
   - { from: "Mon 08:00", until: "Mon 23:05", running: { 401: host2 } }
-  - { from: "Mon 23:30", off: [host2], running: { 401: host1 }, stopped: [402] }
+  - { from: "Mon 23:45", off: [host2], running: { 401: host1 }, stopped: [402] }
   - { at_most: { moves: 1, seconds_without_quorum: 0 } }

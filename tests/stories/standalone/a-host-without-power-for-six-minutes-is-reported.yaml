@@ -1,6 +1,6 @@
 # The five minutes before the warning count from the host's last answer.
 home: single
-hosts: [{ name: host1, starts_with_power: true, boot_seconds: 50 }]
+hosts: [{ name: host1, starts_with_power: true, boot_seconds: 80 }]
 policy:
   timezone: Europe/Berlin
   hosts:

@@ -118,8 +118,10 @@ enum Obstacle {
     Block(BlockCode, Option<Vmid>),
     /// One of its guests is in use.
     Use,
-    /// It keeps the vote, because another host has failed to wake.
+    /// It keeps the vote, because no other host has taken it over.
     NoSuccessor,
+    /// Its guests fit on no other host.
+    NoRoom,
 }
 
 fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
@@ -140,8 +142,10 @@ fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
     if is_on_for(ReasonCode::AtWork) {
         found.push(Obstacle::Use);
     }
-    let has_failed_wake = status.holds.iter().any(|block| block.code == BlockCode::WakeFailing);
-    if has_failed_wake && (is_on_for(ReasonCode::Votes) || is_on_for(ReasonCode::Rescue)) {
+    if is_on_for(ReasonCode::Pool) {
+        found.push(Obstacle::NoRoom);
+    }
+    if is_on_for(ReasonCode::Votes) || is_on_for(ReasonCode::Rescue) {
         found.push(Obstacle::NoSuccessor);
     }
     found

@@ -6,6 +6,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_model::Vmid;
 use spot_model::request::Request;
+use spot_planner::ledger::StopCause;
 use spot_planner::status::GuestView;
 use spot_sim::Phase;
 use spot_sim::guests::GuestRunState;
@@ -35,7 +36,12 @@ impl GuestStarts {
         }
         self.requested.retain(|vmid, at| now < *at + STARTS_WITHIN || is_left_waiting(*vmid, turn));
         let guests = turn.published.status.guests.iter().chain(&turn.published.stopped);
-        let asked = guests.filter(|guest| guest.asked.is_some()).map(|guest| guest.vmid);
+        // An outage that overrides leases keeps a guest off on purpose.
+        let is_rested = |guest: &GuestView| {
+            guest.put_away.as_ref().is_some_and(|stopped| stopped.how == StopCause::ByPolicy)
+        };
+        let asked = guests.filter(|guest| guest.asked.is_some() && !is_rested(guest));
+        let asked = asked.map(|guest| guest.vmid);
         let since = |vmid| (vmid, self.waiting.get(&vmid).copied().unwrap_or(now));
         self.waiting = asked.filter(|vmid| is_left_waiting(*vmid, turn)).map(since).collect();
     }

@@ -23,6 +23,7 @@ const NOTICED_WITHIN: Duration = Duration::from_mins(2);
 pub(super) struct AnnouncedTimes {
     hosts: BTreeMap<HostName, HostTimes>,
     latent_faults: LatentFaults,
+    first_turn: Option<Timestamp>,
     pub counts: ClaimCounts,
 }
 
@@ -70,12 +71,16 @@ impl AnnouncedTimes {
         if status.mode != ModeCode::Act || !is_clock_right {
             return Vec::new();
         }
+        // The outlook is read only once for a window, so not before the cluster is known.
+        let knows_cluster = *self.first_turn.get_or_insert(now) + NOTICED_WITHIN <= now;
         let mut wrong = Vec::new();
         for host in &status.hosts {
             let times = self.hosts.entry(host.name.clone()).or_default();
             if times.last_event.is_none_or(|at| at + NOTICED_WITHIN <= now) {
                 let mut claims = claims::shown(host, turn.published);
-                claims.extend(times.read_power_off(host, turn.published, &mut self.counts));
+                if knows_cluster {
+                    claims.extend(times.read_power_off(host, turn.published, &mut self.counts));
+                }
                 claims.retain(|claim| now < claim.time);
                 times.note_claims(&claims, host, turn);
             }
