@@ -46,7 +46,7 @@ cases:
     at: Mon 08:02
     then: { on: [host2] }
     except_after: { drain: { off: [host2] } }
-    story: &shut
+    story:
       policy:
         hosts: { host2: { enforce: false } }
         policies: [&long { name: long, hosts: [host2], run: [{ from: "0 4 * * *", for: 8h }] }]
@@ -55,7 +55,10 @@ cases:
     at: Mon 08:13
     then: { on: [host2] }
     except_after: { drain: { off: [host2] } }
-    story: *shut
+    story:
+      policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
+      events: [{ at: Mon 07:59, press: host2 }]
+      ends: Mon 08:18
   blocked off_while_emptied:
     at: Mon 08:05
     then: { off: [host3] }

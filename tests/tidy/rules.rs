@@ -76,7 +76,21 @@ const CIRCLES: &[(&str, &[&str])] = &[
             "text",
         ],
     ),
-    ("sim", &["file", "guests", "jobs", "machines", "power", "rights", "script", "task", "world"]),
+    (
+        "sim",
+        &[
+            "file",
+            "guests",
+            "interruptions",
+            "jobs",
+            "machines",
+            "power",
+            "rights",
+            "script",
+            "task",
+            "world",
+        ],
+    ),
 ];
 
 /// One source file, and its code with comments and string contents blanked, line by line.

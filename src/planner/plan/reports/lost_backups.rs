@@ -18,7 +18,7 @@ use crate::ledger::backups::ALL_BEGUN_WITHIN;
 use crate::ledger::{Entry, LeaveCause};
 use crate::plan::context::{PlanContext, StageOutput};
 use crate::reasons::backup_needs::servers_for;
-use crate::reasons::{Blocked, blocked};
+use crate::reasons::{Blocked, blocked, paused};
 
 /// PVE repeats a missed run within this time after a boot, unless its start-up still goes on.
 const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
@@ -191,7 +191,11 @@ impl<'a> Run<'a> {
         if !was_off && record.off.is_some_and(|off| off.is_unwanted()) {
             return Some(HostResult::Lost(LossKind::Unfinished));
         }
-        if was_off && was_warned_of(ctx, host, due) && relies_on(ctx, host, job, due) {
+        if was_off
+            && is_told_to_stay_off(ctx, host)
+            && was_warned_of(ctx, host, due)
+            && relies_on(ctx, host, job, due)
+        {
             return Some(HostResult::Lost(LossKind::Skipped));
         }
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
@@ -388,8 +392,15 @@ fn is_kept_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
         || (!record.member && record.off.is_some_and(|off| off.by == LeaveCause::ByOthers))
 }
 
-/// Whether a command of the owner keeps this host from waking for a backup, and came early enough
-/// for a warning before that was `due`.
+/// Whether a command of the owner keeps this host from waking for its backups.
+fn is_told_to_stay_off(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let record = ctx.ledger.host(host);
+    record.frozen().is_some()
+        || record.drained().is_some()
+        || paused(ctx, host).is_some_and(|pause| pause.is_instruction())
+}
+
+/// Whether that command came early enough for a warning before the backup was `due`.
 fn was_warned_of(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> bool {
     let record = ctx.ledger.host(host);
     let set_aside = record.frozen().into_iter().chain(record.drained()).map(|mark| mark.since);
