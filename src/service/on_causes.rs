@@ -49,7 +49,9 @@ impl OnCauses {
             });
             let since = undecided.get(host).copied().unwrap_or(now);
             let may_return = (since..since + ANSWER_GRACE).contains(&now);
-            if lapsed && may_return && !plan.questions.is_empty() {
+            // An answer may run out just before the turn that brings the new one.
+            let awaits_answers = !plan.questions.is_empty() || !undecided.contains_key(host);
+            if lapsed && may_return && awaits_answers {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
                 let watts = policy.host(host).and_then(|it| while_on(it, ledger.host(host)));
