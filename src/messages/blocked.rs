@@ -293,7 +293,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "wake_failing/unseen",
-        "{host} still does not answer after {times} to wake it; spot tries again whenever it is needed",
+        "{host} still does not answer after {times} to wake it. spot tries again whenever it is needed",
         "check its power and its network; `spot doctor` shows why it does not answer",
     ),
     (
@@ -792,7 +792,7 @@ pub const ROWS: &[Row] = &[
     ("certificate_ends", "the certificate of {host} expires on {date}", "{renewal}{prevention}"),
     (
         "certificate_ends/pinned",
-        "PVE renews the certificate of {host} on {date} or soon after, and spot would then refuse {host}",
+        "PVE renews the certificate of {host} on {date} or soon after. spot would then refuse {host}",
         "replace `pins` of {host} in spot.yaml by `{key}`",
     ),
     (

@@ -32,7 +32,7 @@ pub const ROWS: &[Row] = &[
     ),
     (
         "not_sent/unseen",
-        "{host} is not switched on by {way}: it may be running, and then its power button would switch it off",
+        "{host} is not switched on by {way}: it may be running, and the button would switch it off",
         "if {host} is off, switch it on yourself",
     ),
     (

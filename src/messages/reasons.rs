@@ -136,7 +136,7 @@ pub const ROWS: &[Row] = &[
     ("shut_by_hand/machine", "it was shut down manually, has crashed or lost its power", ""),
     (
         "shut_by_hand/machine_at_first",
-        "it was shut down manually, has crashed or lost its power (new demand can wake it from {at})",
+        "it was shut down manually, crashed or lost its power (new demand can wake it from {at})",
         "",
     ),
     ("unmanaged", "no policy names it, so spot leaves it alone", ""),

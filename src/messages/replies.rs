@@ -38,7 +38,7 @@ pub const ROWS: &[Row] = &[
     ("undo/lease", "{host} stays on for {lease}", ""),
     (
         "undo/lease_lost",
-        "{lease} does not come back, because {host} has not stayed on; to take a new one: [spot up {host}]",
+        "{lease} does not come back, because {host} has not stayed on. To take a new one: [spot up {host}]",
         "",
     ),
     ("drain", "{host} is drained and stays on [until spot undrain {host}]", ""),

@@ -587,7 +587,7 @@ fn five_hosts_fit_on_a_phone_and_a_failed_wake_is_red() {
             "return [...document.querySelectorAll('[data-fault]')].map((it) => it.dataset.host)";
         assert_eq!(browser.script(red).await, json!(["host5"]));
         browser
-            .until("document.querySelector('.accept code').textContent.includes('of: host5')")
+            .until("document.querySelector('.accept > code').textContent.includes('of: host5')")
             .await;
         let lowest = "return document.querySelector('.hosts').getBoundingClientRect().bottom";
         let lowest = browser.script(lowest).await.as_f64().expect("a number");

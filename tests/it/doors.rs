@@ -273,7 +273,7 @@ fn a_visit(home: &Home, at: SocketAddr, model: &Model) {
     let after: u64 = first.header("retry-after").expect("a time").parse().expect("seconds");
     assert!((3..=600).contains(&after), "{after}");
     assert!(
-        first.body.contains("http-equiv=\"refresh\"") && first.body.contains("waiting for llm")
+        first.body.contains("http-equiv=\"refresh\"") && first.body.contains("Waiting for llm")
     );
     loop {
         let answer = get(at, "/chat", "Authorization: Bearer of-the-visitor\r\n");
@@ -339,19 +339,21 @@ fn what_a_model_needs(at: SocketAddr, next: &Sender<()>) {
     until(&mut upload, &UPLOAD_BYTES.to_string());
 }
 
-/// A home in memory with a clock that leaps, so all times are exact.
+/// A home in memory with a clock that leaps, so all times are exact. host3 is on at first, because
+/// the first start on a host also waits for the names of its guests.
 const STORY: &str = "
 home: reference
-guests: [{ vmid: 200, kind: vm, name: llm, host: host3, memory_mib: 16384 }]
+hosts: [{ name: host3, state: on }]
+guests: [{ vmid: 200, kind: vm, name: llm, host: host3, state: stopped, memory_mib: 16384 }]
 policy:
   timezone: UTC
   hosts:
     host1: { tier: low }
     host2: { tier: low }
-    host3: { tier: high, mac: 'a8:a1:59:00:00:03' }
+    host3: { tier: high, mac: 'a8:a1:59:00:00:03', enforce: true, wake: { proven: true } }
   guests: [{ match: { any: true }, pinned: true, otherwise: shutdown }]
 settings: { doors: { llm: { guest: 200, idle: 20m } } }
-begins: Mon 07:30
+begins: Mon 07:00
 events: [{ at: 'Mon 08:00', door: llm }]
 ends: Mon 08:10
 expect: [{ at: 'Mon 08:10', running: { 200: host3 } }]

@@ -17,7 +17,7 @@ events:
   - { at: "Mon 20:00", stop_guest: 160 }
   - { at: "Wed 19:10", start_guest: 160 }
   - { at: "Wed 19:40", stop_guest: 160 }
-ends: Wed 20:10
+ends: Wed 21:30
 expect:
   - { at: "Mon 22:00", off: [host3] }
   - { at: "Tue 20:00", shown: [guest_off], of: [160] }
