@@ -52,13 +52,13 @@ cases:
         policies: [&long { name: long, hosts: [host2], run: [{ from: "0 4 * * *", for: 8h }] }]
       events: [{ at: Mon 07:59, press: host2 }]
   blocked shut_by_hand:
-    at: Mon 08:13
+    at: Mon 08:17
     then: { on: [host2] }
     except_after: { drain: { off: [host2] } }
     story:
       policy: { hosts: { host2: { enforce: false } }, policies: [*long] }
       events: [{ at: Mon 07:59, press: host2 }]
-      ends: Mon 08:18
+      ends: Mon 08:23
   blocked off_while_emptied:
     at: Mon 08:05
     then: { off: [host3] }

@@ -67,7 +67,7 @@ exceptions! {
     DOWN_WITH_ITS_HOST [UsesFailed] "concepts.md"
         "They stay down until that host is on again."
     AFTER_A_POWER_CUT [UnwantedStarts] "concepts.md"
-        "A guest that was running when its host went down runs again when the host is back."
+        "A guest runs again when its host is back, unless you stopped it"
     DOUBTFUL_CLOCK [HostsOnForNothing] "safety.md"
         "It stops nothing and powers nothing off, and no lease, pause or manual shutdown expires."
     COMMAND_COMES_FIRST [UsesFailed, BackupsLost] "concepts.md"

@@ -9,7 +9,7 @@ policy:
     host2: { tier: low }
     host3: { tier: high, mac: "a8:a1:59:00:00:03", wake: { proven: true } }
   guests: [{ match: { any: true }, otherwise: shutdown }]
-  policies: [{ name: b, hosts: [host3], for_backups: { storage: local } }]
+  policies: [{ name: b, hosts: [host3], for_backups: { storage: local, before: 1m } }]
 begins: Mon 11:00
 events: [{ at: "Mon 11:53", down: host3, for: 3h, yes: true }]
 ends: Mon 12:40
