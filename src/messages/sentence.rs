@@ -330,14 +330,14 @@ mod tests {
     #[test]
     fn a_time_and_an_offer_stay_known_when_their_words_change() {
         let until: jiff::Timestamp = "2026-11-23T18:00:00.5Z".parse().unwrap();
-        let off = text!(REPLIES, "up/longer", host = "nas", until);
-        let sentence = text!(REPLIES, "others/stand", host = "nas", leases = off);
-        assert!(sentence.contains("until 2026-11-23T18:00:00Z;"), "{sentence}");
+        let off = text!(REPLIES, "down", host = "nas", until);
+        let sentence = text!(REPLIES, "booking/stays", booking = off, host = "nas", from = "now");
+        assert!(sentence.contains("until 2026-11-23T18:00:00Z stays;"), "{sentence}");
         // The words lack the fraction, so this span does not come from reading them.
         let shown = sentence.reworded(|words, span| {
             if span == crate::Span::Time(until) { "six".into() } else { words.into() }
         });
-        assert!(shown.contains("until six;") && shown.names_time(until), "{shown}");
+        assert!(shown.contains("until six stays;") && shown.names_time(until), "{shown}");
         assert_eq!(shown.pieces()[1], sentence.pieces()[1]);
     }
 

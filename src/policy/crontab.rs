@@ -646,7 +646,7 @@ mod tests {
             ("Sat *-*-1..7 02:30", "and `Sat#1`"),
             ("Fri-Mon 08:00", "`Fri-Sat,Sun-Mon`"),
             ("Mon 25:00", "`25` does not fit the field for the hour"),
-            ("24:00", "write `0 0 * * *`"),
+            ("24:00", "`24` does not fit the field for the hour"),
             ("first saturday", "write `0 9 * * Sat#1`"),
             ("last Friday of the month at 6 pm", "write `0 18 * * Fri#L`"),
             ("every Sunday at 7:30", "write `30 7 * * Sun`"),

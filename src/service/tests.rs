@@ -310,8 +310,8 @@ async fn a_command_names_its_time_and_is_watched_every_second_while_somebody_may
 async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
     let undo = || Command::Undo { host: "host3".into() };
     let kept = |home: &Try| {
-        let timeless = |lease: &Lease| Lease { since: start().civil, ..lease.clone() };
-        let leases: Vec<Lease> = home.host3().leases.iter().map(timeless).collect();
+        let untagged = |lease: &Lease| Lease { tag: Default::default(), ..lease.clone() };
+        let leases: Vec<Lease> = home.host3().leases.iter().map(untagged).collect();
         (
             leases,
             home.host3().pauses.first().map(|pause| (String::from(pause.by.clone()), pause.until)),

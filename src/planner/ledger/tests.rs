@@ -219,6 +219,7 @@ fn a_manual_shutdown_in_a_snapshot_of_an_earlier_version_keeps_its_meaning() {
         let mut then = serde_json::to_value(&shut).unwrap();
         let host = then["hosts"]["host3"].as_object_mut().unwrap();
         host.remove("shutdown_ended");
+        host.remove("pauses");
         host.insert(key.into(), value.clone());
         let converted = legacy::read(&then.to_string()).unwrap();
         let record = converted.host(&host3());

@@ -207,7 +207,7 @@ fn an_open_warning_is_named_every_week_until_the_policy_has_the_line_that_accept
         for notice in due_notices(&mut outbox, &status) {
             days.push(notice.at.duration_since(at(0)).as_hours() / 24);
             if days.len() == 3 {
-                let line = notice.text.split('`').nth(1).unwrap();
+                let line = notice.text.split('`').find(|part| part.starts_with("accept:")).unwrap();
                 let text = format!("hosts: {{ host1: {{ tier: low }} }}\n{line}\n");
                 policy = Some(spot_policy::text::must_read(&text));
             }

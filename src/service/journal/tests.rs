@@ -120,9 +120,9 @@ fn a_journal_of_a_newer_version_is_refused() {
     let folder = tempfile::tempdir().unwrap();
     let path = folder.path().join("journal.db");
     drop(Journal::open(&path, "home", "host1").unwrap());
-    Connection::open(&path).unwrap().pragma_update(None, "user_version", 7).unwrap();
+    Connection::open(&path).unwrap().pragma_update(None, "user_version", 8).unwrap();
     let fault = Journal::open(&path, "home", "host1").map(|_| ()).unwrap_err();
-    assert!(fault.to_string().contains("was written by a newer spot (schema 7"), "{fault}");
+    assert!(fault.to_string().contains("was written by a newer spot (schema 8"), "{fault}");
 }
 
 /// An entry kind introduced after the last change of the schema.

@@ -18,4 +18,4 @@ ends: Wed 13:00
 expect:
   - { from: "Mon 08:00", until: "Wed 12:29", on: [host2] }
   - { at: "Tue 10:20", running: { 130: host2 } }
-  - { from: "Wed 12:40", off: [host2] }
+  - { from: "Wed 12:45", off: [host2] }

@@ -268,7 +268,7 @@ fn problems_stand_above_the_hosts_and_only_open_warnings_are_amber() {
         let (above, _) = page.split_once("<article").expect("a host");
         says(
             &read(above),
-            &["A backup failed · since 11:00 A backup failed.", "Start it earlier."],
+            &["A backup failed · since 11:00", "A backup failed.", "Start it earlier."],
         );
         assert_eq!(page.contains(" warn\""), is_amber, "{page}");
     }
