@@ -13,7 +13,7 @@ use spot_planner::status::week::{CAUSE_JOURNAL_INTERVAL, on_cause};
 use spot_policy::Policy;
 
 /// A cause that rests on answers of the cluster outlasts their renewal for this long at most.
-const ANSWER_GRACE: Duration = Duration::from_mins(1);
+const ANSWER_GRACE: Duration = Duration::from_secs(30);
 
 #[derive(Default)]
 pub(super) struct OnCauses {
@@ -49,9 +49,7 @@ impl OnCauses {
             });
             let since = undecided.get(host).copied().unwrap_or(now);
             let may_return = (since..since + ANSWER_GRACE).contains(&now);
-            // A host that stays on in any case can wait for a turn in which all answers are fresh.
-            let awaits_answers = !plan.questions.is_empty() || cause.kind != OnKind::Switching;
-            if lapsed && may_return && awaits_answers {
+            if lapsed && may_return && !plan.questions.is_empty() {
                 self.undecided.insert(host.clone(), since);
             } else if known.is_none_or(|known| !known.is_same_as(&cause)) {
                 let watts = policy.host(host).and_then(|it| while_on(it, ledger.host(host)));
