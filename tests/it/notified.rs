@@ -2,15 +2,34 @@
 
 mod monitors;
 
+use std::rc::Rc;
+use std::time::Duration;
+
 use spot_policy::text::PolicyFile;
-use spot_story::{Story, block_on_local, no_bundles, record};
+use spot_story::play::{Hooks, Pace};
+use spot_story::{STRIDE, Story, block_on_local, no_bundles, record_beside};
+
+/// The log depends on the turn that follows each read, so the player must not skip it.
+struct ClosePace;
+
+impl Hooks for ClosePace {
+    fn turn_interval(&self) -> Option<Duration> {
+        Some(STRIDE)
+    }
+
+    fn pace(&self) -> Pace {
+        Pace::Close
+    }
+}
 
 /// The lines of a story's log that contain `words`, each with its minute since the beginning.
 fn lines(story: &str, words: &str) -> Vec<(u64, String)> {
     let path = spot_testkit::files::path(story);
     let text = std::fs::read_to_string(path).expect("the story exists");
     let reading = Story::read(&PolicyFile { name: "day.yaml".into(), text }, &no_bundles);
-    let lines = block_on_local(record(&reading.story.expect("valid"))).lines.into_iter();
+    let story = reading.story.expect("valid");
+    let (recording, _) = block_on_local(record_beside(&story, &Rc::new(ClosePace)));
+    let lines = recording.lines.into_iter();
     let lines = lines.filter(|line| line.what.contains(words));
     lines.map(|line| (line.at.as_secs() / 60, line.what)).collect()
 }

@@ -98,9 +98,8 @@ fn power_offs() -> Vec<Case> {
         Case::new("end-of-a-window", "host2 OffAfterWindowAt", |published, start| {
             let shorter = spot_testkit::story::policy_of("planted", &POLICY.replace("8h", "80m"));
             published.policy = shorter.ok().map(Arc::new);
-            for outlook in published.vote_outlook.hosts.values_mut() {
-                outlook.stays.clear();
-            }
+            // Otherwise the outlook would know the lease that host2 got when it was found on.
+            published.vote_outlook = Default::default();
             set_reason(host(published, "host2"), ReasonCode::Window, start + SOON * 2);
         }),
     ]

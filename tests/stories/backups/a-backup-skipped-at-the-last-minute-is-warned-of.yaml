@@ -11,6 +11,6 @@ policy:
   guests: [{ match: { any: true }, otherwise: shutdown }]
   policies: [{ name: b, hosts: [host3], for_backups: { storage: local, before: 1m } }]
 begins: Mon 11:00
-events: [{ at: "Mon 11:53", down: host3, for: 3h, yes: true }]
+events: [{ at: "Mon 11:51", down: host3, for: 3h, yes: true }]
 ends: Mon 12:40
 expect: [{ from: "Mon 12:00", warned: [backup_failed], of: [host3] }]
