@@ -118,7 +118,9 @@ enum Obstacle {
     Block(BlockCode, Option<Vmid>),
     /// One of its guests is in use.
     Use,
-    /// It keeps the vote, because no other host has taken it over.
+    /// The cluster needs its vote.
+    Vote,
+    /// It keeps the vote, because another host has failed to wake.
     NoSuccessor,
     /// Its guests fit on no other host.
     NoRoom,
@@ -146,7 +148,10 @@ fn obstacles(host: &HostView, status: &Status) -> Vec<Obstacle> {
         found.push(Obstacle::NoRoom);
     }
     if is_on_for(ReasonCode::Votes) || is_on_for(ReasonCode::Rescue) {
-        found.push(Obstacle::NoSuccessor);
+        found.push(Obstacle::Vote);
+        if status.holds.iter().any(|block| block.code == BlockCode::WakeFailing) {
+            found.push(Obstacle::NoSuccessor);
+        }
     }
     found
 }

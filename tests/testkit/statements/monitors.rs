@@ -145,7 +145,7 @@ impl HostHistory {
             && (is_on_battery || (!self.is_lost && view.state == StateCode::Lost));
         // A machine does not tell how it went off either, and `spot` must say so.
         let admits_crash = world.host(name).is_none()
-            && view.reasons.iter().any(|reason| reason.sentence.contains("has crashed"));
+            && view.reasons.iter().any(|reason| reason.sentence.contains("crashed"));
         if is_down && (is_unclear_alone || admits_crash) {
             Health::Undecided
         } else if self.is_lost {
