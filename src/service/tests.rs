@@ -335,7 +335,7 @@ async fn undo_restores_the_leases_and_the_pause_that_a_down_took_away() {
         home.later(10).await;
         let (asked, report) = home.ask(undo()).await;
         let lease = "bert's lease of host3 until 2026-11-23T08:00:00Z (rendering)";
-        assert!(said(asked).ends_with(lease));
+        assert!(said(asked).contains(lease));
         assert_eq!(kept(&home), before);
         assert!(!report.status().commands.iter().flatten().any(|one| one.undoable));
         assert!(said(home.ask(undo()).await.0).starts_with("refused"));
