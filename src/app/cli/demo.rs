@@ -119,13 +119,7 @@ impl Home {
 async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let Home { policy, world, script, bundle, days } = home;
     let start = world.start();
-    let clock = LeapClock::among_sockets(start);
-    // Time stands still until the service runs.
-    let setting_up = clock.working();
-    let _leaping = match args.page {
-        Some(_) => tokio::task::spawn_local(clock.clone().leap_at_pace(page::pause)),
-        None => tokio::task::spawn_local(clock.clone().leap_when_quiet()),
-    };
+    let (clock, setting_up) = start_clock(start, args.page.is_some());
     let cluster = world.cluster().to_owned();
     let world = world.share(&clock);
     let log = args.requests.as_deref().map(simulate::log).transpose()?;
@@ -133,27 +127,21 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
     let backend = backend(&policy, &world, &clock, log);
     let backend = SkippingBackend::new(backend, world.clone(), publications.clone());
     let folder = args.page.map(|_| page::JournalFolder::new()).transpose()?;
-    let mut store = journal(folder.as_ref(), &cluster)?;
-    if let Some(bundle) = &bundle {
-        store.record(backend.now(), &bundle.entries(&policy)).map_err(journal_error)?;
-    }
-    let (here, price) = (script.here.clone(), Some(page::price()));
-    let settings = ServiceSettings { cluster, mode: Mode::Act, here, price };
-    let mut service = Service::new(AnyBackend::new(backend), store, settings);
-    if let Some(bundle) = &bundle {
-        service.set_doors(&bundle.doors());
-    }
+    let store = journal(folder.as_ref(), &cluster)?;
+    let here = script.here.clone();
+    let settings = ServiceSettings { cluster, mode: Mode::Act, here, price: Some(page::price()) };
+    let service = new_service(backend, store, settings, &policy, bundle.as_ref())?;
     let published = service.published();
 
     let console = Console::stdout(start).in_zone(script.zone.clone());
-    let broken = Arc::new(Notify::new());
+    let output_closed = Arc::new(Notify::new());
     let lines = EventPrinter::new(console.clone(), args.json, args.verbose);
-    let (asides, heard) = mpsc::unbounded_channel();
-    let story = Narrator::new(lines, world.clone(), heard, broken.clone());
-    story.begin(days, &policy, bundle.as_ref())?;
-    let telling = tokio::task::spawn_local(story.tell(service.entries().subscribe()));
+    let (asides, aside_receiver) = mpsc::unbounded_channel();
+    let narrator = Narrator::new(lines, world.clone(), aside_receiver, output_closed.clone());
+    narrator.begin(days, &policy, bundle.as_ref())?;
+    let narrating = tokio::task::spawn_local(narrator.tell(service.entries().subscribe()));
 
-    let (mailbox, asks) = mpsc::channel(MAILBOX);
+    let (mailbox, submissions) = mpsc::channel(MAILBOX);
     if let Some((listen, folder)) = args.page.zip(folder.as_ref()) {
         let page = page::open(listen, folder, &service, mailbox.clone(), &script.zone).await?;
         tokio::task::spawn_local(page);
@@ -161,25 +149,18 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         // The clock of a page must go on evenly, so turns are skipped only without one.
         publications.get_or_init(|| published.clone());
     }
-    let (news, policies) = mpsc::channel(1);
+    let (policy_sender, policies) = mpsc::channel(1);
     let commit = policy_name(args).to_owned().into();
-    news.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
-    let (over, ended) = oneshot::channel();
+    policy_sender.send(PolicyUpdate::Valid { policy: Box::new(policy), commit }).await?;
+    let (end_sender, ended) = oneshot::channel();
     let length = Duration::from_hours(24) * u32::from(days);
     let user = User { clock: clock.clone(), mailbox, published: published.clone(), asides };
-    let directing = user.act(script.acts(days), length, over, setting_up);
-    let directing = tokio::task::spawn_local(directing);
-    let stop = async {
-        tokio::select! {
-            _ = ended => {}
-            () = broken.notified() => {}
-            // Without a journal to remove, Ctrl-C simply ends the process.
-            _ = spot_service::terminated(), if folder.is_some() => {}
-        }
-    };
-    let (_backend, store) = service.run(InboxReceivers::new(asks, policies), stop).await;
-    directing.abort();
-    let refusals = telling.await??;
+    let user_task = user.act(script.acts(days), length, end_sender, setting_up);
+    let user_task = tokio::task::spawn_local(user_task);
+    let stop = wait_for_end(ended, &output_closed, folder.is_some());
+    let (_backend, store) = service.run(InboxReceivers::new(submissions, policies), stop).await;
+    user_task.abort();
+    let refusals = narrating.await??;
     let tally = world.lock().expect("no code panics while it holds the world").tally();
     let summary = DemoSummary::of(&tally, refusals);
     if args.json {
@@ -193,6 +174,51 @@ async fn play(args: &DemoArgs, home: Home) -> anyhow::Result<Exit> {
         }
     }
     Ok(if summary.all_rules_held() { Exit::Success } else { Exit::Failure })
+}
+
+/// Starts the simulated clock. It stands still until the returned guard is dropped, so that no time
+/// passes before the service runs.
+fn start_clock(start: Timestamp, has_page: bool) -> (LeapClock, WorkGuard) {
+    let clock = LeapClock::among_sockets(start);
+    let setting_up = clock.working();
+    if has_page {
+        tokio::task::spawn_local(clock.clone().leap_at_pace(page::pause));
+    } else {
+        tokio::task::spawn_local(clock.clone().leap_when_quiet());
+    }
+    (clock, setting_up)
+}
+
+/// The service of the demo. With a bundle, it begins with that bundle's journal and doors.
+fn new_service(
+    backend: impl Backend + 'static,
+    mut store: JournalStore,
+    settings: ServiceSettings,
+    policy: &Policy,
+    bundle: Option<&Bundle>,
+) -> anyhow::Result<Service<AnyBackend>> {
+    if let Some(bundle) = bundle {
+        store.record(backend.now(), &bundle.entries(policy)).map_err(journal_error)?;
+    }
+    let mut service = Service::new(AnyBackend::new(backend), store, settings);
+    if let Some(bundle) = bundle {
+        service.set_doors(&bundle.doors());
+    }
+    Ok(service)
+}
+
+/// Waits until the last day has ended, the output is closed, or the demo is interrupted.
+async fn wait_for_end(
+    ended: oneshot::Receiver<()>,
+    output_closed: &Notify,
+    has_journal_folder: bool,
+) {
+    tokio::select! {
+        _ = ended => {}
+        () = output_closed.notified() => {}
+        // Without a journal to remove, Ctrl-C simply ends the process.
+        _ = spot_service::terminated(), if has_journal_folder => {}
+    }
 }
 
 /// A page reads the journal from disk; otherwise it stays in memory.
@@ -257,21 +283,24 @@ fn program() -> String {
 /// what these rules do.
 fn name_unused_rules(policy: &Policy, world: &World) {
     let rule_of = |guest: &spot_sim::guests::Guest| {
-        let (vmid, kind, tags) = (guest.vmid, guest.kind, &guest.tags());
-        let (name, pool) = (Some(guest.name.as_str()), guest.pool());
-        let rule = policy.guest_rule(&GuestTraits { vmid, kind, name, tags, pool })?;
+        let rule = policy.guest_rule(&GuestTraits {
+            vmid: guest.vmid,
+            kind: guest.kind,
+            name: Some(guest.name.as_str()),
+            tags: &guest.tags(),
+            pool: guest.pool(),
+        })?;
         Some(policy.rule_number(rule))
     };
     let used: BTreeSet<usize> = world.guests().filter_map(rule_of).collect();
     let unused = (0..policy.guest_rules().len()).filter(|number| !used.contains(number));
     let unused: Vec<String> = unused.map(|number| format!("guests[{number}]")).collect();
     if !unused.is_empty() {
-        let sentence = format!(
-            "No guest of the simulated cluster matches {rules} of the policies.",
-            rules = list(&unused)
-        );
-        let remedy = "`--bundle` simulates your own cluster, and `--world` any other.".to_owned();
-        output::remark(&format!("{sentence} {remedy}"));
+        let rules = list(&unused);
+        output::remark(&format!(
+            "No guest of the simulated cluster matches {rules} of the policies. `--bundle` \
+             simulates your own cluster, and `--world` any other."
+        ));
     }
 }
 

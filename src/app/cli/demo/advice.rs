@@ -46,7 +46,8 @@ pub async fn show(args: &DemoArgs) -> anyhow::Result<Exit> {
         config_file: None,
         yes: is_answered,
     };
-    let choices = CHOICES.iter().filter(|_| is_answered).map(|choice| choice.parse());
+    let choices: &[&str] = if is_answered { &CHOICES } else { &[] };
+    let choices = choices.iter().map(|choice| choice.parse());
     let choose = choices.collect::<Result<_, String>>().map_err(anyhow::Error::msg)?;
     let answers = AdviseAnswers { choose, ..AdviseAnswers::default() };
     let args =

@@ -211,18 +211,18 @@ impl Narrator {
 
     /// Prints the events in the cluster before `until`.
     fn world_until(&mut self, until: Option<Timestamp>) -> anyhow::Result<()> {
-        let news: Vec<LoggedEvent> = {
+        let events: Vec<LoggedEvent> = {
             let world = self.world.lock().expect("no code panics while it holds the world");
             // At the same time, a command comes before its effects.
-            let before = |one: &&LoggedEvent| until.is_none_or(|until| one.at < until);
-            world.story()[self.narrated..].iter().take_while(before).cloned().collect()
+            let is_due = |event: &&LoggedEvent| until.is_none_or(|until| event.at < until);
+            world.story()[self.narrated..].iter().take_while(is_due).cloned().collect()
         };
         // Only the simulated owner creates and removes guests, so their names are refreshed after
         // the owner's events. JSON output does not use the names.
-        if !self.lines.json && news.iter().any(|one| one.who == OWNER) {
+        if !self.lines.json && events.iter().any(|event| event.who == OWNER) {
             self.name_guests();
         }
-        for LoggedEvent { at, who, what } in &news {
+        for LoggedEvent { at, who, what } in &events {
             self.narrated += 1;
             self.lines.line(*at, who, what, None)?;
         }

@@ -94,12 +94,13 @@ pub async fn open<S: Backend>(
     let listener = web::bind(listen)
         .await
         .map_err(|trouble| anyhow::anyhow!("{}; give another --page", trouble.sentence))?;
-    let (searched, remembered) = (folder.journal(), folder.journal());
+    let journal_for_search = folder.journal();
+    let journal_for_past = folder.journal();
     let feed = ServiceFeed {
         mailbox,
         published: service.published(),
-        search: Arc::new(move |wanted| spot_service::search(&searched, wanted)),
-        past: Arc::new(move |from| spot_service::past(&remembered, from)),
+        search: Arc::new(move |wanted| spot_service::search(&journal_for_search, wanted)),
+        past: Arc::new(move |from| spot_service::past(&journal_for_past, from)),
         counting: Arc::new(ProcessCounters::default),
     };
     let api = api(folder, service, &feed);
@@ -115,10 +116,10 @@ pub async fn open<S: Backend>(
         "The page is at {place} (log in with the password `{PASSWORD}` to use its buttons); \
          Ctrl-C ends the demo."
     ));
+    let program = super::program();
     output::remark(&format!(
         "Commands work too, in another terminal:\n    SPOT_URL={place} SPOT_API_TOKEN={PASSWORD} \
-         {program} history --week",
-        program = super::program()
+         {program} history --week"
     ));
     Ok(Web::new(feed, settings).with_api(api).serve(listener))
 }

@@ -103,8 +103,8 @@ async fn play_in(
     output::remark(&format!(
         "This is `spot setup` on a simulated cluster, whose time runs {SPEED} times as fast. Its \
          commands are simulated too, so nothing on this machine is changed. In another terminal \
-         you can try `spot --config {file} status`.",
-        file = config.display()
+         you can try `spot --config {} status`.",
+        config.display()
     ));
     let host = SimulatedHost {
         world,
@@ -120,8 +120,8 @@ async fn play_in(
     loop {
         let exit = setup::run(&host, &host.config, &args, yes).await?;
         let choices = ["End the demo".to_owned(), "Run the setup again".to_owned()];
-        let question = "\nThe simulated cluster and the web UI run until the demo ends.".to_owned();
-        if Prompter::new(yes).menu(&question, &choices, 0)? == 0 {
+        let question = "\nThe simulated cluster and the web UI run until the demo ends.";
+        if Prompter::new(yes).menu(question, &choices, 0)? == 0 {
             let broken = locked(&host.world).tally().promises_broken;
             anyhow::ensure!(broken.is_empty(), "safety rules were broken: {broken:?}");
             return Ok(exit);
@@ -209,8 +209,8 @@ impl SimulatedHost {
         let mut output = String::new();
         match *arguments {
             ["role", _, role, .., "--privs", privileges] => {
-                let held = accounts.roles.entry(role.into()).or_default();
-                held.extend(privileges.split(',').map(Into::into));
+                let granted = accounts.roles.entry(role.into()).or_default();
+                granted.extend(privileges.split(',').map(Into::into));
             }
             ["user", "add", user] => drop(accounts.users.insert(user.into())),
             ["user", "token", "add", user, name, ..] => {
@@ -222,15 +222,21 @@ impl SimulatedHost {
             }
             ["acl", "delete", path, "--roles", role, ..] => {
                 roles.entry(path.into()).or_default().remove(role);
-                roles.retain(|_, held| !held.is_empty());
+                roles.retain(|_, role_names| !role_names.is_empty());
             }
             _ => return Err("the demo's pveum has no such command".into()),
         }
-        let privileges = |held: &BTreeSet<String>| -> Vec<String> {
-            held.iter().filter_map(|role| accounts.roles.get(role)).flatten().cloned().collect()
+        let privileges = |role_names: &BTreeSet<String>| -> Vec<String> {
+            role_names
+                .iter()
+                .filter_map(|role| accounts.roles.get(role))
+                .flatten()
+                .cloned()
+                .collect()
         };
         for token in &accounts.tokens {
-            let by_path = roles.iter().map(|(path, held)| (path.clone(), privileges(held)));
+            let by_path =
+                roles.iter().map(|(path, role_names)| (path.clone(), privileges(role_names)));
             locked(&self.world).set_token(token, SECRET, by_path.collect());
         }
         Ok(output)

@@ -62,7 +62,7 @@ struct StoryTotals {
 
 pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
     let files = files(named)?;
-    let mut counted = StoryTotals { passed: 0, failed: 0 };
+    let mut totals = StoryTotals { passed: 0, failed: 0 };
     for path in &files {
         let passed = match read(path)? {
             Ok(story) => {
@@ -77,26 +77,37 @@ pub async fn play(named: &[PathBuf], json: bool) -> anyhow::Result<Exit> {
                 verdicts.iter().all(|verdict| verdict.but.is_empty())
             }
             Err(fault) => {
-                let (name, fault) = (path.display().to_string(), Some(fault.as_str()));
-                let (expectations, events) = (Vec::new(), Vec::new());
-                let refused =
-                    StoryReport { story: &name, passed: false, fault, expectations, events };
-                if json {
-                    output::json_line(&refused)?
-                } else {
-                    output::line(&format!("{}\n{}", plain(&name), fault.unwrap_or("")))?
-                }
+                print_unplayable(path, &fault, json)?;
                 false
             }
         };
-        *(if passed { &mut counted.passed } else { &mut counted.failed }) += 1;
+        if passed {
+            totals.passed += 1;
+        } else {
+            totals.failed += 1;
+        }
     }
     if json {
-        output::json_line(&counted)?
+        output::json_line(&totals)?
     } else {
-        output::line(&format!("{} passed, {} failed", counted.passed, counted.failed))?
+        output::line(&format!("{} passed, {} failed", totals.passed, totals.failed))?
     }
-    Ok(if counted.failed == 0 { Exit::Success } else { Exit::Failure })
+    Ok(if totals.failed == 0 { Exit::Success } else { Exit::Failure })
+}
+
+/// Reports a story that cannot be played, with the errors in its file.
+fn print_unplayable(path: &Path, fault: &str, json: bool) -> anyhow::Result<()> {
+    let name = path.display().to_string();
+    if json {
+        return output::json_line(&StoryReport {
+            story: &name,
+            passed: false,
+            fault: Some(fault),
+            expectations: Vec::new(),
+            events: Vec::new(),
+        });
+    }
+    Ok(output::line(&format!("{}\n{fault}", plain(&name)))?)
 }
 
 /// The given files, and all stories in the given folders.
@@ -191,15 +202,18 @@ fn document(
         holds: but.is_empty(),
         but,
     });
-    let events = record.lines.iter().filter(|_| whole).map(|line| {
-        let at = story.times.begins + line.at;
-        DemoEvent::new(at, &line.who, &line.what, line.entry.as_ref())
-    });
+    let mut events = Vec::new();
+    if whole {
+        for line in &record.lines {
+            let at = story.times.begins + line.at;
+            events.push(DemoEvent::new(at, &line.who, &line.what, line.entry.as_ref()));
+        }
+    }
     output::json_line(&StoryReport {
         story: &story.name,
         passed: verdicts.iter().all(|verdict| verdict.but.is_empty()),
         fault: None,
         expectations: expected.collect(),
-        events: events.collect(),
+        events,
     })
 }
