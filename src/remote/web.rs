@@ -168,15 +168,11 @@ impl FromRequestParts<Web> for ReadAccess {
         Err(match checked {
             BearerCheck::Right => return Ok(ReadAccess(parts.headers.clone())),
             BearerCheck::Missing => auth::unauthorised(
-                "the page is private: give its password or an API token as the bearer token"
-                    .to_owned()
-                    + "\n",
+                "the page is private: give its password or an API token as the bearer token\n",
             ),
             BearerCheck::Wrong => auth::unauthorised(
                 "the page is private, and this bearer token is neither its password nor an API \
-                 token"
-                    .to_owned()
-                    + "\n",
+                 token\n",
             ),
             BearerCheck::Waits(from, wait) => locked_out(from, wait),
         })
@@ -198,8 +194,7 @@ fn locked_out(from: IpAddr, wait: Duration) -> Response {
         "a client at {from} gave too many wrong passwords, so none is checked for {seconds} s"
     );
     let remedy = "correct the password in that client, or use an API token, which is never locked \
-                  out"
-    .to_owned();
+                  out";
     let later = [(header::RETRY_AFTER, seconds.to_string())];
     (StatusCode::TOO_MANY_REQUESTS, later, format!("{sentence}; {remedy}\n")).into_response()
 }
@@ -450,13 +445,15 @@ async fn only_by_our_name(State(web): State<Web>, request: Request, next: Next) 
     {
         return next.run(request).await;
     }
-    let monitor = path == "/metrics" || monitors::serves(path);
-    let from = request.extensions().get::<PeerAddress>().filter(|_| monitor);
-    let checked = from.map(|PeerAddress(from)| web.check_bearer(request.headers(), *from));
+    let is_monitor = path == "/metrics" || monitors::serves(path);
+    let checked = match request.extensions().get::<PeerAddress>() {
+        Some(PeerAddress(from)) if is_monitor => web.check_bearer(request.headers(), *from),
+        Some(_) | None => BearerCheck::Missing,
+    };
     match checked {
-        Some(BearerCheck::Right) => next.run(request).await,
-        Some(BearerCheck::Waits(from, wait)) => locked_out(from, wait),
-        Some(BearerCheck::Missing | BearerCheck::Wrong) | None => page::unknown_host_name(host),
+        BearerCheck::Right => next.run(request).await,
+        BearerCheck::Waits(from, wait) => locked_out(from, wait),
+        BearerCheck::Missing | BearerCheck::Wrong => page::unknown_host_name(host),
     }
 }
 

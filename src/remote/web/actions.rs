@@ -19,7 +19,7 @@ use spot_messages::{BlockCode, advice};
 use spot_model::{HostName, Vmid};
 use spot_planner::ledger::Wants;
 use spot_planner::status::{
-    BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode,
+    BlockView, CommandPreview, CommandState, CommandView, DoorView, HostView, ModeCode, MoveView,
     ServiceTrouble, plain,
 };
 use spot_service::{Command, CommandReply, GuestRef, Submission};
@@ -43,24 +43,23 @@ const HOURS: [(&str, &str); 6] =
 impl HostAction {
     fn ask(self, ctx: &PageContext<'_>, host: &HostName, given: &ActionForm) -> Command {
         let host = host.clone();
-        let (for_seconds, because) = (given.seconds(), given.because());
         match self {
             // Starting a refused door anyway starts only the door's guest or host, for as long as
             // one request would have kept it on.
             HostAction::Up if let Some(door) = given.door(ctx) => Command::Up {
-                hosts: door.guest.is_none().then_some(host).into_iter().collect(),
+                hosts: if door.guest.is_none() { vec![host] } else { Vec::new() },
                 guest: door.guest.map(Into::into),
                 from: None,
                 until: None,
                 for_seconds: Some(door.idle_seconds),
-                because: because.or_else(|| Some(format!("door {}", door.name))),
+                because: given.because().or_else(|| Some(format!("door {}", door.name))),
                 alone: true,
             },
             HostAction::Up => given.lease(ctx, vec![host], None),
             HostAction::Down => {
                 // A date replaces the duration that was chosen before.
                 let until = local_time(ctx, &given.until);
-                let for_seconds = for_seconds.filter(|_| until.is_none());
+                let for_seconds = if until.is_some() { None } else { given.seconds() };
                 Command::Down { hosts: vec![host], until, for_seconds, leave_others: false }
             }
             HostAction::Drain => Command::Drain { host, leave_others: false },
@@ -197,21 +196,28 @@ impl ActionForm {
         hosts: Vec<HostName>,
         guest: Option<GuestRef>,
     ) -> Command {
-        let (from, for_seconds, because) =
-            (local_time(ctx, &self.from), self.seconds(), self.because());
-        Command::Up { hosts, guest, from, until: None, for_seconds, because, alone: false }
+        Command::Up {
+            hosts,
+            guest,
+            from: local_time(ctx, &self.from),
+            until: None,
+            for_seconds: self.seconds(),
+            because: self.because(),
+            alone: false,
+        }
     }
 
     fn booking(&self, ctx: &PageContext<'_>, wants: Wants, host: &HostName) -> Command {
-        let (from, until) = (local_time(ctx, &self.from), local_time(ctx, &self.until));
-        let (hosts, for_seconds) = (vec![host.clone()], None);
+        let from = local_time(ctx, &self.from);
+        let until = local_time(ctx, &self.until);
+        let hosts = vec![host.clone()];
         match wants {
             Wants::On => Command::Up {
                 hosts,
                 guest: None,
                 from,
                 until,
-                for_seconds,
+                for_seconds: None,
                 because: None,
                 alone: false,
             },
@@ -219,14 +225,15 @@ impl ActionForm {
                 hosts,
                 from: from.unwrap_or(ctx.status().at),
                 until,
-                for_seconds,
+                for_seconds: None,
             },
         }
     }
 
     /// Refuses what is not a valid future time, so that it is not taken for an empty field.
     fn mistimed(&self, ctx: &PageContext<'_>, action: &Action) -> Option<CommandReply> {
-        let (from, until) = (local_time(ctx, &self.from), local_time(ctx, &self.until));
+        let from = local_time(ctx, &self.from);
+        let until = local_time(ctx, &self.until);
         let needs_both = matches!(action, Action::Book(..));
         let is_unread = |field: &str, time: Option<Timestamp>| {
             time.is_none() && (needs_both || !field.is_empty())
@@ -280,47 +287,49 @@ async fn typed(Query(TypedGuest { name }): Query<TypedGuest>) -> Redirect {
 
 /// The main button of a host, or why it has none. Without a login it leads to the login first.
 pub(super) fn switch(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    // The reason on the card of an always-on host says so already.
-    let fixed = host.tier.is_none().then_some("Not managed");
-    let first = HostAction::primary(ctx.status(), host)
-        .map(|want| (want, want.label_and_description(host)));
     html! {
-        @if let Some((want, (title, meaning))) = first.filter(|_| ctx.offers_actions()) {
+        @if ctx.offers_actions() && let Some(want) = HostAction::primary(ctx.status(), host) {
+            @let (title, meaning) = want.label_and_description(host);
             a.button.switch href=(address(want, host)) data-want=(want.url_name()) title=(meaning) {
                 (title) span.unseen { " " (plain(host.name.as_str())) }
             }
-        } @else if let Some(fixed) = fixed { span.fixed { (fixed) } }
+        } @else if host.tier.is_none() {
+            // An always-on host needs no such label: the reason on its card says so already.
+            span.fixed { "Not managed" }
+        }
     }
 }
 
 /// What was asked of a host and is not done, or no longer.
 pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    let its = || ctx.status().commands.iter().flatten().filter(|one| one.host == host.name);
-    let matters = |one: &&CommandView| match one.state {
+    let of_host =
+        || ctx.status().commands.iter().flatten().filter(|command| command.host == host.name);
+    let matters = |command: &&CommandView| match command.state {
         CommandState::Done => false,
         // The command that replaced it says what happens now.
-        CommandState::Cancelled => !its().any(|other| other.since > one.since),
+        CommandState::Cancelled => !of_host().any(|other| other.since > command.since),
         CommandState::UnderWay | CommandState::Refused | CommandState::Late => true,
     };
-    let shown = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
-    let all: Vec<&CommandView> = its().filter(matters).collect();
+    let is_on_card = |code: &BlockCode| host.holds.iter().any(|hold| hold.code == *code);
+    let listed: Vec<&CommandView> = of_host().filter(matters).collect();
     html! {
-        @if !all.is_empty() {
+        @if !listed.is_empty() {
             ul.plain aria-label={ "Commands for " (plain(host.name.as_str())) } {
-                @for one in all {
+                @for command in listed {
                     li.move {
                         // The card shows a block by itself, with its remedy.
-                        @let held = one.hold.iter().any(shown);
+                        @let is_blocked = command.hold.iter().any(is_on_card);
                         p {
-                            @if held { "The command is waiting." } @else { (ctx.sentence(&one.sentence)) }
+                            @if is_blocked { "The command is waiting." }
+                            @else { (ctx.sentence(&command.sentence)) }
                             span.dim {
                                 " Requested"
-                                @if let Some(by) = &one.by { " by " (ctx.localise(by)) }
-                                " at " (ctx.when(one.since)) "."
+                                @if let Some(by) = &command.by { " by " (ctx.localise(by)) }
+                                " at " (ctx.when(command.since)) "."
                             }
                         }
-                        @let ended = one.state == CommandState::Cancelled;
-                        @if !held && !ended { (ctx.remedy(&one.remedy)) }
+                        @let is_cancelled = command.state == CommandState::Cancelled;
+                        @if !is_blocked && !is_cancelled { (ctx.remedy(&command.remedy)) }
                     }
                 }
             }
@@ -331,8 +340,11 @@ pub(super) fn commands(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 /// The actions on a host beside its main button, with descriptions.
 pub(super) fn actions(ctx: &PageContext<'_>, host: &HostView) -> Markup {
     let main = HostAction::primary(ctx.status(), host);
-    let fitting = HostAction::all().filter(|want| want.applies_to(host) && Some(*want) != main);
-    let fitting: Vec<HostAction> = fitting.filter(|_| ctx.offers_actions()).collect();
+    let mut fitting: Vec<HostAction> = Vec::new();
+    if ctx.offers_actions() {
+        fitting
+            .extend(HostAction::all().filter(|want| want.applies_to(host) && Some(*want) != main));
+    }
     html! {
         section.card id="actions" data-live aria-labelledby="actions-title" {
             h2 id="actions-title" { "More actions" }
@@ -373,7 +385,7 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
         let number = host.parse().ok().map(|number| GuestRef::Number(Vmid(number)));
         return Some(Action::Start(number.unwrap_or_else(|| GuestRef::Name(host.to_owned()))));
     }
-    let host = ctx.status().hosts.iter().find(|one| one.name.as_str() == host)?;
+    let host = ctx.status().hosts.iter().find(|known| known.name.as_str() == host)?;
     let host = Box::new(host.clone());
     Some(match want {
         "book-on" => Action::Book(Wants::On, host),
@@ -383,9 +395,9 @@ fn named(ctx: &PageContext<'_>, want: &str, host: &str) -> Option<Action> {
 }
 
 pub(super) fn nothing_there() -> Response {
-    let why = "No such host, or no such action.".to_owned();
-    let so = "The overview shows every host and what can be done with it.".to_owned();
-    refusal(StatusCode::NOT_FOUND, &why, &so)
+    let sentence = "No such host, or no such action.";
+    let remedy = "The overview shows every host and what can be done with it.";
+    refusal(StatusCode::NOT_FOUND, sentence, remedy)
 }
 
 async fn show(
@@ -422,7 +434,9 @@ async fn ask(
         return (StatusCode::BAD_REQUEST, page).into_response();
     }
     let mut command = action.command(&ctx, &given);
-    if let Some(ends) = given.ends.as_ref().filter(|_| action.takes_back()) {
+    if action.takes_back()
+        && let Some(ends) = &given.ends
+    {
         let shown = ends.split_whitespace().map(str::to_owned).collect();
         command = Command::EndOnly { command: Box::new(command), shown };
     } else {
@@ -441,11 +455,11 @@ async fn ask(
         Ok(CommandReply::Refused { sentence, remedy }) => {
             refusal_with(StatusCode::CONFLICT, &ctx.localise(&sentence), &ctx.text(&remedy))
         }
-        Ok(CommandReply::Confirm { sentence }) => {
-            let why = ctx.localise(&sentence);
-            let so = "Use the command line for this.".to_owned();
-            refusal(StatusCode::CONFLICT, &why, &so)
-        }
+        Ok(CommandReply::Confirm { sentence }) => refusal(
+            StatusCode::CONFLICT,
+            &ctx.localise(&sentence),
+            "Use the command line for this.",
+        ),
         Ok(CommandReply::Preview { .. }) => refusal(StatusCode::CONFLICT, "Nothing was done.", ""),
         Err(trouble) => {
             refusal(StatusCode::SERVICE_UNAVAILABLE, &trouble.sentence, &trouble.remedy)
@@ -534,7 +548,7 @@ fn confirmation(
     let is_down = matches!(asked, Action::Host(HostAction::Down, _));
     let is_booking = matches!(asked, Action::Book(..));
     let host = asked.host();
-    let door = given.door(ctx).filter(|_| is_up && host.is_some());
+    let door = if is_up && host.is_some() { given.door(ctx) } else { None };
     let action =
         plain(&door.map_or_else(|| asked.title(ctx), |door| format!("Start {}", door.name)));
     let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
@@ -548,26 +562,7 @@ fn confirmation(
         h1 { (action) "?" }
         form.card.ask method="post" {
             @if is_booking { (bookings::fields(ctx, &given.from, &given.until)) }
-            // The script replaces this part when a time is changed.
-            div id="effects" aria-live="polite" {
-                @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
-                    p.note.warn { (ctx.sentence(why)) }
-                }
-                @if possible && !given.form.is_empty() && !given.times_were_shown() {
-                    p.note role="status" {
-                        "Nothing has been done yet. This preview now uses the time you entered. "
-                        "Check it, and confirm."
-                    }
-                }
-                (what_happens(ctx, asked, shown))
-                @if possible && !is_booking && ctx.status().mode == ModeCode::DryRun {
-                    p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
-                }
-                input type="hidden" name="shown_from" value=(given.from);
-                input type="hidden" name="shown_until" value=(given.until);
-                input type="hidden" name="others" value=(others(shown));
-                input type="hidden" name="ends" value=(ends(shown));
-            }
+            (effects_section(ctx, asked, given, shown, door))
             div.fields {
                 @if possible && door.is_none() && (is_up || is_down) { (lengths(is_up, given)) }
                 @if door.is_none() && is_up { (later(given)) }
@@ -593,6 +588,40 @@ fn confirmation(
     ctx.draw(&action, "/ask", &body)
 }
 
+/// The part of the form that the script replaces when a time is changed. Its hidden fields repeat
+/// what it shows, so that the button confirms only that.
+fn effects_section(
+    ctx: &PageContext<'_>,
+    asked: &Action,
+    given: &ActionForm,
+    shown: &Result<CommandReply, ServiceTrouble>,
+    door: Option<&DoorView>,
+) -> Markup {
+    let possible = matches!(shown, Ok(CommandReply::Preview { .. }));
+    let is_booking = matches!(asked, Action::Book(..));
+    html! {
+        div id="effects" aria-live="polite" {
+            @if let Some(why) = door.and_then(|door| door.why.as_ref()) {
+                p.note.warn { (ctx.sentence(why)) }
+            }
+            @if possible && !given.form.is_empty() && !given.times_were_shown() {
+                p.note role="status" {
+                    "Nothing has been done yet. This preview now uses the time you entered. "
+                    "Check it, and confirm."
+                }
+            }
+            (what_happens(ctx, asked, shown))
+            @if possible && !is_booking && ctx.status().mode == ModeCode::DryRun {
+                p.note.warn { "This action is really carried out, although spot is in dry-run mode." }
+            }
+            input type="hidden" name="shown_from" value=(given.from);
+            input type="hidden" name="shown_until" value=(given.until);
+            input type="hidden" name="others" value=(others(shown));
+            input type="hidden" name="ends" value=(ends(shown));
+        }
+    }
+}
+
 fn later(given: &ActionForm) -> Markup {
     html! {
         details.more open[!given.from.is_empty()] {
@@ -605,8 +634,8 @@ fn later(given: &ActionForm) -> Markup {
 
 fn return_date(ctx: &PageContext<'_>, given: &ActionForm) -> Markup {
     let tomorrow = ctx.local.at(ctx.status().at).date().tomorrow().ok();
-    let label = "Or until a date, for example the end of a holiday".to_owned();
-    let meaning = "The host follows its schedule again from the start of that day.".to_owned();
+    let label = "Or until a date, for example the end of a holiday";
+    let meaning = "The host follows its schedule again from the start of that day.";
     html! {
         label for="until" { (label) }
         input id="until" name="until" type="date" min=[tomorrow] value=(given.until)
@@ -656,17 +685,17 @@ fn what_happens(
     };
     // What is blocked or planned now says nothing about a later time.
     let is_for_now = !matches!(action, Action::Book(..) | Action::CancelBooking(_));
-    let its = |hold: &&BlockView| match (&hold.host, action.host()) {
+    let is_relevant = |hold: &&BlockView| match (&hold.host, action.host()) {
         (None, _) => !hold.code.is_limit(),
         (Some(at), Some(host)) => *at == host.name,
         // The service chooses the host of a guest, so what the start adds is shown.
         (Some(_), None) => !ctx.status().holds.contains(hold),
     };
-    let holds: Vec<&BlockView> = plan.holds.iter().filter(its).collect();
+    let holds: Vec<&BlockView> = plan.holds.iter().filter(is_relevant).collect();
     // Blocked actions are listed below with their remedies.
     let stays_on = Vec::from_iter(effects.iter().flat_map(|effect| &effect.reasons));
     let effects = effects.iter().filter_map(CommandPreview::of_guests);
-    let own = sentences.iter().filter(|one| !others.contains(one));
+    let not_about_others = sentences.iter().filter(|sentence| !others.contains(sentence));
     html! {
         @if !stays_on.is_empty() {
             div.note.warn id="stays-on" {
@@ -675,23 +704,27 @@ fn what_happens(
                      longer needed." }
             }
         }
-        @for one in others { p.note.warn { (ctx.text(one)) } }
+        @for sentence in others { p.note.warn { (ctx.text(sentence)) } }
         ul.plain {
-            @for sentence in own { li.move { (ctx.text(sentence)) } }
+            @for sentence in not_about_others { li.move { (ctx.text(sentence)) } }
             @for sentence in effects { li.move { (ctx.sentence(&sentence)) } }
         }
         @if is_for_now && !holds.is_empty() {
             h2 { "Blocked for now" }
             ul.plain { @for hold in holds { (ctx.blocked(hold)) } }
         }
-        @if is_for_now && !plan.moves.is_empty() {
-            details.more {
-                summary { "The next steps" }
-                ul.plain { @for one in &plan.moves { li.move {
-                    p { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) "." }
-                    @for request in &one.requests { p.small { (ctx.sentence(request)) } }
-                } } }
-            }
+        @if is_for_now && !plan.moves.is_empty() { (next_steps(ctx, &plan.moves)) }
+    }
+}
+
+fn next_steps(ctx: &PageContext<'_>, moves: &[MoveView]) -> Markup {
+    html! {
+        details.more {
+            summary { "The next steps" }
+            ul.plain { @for planned in moves { li.move {
+                p { (ctx.purpose(&planned.purpose)) ": " (ctx.words(&planned.because)) "." }
+                @for request in &planned.requests { p.small { (ctx.sentence(request)) } }
+            } } }
         }
     }
 }

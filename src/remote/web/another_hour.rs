@@ -37,8 +37,8 @@ async fn show_link(State(web): State<Web>, Path(key): Path<String>) -> Response 
     let published = web.published();
     let link = published.links.valid(&LinkKey::given(key).digest(), published.status.at);
     let Some(link) = link else { return spent() };
-    let question = format!("Another hour for {host}?", host = link.host);
-    let effect = "It stays on for one more hour, or is woken for it.".to_owned();
+    let question = format!("Another hour for {}?", link.host);
+    let effect = "It stays on for one more hour, or is woken for it.";
     let body = html! {
         section.card {
             h1 { (plain(&question)) }
@@ -55,13 +55,13 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
     let ctx = PageContext::new(&web, &HeaderMap::new());
     let digest = LinkKey::given(key).digest();
     let answer = if ctx.published.links.valid(&digest, ctx.status().at).is_some() {
-        let by = "the notification link".to_owned();
-        match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, &by).await) {
+        let by = "the notification link";
+        match accepted(&ctx, actions::put(&web, Command::UseLink { digest }, by).await) {
             // The further sentences name commands, which the visitor may not be able to give.
             Ok(sentences) => {
-                let said =
+                let heading =
                     html! { @if let Some(first) = sentences.first() { (ctx.sentence(first)) } };
-                bare_page("spot", &html! { section.card { h1 { (said) } } })
+                bare_page("spot", &html! { section.card { h1 { (heading) } } })
             }
             Err(refused) => *refused,
         }
@@ -73,9 +73,9 @@ async fn use_link(State(web): State<Web>, Path(key): Path<String>) -> Response {
 }
 
 fn spent() -> Response {
-    let sentence = "This link has been used, or is older than two hours.".to_owned();
-    let remedy = "Use the web UI, or the link in a newer notification.".to_owned();
-    refusal(StatusCode::GONE, &sentence, &remedy)
+    let sentence = "This link has been used, or is older than two hours.";
+    let remedy = "Use the web UI, or the link in a newer notification.";
+    refusal(StatusCode::GONE, sentence, remedy)
 }
 
 /// The sentences of a command that was taken, or the page that says why it was not.
@@ -100,16 +100,18 @@ fn accepted(
 /// When the host goes off, if that is soon.
 fn goes_off_soon(status: &Status, host: &HostView) -> Option<Timestamp> {
     let is_managed = status.mode == ModeCode::Act && host.switchable() && !host.draining;
-    let end = host.reasons_end().filter(|_| is_managed && host.state == StateCode::On)?;
+    if !is_managed || host.state != StateCode::On {
+        return None;
+    }
+    let end = host.reasons_end()?;
     (end <= status.at + OFFERED_BEFORE_SLEEP).then_some(end)
 }
 
 /// The button of a card, for a user who is logged in.
 pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
-    let session = ctx.session.as_ref().filter(|_| goes_off_soon(ctx.status(), host).is_some());
     let (label, meaning) = advice!(PAGE, "hour");
     html! {
-        @if let Some(session) = session {
+        @if let Some(session) = &ctx.session && goes_off_soon(ctx.status(), host).is_some() {
             form.hour method="post" action={ (host_path(&host.name)) "/hour" } {
                 input type="hidden" name="form" value=(session.form);
                 button type="submit" title=(meaning) {
@@ -123,18 +125,22 @@ pub(super) fn button(ctx: &PageContext<'_>, host: &HostView) -> Markup {
 /// The answer to the button, on the host's page. It is read from the user's lease, so that a reload
 /// or an old address says nothing that is no longer true.
 pub(super) fn confirmation(ctx: &PageContext<'_>, host: &HostView, query: Option<&str>) -> Markup {
-    let session = ctx.session.as_ref().filter(|_| query == Some(PRESSED));
-    let leases = host.leases.iter().filter(|lease| lease.wants == Wants::On);
-    let own = leases.filter(|lease| session.is_some_and(|session| session.by == lease.by));
     html! {
         div.notes id="confirmed" data-live {
-            @if let Some(until) = own.filter_map(|lease| lease.until).max() {
+            @if query == Some(PRESSED) && let Some(until) = kept_on_by_user_until(ctx, host) {
                 p.note.good role="status" {
-                    (ctx.words(&format!("Done: {host} stays on until {until}.", host = host.name)))
+                    (ctx.words(&format!("Done: {} stays on until {until}.", host.name)))
                 }
             }
         }
     }
+}
+
+/// The end of the longest lease by which the user who is logged in keeps the host on.
+fn kept_on_by_user_until(ctx: &PageContext<'_>, host: &HostView) -> Option<Timestamp> {
+    let user = &ctx.session.as_ref()?.by;
+    let leases = host.leases.iter().filter(|lease| lease.wants == Wants::On && lease.by == *user);
+    leases.filter_map(|lease| lease.until).max()
 }
 
 #[derive(Deserialize)]

@@ -70,6 +70,6 @@ async fn unknown(_caller: ApiCaller, method: Method, uri: Uri) -> ApiError {
 }
 
 async fn wrong_method(method: Method, uri: Uri) -> ApiError {
-    let said = advice!(API, "no_route", method, path = uri.path());
-    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, said)
+    let advice = advice!(API, "no_route", method, path = uri.path());
+    ApiError::new(StatusCode::METHOD_NOT_ALLOWED, advice)
 }

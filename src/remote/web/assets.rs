@@ -31,15 +31,15 @@ fn asset(headers: &HeaderMap, kind: &'static str, bytes: &'static [u8]) -> Respo
     let print: String = digest.as_ref().iter().take(8).map(|byte| format!("{byte:02x}")).collect();
     let tag = format!("\"{print}\"");
     // A compressing proxy turns the tag into a weak one.
-    let same = |one: &str| one == "*" || one.strip_prefix("W/").unwrap_or(one) == tag;
-    let known = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
-    let known = known.is_some_and(|all| all.split(',').map(str::trim).any(same));
+    let is_current = |given: &str| given == "*" || given.strip_prefix("W/").unwrap_or(given) == tag;
+    let cached_tags = headers.get(header::IF_NONE_MATCH).and_then(|value| value.to_str().ok());
+    let is_cached = cached_tags.is_some_and(|tags| tags.split(',').map(str::trim).any(is_current));
     let meta = [
         (header::CONTENT_TYPE, kind.to_owned()),
         (header::ETAG, tag),
         (header::CACHE_CONTROL, "no-cache".to_owned()),
     ];
-    if known {
+    if is_cached {
         (StatusCode::NOT_MODIFIED, meta).into_response()
     } else {
         (meta, bytes).into_response()

@@ -62,13 +62,11 @@ pub(super) fn is_own_host(host: &str, names: &[String]) -> bool {
 pub(super) fn is_same_origin(headers: &HeaderMap) -> bool {
     let text = |name| headers.get(name).and_then(|value| value.to_str().ok());
     // Browsers omit the usual port, and a proxy may add it.
-    let origin = text(header::ORIGIN).and_then(Address::of_url);
-    let (Some(origin), Some(own)) = (origin, text(header::HOST).and_then(Address::parse)) else {
-        return false;
-    };
+    let Some(origin) = text(header::ORIGIN).and_then(Address::of_url) else { return false };
+    let Some(requested) = text(header::HOST).and_then(Address::parse) else { return false };
     let site = headers.get("sec-fetch-site");
-    origin.host == own.host
-        && (own.port.is_none() || own.port == origin.port)
+    origin.host == requested.host
+        && (requested.port.is_none() || requested.port == origin.port)
         && site.is_none_or(|site| site == "same-origin")
 }
 
@@ -102,8 +100,8 @@ pub(super) fn forwarded_client(
     if !trusted(proxies, from) {
         return None;
     }
-    let said = headers.get_all("x-forwarded-for").iter().filter_map(|value| value.to_str().ok());
-    let mut chain: Vec<&str> = said.flat_map(|value| value.split(',')).map(str::trim).collect();
+    let values = headers.get_all("x-forwarded-for").iter().filter_map(|value| value.to_str().ok());
+    let mut chain: Vec<&str> = values.flat_map(|value| value.split(',')).map(str::trim).collect();
     while let Some(last) = chain.pop() {
         let last: IpAddr = last.parse().ok()?;
         if !trusted(proxies, last) {
@@ -181,7 +179,7 @@ impl Authenticator {
     }
 
     fn wait(&self, from: IpAddr, now: Instant) -> Duration {
-        let own = self.guesses.get(&from).map_or(Duration::ZERO, |guesses| {
+        let wait_of_address = self.guesses.get(&from).map_or(Duration::ZERO, |guesses| {
             let beyond = guesses.wrong.saturating_sub(FREE_GUESSES - 1);
             let wait = match beyond {
                 0 => Duration::ZERO,
@@ -189,15 +187,15 @@ impl Authenticator {
             };
             (guesses.last + wait).saturating_duration_since(now)
         });
-        let recent = |at: &&Instant| now.saturating_duration_since(**at) < TOGETHER_WITHIN;
-        let all = self.together.iter().filter(recent).count();
-        let together = match self.together.front() {
-            Some(oldest) if all >= TOGETHER => {
+        let is_recent = |at: &&Instant| now.saturating_duration_since(**at) < TOGETHER_WITHIN;
+        let recent_failures = self.together.iter().filter(is_recent).count();
+        let wait_of_all = match self.together.front() {
+            Some(oldest) if recent_failures >= TOGETHER => {
                 (*oldest + TOGETHER_WITHIN).saturating_duration_since(now)
             }
             Some(_) | None => Duration::ZERO,
         };
-        own.max(together)
+        wait_of_address.max(wait_of_all)
     }
 
     fn remember(&mut self, from: IpAddr, now: Instant) {
@@ -219,7 +217,7 @@ impl Authenticator {
     /// Begins a session for a user who gave this `name`; returns the value of the cookie.
     pub(super) fn begin(&mut self, name: &str, now: Instant) -> String {
         if self.sessions.len() >= SESSIONS {
-            let oldest = self.sessions.iter().enumerate().min_by_key(|(_, one)| one.used);
+            let oldest = self.sessions.iter().enumerate().min_by_key(|(_, session)| session.used);
             if let Some(place) = oldest.map(|(place, _)| place) {
                 self.sessions.remove(place);
             }
@@ -234,19 +232,19 @@ impl Authenticator {
 
     /// The session of a request.
     pub(super) fn session(&mut self, headers: &HeaderMap, now: Instant) -> Option<Session> {
-        self.sessions.retain(|one| {
-            let age = now.saturating_duration_since(one.began);
-            let unused = now.saturating_duration_since(one.used);
+        self.sessions.retain(|session| {
+            let age = now.saturating_duration_since(session.began);
+            let unused = now.saturating_duration_since(session.used);
             age < LONGEST && unused < UNUSED
         });
         let print = print(cookie(headers)?);
-        let session = self.sessions.iter_mut().find(|one| one.fingerprint == print)?;
+        let session = self.sessions.iter_mut().find(|session| session.fingerprint == print)?;
         session.used = now;
         Some(session.clone())
     }
 
     pub(super) fn end(&mut self, session: &Session) {
-        self.sessions.retain(|one| one.fingerprint != session.fingerprint);
+        self.sessions.retain(|other| other.fingerprint != session.fingerprint);
     }
 }
 

@@ -46,7 +46,7 @@ pub(super) fn buttons(ctx: &PageContext<'_>, host: &HostView) -> Markup {
         ])
     };
     html! {
-        @if let Some(proposals) = proposals().filter(|_| ctx.offers_actions() && host.switchable()) {
+        @if ctx.offers_actions() && host.switchable() && let Some(proposals) = proposals() {
             p.book {
                 @for (label, wants, times) in proposals {
                     a.button href=(address(ctx, wants, &host.name, times)) {
@@ -73,7 +73,7 @@ pub(super) fn fields(ctx: &PageContext<'_>, from: &str, until: &str) -> Markup {
 /// The bookings of one host, or of all. Without any, it is an empty place for the live updates.
 pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
     let all = ctx.status().bookings.iter();
-    let shown = Vec::from_iter(all.filter(|it| only.is_none_or(|host| it.host == *host)));
+    let shown = Vec::from_iter(all.filter(|booking| only.is_none_or(|host| booking.host == *host)));
     html! {
         div.notes id="bookings" data-live {
             @if !shown.is_empty() {
@@ -87,7 +87,8 @@ pub(super) fn list(ctx: &PageContext<'_>, only: Option<&HostName>) -> Markup {
 }
 
 fn row(ctx: &PageContext<'_>, booking: &BookingView) -> Markup {
-    let (host, key) = (encoded(booking.host.as_str()), encoded(&booking.key()));
+    let host = encoded(booking.host.as_str());
+    let key = encoded(&booking.key());
     let cancel = format!("/ask/cancel/{host}?begins={}&key={key}", booking.from);
     let what = format!("{} {}", plain(booking.host.as_str()), booking.state());
     let times = ctx.period(booking.from, booking.until);

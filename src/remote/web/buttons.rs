@@ -132,7 +132,8 @@ impl HostAction {
 
     /// Whether the action makes sense for the host's current state.
     pub(super) fn applies_to(self, host: &HostView) -> bool {
-        let (switchable, on) = (host.switchable(), is_on(host));
+        let switchable = host.switchable();
+        let on = is_on(host);
         match self {
             HostAction::Up => switchable,
             // A wake can be cancelled before the host is up.
@@ -201,8 +202,13 @@ pub(super) fn start_anyway(door: &DoorView) -> Option<String> {
 
 /// The command by which a person has turned the host off, while it is still on.
 fn pending_down<'s>(status: &'s Status, host: &HostView) -> Option<&'s CommandView> {
-    let mut commands = status.commands.iter().flatten().filter(|_| host.should_be_off());
-    commands.find(|one| one.host == host.name && one.want == CommandWant::Down && !one.has_ended())
+    if !host.should_be_off() {
+        return None;
+    }
+    let mut commands = status.commands.iter().flatten();
+    commands.find(|command| {
+        command.host == host.name && command.want == CommandWant::Down && !command.has_ended()
+    })
 }
 
 /// The same, unless something keeps the host on.

@@ -21,7 +21,8 @@ pub(super) fn card(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView
 
 /// The name, the state and the main button of a host, with `body` below them.
 pub(super) fn framed(ctx: &PageContext<'_>, host: &HostView, body: &Markup) -> Markup {
-    let (name, status) = (plain(host.name.as_str()), ctx.status());
+    let name = plain(host.name.as_str());
+    let status = ctx.status();
     let down = buttons::turning_off(status, host);
     let (word, since) = match down {
         Some(down) => ("turning off".to_owned(), Some(down.since)),
@@ -101,8 +102,9 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
     if host.desired == Some(Wants::On) {
         return None;
     }
-    let next =
-        windows.iter().find(|one| one.host == host.name && one.opens > now && !one.paused)?;
+    let next = windows
+        .iter()
+        .find(|window| window.host == host.name && window.opens > now && !window.paused)?;
     let (wakes, kind) = if ctx.published.upkeep.contains(next) {
         (Some(next.opens), "")
     } else {
@@ -111,7 +113,7 @@ fn next(ctx: &PageContext<'_>, host: &HostView, windows: &[WindowView]) -> Optio
         (ahead.map(|ahead| ahead.wakes_at.max(now)), kind)
     };
     Some(html! {
-        @if let Some(wakes) = wakes.filter(|_| ctx.status().mode == ModeCode::Act) {
+        @if ctx.status().mode == ModeCode::Act && let Some(wakes) = wakes {
             "Turns on at " (ctx.when(wakes))
             @if wakes < next.opens { " to be ready by " (ctx.when(next.opens)) }
         } @else {

@@ -55,7 +55,8 @@ impl Chart<'_> {
     }
 
     fn bar(&self, from: Timestamp, until: Timestamp, title: &str) -> Markup {
-        let (left, right) = (self.place(from), self.place(until));
+        let left = self.place(from);
+        let right = self.place(until);
         html! {
             @if right > left {
                 rect x=(percent(left)) width=(percent(right - left)) height="100%" { title { (title) } }

@@ -64,7 +64,7 @@ pub(super) async fn handle(
     if is_ignored || (ignored.is_some() && asked.page.is_some()) {
         let standing = doors.look_at(&name).await;
         if is_ignored && standing.view.as_ref().is_none_or(|door| door.state != DoorState::Open) {
-            let sentence = format!("{name} is off, and its door ignores this request") + "\n";
+            let sentence = format!("{name} is off, and its door ignores this request\n");
             let uncached = [(header::CACHE_CONTROL, "no-store")];
             return (StatusCode::SERVICE_UNAVAILABLE, uncached, sentence).into_response();
         }

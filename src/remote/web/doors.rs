@@ -69,9 +69,15 @@ impl Doors {
         answers: Option<DoorCheck>,
         ignored: &Ignored,
     ) {
-        self.ignored.extend((!ignored.is_empty()).then(|| (name.to_owned(), ignored.clone())));
-        self.tokens.extend(token.map(|token| (name.to_owned(), token)));
-        self.probes.extend(answers.map(|what| (name.to_owned(), Arc::new(DoorProbe::new(what)))));
+        if !ignored.is_empty() {
+            self.ignored.insert(name.to_owned(), ignored.clone());
+        }
+        if let Some(token) = token {
+            self.tokens.insert(name.to_owned(), token);
+        }
+        if let Some(check) = answers {
+            self.probes.insert(name.to_owned(), Arc::new(DoorProbe::new(check)));
+        }
     }
 
     /// Notices doors that close while no client waits; ends with the service.
@@ -98,7 +104,10 @@ impl Doors {
 
     async fn probe_failure(&self, name: &str, view: Option<&DoorView>) -> Option<String> {
         let is_open = view.is_some_and(|door| door.state == DoorState::Open);
-        self.probes.get(name).filter(|_| is_open)?.failure().await
+        if !is_open {
+            return None;
+        }
+        self.probes.get(name)?.failure().await
     }
 
     /// Asks for the door, and waits until it is refused, or is open and its service answers: until

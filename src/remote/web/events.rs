@@ -48,11 +48,13 @@ struct EventSubscriber {
 }
 
 /// Waits for the next turn; `None` when the service stops or the session has ended.
-async fn turn(mut one: EventSubscriber) -> Option<(Result<Event, Infallible>, EventSubscriber)> {
-    one.published.changed().await.ok()?;
-    if !one.web.may_read(&one.headers) {
+async fn turn(
+    mut subscriber: EventSubscriber,
+) -> Option<(Result<Event, Infallible>, EventSubscriber)> {
+    subscriber.published.changed().await.ok()?;
+    if !subscriber.web.may_read(&subscriber.headers) {
         return None;
     }
-    let at = one.published.borrow_and_update().status.at;
-    Some((Ok(Event::default().event("turn").data(at.to_string())), one))
+    let at = subscriber.published.borrow_and_update().status.at;
+    Some((Ok(Event::default().event("turn").data(at.to_string())), subscriber))
 }

@@ -44,11 +44,16 @@ const ASKED_TIMES: u32 = 12;
 pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) -> JoinSet<()> {
     let mut listeners = JoinSet::new();
     let all: Vec<(String, DoorForward)> = all.collect();
-    let each = (SHARED_PLACES / all.len().max(1)).max(1);
-    let (shared, crowded) = (Arc::new(Semaphore::new(SHARED_PLACES)), Arc::new(Notify::new()));
+    let reserved_count = (SHARED_PLACES / all.len().max(1)).max(1);
+    let shared = Arc::new(Semaphore::new(SHARED_PLACES));
+    let crowded = Arc::new(Notify::new());
     for (name, forward) in all {
-        let own = Arc::new(Semaphore::new(each));
-        let places = Places { own, each, shared: shared.clone(), crowded: crowded.clone() };
+        let places = Places {
+            reserved: Arc::new(Semaphore::new(reserved_count)),
+            reserved_count,
+            shared: shared.clone(),
+            crowded: crowded.clone(),
+        };
         listeners.spawn_local(serve(doors.clone(), name, forward, places));
     }
     listeners
@@ -56,9 +61,9 @@ pub fn listen(doors: &Doors, all: impl Iterator<Item = (String, DoorForward)>) -
 
 /// The places for the connections of one door.
 struct Places {
-    own: Arc<Semaphore>,
-    /// How many are its own.
-    each: usize,
+    /// The places that no other door may take.
+    reserved: Arc<Semaphore>,
+    reserved_count: usize,
     shared: Arc<Semaphore>,
     /// Tells held clients that have closed their side to give their places up.
     crowded: Arc<Notify>,
@@ -67,13 +72,13 @@ struct Places {
 impl Places {
     async fn take(&self) -> Option<OwnedSemaphorePermit> {
         let free = |places: &Arc<Semaphore>| places.clone().try_acquire_owned().ok();
-        if let Some(place) = free(&self.own).or_else(|| free(&self.shared)) {
+        if let Some(place) = free(&self.reserved).or_else(|| free(&self.shared)) {
             return Some(place);
         }
         self.crowded.notify_waiters();
         let freed = async {
             tokio::select! {
-                place = self.own.clone().acquire_owned() => place,
+                place = self.reserved.clone().acquire_owned() => place,
                 place = self.shared.clone().acquire_owned() => place,
             }
         };
@@ -91,16 +96,18 @@ async fn serve(doors: Doors, door: String, forward: DoorForward, places: Places)
         };
         let Some(place) = places.take().await else {
             if !std::mem::replace(&mut full, true) {
-                let (own, shared) = (places.each, SHARED_PLACES);
                 tracing::warn!(
-                    "door {door} refuses connections: its own {own} and the {shared} shared ones \
-                     are all in use"
+                    "door {door} refuses connections: its own {} and the {SHARED_PLACES} shared \
+                     ones are all in use",
+                    places.reserved_count
                 );
             }
             continue;
         };
         full = false;
-        let (doors, door, to) = (doors.clone(), door.clone(), forward.to.clone());
+        let doors = doors.clone();
+        let door = door.clone();
+        let to = forward.to.clone();
         let crowded = places.crowded.clone();
         tokio::task::spawn_local(async move {
             let from = from.ip();
@@ -160,7 +167,7 @@ async fn pass(
 
 /// The connection of an ignored client is not held, and does not count as use.
 async fn pass_if_open(doors: &Doors, door: &str, mut client: TcpStream, to: &str) {
-    let is_open = doors.look_at(door).await.view.is_some_and(|it| it.state == DoorState::Open);
+    let is_open = doors.look_at(door).await.view.is_some_and(|view| view.state == DoorState::Open);
     if is_open && let Ok(mut service) = probe::connect(to).await {
         tune(&client);
         tune(&service);
@@ -178,15 +185,17 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
         tokio::io::copy(&mut from, &mut to).await?;
         to.shutdown().await.map(|()| from)
     }
-    let ((asks, hears), (answers, listens)) = (client.split(), service.split());
-    let (mut up, mut down) = (pin!(one_way(asks, listens)), pin!(one_way(answers, hears)));
+    let (from_client, to_client) = client.split();
+    let (from_service, to_service) = service.split();
+    let mut up = pin!(one_way(from_client, to_service));
+    let mut down = pin!(one_way(from_service, to_client));
     tokio::select! {
         sent = &mut up => {
-            let asks = sent?;
+            let from_client = sent?;
             tokio::select! {
                 answered = down => answered.map(drop),
                 // The keepalive has found that the client is gone, while its service is silent.
-                gone = asks.ready(Interest::ERROR) => gone.map(drop),
+                gone = from_client.ready(Interest::ERROR) => gone.map(drop),
             }
         }
         answered = &mut down => {
@@ -200,10 +209,9 @@ async fn copy(client: &mut TcpStream, service: &mut TcpStream) -> std::io::Resul
 async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String> {
     let until = auth::now() + WAITS_AT_MOST;
     loop {
-        let DoorOutcome { view: shown, probe_failure: silence } =
-            doors.wait_for(door, until, || true).await;
-        let why = shown.as_ref().and_then(|shown| shown.why.clone()).or(silence);
-        let why = match (shown.map(|shown| shown.state), why) {
+        let DoorOutcome { view, probe_failure } = doors.wait_for(door, until, || true).await;
+        let why = view.as_ref().and_then(|view| view.why.clone()).or(probe_failure);
+        let why = match (view.map(|view| view.state), why) {
             (Some(DoorState::Refused), why) => return Err(why.unwrap_or_default()),
             (Some(DoorState::Open), None) => match probe::connect(to).await {
                 Ok(service) => return Ok(service),
@@ -212,8 +220,8 @@ async fn reach(doors: &Doors, door: &str, to: &str) -> Result<TcpStream, String>
             (_, Some(why)) => why,
             (_, None) => {
                 return Err(format!(
-                    "its guest or host was not ready within {time}; `spot status` says why",
-                    time = about(WAITS_AT_MOST)
+                    "its guest or host was not ready within {}; `spot status` says why",
+                    about(WAITS_AT_MOST)
                 ));
             }
         };

@@ -95,8 +95,8 @@ fn can_start(ctx: &PageContext<'_>, guest: &GuestView) -> bool {
 fn own_request<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c LeaseView> {
     let user = &ctx.session.as_ref()?.by;
     let leases = ctx.status().hosts.iter().flat_map(|host| &host.leases);
-    let own = leases.filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user);
-    own.max_by_key(|lease| lease.until)
+    let requests = leases.filter(|lease| lease.guest == Some(guest.vmid) && lease.by == *user);
+    requests.max_by_key(|lease| lease.until)
 }
 
 fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
@@ -118,19 +118,20 @@ fn rows(ctx: &PageContext<'_>, guests: &[&GuestView]) -> Markup {
 }
 
 fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
-    let start = can_start(ctx, guest)
-        .then(|| (start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
+    let mut offered = Vec::new();
+    if can_start(ctx, guest) {
+        offered.push((start_guest(&guest.vmid.to_string()), advice!(PAGE, "start")));
+    }
     let is_stopping = stop_command(ctx, guest).is_some_and(|stop| !stop.has_ended());
-    let stop = (guest.started_on_request && !is_stopping).then(|| {
+    if guest.started_on_request && !is_stopping {
         let meaning = "The guest is shut down, so that its host can sleep.";
-        (stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned()))
-    });
-    let release = own_request(ctx, guest).filter(|_| stop.is_none()).map(|_| {
+        offered.push((stop_guest(guest.vmid), ("Stop".to_owned(), meaning.to_owned())));
+    } else if own_request(ctx, guest).is_some() {
         let meaning = "The guest no longer keeps its host on for you.";
-        (release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned()))
-    });
+        offered.push((release_guest(guest.vmid), ("End request".to_owned(), meaning.to_owned())));
+    }
     html! {
-        @for (address, (label, meaning)) in start.into_iter().chain(stop).chain(release) {
+        @for (address, (label, meaning)) in offered {
             a.button href=(address) title=(meaning) {
                 (label) span.unseen { " " (ctx.guest(guest.vmid)) }
             }
@@ -140,17 +141,23 @@ fn buttons(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
 
 fn stop_command<'c>(ctx: &'c PageContext<'_>, guest: &GuestView) -> Option<&'c CommandView> {
     let mut commands = ctx.status().commands.iter().flatten();
-    commands.find(|it| it.want == CommandWant::StopGuest && it.guest == Some(guest.vmid))
+    commands
+        .find(|command| command.want == CommandWant::StopGuest && command.guest == Some(guest.vmid))
 }
 
 fn state(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
-    let stop = stop_command(ctx, guest).filter(|_| guest.status == RunCode::Running);
-    let word = match guest.put_away.as_ref().map(|stop| stop.how) {
-        _ if stop.is_some_and(|stop| !stop.has_ended()) => "stopping",
-        _ if guest.asked.is_some() && guest.status != RunCode::Running => "waiting",
-        Some(StopCause::Hibernated) => "hibernated",
-        _ if is_stopped(ctx, guest) => "stopped",
-        _ => guest.status.as_str(),
+    let is_running = guest.status == RunCode::Running;
+    let stop = if is_running { stop_command(ctx, guest) } else { None };
+    let word = if stop.is_some_and(|stop| !stop.has_ended()) {
+        "stopping"
+    } else if guest.asked.is_some() && !is_running {
+        "waiting"
+    } else if guest.put_away.as_ref().is_some_and(|stop| stop.how == StopCause::Hibernated) {
+        "hibernated"
+    } else if is_stopped(ctx, guest) {
+        "stopped"
+    } else {
+        guest.status.as_str()
     };
     html! {
         span.badge data-run=(plain(word)) { (plain(word)) } " on " (plain(guest.host.as_str()))
@@ -171,10 +178,10 @@ fn details(ctx: &PageContext<'_>, guest: &GuestView) -> Markup {
     html! { dl {
         dt { "Host" } dd { a href=(host_path(&guest.host)) { (plain(guest.host.as_str())) } }
         @if guest.started_on_request && own_request(ctx, guest).is_some() {
-                dt { "Your request" }
-                dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
-            }
-            @if let Some(stop) = &guest.put_away {
+            dt { "Your request" }
+            dd { a href=(release_guest(guest.vmid)) { "End it without stopping the guest" } }
+        }
+        @if let Some(stop) = &guest.put_away {
             dt { "Stopped" }
             dd {
                 (stopped_by(stop.how)) " at " (ctx.when(stop.since)) "; spot will start it again"

@@ -95,14 +95,14 @@ pub(super) fn whole(status: &Status) -> String {
         Some(false) => return "The cluster has lost its quorum".to_owned(),
         None => return phrase!(PAGE, "quorum/unseen"),
     }
-    let of = |state: &StateCode| -> Vec<&HostView> {
+    let hosts_in = |state: &StateCode| -> Vec<&HostView> {
         status.hosts.iter().filter(|host| host.state == *state).collect()
     };
     let are = |hosts: &[&HostView], state: &str| {
         let verb = if hosts.len() == 1 { "is" } else { "are" };
         format!("{} {verb} {state}", named(hosts))
     };
-    let pressing = PRESSING.map(|state| (of(&state), state));
+    let pressing = PRESSING.map(|state| (hosts_in(&state), state));
     if let Some((hosts, state)) = pressing.into_iter().find(|(hosts, _)| !hosts.is_empty()) {
         return are(&hosts, state.word());
     }
@@ -111,7 +111,9 @@ pub(super) fn whole(status: &Status) -> String {
     if !going.is_empty() {
         return are(&going, "turning off");
     }
-    let (on, off, all) = (of(&StateCode::On), of(&StateCode::Off), status.hosts.len());
+    let on = hosts_in(&StateCode::On);
+    let off = hosts_in(&StateCode::Off);
+    let all = status.hosts.len();
     match (on.len(), off.len()) {
         (1, 0) if all == 1 => are(&on, StateCode::On.word()),
         (0, 1) if all == 1 => are(&off, StateCode::Off.word()),
@@ -133,7 +135,8 @@ fn named(hosts: &[&HostView]) -> String {
 
 /// The next change that depends only on the time, by the same hours as Week shows.
 pub(super) fn next(published: &Published) -> Option<(Timestamp, String)> {
-    let (status, outlook) = (&published.status, Outlook::of(published, DAYS_AHEAD)?);
+    let status = &published.status;
+    let outlook = Outlook::of(published, DAYS_AHEAD)?;
     let horizon = status.at + Duration::from_hours(24) * DAYS_AHEAD;
     let mut ahead: BTreeMap<(Timestamp, bool), Vec<&HostView>> = BTreeMap::new();
     for host in

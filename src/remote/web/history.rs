@@ -1,4 +1,4 @@
-//! `GET /history` with search and pages, and `GET /operation/N`: what happened, when, and why.
+//! `GET /history` with search and pages, and `GET /undertaking/N`: what happened, when, and why.
 
 use std::time::Duration;
 
@@ -118,7 +118,7 @@ pub(super) struct PagingQuery {
     before: String,
 }
 
-/// `GET /operation/N`
+/// `GET /undertaking/N`
 pub(super) async fn operation(
     State(web): State<Web>,
     headers: HeaderMap,
@@ -139,13 +139,18 @@ pub(super) async fn operation(
         // The entries of an operation are shown oldest first.
         found.entries.reverse();
     }
-    let open = ctx.status().operations.iter().find(|one| one.id == id);
+    let open = ctx.status().operations.iter().find(|operation| operation.id == id);
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / Action #" (id) }
-        h1 { @match open { Some(one) => (ctx.purpose(&one.purpose)), None => { "Action #" (id) } } }
+        h1 {
+            @match open {
+                Some(operation) => (ctx.purpose(&operation.purpose)),
+                None => { "Action #" (id) }
+            }
+        }
         section.card id="standing" data-live {
             @match open {
-                Some(one) => ul.plain { (under_way::row(&ctx, one, &past)) },
+                Some(operation) => ul.plain { (under_way::row(&ctx, operation, &past)) },
                 None => p { "This action has ended." }
             }
         }
@@ -180,7 +185,7 @@ pub(super) fn list(
             };
         }
     };
-    let date = |one: &EntryView| ctx.local.at(one.at).strftime("%A %-d %B %Y").to_string();
+    let date = |entry: &EntryView| ctx.local.at(entry.at).strftime("%A %-d %B %Y").to_string();
     let mut rows = without_repeats(&found.entries);
     if only_events {
         rows.retain(|(entry, _)| is_event(entry, &found.entries));
@@ -188,7 +193,7 @@ pub(super) fn list(
     html! {
         @if rows.is_empty() { p.empty { "No entries found." } }
         ol.entries {
-            @for day in rows.chunk_by(|(one, _), (other, _)| date(one) == date(other)) {
+            @for day in rows.chunk_by(|(entry, _), (next, _)| date(entry) == date(next)) {
                 li.day { (date(day[0].0)) }
                 @for (entry, times) in day { (row(ctx, entry, *times)) }
             }
@@ -218,25 +223,25 @@ fn is_part_of(entry: &EntryView, command: &EntryView) -> bool {
     carries_it_out && (command.at..command.at + CARRIED_OUT_WITHIN).contains(&entry.at)
 }
 
-fn row(ctx: &PageContext<'_>, one: &EntryView, times: usize) -> Markup {
+fn row(ctx: &PageContext<'_>, entry: &EntryView, times: usize) -> Markup {
     html! {
-        li data-kind=(one.kind) {
-            time datetime=(one.at.to_string()) {
-                (ctx.local.at(one.at).strftime("%H:%M:%S").to_string())
+        li data-kind=(entry.kind) {
+            time datetime=(entry.at.to_string()) {
+                (ctx.local.at(entry.at).strftime("%H:%M:%S").to_string())
             }
             span.who {
-                @match &one.host {
-                    Some(host) if host.as_str() == one.who.as_str() => {
-                        a href=(host_path(host)) { (plain(one.who.as_str())) }
+                @match &entry.host {
+                    Some(host) if host.as_str() == entry.who.as_str() => {
+                        a href=(host_path(host)) { (plain(entry.who.as_str())) }
                     },
-                    Some(_) | None => (ctx.localise(one.who.as_str()))
+                    Some(_) | None => (ctx.localise(entry.who.as_str()))
                 }
             }
             span.what {
                 // Anybody can type any name at the login, so the record says where it came from.
-                (ctx.sentence(&spot_messages::web_user::reworded(&one.sentence)))
+                (ctx.sentence(&spot_messages::web_user::reworded(&entry.sentence)))
                 @if times > 1 { span.dim { " (" (times) " times)" } }
-                @if let Some(id) = one.operation {
+                @if let Some(id) = entry.operation {
                     " " a.number href={ "/undertaking/" (id) }
                         aria-label={ "action " (id) } { "#" (id) }
                 }
@@ -252,15 +257,15 @@ fn without_repeats(entries: &[EntryView]) -> Vec<(&EntryView, usize)> {
     /// A request and its answer alternate.
     const TURNS: usize = 2;
     let mut rows: Vec<(&EntryView, usize)> = Vec::new();
-    for one in entries {
-        let same = |(other, _): &&mut (&EntryView, usize)| {
-            one.operation.is_some()
-                && (one.operation, &one.kind, &one.sentence)
+    for entry in entries {
+        let is_same = |(other, _): &&mut (&EntryView, usize)| {
+            entry.operation.is_some()
+                && (entry.operation, &entry.kind, &entry.sentence)
                     == (other.operation, &other.kind, &other.sentence)
         };
-        match rows.iter_mut().rev().take(TURNS).find(same) {
+        match rows.iter_mut().rev().take(TURNS).find(is_same) {
             Some((_, times)) => *times += 1,
-            None => rows.push((one, 1)),
+            None => rows.push((entry, 1)),
         }
     }
     rows

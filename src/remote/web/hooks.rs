@@ -93,8 +93,8 @@ fn genuine(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
         return true;
     }
     // Comparing the signatures of both texts takes constant time.
-    let own = hmac::sign(&key, secret.as_bytes());
-    text(TOKEN).is_some_and(|given| hmac::verify(&key, given.as_bytes(), own.as_ref()).is_ok())
+    let expected = hmac::sign(&key, secret.as_bytes());
+    text(TOKEN).is_some_and(|given| hmac::verify(&key, given.as_bytes(), expected.as_ref()).is_ok())
 }
 
 /// Whether a push has a valid Standard Webhooks signature. Its age is not checked, because a
@@ -106,10 +106,10 @@ fn signed(secret: &str, headers: &HeaderMap, body: &[u8]) -> bool {
         return false;
     };
     let key = hmac::Key::new(hmac::HMAC_SHA256, &key);
-    let said = [id.as_bytes(), at.as_bytes(), body].join(&b'.');
-    let given = |one: &str| BASE64.decode(one.strip_prefix("v1,")?).ok();
-    let mut given = signatures.split(' ').filter_map(given);
-    given.any(|given| hmac::verify(&key, &said, &given).is_ok())
+    let message = [id.as_bytes(), at.as_bytes(), body].join(&b'.');
+    let decode = |signature: &str| BASE64.decode(signature.strip_prefix("v1,")?).ok();
+    let mut signatures = signatures.split(' ').filter_map(decode);
+    signatures.any(|signature| hmac::verify(&key, &message, &signature).is_ok())
 }
 
 /// Decodes hexadecimal digits.

@@ -9,12 +9,12 @@ use spot_model::{HostName, Tier};
 use spot_planner::ledger::Wants;
 use spot_planner::status::week::DAYS;
 use spot_planner::status::{
-    BlockView, ClusterHistory, HostView, QuietView, Usage, WindowView, plain,
+    BlockView, ClusterHistory, HostView, QuietView, Usage, WhyView, WindowView, plain,
 };
 use spot_service::HistorySearch;
 
 use super::buttons::HostAction;
-use super::card::{framed, is_hint, reason};
+use super::card::{self, framed, is_hint};
 use super::page::{PageContext, encoded, refusal};
 use super::prose::with_capital;
 use super::{Web, actions, another_hour, bookings, history, login, problems, under_way, week};
@@ -46,25 +46,39 @@ pub(super) async fn page(
     let search =
         HistorySearch { host: Some(name.clone()), limit: ENTRIES, ..HistorySearch::default() };
     let found = web.search(search).await;
-    let shown = &why.host;
+    let host = &why.host;
     let name = plain(name.as_str());
-    let blocks = Vec::from_iter(why.holds.iter().filter(|hold| !hold.code.is_limit()));
     // The card shows the blocks of its host.
     let own_problems = ctx.status().problems.iter().filter(|problem| {
-        problem.host.as_ref() == Some(&shown.name)
-            && shown.holds.iter().all(|hold| hold.code != problem.code)
+        problem.host.as_ref() == Some(&host.name)
+            && host.holds.iter().all(|hold| hold.code != problem.code)
     });
     let body = html! {
         nav.crumbs aria-label="Breadcrumb" { a href="/" { "Overview" } " / " (name) }
         h1.unseen { (name) }
-        (another_hour::confirmation(&ctx, shown, query.as_deref()))
+        (another_hour::confirmation(&ctx, host, query.as_deref()))
         (problems::list(&ctx, own_problems))
         h2.unseen { "State" }
         div.pair {
-            section.whole id="hosts" data-live { (framed(&ctx, shown, &details(&ctx, shown, &past))) }
-            (actions::actions(&ctx, shown))
+            section.whole id="hosts" data-live { (framed(&ctx, host, &details(&ctx, host, &past))) }
+            (actions::actions(&ctx, host))
         }
-        (bookings::list(&ctx, Some(&shown.name)))
+        (bookings::list(&ctx, Some(&host.name)))
+        (cluster_blocks_and_facts(&ctx, &why))
+        (ctx.visitor())
+        (week::of_host(&ctx, &past, host))
+        section.card id="events" data-live aria-labelledby="events-title" {
+            h2 id="events-title" { "History" }
+            (history::list(&ctx, &found, true))
+            p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "Full history of " (name) } }
+        }
+    };
+    ctx.draw(&name, "/host", &body)
+}
+
+fn cluster_blocks_and_facts(ctx: &PageContext<'_>, why: &WhyView) -> Markup {
+    let blocks = Vec::from_iter(why.holds.iter().filter(|hold| !hold.code.is_limit()));
+    html! {
         div.pair id="why" data-live {
             @if !blocks.is_empty() {
                 section.card aria-labelledby="why-title" {
@@ -74,18 +88,10 @@ pub(super) async fn page(
             }
             section.card id="facts" aria-labelledby="facts-title" {
                 h2 id="facts-title" { "Details" }
-                (facts(&ctx, shown, why.next_window.as_ref()))
+                (facts(ctx, &why.host, why.next_window.as_ref()))
             }
         }
-        (ctx.visitor())
-        (week::of_host(&ctx, &past, shown))
-        section.card id="events" data-live aria-labelledby="events-title" {
-            h2 id="events-title" { "History" }
-            (history::list(&ctx, &found, true))
-            p { a href={ "/history?host=" (encoded(why.host.name.as_str())) } { "Full history of " (name) } }
-        }
-    };
-    ctx.draw(&name, "/host", &body)
+    }
 }
 
 /// What is wrong, what is under way, the reasons, the blocks, the load, and last the hints.
@@ -99,12 +105,12 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
             @if !holds.is_empty() { ul.plain { @for hold in holds { (ctx.blocked_with(hold, &acceptance(ctx, hold))) } } }
         }
     };
-    let open = ctx.status().operations.iter().filter(|one| one.host == host.name);
+    let open = ctx.status().operations.iter().filter(|operation| operation.host == host.name);
     let open: Vec<_> = open.take(OPEN).collect();
     // A remedy that is only the main button again is left out. For a frozen host no other has an
     // effect.
     let main = HostAction::primary(ctx.status(), host);
-    let adds = |remedy: &Text| {
+    let is_useful = |remedy: &Text| {
         let mut offers = remedy.pieces().into_iter().filter_map(|(_, offer)| offer);
         let repeats = offers.next().is_some_and(|offer| Some(HostAction::from(offer.verb)) == main);
         !remedy.is_empty() && !host.frozen && (!repeats || offers.next().is_some())
@@ -115,14 +121,14 @@ fn details(ctx: &PageContext<'_>, host: &HostView, past: &ClusterHistory) -> Mar
         }
         (listed(&wrong))
         div.why {
-            @for one in &host.reasons {
-                p { (reason(ctx, host, one)) }
-                @if adds(&one.remedy) { div.small { (ctx.remedy(&one.remedy)) } }
+            @for reason in &host.reasons {
+                p { (card::reason(ctx, host, reason)) }
+                @if is_useful(&reason.remedy) { div.small { (ctx.remedy(&reason.remedy)) } }
             }
         }
         (actions::commands(ctx, host))
         @if !open.is_empty() {
-            ul.plain { @for one in &open { (under_way::row(ctx, one, past)) } }
+            ul.plain { @for operation in &open { (under_way::row(ctx, operation, past)) } }
         }
         (listed(&holds))
         (usage(&host.usage))

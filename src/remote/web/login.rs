@@ -85,8 +85,8 @@ fn left(headers: &HeaderMap) -> &str {
 
 /// `//example.org` leads to another site, and browsers treat `\` as `/`.
 fn own_path(text: &str) -> Option<&str> {
-    let own = text.starts_with('/') && !text.starts_with("//") && !text.contains('\\');
-    own.then_some(text)
+    let is_local = text.starts_with('/') && !text.starts_with("//") && !text.contains('\\');
+    is_local.then_some(text)
 }
 
 #[derive(Deserialize)]
@@ -147,15 +147,13 @@ pub(super) fn login_required(why: Option<&str>) -> Response {
 
 /// Without a password the page is read-only.
 pub(super) fn read_only() -> Response {
-    let why = "This page is read-only: it has no password.".to_owned();
-    let so = "To turn hosts on and off here, set `page: { password: { file: page-password } }` in \
-              spot.yaml and reload spot."
-        .to_owned();
-    page::refusal(StatusCode::FORBIDDEN, &why, &so)
+    let sentence = "This page is read-only: it has no password.";
+    let remedy = "To turn hosts on and off here, set `page: { password: { file: page-password } }` \
+                  in spot.yaml and reload spot.";
+    page::refusal(StatusCode::FORBIDDEN, sentence, remedy)
 }
 
 pub(super) fn invalid_form() -> Response {
-    let why = "This form has expired, or it came from another site. Nothing was done.".to_owned();
-    let so = "Go back, reload the page and try again.".to_owned();
-    page::refusal(StatusCode::FORBIDDEN, &why, &so)
+    let sentence = "This form has expired, or it came from another site. Nothing was done.";
+    page::refusal(StatusCode::FORBIDDEN, sentence, "Go back, reload the page and try again.")
 }

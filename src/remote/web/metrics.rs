@@ -200,7 +200,8 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         )?;
     }
     let purposes = PURPOSES.into_iter().map(|code| {
-        let count = status.operations.iter().filter(|one| one.purpose.code() == code).count();
+        let operations = status.operations.iter();
+        let count = operations.filter(|operation| operation.purpose.code() == code).count();
         ([("purpose", code.to_string())], count)
     });
     writer.gauges("undertakings", "Moves under way, by purpose", purposes)?;
@@ -222,8 +223,9 @@ fn cluster(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
     });
     writer.gauges("problems", "Open problems, by code and severity", problems)?;
     let leases = [Wants::On, Wants::Off].map(|wants| {
-        let of = |host: &&HostView| host.lease.as_ref().is_some_and(|one| one.wants == wants);
-        ([("wants", wants.to_string())], status.hosts.iter().filter(of).count())
+        let has_lease =
+            |host: &&HostView| host.lease.as_ref().is_some_and(|lease| lease.wants == wants);
+        ([("wants", wants.to_string())], status.hosts.iter().filter(has_lease).count())
     });
     writer.gauges("leases", "Active leases, by the state they request", leases.into_iter())
 }
@@ -299,23 +301,24 @@ fn energy(writer: &mut MetricsWriter<'_>, status: &Status) -> fmt::Result {
         .take(HOSTS)
         .filter_map(|host| Some((labels(&host.name, !host.usage.measured), host.usage.watts?)));
     writer.gauges("host_power_watts", "What a host draws now", watts)?;
-    let month =
-        || status.energy.latest(0).filter_map(|one| Some((one.host.as_ref()?, one))).take(HOSTS);
-    let used =
-        month().map(|(host, one)| (labels(host, one.estimated), one.kwh.0 * JOULES_A_WATT_HOUR));
+    let this_month = || {
+        status.energy.latest(0).filter_map(|month| Some((month.host.as_ref()?, month))).take(HOSTS)
+    };
+    let used = this_month()
+        .map(|(host, month)| (labels(host, month.estimated), month.kwh.0 * JOULES_A_WATT_HOUR));
     writer.gauges("host_month_energy_joules", "Energy a host has used this month", used)?;
-    let cost =
-        month().filter_map(|(host, one)| Some((labels(host, one.estimated), one.money?.number())));
+    let cost = this_month()
+        .filter_map(|(host, month)| Some((labels(host, month.estimated), month.money?.number())));
     writer.gauges("host_month_money", "What that energy has cost", cost)?;
-    let saved =
-        month().map(|(host, one)| (labels(host, true), one.saved_kwh.0 * JOULES_A_WATT_HOUR));
+    let saved = this_month()
+        .map(|(host, month)| (labels(host, true), month.saved_kwh.0 * JOULES_A_WATT_HOUR));
     writer.gauges(
         "host_month_saved_energy_joules",
         "Energy its sleep has saved this month",
         saved,
     )?;
-    let saved =
-        month().filter_map(|(host, one)| Some((labels(host, true), one.saved_money?.number())));
+    let saved = this_month()
+        .filter_map(|(host, month)| Some((labels(host, true), month.saved_money?.number())));
     writer.gauges("host_month_saved_money", "What that energy would have cost", saved)
 }
 
@@ -364,21 +367,21 @@ fn happened(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
 fn powered(writer: &mut MetricsWriter<'_>, tally: &Counters) -> fmt::Result {
     let hosts = || tally.hosts.iter().take(HOSTS);
     let label = |name: &HostName| [("host", plain(name.as_str()))];
-    let wakes = hosts().map(|(name, one)| (label(name), one.wakes));
+    let wakes = hosts().map(|(name, counters)| (label(name), counters.wakes));
     writer.counters("wakes", "Wakes begun", wakes)?;
-    let failed = hosts().map(|(name, one)| (label(name), one.failed_wakes));
+    let failed = hosts().map(|(name, counters)| (label(name), counters.failed_wakes));
     writer.counters("wakes_failed", "Wakes after which a host was not ready in time", failed)?;
-    let left = hosts().flat_map(|(name, one)| {
+    let left = hosts().flat_map(|(name, counters)| {
         let host = plain(name.as_str());
-        let left = one.left.iter();
+        let left = counters.left.iter();
         left.map(move |(how, count)| ([("host", host.clone()), ("how", (*how).to_owned())], *count))
     });
     writer.counters("host_leavings", "Times a host went off, by cause", left)?;
     let woke = "From the first packet until a host could take guests";
-    let spreads = hosts().map(|(name, one)| (label(name), &one.woke));
+    let spreads = hosts().map(|(name, counters)| (label(name), &counters.woke));
     writer.histograms("wake_duration_seconds", woke, spreads)?;
     let stopped = "From the power-off until a host was gone";
-    let spreads = hosts().map(|(name, one)| (label(name), &one.stopped));
+    let spreads = hosts().map(|(name, counters)| (label(name), &counters.stopped));
     writer.histograms("stop_duration_seconds", stopped, spreads)
 }
 

@@ -28,7 +28,7 @@ const STALE_AFTER: Duration = Duration::from_secs(300);
 pub(super) fn routes() -> Router<Web> {
     Router::new()
         .route("/ok", get(all))
-        .route("/ok/{host}", get(one))
+        .route("/ok/{host}", get(host_or_guest))
         .route("/summary", get(summary))
 }
 
@@ -54,10 +54,12 @@ impl HealthTracker {
     fn blind(&self, status: &Status) -> Option<String> {
         let turned = *self.last_turn();
         let age = turned.map(|turned| auth::now().saturating_duration_since(turned));
-        let stale = age.filter(|age| *age > STALE_AFTER);
-        let stale = stale
-            .map(|age| format!("spot has not looked at the cluster for {age}", age = about(age)));
-        stale.or_else(|| status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen")))
+        if let Some(age) = age
+            && age > STALE_AFTER
+        {
+            return Some(format!("spot has not looked at the cluster for {}", about(age)));
+        }
+        status.quorate.is_none().then(|| phrase!(PAGE, "quorum/unseen"))
     }
 
     /// What is wrong with this host itself. The page shows the same as the monitors.
@@ -103,7 +105,7 @@ async fn all(State(web): State<Web>, ReadAccess(headers): ReadAccess) -> Respons
     verdict(&ctx, &web.0.watch.of_all(ctx.status()), &headline::whole(ctx.status()))
 }
 
-async fn one(
+async fn host_or_guest(
     State(web): State<Web>,
     ReadAccess(headers): ReadAccess,
     Path(name): Path<String>,

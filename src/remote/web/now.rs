@@ -27,8 +27,9 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
     let holds: Vec<&BlockView> =
         status.current_blocks().filter(|hold| !is_shown_elsewhere(hold)).collect();
     let open: Vec<&OperationView> = status.operations.iter().collect();
-    let begun =
-        |planned: &&MoveView| status.operations.iter().any(|one| one.purpose == planned.purpose);
+    let begun = |planned: &&MoveView| {
+        status.operations.iter().any(|operation| operation.purpose == planned.purpose)
+    };
     let planned: Vec<&MoveView> =
         ctx.published.plan.moves.iter().filter(|planned| !begun(planned)).collect();
     html! {
@@ -47,7 +48,9 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                 section.card aria-labelledby="under-way-title" {
                     h2 id="under-way-title" { "In progress" }
                     ul.plain {
-                        @for one in open.iter().take(SHOWN) { (under_way::row(ctx, one, past)) }
+                        @for operation in open.iter().take(SHOWN) {
+                            (under_way::row(ctx, operation, past))
+                        }
                     }
                     (more(open.len()))
                 }
@@ -59,8 +62,10 @@ pub(super) fn now(ctx: &PageContext<'_>, past: &ClusterHistory) -> Markup {
                         @else { "Next, if this were not a dry run" }
                     }
                     ul.plain {
-                        @for one in planned.iter().take(SHOWN) {
-                            li.move { (ctx.purpose(&one.purpose)) ": " (ctx.words(&one.because)) "." }
+                        @for step in planned.iter().take(SHOWN) {
+                            li.move {
+                                (ctx.purpose(&step.purpose)) ": " (ctx.words(&step.because)) "."
+                            }
                         }
                     }
                     (more(planned.len()))

@@ -75,13 +75,15 @@ pub(super) fn windows(ctx: &PageContext<'_>) -> Vec<WindowView> {
 /// Faults that stop everything, shown above the hosts.
 fn alarms(ctx: &PageContext<'_>, unread: Option<&ServiceTrouble>) -> Markup {
     let status = ctx.status();
+    let unlisted =
+        if status.has_problem(BlockCode::Trouble) { None } else { status.trouble.as_ref() };
     html! {
         div.notes id="alarms" data-live {
             @if status.quorate == Some(false) {
                 p.note.bad role="alert" { "Until more hosts are back, no guest can start or move, \
                                            and no host is powered off." }
             }
-            @for trouble in status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble)).chain(unread) {
+            @for trouble in unlisted.into_iter().chain(unread) {
                 p.note.bad role="alert" {
                     strong { (ctx.sentence(&trouble.sentence)) } " " (ctx.sentence(&trouble.remedy))
                 }
@@ -132,8 +134,8 @@ fn gaps(ctx: &PageContext<'_>) -> Markup {
                     summary {
                         @match status.gaps.as_slice() {
                             [gap] => (ctx.sentence(gap)),
-                            many => (format!("spot could not read {many} items from the cluster, \
-                                and keeps hosts on until it can.", many = many.len())),
+                            many => (format!("spot could not read {} items from the cluster, \
+                                and keeps hosts on until it can.", many.len())),
                         }
                     }
                     ul { @for gap in &status.gaps { li { (ctx.sentence(gap)) } } }
@@ -179,7 +181,8 @@ fn saved(ctx: &PageContext<'_>, savings: &Savings) -> Markup {
             spared.money.map(|money| format!("{:.2}\u{a0}{}", money.number(), plain(currency)));
         [kwh, money].into_iter().flatten().collect::<Vec<_>>().join(" · ")
     };
-    let (total, week) = (energy(&savings.total), energy(&savings.week));
+    let total = energy(&savings.total);
+    let week = energy(&savings.week);
     let off =
         savings.total.asleep_seconds.map(Duration::from_secs).filter(|off| *off >= SHORTEST_SAVING);
     html! {
@@ -230,14 +233,15 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
             }
         };
     };
-    let said = format!("{present} of {expected} votes, {needed} needed");
+    let caption = format!("{present} of {expected} votes, {needed} needed");
     // Clusters have a handful of votes; hundreds of cells would be unreadable.
-    let (cells, width) = (expected.clamp(1, 64), 100.0 / f64::from(expected.clamp(1, 64)));
+    let cells = expected.clamp(1, 64);
+    let width = 100.0 / f64::from(cells);
     html! {
         div.tile.wide {
             span.figure.word.bad-text[bad] { (word) }
-            svg.votes role="img" aria-label=(said) width="100%" height="20" {
-                title { (said) }
+            svg.votes role="img" aria-label=(caption) width="100%" height="20" {
+                title { (caption) }
                 @for cell in 0..cells {
                     rect.cast[cell < present].spare[cell < present && cell >= needed]
                         x=(percent(f64::from(cell) * width + 0.5)) y="4"
@@ -246,7 +250,7 @@ fn quorum(ctx: &PageContext<'_>) -> Markup {
                 line.majority x1=(percent(f64::from(needed.min(cells)) * width))
                     x2=(percent(f64::from(needed.min(cells)) * width)) y1="0" y2="20" {}
             }
-            span.label { (said) @if let Some(spare) = spare(status) { " · " (spare) } }
+            span.label { (caption) @if let Some(spare) = spare(status) { " · " (spare) } }
             (quorum_details(ctx))
         }
     }

@@ -49,7 +49,7 @@ impl<'a> PageContext<'a> {
     /// Where a host stands in every list: the order is that of the status, as in `spot status`.
     pub(super) fn place_of(&self, host: &HostName) -> usize {
         let hosts = &self.status().hosts;
-        hosts.iter().position(|one| one.name == *host).unwrap_or(hosts.len())
+        hosts.iter().position(|known| known.name == *host).unwrap_or(hosts.len())
     }
 
     /// What is wrong beside the listed problems; `/ok` says the same.
@@ -145,7 +145,8 @@ impl<'a> PageContext<'a> {
 
     /// A time: exact in the attributes, short in the text.
     pub(super) fn when(&self, at: Timestamp) -> Markup {
-        let (exact, short) = (self.local.stamp(at), self.local.when(at));
+        let exact = self.local.stamp(at);
+        let short = self.local.when(at);
         html! { time datetime=(at.to_string()) title=(exact) { (short) } }
     }
 

@@ -13,22 +13,30 @@ use spot_planner::status::{
 use super::page::{PageContext, counted};
 use super::prose::with_capital;
 
-pub(super) fn row(ctx: &PageContext<'_>, one: &OperationView, past: &ClusterHistory) -> Markup {
-    let host = ctx.status().hosts.iter().find(|host| host.name == one.host);
+pub(super) fn row(
+    ctx: &PageContext<'_>,
+    operation: &OperationView,
+    past: &ClusterHistory,
+) -> Markup {
+    let host = ctx.status().hosts.iter().find(|host| host.name == operation.host);
     html! {
         li.move {
             p {
-                a href={ "/undertaking/" (one.id) } { (ctx.purpose(&one.purpose)) }
-                span.dim { " since " (ctx.when(one.since)) }
+                a href={ "/undertaking/" (operation.id) } { (ctx.purpose(&operation.purpose)) }
+                span.dim { " since " (ctx.when(operation.since)) }
             }
             @if let Some(host) = host {
-                @if one.purpose.code() == PurposeCode::Wake && let Some(wake) = &host.wake {
+                @if operation.purpose.code() == PurposeCode::Wake && let Some(wake) = &host.wake {
                     (starting(ctx, host, wake))
                 }
-                @if one.purpose.code() == PurposeCode::Empty { (draining(one, host, past)) }
+                @if operation.purpose.code() == PurposeCode::Empty {
+                    (draining(operation, host, past))
+                }
             }
-            @for request in &one.requests { p.small { (ctx.sentence(request)) } }
-            @for far in &one.carried { (moving(&ctx.guest(far.guest), far)) }
+            @for request in &operation.requests { p.small { (ctx.sentence(request)) } }
+            @for migration in &operation.carried {
+                (moving(&ctx.guest(migration.guest), migration))
+            }
         }
     }
 }
@@ -69,15 +77,17 @@ pub(super) fn stage(is_done: bool, name: &str) -> Markup {
 }
 
 /// How many guests have left since the drain began, out of those and the remaining ones.
-fn draining(one: &OperationView, host: &HostView, past: &ClusterHistory) -> Markup {
-    let since = |left: &&GuestDeparture| left.host == one.host && left.at >= one.since;
-    let gone: Vec<_> = past.departures.iter().filter(since).collect();
+fn draining(drain: &OperationView, host: &HostView, past: &ClusterHistory) -> Markup {
+    let is_by_drain =
+        |departure: &&GuestDeparture| departure.host == drain.host && departure.at >= drain.since;
+    let gone: Vec<_> = past.departures.iter().filter(is_by_drain).collect();
     let all = gone.len() + host.guests.len();
-    let pace = gone.iter().rev().find_map(|left| left.pace);
+    let pace = gone.iter().rev().find_map(|departure| departure.pace);
     html! {
         @if all > 0 {
             div.progress {
-                progress value=(gone.len()) max=(all) aria-label={ "Draining " (plain(one.host.as_str())) } {}
+                progress value=(gone.len()) max=(all)
+                    aria-label={ "Draining " (plain(drain.host.as_str())) } {}
                 p.small {
                     (gone.len()) " of " (counted(all, "guest")) " moved or stopped"
                     @if let Some(pace) = pace { ", the last at " (pace / 1_000_000) " MB/s" }
@@ -89,12 +99,12 @@ fn draining(one: &OperationView, host: &HostView, past: &ClusterHistory) -> Mark
 }
 
 /// The progress of a migration, by PVE's own log.
-fn moving(guest: &str, far: &MigrationProgressView) -> Markup {
+fn moving(guest: &str, migration: &MigrationProgressView) -> Markup {
     html! {
         div.progress {
-            progress.guest value=(far.bytes.min(far.of_bytes)) max=(far.of_bytes.max(1))
-                aria-label={ "Migrating " (guest) } {}
-            p.small { (guest) ": " (far.describe()) }
+            progress.guest value=(migration.bytes.min(migration.of_bytes))
+                max=(migration.of_bytes.max(1)) aria-label={ "Migrating " (guest) } {}
+            p.small { (guest) ": " (migration.describe()) }
         }
     }
 }

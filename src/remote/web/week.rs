@@ -141,12 +141,19 @@ fn booked_off<'c>(ctx: &'c PageContext<'_>, hours: &HostWeek) -> Vec<&'c Booking
 
 /// `on Tue 08:00 – 18:00, may be on from Wed 03:00`
 fn in_words(ctx: &PageContext<'_>, periods: &[WeekPeriod]) -> String {
-    let unbroken = periods.chunk_by(|one, next| (one.until, one.open) == (next.from, next.open));
-    let spans = unbroken.map(|span| match span[0].open {
-        true => format!("may be on from {}", ctx.local.when(span[0].from)),
-        false => format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until)),
+    if periods.is_empty() {
+        return "off".to_owned();
+    }
+    let unbroken =
+        periods.chunk_by(|period, next| period.until == next.from && period.open == next.open);
+    let spans = unbroken.map(|span| {
+        if span[0].open {
+            format!("may be on from {}", ctx.local.when(span[0].from))
+        } else {
+            format!("on {}", ctx.period(span[0].from, span[span.len() - 1].until))
+        }
     });
-    if periods.is_empty() { "off".to_owned() } else { Vec::from_iter(spans).join(", ") }
+    Vec::from_iter(spans).join(", ")
 }
 
 /// What the colours below each bar leave unexplained.

@@ -24,12 +24,14 @@ pub(super) fn coming(
     backup: Option<Duration>,
 ) -> Markup {
     let status = ctx.status();
+    let is_booking = |window: &WindowView| {
+        status
+            .booked
+            .iter()
+            .any(|booked| booked.host == window.host && booked.policy == window.policy)
+    };
     let coming = windows.iter().filter(|window| {
-        window.closes.is_none_or(|closes| closes > status.at)
-            && !status
-                .booked
-                .iter()
-                .any(|it| (&it.host, &it.policy) == (&window.host, &window.policy))
+        window.closes.is_none_or(|closes| closes > status.at) && !is_booking(window)
     });
     let mut coming = Vec::from_iter(coming.take(LISTED));
     coming.sort_by_key(|window| day_of(ctx, window));
@@ -53,7 +55,7 @@ pub(super) fn coming(
                 p.small {
                     (ctx.localise(&door.describe())) "."
                     @for sentence in door.describe_address() { br; (ctx.sentence(&sentence)) }
-                    @if let Some(address) = start_anyway(door).filter(|_| ctx.offers_actions()) {
+                    @if ctx.offers_actions() && let Some(address) = start_anyway(door) {
                         " It does not wake anything at the moment. "
                         a href=(address) { "Start anyway" }
                     }
@@ -110,7 +112,8 @@ fn times(ctx: &PageContext<'_>, window: &WindowView) -> String {
 fn row(ctx: &PageContext<'_>, window: &WindowView, backup: Option<Duration>) -> Markup {
     let now = ctx.status().at;
     let host = plain(window.host.as_str());
-    let can_switch = ctx.status().hosts.iter().any(|it| it.name == window.host && it.switchable());
+    let can_switch =
+        ctx.status().hosts.iter().any(|known| known.name == window.host && known.switchable());
     // A backup that was short may be due long after its window has opened.
     let end = window.drawn_until(backup, now).max(window.drawn_until(None, now));
     html! {

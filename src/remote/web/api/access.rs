@@ -54,7 +54,8 @@ impl ApiTokens {
     }
 
     fn log_wrong(&self, from: IpAddr) {
-        let (mut state, now) = (self.state(), auth::now());
+        let mut state = self.state();
+        let now = auth::now();
         if state.logged.is_none_or(|at| now >= at + MIN_LOG_INTERVAL) {
             state.logged = Some(now);
             tracing::warn!("{from} gave a wrong API token");
@@ -78,7 +79,7 @@ impl FromRequestParts<Web> for ApiCaller {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, web: &Web) -> Result<ApiCaller, ApiError> {
-        let refused = |said| ApiError::new(StatusCode::UNAUTHORIZED, said);
+        let refused = |advice| ApiError::new(StatusCode::UNAUTHORIZED, advice);
         let Some(api) = web.0.api.get().filter(|api| !api.tokens.state().tokens.is_empty()) else {
             return Err(refused((
                 "spot.yaml names no API token, so the API is disabled".to_owned(),
@@ -111,14 +112,10 @@ impl ApiCaller {
     /// Refuses a token that may only read.
     pub(super) fn may_act(&self) -> Result<(), ApiError> {
         if self.token.read_only {
-            let said = (
-                format!(
-                    "the API token {name} may only read; nothing was changed",
-                    name = self.name
-                ),
-                "use another token, or remove `read_only` from this one in spot.yaml".to_owned(),
-            );
-            return Err(ApiError::new(StatusCode::FORBIDDEN, said));
+            let sentence =
+                format!("the API token {} may only read; nothing was changed", self.name);
+            let remedy = "use another token, or remove `read_only` from this one in spot.yaml";
+            return Err(ApiError::new(StatusCode::FORBIDDEN, (sentence, remedy.to_owned())));
         }
         Ok(())
     }
@@ -135,7 +132,7 @@ impl ApiCaller {
         confirmed: bool,
     ) -> Result<ServerMessage, ApiError> {
         let control = self.api.control.clone();
-        let said = match what {
+        let reply = match what {
             // A search of the journal must not hold up the service's own thread.
             ClientMessage::Query(query) if query.reads_journal() => {
                 let read = self.web.on_thread(move || Ok(control.query(query))).await;
@@ -166,11 +163,11 @@ impl ApiCaller {
                 control.answer(what, &self.name, confirmed).await
             }
         };
-        match said {
+        match reply {
             ServerMessage::Error(trouble) => {
                 Err(ApiError { status: StatusCode::SERVICE_UNAVAILABLE, trouble })
             }
-            said => Ok(said),
+            reply => Ok(reply),
         }
     }
 }
@@ -188,15 +185,15 @@ impl ApiError {
     }
 
     /// For a request that is malformed.
-    pub(super) fn bad(said: (String, String)) -> ApiError {
-        ApiError::new(StatusCode::BAD_REQUEST, said)
+    pub(super) fn bad(advice: (String, String)) -> ApiError {
+        ApiError::new(StatusCode::BAD_REQUEST, advice)
     }
 }
 
 impl IntoResponse for ApiError {
     fn into_response(self) -> Response {
-        let said = ServerEnvelope { v: VERSION, what: ServerMessage::Error(self.trouble) };
-        let answer = json(self.status, &said);
+        let envelope = ServerEnvelope { v: VERSION, what: ServerMessage::Error(self.trouble) };
+        let answer = json(self.status, &envelope);
         if self.status == StatusCode::UNAUTHORIZED { auth::unauthorised(answer) } else { answer }
     }
 }

@@ -28,18 +28,18 @@ async fn read(request: Request, within: Duration) -> Result<Bytes, ApiError> {
         Ok(Ok(body)) => Ok(body),
         // A client whose connection has broken reads no answer, so only the size is named.
         Ok(Err(_)) => {
-            let said = (
-                format!("the body is larger than {most} KiB", most = BODY_BYTES / 1024),
+            let advice = (
+                format!("the body is larger than {} KiB", BODY_BYTES / 1024),
                 "send only the options of the request".to_owned(),
             );
-            Err(ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, said))
+            Err(ApiError::new(StatusCode::PAYLOAD_TOO_LARGE, advice))
         }
         Err(_late) => {
-            let said = (
-                format!("the body did not arrive within {seconds} s", seconds = within.as_secs()),
+            let advice = (
+                format!("the body did not arrive within {} s", within.as_secs()),
                 "send as many bytes as `Content-Length` says".to_owned(),
             );
-            Err(ApiError::new(StatusCode::REQUEST_TIMEOUT, said))
+            Err(ApiError::new(StatusCode::REQUEST_TIMEOUT, advice))
         }
     }
 }

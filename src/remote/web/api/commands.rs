@@ -63,8 +63,8 @@ pub(super) async fn for_host(
             (format!("there is no command {name}"), format!("use one of: {known}")),
         )
     };
-    let (_, own) = COMMANDS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
-    let options = Options::read(&uri, &body, &[*own, &COMMON[..]].concat())?;
+    let (_, own_options) = COMMANDS.iter().find(|(known, _)| *known == name).ok_or_else(unknown)?;
+    let options = Options::read(&uri, &body, &[*own_options, &COMMON[..]].concat())?;
     let host = HostName::new(host);
     let command = match name.as_str() {
         "up" => up(&caller, vec![host], None, &options)?,
@@ -116,11 +116,12 @@ pub(super) async fn stop_guest(
 }
 
 fn down(caller: &ApiCaller, hosts: Vec<HostName>, options: &Options) -> Result<Command, ApiError> {
-    let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
+    let parsers = &caller.api.parsers;
+    let now = caller.web.local_now();
     let from = options.time("from", parsers, &now)?;
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
-    let (until, for_seconds) =
-        (options.time("until", parsers, &begins)?, seconds(caller, options)?);
+    let until = options.time("until", parsers, &begins)?;
+    let for_seconds = seconds(caller, options)?;
     Ok(match from {
         Some(from) => Command::BookOff { hosts, from, until, for_seconds },
         None => Command::Down { hosts, until, for_seconds, leave_others: false },
@@ -133,7 +134,8 @@ fn up(
     guest: Option<GuestRef>,
     options: &Options,
 ) -> Result<Command, ApiError> {
-    let (parsers, now) = (&caller.api.parsers, caller.web.local_now());
+    let parsers = &caller.api.parsers;
+    let now = caller.web.local_now();
     let from = options.time("from", parsers, &now)?;
     let from = from.filter(|from| *from > now.timestamp());
     let begins = from.unwrap_or(now.timestamp()).to_zoned(now.time_zone().clone());
@@ -157,18 +159,16 @@ async fn execute(
     command: Command,
     options: &Options,
 ) -> Result<Response, ApiError> {
-    let (yes, only_shown) = (options.flag("yes")?, options.flag("preview")?);
+    let yes = options.flag("yes")?;
+    let is_preview = options.flag("preview")?;
     let wait = options.parsed("wait", caller.api.parsers.duration)?;
     if wait > Some(WAITS_AT_MOST) {
-        return Err(wrong(
-            "wait",
-            &format!("a request waits {most} at most", most = about(WAITS_AT_MOST)),
-        ));
+        return Err(wrong("wait", &format!("a request waits {} at most", about(WAITS_AT_MOST))));
     }
     // The place is taken first, so that a request that cannot wait changes nothing.
     let full = |_| ApiError::new(StatusCode::SERVICE_UNAVAILABLE, advice!(API, "too_many"));
     let _place = wait.map(|_| caller.web.0.api_waiters.try_acquire()).transpose().map_err(full)?;
-    let reply = if only_shown {
+    let reply = if is_preview {
         preview(caller, command).await?
     } else {
         submit(caller, command, yes).await?
