@@ -137,30 +137,31 @@ async fn run(
 /// Keeps the connection open. It runs in its own task, because it must never be cancelled in the
 /// middle of a packet.
 async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEvent>) {
-    let mut again = AGAIN_AFTER.iter();
-    let mut heard = None;
-    let mut since = None;
+    let mut pauses = AGAIN_AFTER.iter();
+    let mut was_connected = None;
+    let mut connected_since = None;
     loop {
         let report = match connection.poll().await {
             Ok(Event::Incoming(Packet::ConnAck(_))) => {
-                if heard != Some(true) {
+                if was_connected != Some(true) {
                     tracing::info!("connected to Home Assistant's MQTT broker");
                 }
-                (heard, since) = (Some(true), Some(now()));
+                was_connected = Some(true);
+                connected_since = Some(now());
                 Some(MqttEvent::Connected)
             }
             Ok(Event::Incoming(Packet::Publish(message))) => Some(MqttEvent::Received(message)),
             Ok(_) => None,
             Err(why) => {
-                if heard != Some(false) {
+                if was_connected != Some(false) {
                     let why = plain(&why.to_string());
                     tracing::warn!("no connection to Home Assistant's MQTT broker: {why}");
                 }
-                heard = Some(false);
+                was_connected = Some(false);
                 // After a short connection the pauses continue, so that it is not reopened at once.
-                let lasted = since.take().map(|since| now().duration_since(since));
+                let lasted = connected_since.take().map(|start| now().duration_since(start));
                 if lasted.is_some_and(|lasted| lasted >= STEADY) {
-                    again = AGAIN_AFTER.iter();
+                    pauses = AGAIN_AFTER.iter();
                 }
                 Some(MqttEvent::Lost)
             }
@@ -172,7 +173,7 @@ async fn poll_connection(mut connection: EventLoop, reports: mpsc::Sender<MqttEv
             return;
         }
         if lost {
-            let seconds = again.next().unwrap_or(&AGAIN_AFTER[AGAIN_AFTER.len() - 1]);
+            let seconds = pauses.next().unwrap_or(&AGAIN_AFTER[AGAIN_AFTER.len() - 1]);
             let length = Duration::from_secs(*seconds);
             let _ = tokio::time::timeout(length, std::future::pending::<()>()).await;
         }
@@ -259,21 +260,20 @@ impl Publisher {
             return;
         }
         let Some(published) = published else { return };
-        let named = |host: &&spot_planner::status::HostView| {
+        let is_addressed = |host: &&spot_planner::status::HostView| {
             self.names.command(&host.name) == message.topic && host.may_sleep()
         };
-        let Some(host) = published.status.hosts.iter().find(named) else { return };
+        let Some(host) = published.status.hosts.iter().find(is_addressed) else { return };
         let hosts = vec![host.name.clone()];
-        let (until, for_seconds) = (None, None);
-        let ask = match message.payload.as_ref() {
+        let command = match message.payload.as_ref() {
             b"ON" => {
                 let because = Some("switched on in Home Assistant".to_owned());
                 Command::Up {
                     hosts,
                     guest: None,
                     from: None,
-                    until,
-                    for_seconds,
+                    until: None,
+                    for_seconds: None,
                     because,
                     alone: false,
                 }
@@ -286,11 +286,11 @@ impl Publisher {
                 return self.publish_if_changed(self.names.answer(name), answer);
             }
             // A message cannot confirm that the leases of other people end.
-            b"OFF" => Command::Down { hosts, until, for_seconds, leave_others: true },
+            b"OFF" => Command::Down { hosts, until: None, for_seconds: None, leave_others: true },
             _ => return,
         };
         let topic = self.names.answer(&host.name);
-        let answer = self.submit(ask).await;
+        let answer = self.submit(command).await;
         tracing::info!("{BY}: {}", plain(&answer));
         self.publish_if_changed(topic, clock(published).localised(&answer));
     }

@@ -185,73 +185,97 @@ struct QueuedNotice {
     failures: usize,
 }
 
+impl QueuedNotice {
+    fn new(notice: Notice) -> QueuedNotice {
+        QueuedNotice { notice, failures: 0 }
+    }
+
+    fn is_urgent(&self) -> bool {
+        self.notice.severity == Severity::Urgent
+    }
+}
+
+/// A failed attempt, and what follows from it.
+struct Failure {
+    why: String,
+    /// The most retries that a notice gets for this kind of error.
+    retries: usize,
+    /// The name under which the notice is counted if it is dropped.
+    outcome: &'static str,
+}
+
+impl Failure {
+    fn of(error: SendError) -> Failure {
+        let (why, retries, outcome) = match error {
+            SendError::Never(why) => (why, 0, "refused"),
+            SendError::Perhaps(why) => (why, DOUBTED, "refused"),
+            SendError::Later(why) => (why, usize::MAX, "given_up"),
+        };
+        Failure { why: plain(&why), retries, outcome }
+    }
+}
+
 /// Sends notices one at a time, urgent ones first, each until it is delivered or dropped.
 async fn deliver(
-    how: Provider,
+    provider: Provider,
     waiting: Vec<Notice>,
     mut arriving: mpsc::Receiver<Notice>,
     counters: NoticeCounts,
     backlog: Rc<Backlog>,
     again_after: &[u64],
 ) {
-    let name = how.name();
-    let mut heard = true;
-    let mut waiting =
-        VecDeque::from_iter(waiting.into_iter().map(|notice| QueuedNotice { notice, failures: 0 }));
+    let name = provider.name();
+    let mut is_failing = false;
+    let mut waiting = VecDeque::from_iter(waiting.into_iter().map(QueuedNotice::new));
     loop {
-        let urgent = waiting.iter().position(|one| one.notice.severity == Severity::Urgent);
-        let place = urgent.unwrap_or(0);
-        let Some(one) = waiting.get_mut(place) else {
+        let place = waiting.iter().position(QueuedNotice::is_urgent).unwrap_or(0);
+        let Some(queued) = waiting.get_mut(place) else {
             let next = match tokio::time::timeout(PROBE_INTERVAL, arriving.recv()).await {
                 Ok(None) => return,
                 Ok(arrived) => arrived,
                 Err(_elapsed) => backlog.retry_last_dropped(),
             };
-            waiting.extend(next.map(|notice| QueuedNotice { notice, failures: 0 }));
+            waiting.extend(next.map(QueuedNotice::new));
             continue;
         };
-        let mut notice = one.notice.clone();
+        let mut notice = queued.notice.clone();
         mention_losses(&mut notice, backlog.losses());
-        let sent = match tokio::time::timeout(LIMIT, how.send(&notice)).await {
-            Ok(sent) => sent,
-            Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
+        let Err(error) = send_in_time(&provider, &notice).await else {
+            if is_failing {
+                tracing::info!("notifications via {name} work again");
+            }
+            is_failing = false;
+            counters.count(name, "told");
+            waiting.remove(place);
+            backlog.delivered(&notice);
+            continue;
         };
-        let failures = one.failures;
-        one.failures += 1;
-        let (why, pauses, outcome) = match sent {
-            Ok(()) => {
-                if !heard {
-                    tracing::info!("notifications via {name} work again");
-                }
-                (heard, _) = (true, counters.count(name, "told"));
-                waiting.remove(place);
-                backlog.delivered(&notice);
-                continue;
-            }
-            Err(SendError::Never(why)) => (why, 0, "refused"),
-            Err(SendError::Perhaps(why)) => (why, DOUBTED, "refused"),
-            Err(SendError::Later(why)) => (why, usize::MAX, "given_up"),
-        };
-        let pause = again_after.iter().take(pauses).nth(failures);
-        if pause.is_none() || failures >= DOUBTED {
-            backlog.fails(plain(&why));
+        let Failure { why, retries, outcome } = Failure::of(error);
+        let pause = again_after.iter().take(retries).nth(queued.failures);
+        if pause.is_none() || queued.failures >= DOUBTED {
+            backlog.fails(why.clone());
         }
-        match pause {
-            Some(seconds) => {
-                if heard {
-                    tracing::warn!("notices by {name} fail: {}", plain(&why));
-                }
-                heard = false;
-                counters.count(name, "tried_again");
-                back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
+        queued.failures += 1;
+        if let Some(seconds) = pause {
+            if !is_failing {
+                tracing::warn!("notices by {name} fail: {why}");
             }
-            None => {
-                tracing::error!("a notification via {name} could not be sent: {}", plain(&why));
-                counters.count(name, outcome);
-                backlog.give_up(&notice);
-                waiting.remove(place);
-            }
+            is_failing = true;
+            counters.count(name, "tried_again");
+            back_off(Duration::from_secs(*seconds), &mut arriving, &mut waiting).await;
+        } else {
+            tracing::error!("a notification via {name} could not be sent: {why}");
+            counters.count(name, outcome);
+            backlog.give_up(&notice);
+            waiting.remove(place);
         }
+    }
+}
+
+async fn send_in_time(provider: &Provider, notice: &Notice) -> Result<(), SendError> {
+    match tokio::time::timeout(LIMIT, provider.send(notice)).await {
+        Ok(sent) => sent,
+        Err(_elapsed) => Err(SendError::Later("it does not answer".into())),
     }
 }
 
@@ -262,20 +286,22 @@ async fn back_off(
     arriving: &mut mpsc::Receiver<Notice>,
     waiting: &mut VecDeque<QueuedNotice>,
 ) {
-    let urgent = async {
+    let urgent_arrives = async {
         while waiting.len() < QUEUE {
             let Some(notice) = arriving.recv().await else { break };
-            let severity = notice.severity;
-            waiting.push_back(QueuedNotice { notice, failures: 0 });
-            if severity == Severity::Urgent {
-                let urgent = waiting.iter_mut().filter(|one| one.notice.severity == severity);
-                urgent.for_each(|one| one.failures = 0);
+            let arrived = QueuedNotice::new(notice);
+            let is_urgent = arrived.is_urgent();
+            waiting.push_back(arrived);
+            if is_urgent {
+                for queued in waiting.iter_mut().filter(|queued| queued.is_urgent()) {
+                    queued.failures = 0;
+                }
                 return;
             }
         }
         std::future::pending::<()>().await;
     };
-    let _ = tokio::time::timeout(length, urgent).await;
+    let _ = tokio::time::timeout(length, urgent_arrives).await;
 }
 
 /// The notices to send after this turn.
@@ -314,14 +340,19 @@ fn notice(cluster: &str, local: &LocalClock, content: &NoticeContent) -> Notice 
     };
     let lines: Vec<String> = content.sentences.iter().map(line).collect();
     // Times are shown in the reader's time zone.
-    let said = |text: &str| plain(&local.localised(text));
+    let localised = |text: &str| plain(&local.localised(text));
     Notice {
         cluster: plain(cluster),
         at: local.now,
         severity: content.severity,
         over: content.over,
-        title: shortened(&said(&title)),
-        text: lines.iter().flat_map(|text| text.lines()).map(said).collect::<Vec<_>>().join("\n"),
+        title: shortened(&localised(&title)),
+        text: lines
+            .iter()
+            .flat_map(|text| text.lines())
+            .map(localised)
+            .collect::<Vec<_>>()
+            .join("\n"),
         offers: Vec::new(),
     }
 }

@@ -110,7 +110,7 @@ impl ControlClient {
             // The service may have sent a reason before it closed the connection, which is more
             // helpful than "broken pipe".
             Err(broken) => match self.receive().await {
-                Err(said @ ControlError::Refused(_)) => Err(said),
+                Err(refusal @ ControlError::Refused(_)) => Err(refusal),
                 Ok(_) | Err(_) => Err(ControlError::Broken(broken)),
             },
         }
@@ -134,7 +134,7 @@ impl ControlClient {
             .map_err(|fault| ControlError::Unexpected(fault.to_string()))?;
         match reply.what {
             ServerMessage::Error(trouble) => Err(ControlError::Refused(trouble)),
-            said => Ok(Some(said)),
+            message => Ok(Some(message)),
         }
     }
 }
@@ -156,8 +156,8 @@ impl Subscription {
     }
 }
 
-fn unexpected(said: &ServerMessage) -> ControlError {
-    let word = match said {
+fn unexpected(message: &ServerMessage) -> ControlError {
+    let word = match message {
         ServerMessage::CommandReply(_) => "answered",
         ServerMessage::QueryResult(_) => "seen",
         ServerMessage::Status(_) => "status",

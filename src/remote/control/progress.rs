@@ -8,7 +8,6 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_messages::{EntryKind, about, phrase, text};
-use spot_model::HostName;
 use spot_planner::status::{CommandState, CommandView, EntryView, Status};
 
 /// Follows commands until each has ended or been refused.
@@ -31,19 +30,24 @@ impl CommandTracker {
     pub fn update(&mut self, status: &Status) -> Vec<String> {
         let mut lines = Vec::new();
         // A service that has just started does not know yet how far they are.
-        let Some(reported) = &status.commands else { return lines };
+        let Some(listed) = &status.commands else { return lines };
         for id in std::mem::take(&mut self.follow) {
             let before = self.known.get(&id);
-            let reported = reported.iter().find(|one| one.id == id).cloned();
-            // A command that the service no longer lists has ended. If it was never listed, it
-            // ended at once and there is nothing to print.
-            let one = reported.or_else(|| before.cloned().map(|one| over(one, status.at)));
-            let Some(one) = one else { continue };
-            let news = before.is_none_or(|before| before.sentence != one.sentence)
-                && self.last_entry.as_ref().is_none_or(|line| !line.starts_with(&one.sentence));
-            let goes_on = matches!(one.state, CommandState::UnderWay | CommandState::Done);
-            lines.extend((news && goes_on).then(|| advised(&one)));
-            self.known.insert(id.clone(), one);
+            let command = match (listed.iter().find(|command| command.id == id), before) {
+                (Some(command), _) => command.clone(),
+                // A command that the service no longer lists has ended.
+                (None, Some(before)) => as_ended(before.clone(), status.at),
+                // If it was never listed, it ended at once and there is nothing to print.
+                (None, None) => continue,
+            };
+            let has_changed = before.is_none_or(|before| before.sentence != command.sentence);
+            let repeats_entry =
+                self.last_entry.as_ref().is_some_and(|line| line.starts_with(&command.sentence));
+            let goes_well = matches!(command.state, CommandState::UnderWay | CommandState::Done);
+            if has_changed && !repeats_entry && goes_well {
+                lines.push(with_remedy(&command));
+            }
+            self.known.insert(id.clone(), command);
             self.follow.push(id);
         }
         lines
@@ -51,33 +55,40 @@ impl CommandTracker {
 
     /// The line for a journal entry, if the entry concerns one of the followed commands.
     pub fn entry(&mut self, entry: &EntryView) -> Option<String> {
-        let named = |host: &HostName| {
-            entry.host.iter().chain(entry.moved.iter().flatten()).any(|it| it == host)
-        };
-        let its = |one: &CommandView| {
-            let guest = one.guest.is_none() || entry.guest.is_none() || one.guest == entry.guest;
-            guest && named(&one.host)
-        };
-        let reported = EntryKind::OF_COMMANDS.contains(&entry.kind) && self.known.values().any(its);
-        reported.then(|| self.last_entry.insert(entry.describe()).clone())
+        let is_followed = EntryKind::OF_COMMANDS.contains(&entry.kind)
+            && self.known.values().any(|command| concerns(entry, command));
+        if !is_followed {
+            return None;
+        }
+        let line = entry.describe();
+        self.last_entry = Some(line.clone());
+        Some(line)
     }
 
     /// One short line with the present step, which a terminal overwrites.
     pub fn status_line(&self, now: Timestamp) -> String {
-        let goes_on = self.known.values().filter(|one| one.state == CommandState::UnderWay);
-        let one = |one: &CommandView| {
-            let since = Duration::try_from(now.duration_since(one.since)).unwrap_or_default();
-            format!("{} ({} so far)", one.sentence, about(since))
+        let under_way =
+            self.known.values().filter(|command| command.state == CommandState::UnderWay);
+        let describe = |command: &CommandView| {
+            let elapsed = Duration::try_from(now.duration_since(command.since)).unwrap_or_default();
+            format!("{} ({} so far)", command.sentence, about(elapsed))
         };
-        goes_on.map(one).collect::<Vec<_>>().join(" · ")
+        under_way.map(describe).collect::<Vec<_>>().join(" · ")
     }
 
     /// The commands that were not carried out; `None` while any command is still under way.
     pub fn unfulfilled(&self) -> Option<Vec<&CommandView>> {
-        let all: Option<Vec<&CommandView>> =
-            self.follow.iter().map(|id| self.known.get(id)).collect();
-        let all = all.filter(|all| all.iter().all(|one| one.state != CommandState::UnderWay))?;
-        Some(all.into_iter().filter(|one| one.state != CommandState::Done).collect())
+        let mut unfulfilled = Vec::new();
+        for id in &self.follow {
+            let command = self.known.get(id)?;
+            if command.state == CommandState::UnderWay {
+                return None;
+            }
+            if command.state != CommandState::Done {
+                unfulfilled.push(command);
+            }
+        }
+        Some(unfulfilled)
     }
 
     /// The followed commands, as last told by the service.
@@ -86,27 +97,38 @@ impl CommandTracker {
     }
 }
 
-/// The sentence of a command, with what helps.
-fn advised(one: &CommandView) -> String {
-    let advice = Some(&one.remedy).filter(|remedy| !remedy.is_empty());
-    advice.map_or_else(|| one.sentence.clone(), |remedy| format!("{} → {remedy}", one.sentence))
+/// Whether the entry names the command's host, and no other guest than the command's.
+fn concerns(entry: &EntryView, command: &CommandView) -> bool {
+    let guest_matches =
+        command.guest.is_none() || entry.guest.is_none() || command.guest == entry.guest;
+    let mut named_hosts = entry.host.iter().chain(entry.moved.iter().flatten());
+    guest_matches && named_hosts.any(|host| *host == command.host)
+}
+
+/// The sentence of a command, with its remedy if it has one.
+fn with_remedy(command: &CommandView) -> String {
+    if command.remedy.is_empty() {
+        command.sentence.clone()
+    } else {
+        format!("{} → {}", command.sentence, command.remedy)
+    }
 }
 
 /// A command that the service no longer knows: it ended while nobody listened.
-fn over(one: CommandView, at: Timestamp) -> CommandView {
-    if one.has_ended() {
-        return one;
+fn as_ended(command: CommandView, at: Timestamp) -> CommandView {
+    if command.has_ended() {
+        return command;
     }
-    let remedy = text!(COMMANDS, "ended/see", host = one.host);
+    let remedy = text!(COMMANDS, "ended/see", host = command.host);
     CommandView {
         remedy,
-        ..one.with_state(at, CommandState::Cancelled, phrase!(COMMANDS, "ended"))
+        ..command.with_state(at, CommandState::Cancelled, phrase!(COMMANDS, "ended"))
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use spot_model::Vmid;
+    use spot_model::{HostName, Vmid};
     use spot_planner::status::CommandWant;
 
     use super::*;

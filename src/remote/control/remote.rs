@@ -56,17 +56,14 @@ impl RemoteService {
 
     /// The warning and its remedy, if the token would cross a network unencrypted.
     pub fn exposure(&self) -> Option<(String, String)> {
-        let exposed = self.page.scheme() == "http" && !is_loopback(&self.page);
-        exposed.then(|| {
-            (
-                format!(
-                    "Warning: the API token goes to {url} unencrypted, so others in the network \
-                     can read it",
-                    url = self.page
-                ),
-                "put a proxy with TLS in front of the page, and use https://".to_owned(),
-            )
-        })
+        let url = &self.page;
+        if url.scheme() != "http" || is_loopback(url) {
+            return None;
+        }
+        let warning = format!(
+            "Warning: the API token goes to {url} unencrypted, so others in the network can read it"
+        );
+        Some((warning, "put a proxy with TLS in front of the page, and use https://".to_owned()))
     }
 
     /// Sends one request, and returns its answer for reading.
@@ -80,13 +77,15 @@ impl RemoteService {
             sent.map_err(|_| ControlError::TimedOut)?.map_err(|fault| unreached(url, fault))?;
         let header = |name| response.headers().get(name).and_then(|value| value.to_str().ok());
         let status = response.status();
-        if let Some(target) = header(LOCATION).filter(|_| status.is_redirection()) {
+        if status.is_redirection()
+            && let Some(target) = header(LOCATION)
+        {
             return Err(refused((
                 format!("{url} redirects to {target}, and the API token is not sent there"),
                 "if that is spot's page, write its address in SPOT_URL".to_owned(),
             )));
         }
-        let foreign = || {
+        let not_from_spot = || {
             refused((
                 format!(
                     "{url} answers with {status}, but the answer does not come from spot's API"
@@ -97,18 +96,18 @@ impl RemoteService {
             ))
         };
         if !header(CONTENT_TYPE).is_some_and(|kind| kind.contains("json")) {
-            return Err(foreign());
+            return Err(not_from_spot());
         }
         let mut answer = RemoteAnswer { response, unread: Vec::new() };
         if status.is_success() {
             return Ok(answer);
         }
-        let said = answer.next_line().await?.unwrap_or_default();
-        match serde_json::from_str(&said) {
+        let first_line = answer.next_line().await?.unwrap_or_default();
+        match serde_json::from_str(&first_line) {
             Ok(ServerEnvelope { what: ServerMessage::Error(trouble), .. }) => {
                 Err(ControlError::Refused(trouble))
             }
-            Ok(_) | Err(_) => Err(foreign()),
+            Ok(_) | Err(_) => Err(not_from_spot()),
         }
     }
 }

@@ -71,13 +71,13 @@ pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
     if let Ok(there) = std::fs::symlink_metadata(path) {
         if !there.file_type().is_socket() {
             return Err(trouble((
-                format!("{path} is in the way: it is not a socket", path = path.display()),
+                format!("{} is in the way: it is not a socket", path.display()),
                 "give another path as `socket:` in spot.yaml, or move that file away".to_owned(),
             )));
         }
         if std::os::unix::net::UnixStream::connect(path).is_ok() {
             return Err(trouble((
-                format!("another service answers at {path}", path = path.display()),
+                format!("another service answers at {}", path.display()),
                 "stop it first: systemctl stop spot".to_owned(),
             )));
         }
@@ -91,10 +91,9 @@ pub fn bind(path: &Path) -> Result<UnixListener, ServiceTrouble> {
 
 fn cannot_open(path: &Path, fault: &io::Error) -> ServiceTrouble {
     let folder = path.parent().map(Path::to_path_buf).unwrap_or_else(|| PathBuf::from("/"));
-    let (path, folder) = (path.display(), folder.display());
     trouble((
-        format!("cannot open the socket {path}: {fault}"),
-        format!("make sure that {folder} exists and spot may write there"),
+        format!("cannot open the socket {}: {fault}", path.display()),
+        format!("make sure that {} exists and spot may write there", folder.display()),
     ))
 }
 
@@ -219,7 +218,9 @@ impl ControlServer {
                 tokio::spawn(turn_away(stream));
                 continue;
             }
-            let (control, silent, places) = (self.clone(), silent.clone(), places.clone());
+            let control = self.clone();
+            let silent = silent.clone();
+            let places = places.clone();
             tokio::spawn(async move {
                 let place = match place {
                     Some(place) => Ok(place),
@@ -240,29 +241,30 @@ impl ControlServer {
             let line = match silent.next_line(&mut read).await {
                 Some(ReadLine::Whole(line)) => line,
                 Some(ReadLine::TooLong) => {
-                    let said = error((
-                        format!("the request is longer than {most} KiB", most = LINE_BYTES / 1024),
+                    let reply = error((
+                        format!("the request is longer than {} KiB", LINE_BYTES / 1024),
                         "send one short JSON line per request".to_owned(),
                     ));
                     // The rest of a line that is too long cannot be told from a new one, so the
                     // connection ends.
-                    let _ = send_message(&mut write, said).await;
+                    let _ = send_message(&mut write, reply).await;
                     return;
                 }
                 Some(ReadLine::End) | None => return,
             };
-            let sent = match parse_request(&line) {
-                Ok(sent) => sent,
-                Err(said) => match send_message(&mut write, ServerMessage::Error(said)).await {
+            let request = match parse_request(&line) {
+                Ok(request) => request,
+                Err(trouble) => match send_message(&mut write, ServerMessage::Error(trouble)).await
+                {
                     Ok(()) => continue,
                     Err(_) => return,
                 },
             };
-            if sent.what == ClientMessage::Follow(true) {
+            if request.what == ClientMessage::Follow(true) {
                 return self.stream_events(&mut read, &mut write).await;
             }
-            let said = self.answer(sent.what, &by, sent.confirmed).await;
-            if send_message(&mut write, said).await.is_err() {
+            let reply = self.answer(request.what, &by, request.confirmed).await;
+            if send_message(&mut write, reply).await.is_err() {
                 return;
             }
         }
@@ -341,33 +343,9 @@ impl ControlServer {
                 }
                 Err(trouble) => return ServerMessage::Error(trouble),
             },
-            Query::Agenda { days, from } => match &published.policy {
-                Some(policy) => serde_json::to_value(Agenda {
-                    doors: status.doors.clone(),
-                    night: status.night.clone(),
-                    voters: spot_planner::status::VoterView::all(&status.hosts),
-                    backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
-                    ..Agenda::of(
-                        policy,
-                        &published.backups,
-                        status.cluster.clone(),
-                        from.unwrap_or(status.at),
-                        days,
-                    )
-                    .with_booked(&status.booked)
-                    .with_booked(&published.upkeep)
-                    .with_hours(&published)
-                }),
-                // The cause may also be a journal that cannot be written.
-                None if let Some(trouble) = &status.trouble => {
-                    return ServerMessage::Error(trouble.clone());
-                }
-                None => {
-                    return error((
-                        "there is no valid policy yet, so there is no agenda".to_owned(),
-                        "spot check shows what is wrong with the policy files".to_owned(),
-                    ));
-                }
+            Query::Agenda { days, from } => match self.agenda(&published, days, from) {
+                Ok(agenda) => serde_json::to_value(agenda),
+                Err(trouble) => return ServerMessage::Error(trouble),
             },
             Query::History { host, since, limit } => {
                 match (self.read_history)(host.as_ref(), since, limit) {
@@ -381,6 +359,37 @@ impl ControlServer {
             }
         };
         ServerMessage::QueryResult(document.expect("our documents are always JSON"))
+    }
+
+    /// The agenda of `days` days, by default from the time of the last observation.
+    fn agenda(
+        &self,
+        published: &Published,
+        days: u32,
+        from: Option<jiff::Timestamp>,
+    ) -> Result<Agenda, ServiceTrouble> {
+        let status = &published.status;
+        let Some(policy) = &published.policy else {
+            // The cause may also be a journal that cannot be written.
+            if let Some(trouble) = &status.trouble {
+                return Err(trouble.clone());
+            }
+            return Err(trouble((
+                "there is no valid policy yet, so there is no agenda".to_owned(),
+                "spot check shows what is wrong with the policy files".to_owned(),
+            )));
+        };
+        let from = from.unwrap_or(status.at);
+        Ok(Agenda {
+            doors: status.doors.clone(),
+            night: status.night.clone(),
+            voters: spot_planner::status::VoterView::all(&status.hosts),
+            backup_seconds: (self.backup_took)(status.at).map(|took| took.as_secs()),
+            ..Agenda::of(policy, &published.backups, status.cluster.clone(), from, days)
+                .with_booked(&status.booked)
+                .with_booked(&published.upkeep)
+                .with_hours(published)
+        })
     }
 
     /// The current status, then every new entry and status.
@@ -397,14 +406,14 @@ impl ControlServer {
         let mut feed = self.feed();
         let mut ignored = [0u8; 1];
         loop {
-            let said = tokio::select! {
+            let event = tokio::select! {
                 biased;
-                said = feed.next() => said,
+                event = feed.next() => event,
                 // A follower sends no further requests, so any input ends the connection.
                 _ = read.read(&mut ignored) => None,
             };
-            let Some(said) = said else { return };
-            if send_message(write, said).await.is_err() {
+            let Some(event) = event else { return };
+            if send_message(write, event).await.is_err() {
                 return;
             }
         }
@@ -488,7 +497,7 @@ pub fn parse_request(line: &[u8]) -> Result<ClientEnvelope, ServiceTrouble> {
     let versioned: Versioned = serde_json::from_slice(line).map_err(strange)?;
     if versioned.v != VERSION {
         return Err(trouble((
-            format!("this service speaks version {VERSION}, not {theirs}", theirs = versioned.v),
+            format!("this service speaks version {VERSION}, not {}", versioned.v),
             "use the `spot` command of the service's own version, or restart the service"
                 .to_owned(),
         )));
@@ -536,8 +545,8 @@ async fn pause() {
     tokio::time::sleep(Duration::from_millis(200)).await;
 }
 
-fn error(said: (String, String)) -> ServerMessage {
-    ServerMessage::Error(trouble(said))
+fn error((sentence, remedy): (String, String)) -> ServerMessage {
+    ServerMessage::Error(ServiceTrouble { sentence, remedy })
 }
 
 /// The peer's user as reported by the kernel: the name, or the number if it has none.

@@ -88,30 +88,48 @@ impl Topics {
         let mut messages = BTreeMap::new();
         for host in status.hosts.iter().take(HOSTS) {
             let state = format!("{}/state", self.host(&host.name));
-            let switch = switches && host.may_sleep();
-            let component = if switch { "switch" } else { "binary_sensor" };
-            let slug = slug(host.name.as_str());
-            let mut announced = self.entity(&slug, &plain(host.name.as_str()), &state);
-            announced["value_template"] = json!("{{ value_json.on }}");
-            announced["json_attributes_topic"] = json!(state);
-            if switch {
-                announced["command_topic"] = json!(self.command(&host.name));
-                announced["icon"] = json!("mdi:server");
-                // A switch that is refused only jumps back, so this sensor shows why.
-                let (what, name) = (format!("{slug}_answer"), plain(host.name.as_str()));
-                let mut answer =
-                    self.entity(&what, &format!("{name} answer"), &self.answer(&host.name));
-                // Home Assistant drops a longer state.
-                answer["value_template"] = json!("{{ value | truncate(250) }}");
-                answer["icon"] = json!("mdi:message-text-outline");
-                messages.insert(self.announcement("sensor", &what), answer.to_string());
-            } else {
-                announced["device_class"] = json!("running");
-            }
-            messages.insert(self.announcement(component, &slug), announced.to_string());
+            self.announce_host(&mut messages, host, &state, switches && host.may_sleep());
             messages.insert(state, host_state(status, host, clock).to_string());
         }
         let state = self.cluster_state();
+        self.announce_cluster(&mut messages, &state);
+        messages.insert(state, self.cluster_payload(status, clock).to_string());
+        messages
+    }
+
+    /// Adds the announcements of a host, whose state is published at the topic `state`.
+    fn announce_host(
+        &self,
+        messages: &mut BTreeMap<String, String>,
+        host: &HostView,
+        state: &str,
+        is_switch: bool,
+    ) {
+        let slug = slug(host.name.as_str());
+        let name = plain(host.name.as_str());
+        let mut announced = self.entity(&slug, &name, state);
+        announced["value_template"] = json!("{{ value_json.on }}");
+        announced["json_attributes_topic"] = json!(state);
+        if is_switch {
+            announced["command_topic"] = json!(self.command(&host.name));
+            announced["icon"] = json!("mdi:server");
+            // A switch that is refused only jumps back, so this sensor shows why.
+            let sensor_id = format!("{slug}_answer");
+            let mut sensor =
+                self.entity(&sensor_id, &format!("{name} answer"), &self.answer(&host.name));
+            // Home Assistant drops a longer state.
+            sensor["value_template"] = json!("{{ value | truncate(250) }}");
+            sensor["icon"] = json!("mdi:message-text-outline");
+            messages.insert(self.announcement("sensor", &sensor_id), sensor.to_string());
+        } else {
+            announced["device_class"] = json!("running");
+        }
+        let component = if is_switch { "switch" } else { "binary_sensor" };
+        messages.insert(self.announcement(component, &slug), announced.to_string());
+    }
+
+    /// Adds the announcements of the cluster's sensors, which all read the topic `state`.
+    fn announce_cluster(&self, messages: &mut BTreeMap<String, String>, state: &str) {
         for (component, what, name, more) in [
             ("binary_sensor", "quorate", "Quorate", json!({ "icon": "mdi:vote" })),
             ("binary_sensor", "trouble", "Trouble", json!({ "device_class": "problem" })),
@@ -129,7 +147,7 @@ impl Topics {
                 }),
             ),
         ] {
-            let mut announced = self.entity(what, name, &state);
+            let mut announced = self.entity(what, name, state);
             announced["value_template"] = json!(format!("{{{{ value_json.{what} }}}}"));
             announced["json_attributes_topic"] = json!(state);
             announced["json_attributes_template"] =
@@ -139,8 +157,6 @@ impl Topics {
             }
             messages.insert(self.announcement(component, what), announced.to_string());
         }
-        messages.insert(state, self.cluster_payload(status, clock).to_string());
-        messages
     }
 
     /// The fields that all announcements share.
@@ -175,7 +191,9 @@ impl Topics {
                 "needed": status.votes.needed,
                 "expected": status.votes.expected,
             },
-            "about_trouble": { "sentence": status.trouble.as_ref().map(|one| &one.sentence) },
+            "about_trouble": {
+                "sentence": status.trouble.as_ref().map(|trouble| &trouble.sentence),
+            },
             "about_holds": { "sentences": sentences(&status.holds, clock) },
             "about_saved": {
                 "money": status.savings.total.money.map(spot_planner::status::Thousandths::number),
@@ -186,8 +204,8 @@ impl Topics {
 }
 
 fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
-    let its = status.commands.iter().flatten().filter(|one| one.host == host.name);
-    let command = its.max_by_key(|one| one.since);
+    let commands = status.commands.iter().flatten().filter(|command| command.host == host.name);
+    let newest = commands.max_by_key(|command| command.since);
     let state = &host.state;
     let is_on = match state {
         StateCode::Unknown | StateCode::Other(_) => None,
@@ -203,9 +221,9 @@ fn host_state(status: &Status, host: &HostView, clock: &LocalClock) -> Value {
         "until": host.why().and_then(|reason| reason.until),
         "holds": sentences(&host.holds, clock),
         // The newest command for it, whoever gave it.
-        "command": command.map(|one| clock.localised(&plain(&one.sentence))),
-        "command_state": command.map(|one| one.state),
-        "command_by": command.and_then(|one| one.by.as_deref()).map(plain),
+        "command": newest.map(|command| clock.localised(&plain(&command.sentence))),
+        "command_state": newest.map(|command| command.state),
+        "command_by": newest.and_then(|command| command.by.as_deref()).map(plain),
         "guests": host.guests.len(),
         "asleep_hours": host.savings.total.asleep_seconds.map(|seconds| seconds / 3_600),
         "saved_kwh": host.savings.total.kwh.map(spot_planner::status::Thousandths::number),

@@ -52,8 +52,8 @@ impl Backlog {
         let mut saved: SavedBacklog = serde_json::from_slice(&json).unwrap_or_default();
         saved.losses +=
             saved.waiting.drain(..saved.waiting.len().saturating_sub(2 * QUEUE)).count();
-        let (file, saved) = (Some(file), RefCell::new(saved));
-        let backlog = Backlog { file, channel, saved, faults, ..Backlog::default() };
+        let saved = RefCell::new(saved);
+        let backlog = Backlog { file: Some(file), channel, saved, faults, ..Backlog::default() };
         backlog.report_failure();
         // The owner may just have corrected the token.
         backlog.retry_last_dropped();
@@ -84,7 +84,9 @@ impl Backlog {
     pub fn delivered(&self, notice: &Notice) {
         self.update(|saved| {
             saved.take(notice);
-            (saved.last_dropped, saved.losses, saved.failure) = (None, 0, None);
+            saved.last_dropped = None;
+            saved.losses = 0;
+            saved.failure = None;
         });
     }
 
@@ -113,9 +115,9 @@ impl Backlog {
     /// A channel could report its own failure only when that is no longer true.
     pub fn without_own_fault<'a>(&self, status: &'a Status) -> Cow<'a, Status> {
         let mut status = Cow::Borrowed(status);
-        if let Some(own) = &*self.fault.borrow() {
+        if let Some(own_fault) = &*self.fault.borrow() {
             status.to_mut().problems.retain(|problem| {
-                problem.code != own.code || problem.part.as_deref() != Some(self.channel)
+                problem.code != own_fault.code || problem.part.as_deref() != Some(self.channel)
             });
         }
         status
@@ -134,7 +136,8 @@ impl Backlog {
     }
 
     fn report_failure(&self) {
-        let (channel, failure) = (self.channel, self.saved.borrow().failure.clone());
+        let channel = self.channel;
+        let failure = self.saved.borrow().failure.clone();
         let fault = failure.map(|why| blocked!("channel_failing", channel, why).part(&channel));
         self.fault.replace(fault.map(|fault| self.faults.add(fault)));
     }

@@ -44,9 +44,10 @@ impl ExtraHourOffer {
     }
 
     pub(super) fn label(&self) -> String {
+        let host = &self.host;
         plain(&match self.goes_off {
-            Some(_) => format!("Keep {host} on for another hour", host = self.host),
-            None => format!("Wake {host} for an hour", host = self.host),
+            Some(_) => format!("Keep {host} on for another hour"),
+            None => format!("Wake {host} for an hour"),
         })
     }
 }
@@ -61,7 +62,8 @@ pub struct LinkMaker {
 impl LinkMaker {
     pub(super) async fn make(&self, offer: &ExtraHourOffer) -> Option<Secret> {
         let page_url = self.page_url.borrow().clone()?;
-        let (key, host) = (LinkKey::random(), offer.host.clone());
+        let key = LinkKey::random();
+        let host = offer.host.clone();
         let command = Command::MakeLink { host, goes_off: offer.goes_off, digest: key.digest() };
         let (reply_to, reply) = oneshot::channel();
         let submission =
@@ -75,13 +77,9 @@ impl LinkMaker {
             Ok(Some(CommandReply::Refused { sentence, .. })) => sentence,
             Ok(_) | Err(_) => "the service did not answer".to_owned(),
         };
-        tracing::warn!(
-            "{}",
-            plain(&format!(
-                "a notification about {host} is sent without its link: {why}",
-                host = offer.host
-            ))
-        );
+        let warning =
+            format!("a notification about {} is sent without its link: {why}", offer.host);
+        tracing::warn!("{}", plain(&warning));
         None
     }
 }
