@@ -26,8 +26,10 @@ pub(super) fn against_its_power_off(
     stage: ClauseStage,
 ) -> Option<Objection> {
     let Move::Drain(host) = case.purpose else { return None };
-    let drain = |one: &&Operation| one.open() && one.purpose == *case.purpose;
-    let begun = case.under_way.iter().copied().any(|one| drain(&one));
+    let begun = case
+        .under_way
+        .iter()
+        .any(|operation| operation.open() && operation.purpose == *case.purpose);
     // A host that a person drains stays on afterwards, so there is no power-off to check.
     if case.bounds.drained.contains(host) || begun && !case.request.stops_guest() {
         return None;
@@ -36,8 +38,8 @@ pub(super) fn against_its_power_off(
     let applies = |clause: &Clause| {
         clause.stage == stage && (lasts(clause) || !begun && clause.topic == Topic::Tasks)
     };
-    let (purpose, request) =
-        (Move::PowerOff(host.clone()), Request::PowerOff { host: host.clone() });
+    let purpose = Move::PowerOff(host.clone());
+    let request = Request::PowerOff { host: host.clone() };
     judge(&applies, &ClauseInput { purpose: &purpose, request: &request, ..*case })
 }
 
@@ -52,9 +54,10 @@ pub fn against_reboot(
     bounds: &Bounds,
 ) -> Option<(Refusal, BTreeSet<Question>)> {
     let applies = |clause: &Clause| !["rehearsal", "never_low", "may_rest"].contains(&clause.name);
-    let (purpose, request) =
-        (&Move::PowerOff(host.clone()), &Request::PowerOff { host: host.clone() });
-    let case = ClauseInput { purpose, request, under_way, cleared: &[], seen, bounds };
+    let purpose = Move::PowerOff(host.clone());
+    let request = Request::PowerOff { host: host.clone() };
+    let case =
+        ClauseInput { purpose: &purpose, request: &request, under_way, cleared: &[], seen, bounds };
     judge(&applies, &case).map(|against| (against.refusal, against.questions))
 }
 
@@ -142,7 +145,8 @@ fn off_together<R>(
 ) -> Option<R> {
     let mut hosts = hosts.iter().cloned();
     let host = hosts.next()?;
-    let (purpose, request) = (Move::PowerOff(host.clone()), Request::PowerOff { host });
+    let purpose = Move::PowerOff(host.clone());
+    let request = Request::PowerOff { host };
     let others = hosts.map(|host| Cleared {
         purpose: Move::PowerOff(host.clone()),
         request: Request::PowerOff { host },
@@ -150,6 +154,13 @@ fn off_together<R>(
         looked: seen.at,
     });
     let cleared: Vec<Cleared> = others.collect();
-    let (purpose, request) = (&purpose, &request);
-    Some(look(&ClauseInput { purpose, request, under_way, cleared: &cleared, seen, bounds }))
+    let case = ClauseInput {
+        purpose: &purpose,
+        request: &request,
+        under_way,
+        cleared: &cleared,
+        seen,
+        bounds,
+    };
+    Some(look(&case))
 }

@@ -39,7 +39,7 @@ pub(super) use self::machine::{
     machine_answers, no_backup_to_it, no_device_server, no_own_task, nobody_uses_it, proven_off,
     storage_unused,
 };
-use self::quorum::{EvidenceState, fresh_evidence, is_fresh};
+use self::quorum::{EvidenceState, fresh_answer, fresh_evidence};
 pub(super) use self::quorum::{
     can_return, configured_agrees, counted, device_still_votes, every_member_quorate, evidence,
     same_view, survivors_agree, votes, what_would_stay,
@@ -84,7 +84,7 @@ impl ClauseInput<'_> {
 
     /// Every other request that is in flight or was cleared in this turn.
     fn others(&self) -> impl Iterator<Item = &Request> {
-        let in_flight = self.under_way.iter().flat_map(|one| one.in_flight.values());
+        let in_flight = self.under_way.iter().flat_map(|operation| operation.in_flight.values());
         let cleared = self.cleared.iter().map(|cleared| &cleared.request);
         in_flight.map(|asked| &asked.request).chain(cleared)
     }
@@ -156,33 +156,33 @@ pub(super) fn frozen(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 pub(super) fn rehearsal(case: &ClauseInput<'_>) -> ClauseResult {
-    let commanded = || {
-        // A machine is woken for the host that a command names, but is not switched off for it.
-        if matches!(case.request, Request::Wake { .. })
-            && case.bounds.machines.get(case.host()).is_some_and(|uses| {
-                let its = |one: &&ObservedStorage| uses.storages.contains(&one.name);
-                case.seen
-                    .storages
-                    .iter()
-                    .filter(its)
-                    .any(|one| case.bounds.commanded.contains(&one.host))
-            })
-        {
-            return true;
-        }
-        // The host that the purpose names, not every host involved: otherwise the drain of one host
-        // would pass because it supports the command for another.
-        let guest = case.request.guest();
-        case.bounds.commanded.contains(case.purpose.host())
-            || guest.is_some_and(|guest| case.bounds.commanded_guests.contains(&guest))
-            || matches!(case.request, Request::Migrate { guest, to, .. }
-                if case.bounds.left_for_test.get(guest) == Some(to))
-    };
     let rehearse = match case.bounds.mode {
-        Mode::DryRun => !commanded(),
+        Mode::DryRun => !is_commanded(case),
         Mode::Act => false,
     };
     refuse_if(rehearse, || refuse!("rehearsal", request = case.request))
+}
+
+/// Whether a request serves a person's command, and so is sent in a dry run too.
+fn is_commanded(case: &ClauseInput<'_>) -> bool {
+    // A machine is woken for the host that a command names, but is not switched off for it.
+    if matches!(case.request, Request::Wake { .. })
+        && let Some(uses) = case.bounds.machines.get(case.host())
+    {
+        let serves_commanded_host = |storage: &ObservedStorage| {
+            uses.storages.contains(&storage.name) && case.bounds.commanded.contains(&storage.host)
+        };
+        if case.seen.storages.iter().any(serves_commanded_host) {
+            return true;
+        }
+    }
+    // The host that the purpose names, not every host involved: otherwise the drain of one host
+    // would pass because it supports the command for another.
+    let guest = case.request.guest();
+    case.bounds.commanded.contains(case.purpose.host())
+        || guest.is_some_and(|guest| case.bounds.commanded_guests.contains(&guest))
+        || matches!(case.request, Request::Migrate { guest, to, .. }
+            if case.bounds.left_for_test.get(guest) == Some(to))
 }
 
 pub(super) fn whole_look(case: &ClauseInput<'_>) -> ClauseResult {
@@ -302,11 +302,14 @@ pub(super) fn no_task(case: &ClauseInput<'_>) -> ClauseResult {
 
 pub(super) fn no_lock(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
-    let found = case
+    if case.bounds.locks_ignored.contains(host) {
+        return ClauseResult::Pass;
+    }
+    let locked = case
         .seen
         .guests_on(host)
         .find_map(|(vmid, guest)| Some((*vmid, guest.kind, guest.busy_lock()?)));
-    match found.filter(|_| !case.bounds.locks_ignored.contains(host)) {
+    match locked {
         Some((vmid, kind, lock)) => {
             refuse!("no_lock", vmid, host, lock, remedy = lock_goes(kind, vmid, host))
         }
@@ -400,8 +403,7 @@ pub(super) fn config_settled(case: &ClauseInput<'_>) -> ClauseResult {
 /// An empty host proves nothing if guests can be hidden from the API token.
 pub(super) fn sees_every_guest(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::Permissions;
-    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
-    let Some(stamped) = stamped else { return ask([question]) };
+    let Some(stamped) = fresh_answer(case.seen, &question) else { return ask([question]) };
     let permissions = match &stamped.answer {
         Ok(Answer::Permissions(permissions)) => permissions,
         Ok(_) => return ask([question]),
@@ -461,7 +463,7 @@ pub(super) fn no_hidden_guest(case: &ClauseInput<'_>) -> ClauseResult {
 
 fn older_than_its_emptying(case: &ClauseInput<'_>) -> bool {
     let host = case.host();
-    let asked = case.seen.answers.get(&own_report(case)).map(|one| one.asked.civil);
+    let asked = case.seen.answers.get(&own_report(case)).map(|stamped| stamped.asked.civil);
     asked.zip(case.bounds.last_left.get(host)).is_some_and(|(asked, left)| asked <= *left)
 }
 

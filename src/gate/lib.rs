@@ -460,9 +460,12 @@ fn check_by(
             None => {
                 let by_configured_votes = bounds.evidence == EvidenceKind::Configured
                     && RequestClass::among(request, seen) == RequestClass::PowerOff;
-                let (purpose, request) = (purpose.clone(), request.clone());
-                let looked = seen.at;
-                ruling.cleared.push(Cleared { purpose, request, by_configured_votes, looked });
+                ruling.cleared.push(Cleared {
+                    purpose: purpose.clone(),
+                    request: request.clone(),
+                    by_configured_votes,
+                    looked: seen.at,
+                });
             }
         }
     }

@@ -2,7 +2,7 @@
 
 use spot_model::{Answer, Question};
 
-use super::{ask, ask_again, is_fresh};
+use super::{ask, ask_again, fresh_answer};
 use crate::{ClauseInput, ClauseResult};
 
 /// The HA manager fences the host a minute after it has left, even for a stopped guest, and moves
@@ -11,13 +11,13 @@ pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
     let host = case.host();
     let recovered = |state: &str| !matches!(state, "error" | "freeze");
     let managed =
-        case.seen.guests_on(host).filter(|(_, it)| it.ha.as_deref().is_some_and(recovered));
+        case.seen.guests_on(host).filter(|(_, guest)| guest.ha.as_deref().is_some_and(recovered));
     let services: Vec<String> = managed.map(|(vmid, guest)| guest.kind.service_id(*vmid)).collect();
     if services.is_empty() {
         return ClauseResult::Pass;
     }
     let question = Question::HaStatus;
-    let stamped = case.seen.answers.get(&question).filter(|answer| is_fresh(case.seen, answer));
+    let stamped = fresh_answer(case.seen, &question);
     let status = match stamped.map(|stamped| &stamped.answer) {
         Some(Ok(Answer::HaStatus(status))) => status,
         Some(Err(gap)) => return ask_again(question, gap.to_string()),
@@ -26,7 +26,8 @@ pub(crate) fn no_fence(case: &ClauseInput<'_>) -> ClauseResult {
     if status.disarmed.is_some() || status.shutdown_policy.as_deref() == Some("freeze") {
         return ClauseResult::Pass;
     }
-    let is_disabled = |sid: &&String| status.requested.get(*sid).is_some_and(|it| it == "disabled");
+    let is_disabled =
+        |sid: &&String| status.requested.get(*sid).is_some_and(|state| state == "disabled");
     match services.iter().find(|sid| !is_disabled(sid)) {
         Some(sid) => refuse!("no_fence", host, sid),
         None => ClauseResult::Pass,

@@ -117,8 +117,10 @@ pub(super) fn interrupts(request: &Request) -> bool {
 /// If the guest with the QDevice's server stops, its votes are lost, and with them perhaps the
 /// quorum.
 pub(crate) fn device_guest(case: &ClauseInput<'_>) -> ClauseResult {
-    let guest = case.request.guest().filter(|_| interrupts(case.request));
-    match (guest, case.bounds.qnetd_in) {
+    if !interrupts(case.request) {
+        return ClauseResult::Pass;
+    }
+    match (case.request.guest(), case.bounds.qnetd_in) {
         (Some(_), QnetdIn::Undeclared) if !case.stopping().is_empty() => {
             refuse!("qnetd/unsaid")
         }

@@ -39,8 +39,8 @@ fn answer<'a>(
     age: Duration,
 ) -> Result<&'a Answer, ClauseResult> {
     let stamped = case.seen.answers.get(&question);
-    let young = stamped.filter(|one| case.seen.turn_began.since(one.asked) <= age);
-    match young.map(|one| &one.answer) {
+    let young = stamped.filter(|stamped| case.seen.turn_began.since(stamped.asked) <= age);
+    match young.map(|stamped| &stamped.answer) {
         Some(Ok(answer)) => Ok(answer),
         Some(Err(gap)) => Err(ask_again(question, gap.to_string())),
         None => Err(ask([question])),
@@ -53,11 +53,12 @@ pub(crate) fn proven_off(case: &ClauseInput<'_>) -> ClauseResult {
         return ClauseResult::Pass;
     };
     let way = &step.way;
-    let plug = case.seen.ways.get(way).is_some_and(|it| it.kind == PowerDeviceKind::Plug);
+    let plug = case.seen.ways.get(way).is_some_and(|device| device.kind == PowerDeviceKind::Plug);
     let power = case.seen.power(way, READING_AGE);
     // The BMC that shows it off may be that of another machine.
-    let off =
-        power.is_some_and(|it| it.proves_off() && it.milliwatts <= Some(OFF_AT_MOST_MILLIWATTS));
+    let off = power.is_some_and(|power| {
+        power.proves_off() && power.milliwatts <= Some(OFF_AT_MOST_MILLIWATTS)
+    });
     refuse_if(!plug || !off, || refusal(advice!(MACHINES, "proven_off", host, way)))
 }
 
@@ -83,8 +84,8 @@ pub(crate) fn no_backup_to_it(case: &ClauseInput<'_>) -> ClauseResult {
 
 /// The server of a QDevice often runs on just such a machine.
 pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
-    let (host, bounds) = (case.host(), case.bounds);
-    if bounds.device_votes == Some(0) || case.seen.standalone.is_some() {
+    let host = case.host();
+    if case.bounds.device_votes == Some(0) || case.seen.standalone.is_some() {
         return ClauseResult::Pass;
     }
     let Some(member) = &case.seen.seen_from else { return refuse!("device_unknown") };
@@ -97,12 +98,14 @@ pub(crate) fn no_device_server(case: &ClauseInput<'_>) -> ClauseResult {
     };
     let Some(device) = device else { return ClauseResult::Pass };
     let address = case.seen.machines.get(host).map(|machine| machine.address.as_str());
-    let named =
-        device.server.as_deref().is_some_and(|it| Some(it) == address || it == host.as_str());
-    if named || bounds.qnetd_on.contains(host) {
+    let named = device
+        .server
+        .as_deref()
+        .is_some_and(|server| Some(server) == address || server == host.as_str());
+    if named || case.bounds.qnetd_on.contains(host) {
         return refusal(advice!(MACHINES, "no_device_server", host));
     }
-    let undeclared = matches!(bounds.qnetd_in, QnetdIn::Any | QnetdIn::Undeclared);
+    let undeclared = matches!(case.bounds.qnetd_in, QnetdIn::Any | QnetdIn::Undeclared);
     refuse_if(undeclared, || refusal(advice!(MACHINES, "no_device_server/unknown", host)))
 }
 
@@ -115,16 +118,19 @@ pub(crate) fn storage_unused(case: &ClauseInput<'_>) -> ClauseResult {
 }
 
 fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResult> {
-    let (host, members) = (case.host(), case.seen.members());
+    let host = case.host();
+    let members = case.seen.members();
     // No host is left that could use the storage, or say how it is configured.
-    if let Some(only) = case.seen.standalone.as_ref().filter(|_| members.is_empty()) {
-        let user = &only.host;
-        return match uses.storages.first().filter(|_| may_be_on(case, user)) {
-            Some(storage) => {
-                Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)))
-            }
-            None => Ok(()),
-        };
+    if members.is_empty()
+        && let Some(standalone) = &case.seen.standalone
+    {
+        let user = &standalone.host;
+        if let Some(storage) = uses.storages.first()
+            && may_be_on(case, user)
+        {
+            return Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)));
+        }
+        return Ok(());
     }
     let Answer::Storages(all) = answer(case, Question::Storages, CONFIGURATION_AGE)? else {
         return Err(ask([Question::Storages]));
@@ -135,7 +141,8 @@ fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResu
             return Err(refusal(advice!(MACHINES, "storage_unused/unseen", host, storage)));
         };
         let has = |member: &&_| config.hosts.as_ref().is_none_or(|hosts| hosts.contains(*member));
-        let mut listed = case.seen.hosts.iter().filter(|(_, look)| look.listed).map(|(it, _)| it);
+        let mut listed =
+            case.seen.hosts.iter().filter(|(_, look)| look.listed).map(|(user, _)| user);
         if let Some(user) = listed.find(|user| has(user) && may_be_on(case, user)) {
             return Err(refusal(advice!(MACHINES, "storage_unused/absent", host, storage, user)));
         }
@@ -170,7 +177,8 @@ fn storages(case: &ClauseInput<'_>, uses: &MachineUses) -> Result<(), ClauseResu
 
 /// Whether a host outside the cluster may be running guests, or is about to.
 fn may_be_on(case: &ClauseInput<'_>, host: &HostName) -> bool {
-    let woken = case.under_way.iter().any(|one| one.purpose == Move::Wake(host.clone()));
+    let woken =
+        case.under_way.iter().any(|operation| operation.purpose == Move::Wake(host.clone()));
     let absent = !case.seen.is_member(host) && !case.seen.is_machine(host);
     absent && (woken || !case.bounds.known_off.contains(host))
 }

@@ -50,19 +50,22 @@ pub(super) enum EvidenceState<'a> {
     NotTakenOver((String, String)),
 }
 
-pub(super) fn is_fresh(seen: &Observation, stamped: &StampedAnswer) -> bool {
-    seen.turn_began.since(stamped.asked) <= EVIDENCE_AGE
+/// The answer to `question`, unless it is older than evidence may be.
+pub(super) fn fresh_answer<'a>(
+    seen: &'a Observation,
+    question: &Question,
+) -> Option<&'a StampedAnswer> {
+    seen.answers
+        .get(question)
+        .filter(|stamped| seen.turn_began.since(stamped.asked) <= EVIDENCE_AGE)
 }
 
 /// A member's evidence, unless it is too old or no longer matches the observation. It is void if
 /// any member has booted since it was requested.
 pub(super) fn fresh_evidence<'a>(seen: &'a Observation, host: &HostName) -> EvidenceState<'a> {
-    let Some(stamped) = seen.answers.get(&Question::Evidence(host.clone())) else {
+    let Some(stamped) = fresh_answer(seen, &Question::Evidence(host.clone())) else {
         return EvidenceState::No;
     };
-    if !is_fresh(seen, stamped) {
-        return EvidenceState::No;
-    }
     let evidence = match &stamped.answer {
         Ok(Answer::Evidence(evidence)) => evidence,
         Ok(_) => return EvidenceState::No,
@@ -127,8 +130,7 @@ fn configured_votes<'a>(
     case: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<HostName, u32>, ClauseResult> {
     let question = Question::ConfiguredVotes;
-    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
-    let Some(stamped) = stamped else { return Err(ask([question])) };
+    let Some(stamped) = fresh_answer(case.seen, &question) else { return Err(ask([question])) };
     match &stamped.answer {
         Ok(Answer::ConfiguredVotes(file)) => match case.seen.config_version {
             Some(runs) if runs == file.config_version => Ok(&file.hosts),
@@ -150,7 +152,7 @@ fn disorder(
     about: OpenQuestion,
 ) -> Option<VoteProblem> {
     let node = |host: &HostName| case.node(host).to_owned();
-    recognise(evidence, &node).into_iter().find(|one| one.about() == about)
+    recognise(evidence, &node).into_iter().find(|problem| problem.about() == about)
 }
 
 /// Refuses with the code of the disorder found, if there is one.
@@ -243,7 +245,8 @@ fn what_stays_as_configured(
     votes: &BTreeMap<HostName, u32>,
     device: u32,
 ) -> VoteTally {
-    let (members, stops) = (case.seen.members(), case.stops());
+    let members = case.seen.members();
+    let stops = case.stops();
     let stays = |host: &HostName| members.contains(host) && !stops.contains(host);
     VoteTally {
         remaining: votes.iter().filter(|(host, _)| stays(host)).map(|(_, votes)| votes).sum(),
@@ -269,7 +272,7 @@ fn votes_as_configured(case: &ClauseInput<'_>) -> ClauseResult {
 fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
     let wake = "wake another host first; `spot quorum` shows who may be off together";
     let missing = absent(case).find(|host| !case.bounds.known_off.contains(*host));
-    if let Some(host) = missing.filter(|_| vanished) {
+    if vanished && let Some(host) = missing {
         return format!(
             "{host} vanished, and stands against the QDevice's votes until it has been up once and \
              was shut down in order, or `pvecm delnode {}` removed it; or {wake}",
@@ -291,9 +294,12 @@ fn votes_again(case: &ClauseInput<'_>, vanished: bool) -> Text {
 }
 
 fn too_few(case: &ClauseInput<'_>, result: &VoteTally) -> String {
-    let (stops, spare) = (case.stops(), case.bounds.spare);
+    let stops = case.stops();
     let names: Vec<&str> = stops.iter().map(HostName::as_str).collect();
-    let spare = if spare > 0 { format!(" and {spare} to spare") } else { String::new() };
+    let spare = match case.bounds.spare {
+        0 => String::new(),
+        votes => format!(" and {votes} to spare"),
+    };
     format!(
         "without {} the cluster would have {}, but it needs {}{spare}",
         names.join(" and "),
@@ -311,7 +317,7 @@ fn silent_device(
     let conf = &evidence.values().next()?.conf;
     let with_it = VoteTally { credit: written_device_votes(conf), ..result.clone() };
     let missed = result.credit == 0 && with_it.keeps(case.bounds.spare);
-    missed.then(|| disorder(case, evidence, OpenQuestion::Device)).flatten()
+    if missed { disorder(case, evidence, OpenQuestion::Device) } else { None }
 }
 
 /// Whether the power-offs would stop the QDevice's server, according to the policy or its address.
@@ -406,23 +412,33 @@ fn undeclared(qnetd_in: QnetdIn) -> bool {
     }
 }
 
+/// The members' evidence, if the remaining hosts have too few votes without those of the QDevice.
+fn evidence_if_device_is_needed<'c>(
+    case: &'c ClauseInput<'_>,
+) -> Option<BTreeMap<HostName, &'c Evidence>> {
+    let evidence = match case.bounds.evidence {
+        EvidenceKind::Runtime => case.evidence()?,
+        // Configured votes never include the QDevice's.
+        EvidenceKind::Configured => return None,
+    };
+    let without_device = VoteTally { credit: 0, ..what_stays(case, &evidence) };
+    if without_device.keeps(case.bounds.spare) { None } else { Some(evidence) }
+}
+
+fn uses_lms(view: &Evidence) -> bool {
+    view.conf.device.as_ref().is_some_and(|device| device.algorithm == DeviceAlgorithm::Lms)
+}
+
 /// If the power-off is safe only because of the QDevice's vote, the daemon of every remaining
 /// member is asked now: the loss of the server changes neither members nor quorum until a host
 /// leaves.
 pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
-    let by_evidence = match case.bounds.evidence {
-        EvidenceKind::Runtime => case.evidence(),
-        // Configured votes never include the QDevice's.
-        EvidenceKind::Configured => None,
-    };
-    let Some(evidence) = by_evidence else { return ClauseResult::Pass };
-    let result = what_stays(case, &evidence);
-    if (VoteTally { credit: 0, ..result }).keeps(case.bounds.spare) {
-        return ClauseResult::Pass;
-    }
+    let Some(evidence) = evidence_if_device_is_needed(case) else { return ClauseResult::Pass };
     // The daemons report a connection until the guest with the server is down.
     let interrupted = case.others().filter(|other| interrupts(other)).find_map(Request::guest);
-    if let Some(guest) = interrupted.filter(|_| undeclared(case.bounds.qnetd_in)) {
+    if undeclared(case.bounds.qnetd_in)
+        && let Some(guest) = interrupted
+    {
         return refuse!("qnetd/interrupted", host = case.host(), guest);
     }
     let stops = case.stops();
@@ -453,18 +469,15 @@ pub(crate) fn device_still_votes(case: &ClauseInput<'_>) -> ClauseResult {
     }
     // With lms the device votes for the part with the most hosts. A host that is up outside the
     // cluster may be one.
-    let lms = |view: &&Evidence| {
-        view.conf.device.as_ref().is_some_and(|device| device.algorithm == DeviceAlgorithm::Lms)
-    };
-    let asked = evidence.values().any(lms);
-    for host in absent(case).filter(|_| asked) {
-        let question = Question::Up(host.clone());
-        let known = case.seen.answers.get(&question).filter(|stamped| is_fresh(case.seen, stamped));
-        match known.map(|stamped| &stamped.answer) {
-            Some(Ok(Answer::Up(true))) => return refuse!("qnetd/outside", host),
-            // A host that cannot be asked is not known to be up.
-            Some(Ok(_) | Err(_)) => {}
-            None => _ = questions.insert(question),
+    if evidence.values().any(|view| uses_lms(view)) {
+        for host in absent(case) {
+            let question = Question::Up(host.clone());
+            match fresh_answer(case.seen, &question).map(|stamped| &stamped.answer) {
+                Some(Ok(Answer::Up(true))) => return refuse!("qnetd/outside", host),
+                // A host that cannot be asked is not known to be up.
+                Some(Ok(_) | Err(_)) => {}
+                None => _ = questions.insert(question),
+            }
         }
     }
     refuse_if(!questions.is_empty(), || ClauseResult::NeedsAnswers {

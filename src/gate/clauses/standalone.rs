@@ -9,14 +9,14 @@ use std::collections::BTreeMap;
 use spot_messages::list;
 use spot_model::{Answer, Question, RunState, StampedAnswer, Vmid};
 
-use super::quorum::is_fresh;
+use super::quorum::fresh_answer;
 use super::{ask, ask_again, refuse_if, this_turn};
 use crate::{ClauseInput, ClauseResult};
 
 /// Checked before the first guest is stopped …
 pub(crate) fn in_no_cluster(case: &ClauseInput<'_>) -> ClauseResult {
     let question = Question::OtherNodes(case.host().clone());
-    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
+    let stamped = fresh_answer(case.seen, &question);
     alone(case, question, stamped)
 }
 
@@ -32,7 +32,7 @@ fn alone(
     question: Question,
     stamped: Option<&StampedAnswer>,
 ) -> ClauseResult {
-    match stamped.map(|one| &one.answer) {
+    match stamped.map(|stamped| &stamped.answer) {
         Some(Ok(Answer::OtherNodes(others))) => refuse_if(!others.is_empty(), || {
             refuse!("in_no_cluster", host = case.host(), others = list(others))
         }),
@@ -46,8 +46,8 @@ pub(super) fn reported_guests<'a>(
     case: &ClauseInput<'a>,
 ) -> Result<&'a BTreeMap<Vmid, RunState>, ClauseResult> {
     let question = Question::ReportedGuests(case.host().clone());
-    let stamped = case.seen.answers.get(&question).filter(|one| is_fresh(case.seen, one));
-    match stamped.map(|one| &one.answer) {
+    let stamped = fresh_answer(case.seen, &question);
+    match stamped.map(|stamped| &stamped.answer) {
         Some(Ok(Answer::ReportedGuests(guests, _))) => Ok(guests),
         Some(Err(gap)) => Err(ask_again(question, gap.to_string())),
         Some(Ok(_)) | None => Err(ask([question])),
