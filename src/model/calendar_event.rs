@@ -50,7 +50,11 @@ impl CalendarEvent {
             [hour, minute, second] => (hour, minute, second),
             _ => return None,
         };
-        numbers(second, 0..=59).filter(|_| words.next().is_none())?;
+        if words.next().is_some() {
+            return None;
+        }
+        // The seconds must be valid, but are not kept.
+        numbers(second, 0..=59)?;
         Some(CalendarEvent {
             weekdays: parse_weekdays(weekdays.unwrap_or("mon..sun"))?,
             years: if year == "*" { None } else { Some(numbers(year, 1970..=2200)?) },
@@ -130,7 +134,8 @@ pub fn parse_weekdays(text: &str) -> Option<BTreeSet<i16>> {
     let mut days = BTreeSet::new();
     for part in text.split(',') {
         let (first, last) = part.split_once("..").unwrap_or((part, part));
-        let (first, last) = (weekday(first)?, weekday(last)?);
+        let first = weekday(first)?;
+        let last = weekday(last)?;
         days.extend((0..=(last - first).rem_euclid(7)).map(|step| (first + step) % 7));
     }
     Some(days)
@@ -146,7 +151,9 @@ fn numbers(text: &str, allowed: RangeInclusive<i16>) -> Option<BTreeSet<i16>> {
     let mut found = BTreeSet::new();
     for part in text.split(',') {
         let (range, step) = match part.split_once('/') {
-            Some((range, step)) => (range, Some(step.parse::<usize>().ok().filter(|it| *it > 0)?)),
+            Some((range, step)) => {
+                (range, Some(step.parse::<usize>().ok().filter(|step| *step > 0)?))
+            }
             None => (part, None),
         };
         let (first, last) = match range.split_once("..") {

@@ -66,7 +66,7 @@ impl Door {
 
     /// A request of `client`: at the first port of the guest's own address, if the door has one.
     pub fn caller(&self, client: IpAddr) -> Caller {
-        let ports = self.own_address.as_ref().and_then(|own| own.ports.first());
+        let ports = self.own_address.as_ref().and_then(|address| address.ports.first());
         Caller { client, port: ports.map(PortRange::first_port) }
     }
 

@@ -431,11 +431,12 @@ pub struct GuestFacts {
 impl GuestFacts {
     /// Whether both need the same PCI device, so that PVE starts only one of them.
     pub fn shares_card(&self, other: &GuestFacts) -> bool {
-        let part = |one: &str, whole: &str| {
-            one.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
+        let is_part_of = |card: &str, whole: &str| {
+            card.strip_prefix(whole).is_some_and(|rest| rest.is_empty() || rest.starts_with('.'))
         };
-        let same = |one: &String| other.cards.iter().any(|card| part(one, card) || part(card, one));
-        self.cards.iter().any(same)
+        self.cards.iter().any(|ours| {
+            other.cards.iter().any(|theirs| is_part_of(ours, theirs) || is_part_of(theirs, ours))
+        })
     }
 
     /// A device whose state PVE cannot save, so that the guest cannot be hibernated. (USB devices

@@ -108,13 +108,15 @@ impl HaStatus {
     /// The mode in which HA is disarmed and ignores requests for its resources. Unknown modes count
     /// as one.
     pub fn disarmed_mode(&self) -> Option<&str> {
-        self.disarmed.as_deref().filter(|_| !self.ignores())
+        if self.ignores() { None } else { self.disarmed.as_deref() }
     }
 
     /// Services on `host` that would stay there, whatever is requested of the HA manager.
     pub fn immovable_on<'a>(&'a self, host: &'a HostName) -> Vec<&'a str> {
-        let still = self.disarmed_mode().is_some();
-        self.on(host).filter(|_| still).map(|(sid, _)| sid).collect()
+        if self.disarmed_mode().is_none() {
+            return Vec::new();
+        }
+        self.on(host).map(|(sid, _)| sid).collect()
     }
 
     /// Why the HA manager would move a guest away from `host` again. It moves each resource with

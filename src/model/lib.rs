@@ -506,7 +506,7 @@ impl Observation {
 
     /// Whether the one host is standalone and known not to be up, so that PVE cannot be asked.
     pub fn standalone_is_off(&self) -> bool {
-        self.standalone.as_ref().is_some_and(|it| self.is_absent(&it.host))
+        self.standalone.as_ref().is_some_and(|standalone| self.is_absent(&standalone.host))
     }
 
     /// Whether anything is there to answer `question`.
@@ -560,8 +560,10 @@ impl Observation {
 
     /// Whether hosts share a storage that can hold disks, or the HA manager has guests.
     pub fn shares_disks(&self) -> bool {
-        let holds_disks = |it: &ObservedStorage| it.shared && it.kind.as_deref() != Some("pbs");
-        self.storages.iter().any(holds_disks) || self.guests.values().any(|it| it.ha.is_some())
+        let holds_disks =
+            |storage: &ObservedStorage| storage.shared && storage.kind.as_deref() != Some("pbs");
+        self.storages.iter().any(holds_disks)
+            || self.guests.values().any(|guest| guest.ha.is_some())
     }
 
     /// Whether `host` is a machine beside the cluster.
@@ -589,9 +591,12 @@ impl Observation {
 
     /// The last task that starts a guest or has started it, if it began after `since`.
     pub fn start_of(&self, guest: Vmid, since: Option<Timestamp>) -> Option<&ObservedTask> {
+        let starts = self
+            .tasks
+            .iter()
+            .filter(|task| task.guest == Some(guest) && task.kind == TaskKind::Start);
         let starts =
-            self.tasks.iter().filter(|it| it.guest == Some(guest) && it.kind == TaskKind::Start);
-        let starts = starts.filter(|it| Some(it.started) > since && it.succeeded() != Some(false));
+            starts.filter(|task| Some(task.started) > since && task.succeeded() != Some(false));
         starts.max_by_key(|task| task.started)
     }
 
@@ -603,14 +608,18 @@ impl Observation {
     /// Whether a storage is active. Until its host's first report PVE has no status of it, so what
     /// the host's own API said when it came up counts.
     pub fn is_active(&self, storage: &ObservedStorage) -> bool {
+        if storage.available {
+            return true;
+        }
         let host = self.hosts.get(&storage.host);
-        let unreported = host.is_none_or(|look| look.reported != ReportedStatus::Online);
-        let own_answer =
-            || self.readiness(&storage.host, None).filter(|_| self.is_member(&storage.host));
-        storage.available
-            || (unreported
-                && own_answer()
-                    .is_none_or(|(_, own)| !own.storages_missing.contains(&storage.name)))
+        if host.is_some_and(|look| look.reported == ReportedStatus::Online) {
+            return false;
+        }
+        let is_missing = self.is_member(&storage.host)
+            && self
+                .readiness(&storage.host, None)
+                .is_some_and(|(_, readiness)| readiness.storages_missing.contains(&storage.name));
+        !is_missing
     }
 
     /// Members of the cluster in this view. Machines beside the cluster are not included.
@@ -625,7 +634,7 @@ impl Observation {
     pub fn answer(&self, question: &Question, age: Duration) -> Option<&Answer> {
         let stamped = self.answers.get(question)?;
         let fresh = self.turn_began.since(stamped.asked) <= age;
-        stamped.answer.as_ref().ok().filter(|_| fresh)
+        if fresh { stamped.answer.as_ref().ok() } else { None }
     }
 
     /// The latest answer to `question`, however old.

@@ -150,13 +150,19 @@ pub struct WakeAttempt {
 
 impl WakeAttempt {
     fn intend(ways: &mut Vec<WakeAttempt>, step: &WakeStep, at: Timestamp) {
-        let (way, since) = (step.way.clone(), at);
-        let first =
-            WakeAttempt { way, since, rounds: 0, undelivered: 0, accepted_at: None, cut: None };
+        let first = WakeAttempt {
+            way: step.way.clone(),
+            since: at,
+            rounds: 0,
+            undelivered: 0,
+            accepted_at: None,
+            cut: None,
+        };
         let mut tried = ways.pop_if(|last| last.way == step.way).unwrap_or(first);
         tried.rounds += 1;
         if step.cut {
-            (tried.cut, tried.accepted_at) = (Some(at), None);
+            tried.cut = Some(at);
+            tried.accepted_at = None;
         }
         ways.push(tried);
     }
@@ -240,30 +246,12 @@ impl Operation {
                         if let Some((step, tried)) = step.as_ref().zip(self.ways.last_mut()) {
                             tried.answer(step, *asked, answer);
                         }
-                        match answer {
-                            RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
-                                let print = step.as_ref().map_or_else(
-                                    || WolTarget::fingerprint(targets),
-                                    |step| step.fingerprint.clone(),
-                                );
-                                self.settings_changed |=
-                                    self.fingerprint.as_ref().is_some_and(|known| *known != print);
-                                self.fingerprint = Some(print);
-                                self.send_error = None;
-                                self.partial_failure = None;
-                                if let RequestResult::Sent { failures, .. } = answer
-                                    && !failures.is_empty()
-                                {
-                                    self.partial_failure = Some(failures.join("; "));
-                                }
-                            }
-                            RequestResult::Refused { sentence }
-                            | RequestResult::Undelivered { sentence }
-                            | RequestResult::Ambiguous { sentence } => {
-                                self.send_error = Some(sentence.clone());
-                            }
-                        }
+                        let fingerprint = match step {
+                            Some(step) => step.fingerprint.clone(),
+                            None => WolTarget::fingerprint(targets),
+                        };
                         self.in_flight.remove(request_id);
+                        self.record_wake_result(answer, fingerprint);
                     }
                     Some(asked) if asked.result.is_none() => asked.result = Some(answer.clone()),
                     Some(_) | None => return out_of_order("answered"),
@@ -286,6 +274,29 @@ impl Operation {
             },
         }
         Ok(self)
+    }
+
+    /// Records how a round of a wake ended. `fingerprint` is that of the settings it used.
+    fn record_wake_result(&mut self, result: &RequestResult, fingerprint: String) {
+        match result {
+            RequestResult::Sent { .. } | RequestResult::Accepted { .. } => {
+                self.settings_changed |=
+                    self.fingerprint.as_ref().is_some_and(|known| *known != fingerprint);
+                self.fingerprint = Some(fingerprint);
+                self.send_error = None;
+                self.partial_failure = None;
+                if let RequestResult::Sent { failures, .. } = result
+                    && !failures.is_empty()
+                {
+                    self.partial_failure = Some(failures.join("; "));
+                }
+            }
+            RequestResult::Refused { sentence }
+            | RequestResult::Undelivered { sentence }
+            | RequestResult::Ambiguous { sentence } => {
+                self.send_error = Some(sentence.clone());
+            }
+        }
     }
 }
 

@@ -251,7 +251,19 @@ fn device_credit(
             }
         }
     }
-    let configured = &any.conf.votes;
+    check_algorithm(device, &any.conf, evidence, survivors, others_left_in_order)?;
+    Ok(credit)
+}
+
+/// Checks the conditions under which the QDevice's algorithm is sure to vote for the survivors.
+fn check_algorithm(
+    device: &DeviceConf,
+    conf: &CorosyncConf,
+    evidence: &BTreeMap<HostName, &Evidence>,
+    survivors: &BTreeSet<&HostName>,
+    others_left_in_order: bool,
+) -> Result<(), Option<DeviceNotCounted>> {
+    let configured = &conf.votes;
     let all_one = configured.values().all(|votes| *votes == 1);
     let hosts = configured.len();
     match &device.algorithm {
@@ -291,7 +303,7 @@ fn device_credit(
             return Err(no_credit(format!("spot does not know the algorithm `{name}`")));
         }
     }
-    Ok(credit)
+    Ok(())
 }
 
 /// Why corosync would not start on a booting host, or the device would never vote, with this device

@@ -164,18 +164,9 @@ impl RightsScope {
             let (privilege, what_for) = role.privileges[at];
             if !permissions.allow(&path, privilege) {
                 // With hibernation two roles contain it; the first is the smaller one.
-                let one = MissingPrivilege { path: path.clone(), privilege, what_for, role };
-                missing.entry((path, privilege)).or_insert(one);
+                let entry = MissingPrivilege { path: path.clone(), privilege, what_for, role };
+                missing.entry((path, privilege)).or_insert(entry);
             }
-        };
-        // An entry on a deeper path replaces inherited ones, so those paths are checked as well. If
-        // the privilege is missing at `top` too, granting it there is enough.
-        let below = |top: &str, privilege: &str| {
-            let inside =
-                |path: &&String| path.strip_prefix(top).is_some_and(|rest| rest.starts_with('/'));
-            let deeper = permissions.by_path.keys().filter(inside);
-            let above = permissions.allow(top, privilege);
-            deeper.filter(|_| above).cloned().collect::<Vec<String>>()
         };
         for (path, role) in self.grants() {
             for (at, (privilege, _)) in role.privileges.iter().enumerate() {
@@ -198,16 +189,22 @@ impl RightsScope {
                     (GrantScope::States, _) => continue,
                 };
                 need(top.into(), role, at);
-                below(top, privilege).into_iter().for_each(|path| need(path, role, at));
+                for deeper in deeper_paths(permissions, top, privilege) {
+                    need(deeper, role, at);
+                }
             }
         }
         if let Some(states) = &self.states {
-            let (role, at) = (&ROLES[4], 1);
-            let paths: Vec<String> = states.iter().map(|at| format!("/storage/{at}")).collect();
+            // The role is SpotStore, and its second privilege is Datastore.AllocateSpace.
+            let role = &ROLES[4];
+            let allocate_space = 1;
+            let (privilege, _) = role.privileges[allocate_space];
+            let paths: Vec<String> =
+                states.iter().map(|storage| format!("/storage/{storage}")).collect();
             if let Some(first) = paths.first()
-                && !paths.iter().any(|path| permissions.allow(path, role.privileges[at].0))
+                && !paths.iter().any(|path| permissions.allow(path, privilege))
             {
-                need(first.clone(), role, at);
+                need(first.clone(), role, allocate_space);
             }
         }
         missing.into_values().collect()
@@ -239,10 +236,21 @@ pub fn grant(token: &str, path: &str, privilege: &str) -> String {
     granted(Role::of(path, privilege), token, path, privilege)
 }
 
+/// The paths below `top` at which `privilege` must be checked as well, because an entry on a deeper
+/// path replaces inherited ones. If it is missing at `top` too, granting it there is enough.
+fn deeper_paths(permissions: &Permissions, top: &str, privilege: &str) -> Vec<String> {
+    if !permissions.allow(top, privilege) {
+        return Vec::new();
+    }
+    let inside = |path: &&String| path.strip_prefix(top).is_some_and(|rest| rest.starts_with('/'));
+    permissions.by_path.keys().filter(inside).cloned().collect()
+}
+
 /// Creates the role if it does not exist, because the owner may have defined other roles. The user
 /// gets it as well: a token never has more privileges than its user.
 fn granted(role: &Role, token: &str, path: &str, privilege: &str) -> String {
-    let (name, list) = (role.name, role.list());
+    let name = role.name;
+    let list = role.list();
     let user = token.split_once('!').map_or(token, |(user, _)| user);
     format!(
         "`pveum role add {name} --privs {list}` (where it is there already: `pveum role modify {name} \

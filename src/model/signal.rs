@@ -95,7 +95,8 @@ impl Signal {
         self.advance(at);
         match (reading.value.map(Into::into), &mut self.listed) {
             (Ok(SignalValues::One(value)), _) => {
-                (self.list, self.listed) = (Vec::new(), None);
+                self.list = Vec::new();
+                self.listed = None;
                 self.set(value, at, at);
             }
             (Ok(SignalValues::List(list)), _) => {

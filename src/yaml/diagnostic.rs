@@ -65,7 +65,8 @@ impl SourceMark {
         help: impl Into<String>,
     ) -> Diagnostic {
         let SourceMark { file, line, column, path, span } = self.clone();
-        let (message, help) = (message.into(), help.into());
+        let message = message.into();
+        let help = help.into();
         Diagnostic { severity, file, line, column, path, message, help, span }
     }
 

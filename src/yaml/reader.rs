@@ -147,8 +147,15 @@ impl<'f> Reader<'f> {
         let text = whole.strip_prefix('\u{feff}').unwrap_or(whole);
         let line_starts = line_starts(text);
         let mark = whole.len() - text.len();
-        let (faults, zones) = (Vec::new(), Vec::new());
-        Reader { file, text, mark, line_starts, without_values: false, faults, zones }
+        Reader {
+            file,
+            text,
+            mark,
+            line_starts,
+            without_values: false,
+            faults: Vec::new(),
+            zones: Vec::new(),
+        }
     }
 
     /// A reader that never quotes a value it could not parse, because people paste secrets in wrong
@@ -166,7 +173,7 @@ impl<'f> Reader<'f> {
             let start = Position { span: 0..0, path: String::new() };
             self.error(&start, "this file is empty", help);
         }
-        root.filter(|_| sound)
+        if sound { root } else { None }
     }
 
     pub fn file(&self) -> &'f str {
@@ -189,7 +196,8 @@ impl<'f> Reader<'f> {
 
     /// Whether this key or its value contains an error.
     pub fn refused(&self, at: &Located<'_>) -> bool {
-        let (begins, ends) = (at.key.start + self.mark, at.node.span.end + self.mark);
+        let begins = at.key.start + self.mark;
+        let ends = at.node.span.end + self.mark;
         let mut errors = self.faults.iter().filter(|fault| fault.severity == Severity::Error);
         errors.any(|fault| begins <= fault.span.start && fault.span.start <= ends)
     }
@@ -247,15 +255,10 @@ impl<'f> Reader<'f> {
             // Such a character may be anywhere in the line where the parser stopped, or in the line
             // before if the parser considered it unfinished.
             let line = self.text[..span.start].rfind('\n').map_or(0, |end| end + 1);
-            let mut before = line;
-            let said = self.text[..line].split_inclusive('\n').rev().find(|one| {
-                before -= one.len();
-                !one.trim_start().is_empty() && !one.trim_start().starts_with('#')
-            });
-            let before = said.map_or(line, |_| before);
+            let before = previous_content_line(self.text, line).unwrap_or(line);
             let odd = [line, before].into_iter().find_map(|line| {
-                let said = self.text[line..].lines().next()?.split(" #").next()?;
-                lookalikes::first(said).map(|odd| (line, odd))
+                let content = self.text[line..].lines().next()?.split(" #").next()?;
+                lookalikes::first(content).map(|odd| (line, odd))
             });
             match odd {
                 Some((line, (odd, message, help))) => {
@@ -481,11 +484,24 @@ fn line_starts(text: &str) -> Vec<usize> {
     std::iter::once(0).chain(ends.map(|at| at + 1)).collect()
 }
 
+/// The start of the last line before `line_start` that is neither blank nor a comment.
+fn previous_content_line(text: &str, line_start: usize) -> Option<usize> {
+    let mut start = line_start;
+    for line in text[..line_start].split_inclusive('\n').rev() {
+        start -= line.len();
+        let content = line.trim_start();
+        if !content.is_empty() && !content.starts_with('#') {
+            return Some(start);
+        }
+    }
+    None
+}
+
 /// `a`, `b` or `c`
 pub fn either(words: &[&str]) -> String {
     match words {
         [] => String::new(),
-        [one] => format!("`{one}`"),
+        [only] => format!("`{only}`"),
         [first @ .., last] => {
             let first: Vec<String> = first.iter().map(|word| format!("`{word}`")).collect();
             format!("{} or `{last}`", first.join(", "))

@@ -31,19 +31,22 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
     /// More digits than ten years in seconds.
     const MOST_DIGITS: usize = 9;
     let short = brief(text);
-    let said = text.trim().trim_end_matches('.').to_lowercase().replace(" and ", " ");
-    let not_one = || fault(format!("`{short}` is not a duration"), DURATION_FORM);
+    let normalised = text.trim().trim_end_matches('.').to_lowercase().replace(" and ", " ");
+    let not_a_duration = || fault(format!("`{short}` is not a duration"), DURATION_FORM);
     let too_long = || fault(format!("`{short}` is too long: at most ten years"), DURATION_FORM);
-    if said.starts_with('-') {
+    if normalised.starts_with('-') {
         return fault(format!("`{short}` is negative"), DURATION_FORM);
     }
-    if said == "0" {
+    if normalised == "0" {
         return Ok(Duration::ZERO);
     }
-    if !said.is_empty() && said.bytes().all(|b| b.is_ascii_digit() || b == b'.' || b == b',') {
+    if !normalised.is_empty()
+        && normalised.bytes().all(|b| b.is_ascii_digit() || b == b'.' || b == b',')
+    {
         return fault(format!("`{short}` has no unit"), DURATION_FORM);
     }
-    if let Some((long, little)) = said.split_once(':').filter(|_| time_of_day(&said).is_some())
+    if let Some((long, little)) = normalised.split_once(':')
+        && time_of_day(&normalised).is_some()
         && !little.contains(':')
     {
         return fault(
@@ -51,16 +54,16 @@ pub fn duration(text: &str) -> Result<Duration, ValueError> {
             format!("write `{long}h{little}m` or `{long}m{little}s`"),
         );
     }
-    if said.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > MOST_DIGITS) {
+    if normalised.split(|c: char| !c.is_ascii_digit()).any(|digits| digits.len() > MOST_DIGITS) {
         return too_long();
     }
     let whole_days = jiff::SpanRelativeTo::days_are_24_hours();
-    let span = with_small_units(said).parse::<jiff::Span>();
+    let span = with_small_units(normalised).parse::<jiff::Span>();
     let length = span.and_then(|span| span.to_duration(whole_days)).map(Duration::try_from);
     match length {
         Ok(Ok(length)) if length.as_secs() <= LONGEST_DURATION_SECONDS => Ok(length),
         Ok(Ok(_)) => too_long(),
-        Ok(Err(_)) | Err(_) => not_one(),
+        Ok(Err(_)) | Err(_) => not_a_duration(),
     }
 }
 
@@ -95,13 +98,13 @@ pub fn decimal(text: &str) -> Option<String> {
 
 /// Parses a time of day: `8:00`, `18:30`, `8 pm`; `24:00` is the next midnight.
 pub fn time_of_day(text: &str) -> Option<Time> {
-    let said = text.trim().to_ascii_lowercase();
+    let lower_case = text.trim().to_ascii_lowercase();
     let half = [("am", 0), ("pm", 12)];
-    let half = half.iter().find_map(|(word, add)| Some((said.strip_suffix(word)?, *add)));
-    let clock = half.map_or(said.as_str(), |(clock, _)| clock.trim_end());
+    let half = half.iter().find_map(|(word, add)| Some((lower_case.strip_suffix(word)?, *add)));
+    let clock = half.map_or(lower_case.as_str(), |(clock, _)| clock.trim_end());
     let mut parts = clock.split(':').map(|part| {
         let plain = (1..=2).contains(&part.len()) && part.bytes().all(|b| b.is_ascii_digit());
-        part.parse::<i8>().ok().filter(|_| plain)
+        if plain { part.parse::<i8>().ok() } else { None }
     });
     let hour = parts.next()??;
     let rest: Vec<i8> = parts.collect::<Option<_>>()?;
@@ -146,7 +149,8 @@ pub fn watts(text: &str) -> Result<f64, ValueError> {
     /// More than any socket supplies.
     const MOST_WATTS: f64 = 20_000.0;
     let number = text.trim().trim_end_matches(['W', 'w']).trim_end();
-    let number = decimal(number).filter(|one| one.bytes().all(|b| b.is_ascii_digit() || b == b'.'));
+    let number =
+        decimal(number).filter(|text| text.bytes().all(|b| b.is_ascii_digit() || b == b'.'));
     match number.and_then(|number| number.parse::<f64>().ok()) {
         Some(watts) if (0.0..=MOST_WATTS).contains(&watts) => Ok(watts),
         Some(_) | None => fault(
@@ -210,16 +214,18 @@ fn numbered(text: &str) -> (&str, &str) {
 /// Parses `110 MiB/s`, `1 Gbit/s`, `100 Mbps` to bytes per second.
 pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
     const FORM: &str = "write bytes or bits a second, such as `110 MiB/s` or `1 Gbit/s`";
-    let not_one = || fault(format!("`{}` is not a bandwidth", brief(text)), FORM);
+    let not_a_bandwidth = || fault(format!("`{}` is not a bandwidth", brief(text)), FORM);
     let trimmed = text.trim();
     let slashed = trimmed.strip_suffix("/s").or_else(|| trimmed.strip_suffix("/sec"));
     let Some(amount) = slashed.or_else(|| trimmed.strip_suffix("ps")) else {
-        return not_one();
+        return not_a_bandwidth();
     };
     let (number, unit) = numbered(amount.trim_end());
-    let bits = unit.strip_suffix("bits").or_else(|| unit.strip_suffix("bit"));
+    let mut bits = unit.strip_suffix("bits").or_else(|| unit.strip_suffix("bit"));
     // `Mbps` always means bits; `Mb/s` is used for both.
-    let bits = bits.or_else(|| unit.strip_suffix('b').filter(|_| slashed.is_none()));
+    if bits.is_none() && slashed.is_none() {
+        bits = unit.strip_suffix('b');
+    }
     if bits.is_none() && unit.len() > 1 && unit.ends_with('b') {
         let unit = unit.trim_end_matches('b').to_ascii_uppercase();
         return fault(
@@ -234,7 +240,7 @@ pub fn bandwidth(text: &str) -> Result<u64, ValueError> {
     match bytes {
         Ok(0) => fault("with a bandwidth of zero a migration would never end", FORM),
         Ok(bytes) => Ok(bytes),
-        Err(_) => not_one(),
+        Err(_) => not_a_bandwidth(),
     }
 }
 

@@ -29,7 +29,8 @@ fn with_whole_escapes(text: String) -> String {
         let escape = text.get(at..at + 6)?.strip_prefix("\\u")?;
         u16::from_str_radix(escape, 16).ok()
     };
-    let (mut whole, mut from) = (String::new(), 0);
+    let mut whole = String::new();
+    let mut from = 0;
     for (at, _) in text.match_indices("\\u") {
         let pair = [unit(at), unit(at + 6)].map(|unit| unit.unwrap_or_default());
         // A backslash before it belongs to the text.

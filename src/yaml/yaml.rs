@@ -364,8 +364,9 @@ impl<'t> Builder<'t> {
             }
             Event::MappingStart(anchor, tag) => {
                 self.plain_only(&range, anchor, tag.is_some());
-                let (entries, seen) = (Vec::new(), BTreeMap::new());
-                self.begin(range, anchor, CollectionItems::Map { entries, seen, key: None })
+                let items =
+                    CollectionItems::Map { entries: Vec::new(), seen: BTreeMap::new(), key: None };
+                self.begin(range, anchor, items)
             }
             Event::SequenceEnd | Event::MappingEnd => self.end(range),
         }
@@ -385,7 +386,9 @@ impl<'t> Builder<'t> {
 
     /// Stores the value of an anchor.
     fn name(&mut self, anchor: usize, node: &Node) {
-        if let Some(anchored) = self.anchored.as_mut().filter(|_| anchor > 0) {
+        if anchor > 0
+            && let Some(anchored) = &mut self.anchored
+        {
             anchored.insert(anchor, node.clone());
         }
     }
@@ -520,7 +523,9 @@ impl<'t> Builder<'t> {
         let Some((key, key_span)) = key.take() else {
             return;
         };
-        if let Some(first) = seen.get(&key).filter(|_| !is_torn(self.text, &key_span)) {
+        if let Some(first) = seen.get(&key)
+            && !is_torn(self.text, &key_span)
+        {
             let line = self.text[..*first].matches('\n').count() + 1;
             let message = format!("the key `{}` is given twice", brief(&key));
             let help = format!("keep one of them; the first is in line {line}");

@@ -12,12 +12,13 @@ pub struct AddressRange {
 impl AddressRange {
     /// Reads `192.168.1.5`, `192.168.1.0/28` or `192.168.1.5-192.168.1.9`, also for IPv6.
     pub fn parse(text: &str) -> Option<AddressRange> {
-        let address = |text: &str| text.trim().parse::<IpAddr>().ok().map(|it| it.to_canonical());
+        let address = |text: &str| text.trim().parse::<IpAddr>().ok().map(|ip| ip.to_canonical());
         if let Some((network, length)) = text.split_once('/') {
             return AddressRange::subnet(address(network)?, length.parse().ok()?);
         }
         let (first, last) = text.split_once('-').unwrap_or((text, text));
-        let (first, last) = (address(first)?, address(last)?);
+        let first = address(first)?;
+        let last = address(last)?;
         (first.is_ipv4() == last.is_ipv4() && first <= last).then_some(AddressRange { first, last })
     }
 

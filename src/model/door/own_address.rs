@@ -47,7 +47,8 @@ impl PortRange {
             _ => return None,
         };
         let (first, last) = numbers.split_once('-').unwrap_or((numbers, numbers));
-        let (first, last) = (first.parse().ok()?, last.parse().ok()?);
+        let first = first.parse().ok()?;
+        let last = last.parse().ok()?;
         (0 < first && first <= last).then_some(PortRange { protocol, first, last })
     }
 

@@ -37,7 +37,8 @@ pub fn ignored(reader: &mut Reader<'_>, at: &Located<'_>, takes_http: bool) -> O
         Value::Map(_) => vec![at.clone()],
         _ => reader.list_or_one(at, IGNORE_HELP)?,
     };
-    let (mut ignored, errors) = (Ignored::default(), reader.errors());
+    let mut ignored = Ignored::default();
+    let errors = reader.errors();
     for item in &items {
         add_ignored(reader, item, &mut ignored);
     }
@@ -85,7 +86,9 @@ pub fn own_address<'n>(
         parsed(reader, &at, "write the IPv4 address alone, such as 192.168.1.60", device_address)
     });
     let mac = get("mac").and_then(|at| {
-        parsed(reader, &at, "write a MAC address such as bc:24:11:00:00:65", |it| it.parse().ok())
+        parsed(reader, &at, "write a MAC address such as bc:24:11:00:00:65", |text| {
+            text.parse().ok()
+        })
     });
     let gateway = get("gateway").and_then(|at| {
         parsed(reader, &at, "write `ignore`, `wakes` or the IPv4 address of the router", gateway)

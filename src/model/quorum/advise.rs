@@ -242,9 +242,9 @@ fn remedy(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Remed
         return Remedy::Change(last.into());
     }
     Remedy::Impossible(format!(
-        "no choice of votes or QDevice always leaves {votes} to spare. Keep more hosts on, or \
+        "no choice of votes or QDevice always leaves {} to spare. Keep more hosts on, or \
          lower `quorum.spare`",
-        votes = votes(spare)
+        votes(spare)
     ))
 }
 
@@ -281,19 +281,14 @@ fn more_robust(
     });
     let Some((left, changed)) = tried.min_by_key(|(left, _)| *left) else { return found };
     let votes = differing(conf, &changed);
-    let shape: Vec<String> = changed.nodes.values().map(|node| node.votes.to_string()).collect();
-    let (hosts, shape) = (list(votes.keys()), shape.join("/"));
-    let sentence = if left == 0 {
-        format!(
-            "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then \
-             survives the loss of any one host"
-        )
-    } else {
-        format!(
-            "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then \
-             survives the loss of one more host"
-        )
-    };
+    let hosts = list(votes.keys());
+    let counts: Vec<String> = changed.nodes.values().map(|node| node.votes.to_string()).collect();
+    let shape = counts.join("/");
+    let survived = if left == 0 { "any one host" } else { "one more host" };
+    let sentence = format!(
+        "a change to 0 votes for {hosts}, so that the votes are {shape}. The quorum then survives \
+         the loss of {survived}"
+    );
     Remedy::Change(Box::new(Change { sentence, votes, device: None, cost: None, conf: changed }))
 }
 
@@ -370,12 +365,9 @@ fn differing(from: &Conf, to: &Conf) -> BTreeMap<HostName, u32> {
     changed.map(|(_, node)| (node.name.clone(), node.votes)).collect()
 }
 
-/// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
-fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
-    let conf = &home.conf;
-    if conf.device.is_some() || home.shared_storage {
-        return None;
-    }
+/// The votes of each host, in the order of `conf.nodes`, with which every set of `awake` keeps the
+/// quorum: changed for as few hosts as possible, and with the smallest sum.
+fn search_votes(conf: &Conf, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Vec<u32>> {
     let base: Vec<u32> = conf.nodes.values().map(|node| node.votes).collect();
     let masks: Vec<Vec<bool>> = awake
         .iter()
@@ -405,12 +397,13 @@ fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Opt
         }
     }
     if best.is_none() && base.len() <= MOST_PAIRED {
-        for one in 0..base.len() {
-            for other in one + 1..base.len() {
+        for first in 0..base.len() {
+            for second in first + 1..base.len() {
                 let mut tried = base.clone();
                 for a in 1..=most.min(MOST_TRIED_PAIRED) {
                     for b in 1..=most.min(MOST_TRIED_PAIRED) {
-                        (tried[one], tried[other]) = (a, b);
+                        tried[first] = a;
+                        tried[second] = b;
                         consider(&tried, &mut best);
                     }
                 }
@@ -427,7 +420,16 @@ fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Opt
             }
         }
     }
-    let (_, found) = best?;
+    best.map(|(_, votes)| votes)
+}
+
+/// Changes the votes of as few hosts as possible, with the smallest sum; without a QDevice.
+fn by_votes(home: &AdviceInput, awake: &[BTreeSet<HostName>], spare: u32) -> Option<Change> {
+    let conf = &home.conf;
+    if conf.device.is_some() || home.shared_storage {
+        return None;
+    }
+    let found = search_votes(conf, awake, spare)?;
     let mut changed = conf.clone();
     for (node, votes) in changed.nodes.values_mut().zip(&found) {
         node.votes = *votes;
@@ -453,7 +455,8 @@ const MOST_TRIED_PAIRED: u32 = 24;
 /// The alternative: a QDevice instead of uneven votes, with its cost, or votes instead of a
 /// QDevice.
 fn other_way(home: &AdviceInput, awake: &[BTreeSet<HostName>], chosen: &Remedy) -> Option<Change> {
-    let (conf, spare) = (&home.conf, home.spare);
+    let conf = &home.conf;
+    let spare = home.spare;
     let uneven = |conf: &Conf| conf.nodes.values().any(|node| node.votes != 1);
     let all = |change: &Change| awake.iter().all(|set| keeps(&change.conf, set, spare));
     let device = || {

@@ -49,14 +49,16 @@ impl Server {
             changed.insert(*id);
         }
         if gone.is_some() || !changed.is_empty() {
-            (self.stale, self.gone) = (true, gone.filter(|_| changed.is_empty()));
+            self.stale = true;
+            self.gone = if changed.is_empty() { gone } else { None };
         }
         changed
     }
 
     /// The file has changed, and every daemon reports it.
     pub fn reloaded(&mut self) {
-        (self.stale, self.gone) = (true, None);
+        self.stale = true;
+        self.gone = None;
     }
 
     /// The number of connected daemons.

@@ -107,7 +107,8 @@ impl Edit<'_> {
                 depth += 1;
             } else if line == "}" {
                 depth -= 1;
-            } else if let Some((name, value)) = line.split_once(':').filter(|_| depth == 0)
+            } else if depth == 0
+                && let Some((name, value)) = line.split_once(':')
                 && name.trim() == key
             {
                 return Some((at, value.trim()));
@@ -226,22 +227,21 @@ fn unified(lines: &[Line]) -> String {
         lines[from..lines.len().min(at + CONTEXT + 1)].iter().any(|line| !kept(line))
     };
     let mut out = String::from("--- /etc/pve/corosync.conf\n+++ /etc/pve/corosync.conf.new\n");
-    let (mut old, mut new) = (1, 1);
+    let mut old_line = 1;
+    let mut new_line = 1;
     let mut at = 0;
     while at < lines.len() {
         if !near(at) {
             at += 1;
-            (old, new) = (old + 1, new + 1);
+            old_line += 1;
+            new_line += 1;
             continue;
         }
         let end = (at..lines.len()).find(|end| !near(*end)).unwrap_or(lines.len());
         let hunk = &lines[at..end];
-        let count = |skip: fn(&Line) -> bool| hunk.iter().filter(|line| !skip(line)).count();
-        let (gone, came) = (
-            count(|line| matches!(line, Line::New(_))),
-            count(|line| matches!(line, Line::Gone(_))),
-        );
-        out += &format!("@@ -{old},{gone} +{new},{came} @@\n");
+        let old_length = hunk.iter().filter(|line| !matches!(line, Line::New(_))).count();
+        let new_length = hunk.iter().filter(|line| !matches!(line, Line::Gone(_))).count();
+        out += &format!("@@ -{old_line},{old_length} +{new_line},{new_length} @@\n");
         for line in hunk {
             let (mark, text) = match line {
                 Line::Kept(text) => (' ', text),
@@ -250,7 +250,8 @@ fn unified(lines: &[Line]) -> String {
             };
             out += &format!("{mark}{text}\n");
         }
-        (old, new) = (old + gone, new + came);
+        old_line += old_length;
+        new_line += new_length;
         at = end;
     }
     out
@@ -260,7 +261,8 @@ fn unified(lines: &[Line]) -> String {
 pub fn sketch(conf: &Conf) -> String {
     let mut out = String::from("totem {\n  version: 2\n  config_version: 1\n}\n\nnodelist {\n");
     for (id, node) in &conf.nodes {
-        let (name, votes) = (&node.name, node.votes);
+        let name = &node.name;
+        let votes = node.votes;
         out += &format!(
             "  node {{\n    name: {name}\n    nodeid: {id}\n    quorum_votes: {votes}\n  }}\n"
         );

@@ -268,19 +268,27 @@ pub fn recognise(
 
 /// The first difference between members; each is compared with the first one.
 fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
-    let (one, first) = views.iter().next()?;
-    let (one, names) = (one.clone(), first.members.keys().collect::<BTreeSet<_>>());
+    let (first_host, first) = views.iter().next()?;
+    let names: BTreeSet<_> = first.members.keys().collect();
     for (other, view) in views.iter().skip(1) {
-        let other = other.clone();
         if view.ring != first.ring || view.members.keys().collect::<BTreeSet<_>>() != names {
-            let (ring, other_ring) = (first.ring.clone(), view.ring.clone());
-            return Some(VoteProblem::RingsDiffer { one, ring, other, other_ring });
+            return Some(VoteProblem::RingsDiffer {
+                one: first_host.clone(),
+                ring: first.ring.clone(),
+                other: other.clone(),
+                other_ring: view.ring.clone(),
+            });
         }
         for (of, member) in &view.members {
-            let (votes, other_votes) = (first.members.get(of)?.votes, member.votes);
-            if votes != other_votes {
-                let of = of.clone();
-                return Some(VoteProblem::VotesDisagree { of, one, votes, other, other_votes });
+            let votes = first.members.get(of)?.votes;
+            if votes != member.votes {
+                return Some(VoteProblem::VotesDisagree {
+                    of: of.clone(),
+                    one: first_host.clone(),
+                    votes,
+                    other: other.clone(),
+                    other_votes: member.votes,
+                });
             }
         }
     }
@@ -288,21 +296,25 @@ fn differing(views: &BTreeMap<HostName, &Evidence>) -> Option<VoteProblem> {
     let (low, least) = views.iter().min_by_key(by_expected)?;
     let (high, most) = views.iter().rev().max_by_key(by_expected)?;
     if least.expected != most.expected {
-        let (expected, highest) = (least.expected, most.expected);
         let (at_least, at_most) = expected_by_file(&first.conf);
-        let written = highest.clamp(at_least, at_most);
-        let (low, high) = (low.clone(), high.clone());
-        return Some(VoteProblem::ExpectedDisagrees { low, expected, high, highest, written });
+        return Some(VoteProblem::ExpectedDisagrees {
+            low: low.clone(),
+            expected: least.expected,
+            high: high.clone(),
+            highest: most.expected,
+            written: most.expected.clamp(at_least, at_most),
+        });
     }
     let (other, _) = views.iter().find(|(_, view)| view.conf != first.conf)?;
-    Some(VoteProblem::ConfDiffers { one, other: other.clone() })
+    Some(VoteProblem::ConfDiffers { one: first_host.clone(), other: other.clone() })
 }
 
 fn not_quorate(host: &HostName, view: &Evidence) -> Option<VoteProblem> {
     if view.quorate {
         return None;
     }
-    let (host, total, quorum, expected) = (host.clone(), view.total, view.quorum, view.expected);
+    let host = host.clone();
+    let &Evidence { total, quorum, expected, .. } = view;
     let waits = view.flags.contains("WaitForAll") || set(&view.conf, "wait_for_all");
     if waits && total >= quorum {
         Some(VoteProblem::WaitingForAll { host, total, expected })
@@ -318,7 +330,8 @@ fn members_unlike_the_file(
 ) -> Option<VoteProblem> {
     let counted = views.values().flat_map(|view| &view.members);
     counted.into_iter().find_map(|(member, counted)| {
-        let (member, counted) = (member.clone(), counted.votes);
+        let member = member.clone();
+        let counted = counted.votes;
         match conf.votes.get(&node(&member)) {
             None => Some(VoteProblem::NotInNodelist { member }),
             Some(&written) => (written != counted).then_some(VoteProblem::VotesNotReloaded {
@@ -348,7 +361,7 @@ fn device_unlike_the_file(
     // If the running corosync has loaded a QDevice, it shows a column for it, even if it does not
     // vote.
     let shows = |view: &Evidence| {
-        view.device_votes.is_some() || view.members.values().any(|one| one.device.is_some())
+        view.device_votes.is_some() || view.members.values().any(|member| member.device.is_some())
     };
     let shown_by = views.iter().find(|(_, view)| shows(view)).map(|(host, _)| host.clone());
     let Some(device) = &conf.device else {
@@ -392,7 +405,8 @@ fn expected_unlike_the_file(
 ) -> Option<VoteProblem> {
     let (least, most) = expected_by_file(conf);
     views.iter().find_map(|(host, view)| {
-        let (host, expected) = (host.clone(), view.expected);
+        let host = host.clone();
+        let expected = view.expected;
         // Some options lower the value automatically when a host leaves.
         let least = expected_by_heads(view).map_or(least, |heads| least.min(heads));
         if expected < least {
@@ -407,28 +421,30 @@ fn expected_unlike_the_file(
 fn device_silent(views: &BTreeMap<HostName, &Evidence>, conf: &CorosyncConf) -> Vec<VoteProblem> {
     let Some(device) = &conf.device else { return Vec::new() };
     let mut found = Vec::new();
-    let (mut off, mut without, mut voting) = (Vec::new(), Vec::new(), 0);
+    let mut daemon_off = Vec::new();
+    let mut without_vote = Vec::new();
+    let mut voting = 0;
     for (host, view) in views {
         let own = view.members.get(host).and_then(|member| member.device.as_deref());
         let Some(own) = own else {
             if counts_device(views, conf) {
-                off.push(host.clone());
+                daemon_off.push(host.clone());
             }
             continue;
         };
         match own.split(',').next() {
             Some("A") if view.device_votes.is_some_and(|votes| votes > 0) => voting += 1,
-            Some("A") => without.push(host.clone()),
-            Some(_) | None => off.push(host.clone()),
+            Some("A") => without_vote.push(host.clone()),
+            Some(_) | None => daemon_off.push(host.clone()),
         }
     }
-    if !off.is_empty() {
-        found.push(VoteProblem::DeviceDaemonOff { hosts: off });
+    if !daemon_off.is_empty() {
+        found.push(VoteProblem::DeviceDaemonOff { hosts: daemon_off });
     }
-    match (without.is_empty(), voting) {
+    match (without_vote.is_empty(), voting) {
         (true, _) => {}
         (false, 0) => found.push(VoteProblem::DeviceServerDead { server: server(device) }),
-        (false, _) => found.push(VoteProblem::DeviceNoVote { hosts: without }),
+        (false, _) => found.push(VoteProblem::DeviceNoVote { hosts: without_vote }),
     }
     found
 }

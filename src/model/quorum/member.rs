@@ -140,38 +140,22 @@ impl Member {
     /// Loads the file: at the start, where a contradiction is fatal, or at a reload, where it
     /// disables the QDevice.
     fn read(&mut self, conf: &Conf, starting: bool) -> Result<(), String> {
-        let own = conf.votes_of(self.id);
+        let own_votes = conf.votes_of(self.id);
         // A running host that was removed from the list ignores the rest of the file as well.
-        let sum = own.map_or(0, |_| conf.votes_sum());
-        let mut expected = conf.quorum.expected_votes.unwrap_or(0);
+        let sum = if own_votes.is_some() { conf.votes_sum() } else { 0 };
+        let expected = conf.quorum.expected_votes.unwrap_or(0);
         if !starting {
             self.two_node = conf.quorum.two_node();
             self.tie_breaker = self.tie_breaker_read.clone();
         }
-        let device = conf.device.as_ref();
-        if device.is_some() {
+        if conf.device.is_some() {
             self.device_can_operate = true;
         }
-        if own.is_none() && expected == 0 {
+        if own_votes.is_none() && expected == 0 {
             // Without any information about votes it keeps the current values.
             return Ok(());
         }
-        if self.two_node && device.is_some() {
-            if starting {
-                return Err("two_node and a quorum device cannot both be configured".into());
-            }
-            if self.us().flags.registered {
-                self.two_node = false;
-            } else {
-                self.device_can_operate = false;
-            }
-        }
-        if self.wait_for_all_follows {
-            self.wait_for_all = self.two_node;
-        }
-        if self.two_node && self.tie_breaker.is_some() {
-            self.two_node = false;
-        }
+        self.reconcile_two_node(conf, starting)?;
         if self.tie_breaker.is_some() && sum % 2 == 1 && !self.wait_for_all {
             if self.last_man_standing {
                 if starting {
@@ -196,27 +180,7 @@ impl Member {
             }
             self.device_can_operate = false;
         }
-        let mut nodes_expected = sum;
-        let mut device_votes = device.map(|device| device.votes);
-        if device_votes == Some(None) && expected == 0 && conf.one_each_on_average() {
-            device_votes = Some(Some(sum.saturating_sub(1)));
-            nodes_expected += sum.saturating_sub(1);
-        }
-        if self.allow_downscale {
-            expected = self.highest_tracked;
-        }
-        self.us_mut().votes = own.unwrap_or(1);
-        if own.is_some() {
-            self.us_mut().expected = nodes_expected;
-        }
-        if expected > 0 {
-            self.us_mut().expected = expected;
-        }
-        match device_votes {
-            None => self.device_votes = 0,
-            Some(Some(votes)) => self.device_votes = votes,
-            Some(None) => {}
-        }
+        self.load_votes(conf, own_votes, sum);
         self.barrier = self.us().expected;
         if self.wait_for_all {
             if starting {
@@ -228,9 +192,58 @@ impl Member {
         Ok(())
     }
 
+    /// Settles the conflicts of `two_node` with a QDevice and with a tie breaker.
+    fn reconcile_two_node(&mut self, conf: &Conf, starting: bool) -> Result<(), String> {
+        if self.two_node && conf.device.is_some() {
+            if starting {
+                return Err("two_node and a quorum device cannot both be configured".into());
+            }
+            if self.us().flags.registered {
+                self.two_node = false;
+            } else {
+                self.device_can_operate = false;
+            }
+        }
+        if self.wait_for_all_follows {
+            self.wait_for_all = self.two_node;
+        }
+        if self.two_node && self.tie_breaker.is_some() {
+            self.two_node = false;
+        }
+        Ok(())
+    }
+
+    /// Takes over this host's votes, the expected votes and those of the QDevice. `sum` is the
+    /// total of all hosts' votes.
+    fn load_votes(&mut self, conf: &Conf, own_votes: Option<u32>, sum: u32) {
+        let mut expected = conf.quorum.expected_votes.unwrap_or(0);
+        let mut nodes_expected = sum;
+        let mut device_votes = conf.device.as_ref().map(|device| device.votes);
+        if device_votes == Some(None) && expected == 0 && conf.one_each_on_average() {
+            device_votes = Some(Some(sum.saturating_sub(1)));
+            nodes_expected += sum.saturating_sub(1);
+        }
+        if self.allow_downscale {
+            expected = self.highest_tracked;
+        }
+        self.us_mut().votes = own_votes.unwrap_or(1);
+        if own_votes.is_some() {
+            self.us_mut().expected = nodes_expected;
+        }
+        if expected > 0 {
+            self.us_mut().expected = expected;
+        }
+        match device_votes {
+            None => self.device_votes = 0,
+            Some(Some(votes)) => self.device_votes = votes,
+            Some(None) => {}
+        }
+    }
+
     /// Reloads the file; returns its messages to the others.
     pub fn reload(&mut self, conf: &Conf) -> Vec<RingMessage> {
-        let (votes, expected) = (self.us().votes, self.us().expected);
+        let votes = self.us().votes;
+        let expected = self.us().expected;
         self.read(conf, false).expect("nothing in the file ends a corosync that runs");
         let mut words = self.words();
         if self.us().votes != votes {
@@ -465,8 +478,9 @@ impl Member {
         let mut quorate = u32::from(self.quorum) <= total;
         if quorate {
             // Includes itself, even after it has announced that it leaves.
-            let ids = || self.members().map(|(id, _)| *id).chain([self.id]);
-            (self.lowest_id, self.highest_id) = (ids().min(), ids().max());
+            let ids: Vec<NodeId> = self.members().map(|(id, _)| *id).chain([self.id]).collect();
+            self.lowest_id = ids.iter().min().copied();
+            self.highest_id = ids.iter().max().copied();
         }
         let split_off = i64::try_from(self.ring_before.len()).unwrap_or(i64::MAX)
             - i64::try_from(self.ring.len()).unwrap_or(0);

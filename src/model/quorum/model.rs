@@ -426,9 +426,10 @@ impl Model {
     fn polled(&mut self, answers: &BTreeMap<NodeId, bool>) -> bool {
         let mut news = Vec::new();
         for (id, host) in &mut self.hosts {
-            let Some(member) = host.member.as_mut().filter(|_| host.daemon.running) else {
+            if !host.daemon.running {
                 continue;
-            };
+            }
+            let Some(member) = &mut host.member else { continue };
             if let Some(vote) = answers.get(id) {
                 host.daemon.casts = *vote;
             }

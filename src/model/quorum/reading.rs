@@ -229,7 +229,9 @@ fn read_step(
     let [(key, change_step)] = &change_steps[..] else {
         return refuse(reader, at, "a step does one thing".into(), ONE_STEP);
     };
-    if let Some(on) = keys.given("on").filter(|_| *key != "expected") {
+    if *key != "expected"
+        && let Some(on) = keys.given("on")
+    {
         return refuse(reader, &on, "`on` goes with `expected` only".into(), "remove it");
     }
     if !device && ["qdevice", "daemon"].contains(key) {
@@ -256,20 +258,22 @@ fn read_step(
                 .value(change_step, "write votes", |text| scalars::whole(text, 1, MOST_VOTES))?,
             on: read_on(reader, &keys, known)?,
         },
-        _ => {
-            let keys = reader.fields(change_step, &["nodes", "quorum"])?;
-            let nodes = match keys.given("nodes") {
-                Some(at) => Some(read_nodes(reader, &at)?),
-                None => None,
-            };
-            let quorum = match keys.given("quorum") {
-                Some(at) => read_quorum(reader, &at)?,
-                None => QuorumConf::default(),
-            };
-            StepAction::Reload { nodes, quorum }
-        }
+        _ => read_reload(reader, change_step)?,
     };
     Some(Step { after, act })
+}
+
+fn read_reload(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<StepAction> {
+    let keys = reader.fields(at, &["nodes", "quorum"])?;
+    let nodes = match keys.given("nodes") {
+        Some(at) => Some(read_nodes(reader, &at)?),
+        None => None,
+    };
+    let quorum = match keys.given("quorum") {
+        Some(at) => read_quorum(reader, &at)?,
+        None => QuorumConf::default(),
+    };
+    Some(StepAction::Reload { nodes, quorum })
 }
 
 fn read_on(
@@ -307,12 +311,12 @@ fn read_daemons(
     known: &BTreeSet<HostName>,
 ) -> Option<BTreeMap<HostName, bool>> {
     let mut daemons = BTreeMap::new();
-    for (name, one) in reader.open_fields(at)?.all() {
+    for (name, value) in reader.open_fields(at)?.all() {
         let host = HostName::new(name);
         if !known.contains(&host) {
-            return refuse(reader, &one, format!("nodes has no host {name}"), HOSTS);
+            return refuse(reader, &value, format!("nodes has no host {name}"), HOSTS);
         }
-        daemons.insert(host, reader.yes_or_no(&one)?);
+        daemons.insert(host, reader.yes_or_no(&value)?);
     }
     Some(daemons)
 }

@@ -69,7 +69,7 @@ impl Step {
                 hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(", ")
             }
         };
-        let said = match &self.act {
+        let action = match &self.act {
             StepAction::Up(hosts) => format!("up: {}", names(hosts)),
             StepAction::Crash(hosts) => format!("crash: {}", names(hosts)),
             StepAction::Partition(parts) => {
@@ -80,20 +80,20 @@ impl Step {
             StepAction::Server { alive: true } => "QDevice server alive".into(),
             StepAction::Server { alive: false } => "QDevice server dead".into(),
             StepAction::Daemon(hosts) => {
-                let one = |(host, on): (&HostName, &bool)| {
+                let describe = |(host, on): (&HostName, &bool)| {
                     format!(
                         "corosync-qdevice {} on {host}",
                         if *on { "started" } else { "stopped" }
                     )
                 };
-                hosts.iter().map(one).collect::<Vec<_>>().join(", ")
+                hosts.iter().map(describe).collect::<Vec<_>>().join(", ")
             }
             StepAction::Expected { votes, on } => format!("expected {votes} on {on}"),
             StepAction::Reload { .. } => "reload of a new corosync.conf".into(),
         };
         match self.after {
-            Some(after) => format!("{said} (after {} s)", after.as_secs_f32()),
-            None => said,
+            Some(after) => format!("{action} (after {} s)", after.as_secs_f32()),
+            None => action,
         }
     }
 }
@@ -192,7 +192,7 @@ impl WhatIfRun {
     }
 
     fn name(&self, id: NodeId) -> HostName {
-        let named = self.ids.iter().find(|(_, one)| **one == id);
+        let named = self.ids.iter().find(|(_, known_id)| **known_id == id);
         named.expect("every id was given to a name").0.clone()
     }
 
