@@ -78,8 +78,7 @@ const CODE: Notation<String> = Notation {
     read: |reader, at, _| {
         let code = reader.word(at, CODE_HELP)?;
         if !is_problem_code(code) {
-            let message =
-                format!("spot knows no problem with the code `{code}`", code = brief(code));
+            let message = format!("spot knows no problem with the code `{}`", brief(code));
             let help = "copy the code from the weekly notification, or from `problems` in `spot \
                         status --json`"
                 .to_owned();

@@ -19,14 +19,14 @@ const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 impl ForBackups {
     /// The window open at `now`, with overlapping runs combined.
     pub fn open_at(&self, runs: &[BackupRun], now: Timestamp) -> Option<Opening> {
-        let open = self.stretches(runs, now).into_iter().find(|one| one.holds(now))?;
+        let open = self.stretches(runs, now).into_iter().find(|period| period.holds(now))?;
         Some(Opening { opens: open.opens, closes: open.closes })
     }
 
     /// The first window that opens after `now`, as far as the runs are known. A run that is due
     /// during an open window extends it and does not count as the next one.
     pub fn next_after(&self, runs: &[BackupRun], now: Timestamp) -> Option<Opening> {
-        let next = self.stretches(runs, now).into_iter().find(|one| one.opens > now)?;
+        let next = self.stretches(runs, now).into_iter().find(|period| period.opens > now)?;
         Some(Opening { opens: next.opens, closes: next.closes })
     }
 
@@ -35,15 +35,16 @@ impl ForBackups {
     fn stretches(&self, runs: &[BackupRun], now: Timestamp) -> Vec<BackupPeriod> {
         let ours = runs.iter().filter(|run| run.storage == self.storage);
         let mut all: Vec<BackupPeriod> = ours.filter_map(|run| self.stretch(run, now)).collect();
-        all.sort_by_key(|one| one.opens);
+        all.sort_by_key(|period| period.opens);
         let mut joined: Vec<BackupPeriod> = Vec::new();
-        for one in all {
-            match joined.last_mut().filter(|last| one.opens <= last.until) {
+        for period in all {
+            match joined.last_mut().filter(|last| period.opens <= last.until) {
                 Some(last) => {
-                    last.until = last.until.max(one.until);
-                    last.closes = last.closes.zip(one.closes).map(|(last, one)| last.max(one));
+                    last.until = last.until.max(period.until);
+                    last.closes =
+                        last.closes.zip(period.closes).map(|(first, second)| first.max(second));
                 }
-                None => joined.push(one),
+                None => joined.push(period),
             }
         }
         joined

@@ -98,7 +98,8 @@ fn line_of<'t>(fault: &Diagnostic, text: &'t str) -> Option<(&'t str, std::ops::
     let line = &rest[..rest.find(['\n', '\r']).unwrap_or(rest.len())];
     // A byte order mark is not part of the text.
     let mark = if line.starts_with('\u{feff}') { '\u{feff}'.len_utf8() } else { 0 };
-    let (line, start) = (&line[mark..], start + mark);
+    let line = &line[mark..];
+    let start = start + mark;
     if line.is_empty() || line.len() > LONGEST_LINE {
         return None;
     }

@@ -106,8 +106,11 @@ impl Condition {
         let (signal, rest) = text.split_at(text.find(|c| !named(c)).unwrap_or(text.len()));
         let rest = rest.trim_start();
         let found = COMPARISONS.iter().find_map(|(sign, is)| Some((*is, rest.strip_prefix(sign)?)));
-        let Some((comparison, value)) = found.filter(|_| !signal.is_empty()) else {
-            return fault(format!("`{}` is not a condition on a signal", brief(text)), FORM);
+        let (comparison, value) = match found {
+            Some(found) if !signal.is_empty() => found,
+            Some(_) | None => {
+                return fault(format!("`{}` is not a condition on a signal", brief(text)), FORM);
+            }
         };
         let value = value.trim();
         let several = [" and ", " or ", "&&", "||"].iter().any(|word| value.contains(word));
@@ -145,7 +148,10 @@ impl Condition {
             let message = format!("the quotes in `{value}` are compared, too");
             return Some(ValueError { message, help: format!("write `{left} {bare}`") });
         }
-        let help = number_meant(&left, &value).filter(|_| number(&self.value).is_none())?;
+        if number(&self.value).is_some() {
+            return None;
+        }
+        let help = number_meant(&left, &value)?;
         let message = format!("`{value}` is not a number, so it is compared as a text");
         Some(ValueError { message, help })
     }
@@ -177,13 +183,16 @@ impl Condition {
         // them and one beyond each.
         let mut samples = vec![self.value.clone(), other.value.clone()];
         match (number(&self.value), number(&other.value)) {
-            (Some(one), Some(two)) => {
-                let beyond = [one.min(two) - 1.0, (one + two) / 2.0, one.max(two) + 1.0];
+            (Some(ours), Some(theirs)) => {
+                let beyond =
+                    [ours.min(theirs) - 1.0, (ours + theirs) / 2.0, ours.max(theirs) + 1.0];
                 samples.extend(beyond.map(|sample| sample.to_string()));
             }
             (_, _) => samples.push("neither of them".into()),
         }
-        samples.iter().all(|one| self.holds(one) != Some(true) || other.holds(one) == Some(true))
+        samples
+            .iter()
+            .all(|sample| self.holds(sample) != Some(true) || other.holds(sample) == Some(true))
     }
 }
 
@@ -195,17 +204,16 @@ fn number_meant(left: &str, value: &str) -> Option<String> {
     if unit.contains(|c: char| c.is_ascii_digit()) {
         return None;
     }
-    let (whole, point) = (figures.replace(',', ""), figures.replace(',', "."));
     let meant = match decimal(figures) {
         Some(plain) => vec![plain],
         // In `1.500,5` the comma is the decimal sign.
         None if figures.rfind(',') > figures.rfind('.') && figures.contains('.') => {
             vec![figures.replace('.', "").replace(',', ".")]
         }
-        None => vec![whole, point],
+        None => vec![figures.replace(',', ""), figures.replace(',', ".")],
     };
-    let meant = meant.iter().filter(|one| number(one).is_some());
-    let meant: Vec<String> = meant.map(|one| format!("`{left} {one}`")).collect();
+    let meant = meant.iter().filter(|candidate| number(candidate).is_some());
+    let meant: Vec<String> = meant.map(|candidate| format!("`{left} {candidate}`")).collect();
     let unit =
         if unit.is_empty() { "" } else { ": the number as the source sends it, without a unit" };
     (!meant.is_empty()).then(|| format!("write {}{unit}", meant.join(" or ")))
@@ -215,10 +223,10 @@ fn number_meant(left: &str, value: &str) -> Option<String> {
 fn number(text: &str) -> Option<f64> {
     let plain = |b: u8| b.is_ascii_digit() || matches!(b, b'.' | b'-' | b'+' | b'e' | b'E');
     let begins = text.starts_with(|c: char| c.is_ascii_digit() || matches!(c, '-' | '+' | '.'));
-    (begins && text.bytes().all(plain))
-        .then(|| text.parse().ok())
-        .flatten()
-        .filter(|n: &f64| n.is_finite())
+    if !begins || !text.bytes().all(plain) {
+        return None;
+    }
+    text.parse::<f64>().ok().filter(|number| number.is_finite())
 }
 
 #[cfg(test)]

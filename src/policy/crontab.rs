@@ -61,9 +61,10 @@ impl FromStr for Crontab {
             return plain(&cron);
         }
         let valid =
-            |text: &str| date::read(text).map_or_else(|| plain(text).is_ok(), |it| it.is_ok());
+            |text: &str| date::read(text).map_or_else(|| plain(text).is_ok(), |date| date.is_ok());
         plain(text).map_err(|fault| {
-            let meant = dialects::readings(text).into_iter().find(|one| valid(&one.cron));
+            let meant =
+                dialects::readings(text).into_iter().find(|suggestion| valid(&suggestion.cron));
             meant.map_or(fault, |dialects::Suggestion { message, cron }| CronError {
                 message,
                 help: format!("write `{cron}`"),
@@ -125,7 +126,8 @@ pub fn ambiguity_warning(text: &str) -> Option<CronError> {
     // Sunday is 1 in Quartz, so an expression with 0 is not meant for it.
     let quartz = days.split(|c: char| !c.is_ascii_digit()).all(|digits| digits != "0");
     let meant = (read >> 1 | read << 6) & 0x7f;
-    let (read, meant) = (day_names(read), day_names(meant));
+    let read = day_names(read);
+    let meant = day_names(meant);
     quartz.then(|| CronError {
         message: format!("`{weekdays}` is read as {read}; Quartz, which writes `?`, means {meant}"),
         help: format!("write the names of the days: {read} or {meant}"),
@@ -249,13 +251,15 @@ impl Field {
 
     /// Both ends of a range, which must be in ascending order.
     fn ends(&self, first: &str, last: &str) -> Result<(), CronError> {
-        let (from, mut to) = (self.number(first)?, self.number(last)?);
+        let from = self.number(first)?;
+        let mut to = self.number(last)?;
         // In `Sat-Sun` the range ends with Sunday as 7.
         if self.weekday() && to == 0 && from > 0 {
             to = 7;
         }
         if from > to {
-            let (low, high) = (self.first, if self.weekday() { 6 } else { self.last });
+            let low = self.first;
+            let high = if self.weekday() { 6 } else { self.last };
             return fault(
                 format!("`{first}-{last}` runs backwards in the field for the {}", self.name),
                 format!(
@@ -286,7 +290,9 @@ impl Field {
         } else if let Some(number) = self.named(text) {
             return Ok(number);
         }
-        if let Some(day) = dialects::weekday(text).filter(|_| self.weekday()) {
+        if self.weekday()
+            && let Some(day) = dialects::weekday(text)
+        {
             return fault(
                 format!("`{text}` does not fit the field for the {}", self.name),
                 format!("write `{day}`"),
@@ -355,7 +361,8 @@ impl Crontab {
         let times = format!("{seconds} {minutes} {hours} {days} {months} * *");
         // Crontab counts from 0 to 7, which fits the crate's hours but not its days of the week.
         let week = format!("* * {} * * * *", numbered(&WEEKDAY, weekdays)?);
-        let (times, week) = (Schedule::from_str(&times).ok()?, Schedule::from_str(&week).ok()?);
+        let times = Schedule::from_str(&times).ok()?;
+        let week = Schedule::from_str(&week).ok()?;
         let set = |unit: &dyn Fn() -> Vec<u32>| unit().into_iter().fold(0, |set, n| set | 1 << n);
         let week: u64 = set(&|| week.hours().iter().collect());
         (week < 1 << 8).then(|| Crontab {
@@ -480,7 +487,9 @@ impl Crontab {
     }
 
     fn next_in_day(&self, from: Time) -> Option<Time> {
-        let (hour, minute, second) = (from.hour(), from.minute(), from.second());
+        let hour = from.hour();
+        let minute = from.minute();
+        let second = from.second();
         // With a fraction of a second, this second has already passed.
         let second = second + i8::from(from.subsec_nanosecond() > 0);
         if has(self.hours, hour) {
@@ -498,7 +507,9 @@ impl Crontab {
     }
 
     fn previous_in_day(&self, until: Time) -> Option<Time> {
-        let (hour, minute, second) = (until.hour(), until.minute(), until.second());
+        let hour = until.hour();
+        let minute = until.minute();
+        let second = until.second();
         if has(self.hours, hour) {
             if has(self.minutes, minute)
                 && let Some(second) = below(self.seconds, second + 1)

@@ -280,7 +280,9 @@ fn helpers_take_guests(pages: &mut [ParsedFile<'_>]) {
     // A guest without a rule may go anywhere.
     let Some(last) = rules.iter().position(|rule| rule.matches.any) else { return };
     for ParsedFile { reader, draft, .. } in pages {
-        for RuleDraft { hosts, .. } in draft.rules.iter().filter(|it| it.rule.when_full.is_some()) {
+        for RuleDraft { hosts, .. } in
+            draft.rules.iter().filter(|draft| draft.rule.when_full.is_some())
+        {
             for (host, place) in hosts {
                 if !rules[..=last].iter().any(|rule| rule.may_run_on(host)) {
                     let message = format!("no guest may run on {host}, so it cannot help");

@@ -29,7 +29,7 @@ impl<T: Describe> Describe for Option<T> {
 
 impl<T: Keyword> Describe for T {
     fn said(&self) -> String {
-        let word = T::WORDS.iter().find(|(_, one)| one == self);
+        let word = T::WORDS.iter().find(|(_, value)| value == self);
         word.map_or_else(String::new, |(word, _)| (*word).to_owned())
     }
 }
@@ -88,8 +88,7 @@ impl Describe for u64 {
 /// `45 s`, `30 min`, `2 h`, `1 h 30 min`: as precise as policy files.
 pub(super) fn length(length: Duration) -> String {
     let seconds = length.as_secs();
-    let (hours, minutes, rest) = (seconds / 3600, seconds / 60 % 60, seconds % 60);
-    let parts = [(hours, "h"), (minutes, "min"), (rest, "s")];
+    let parts = [(seconds / 3600, "h"), (seconds / 60 % 60, "min"), (seconds % 60, "s")];
     let parts: Vec<String> = parts
         .iter()
         .filter(|(count, _)| *count > 0)

@@ -29,7 +29,7 @@ pub(super) fn readings(text: &str) -> Vec<Suggestion> {
         meant("this is the user in a system's crontab".into(), unowned(&words)),
         meant(
             "a cron expression with seven fields: years are not accepted".into(),
-            words.get(..6).filter(|_| words.len() == 7).map(|six| six.join(" ")),
+            (words.len() == 7).then(|| words[..6].join(" ")),
         ),
         meant(
             format!("`{shown}` is a cloud provider's schedule, not a cron expression"),
@@ -69,11 +69,12 @@ pub(super) fn pve_event(text: &str) -> Option<String> {
     let every_year = |date: &str| date.starts_with("*-");
     let fits = match before {
         [] => true,
-        [one] => english(one) || every_year(one),
+        [word] => english(word) || every_year(word),
         [days, date] => english(days) && every_year(date),
         _ => false,
     };
-    (fits && (1..=2).contains(&time.matches(':').count())).then(|| calendar_event(&words))?
+    let has_colons = (1..=2).contains(&time.matches(':').count());
+    if fits && has_colons { calendar_event(&words) } else { None }
 }
 
 /// `Mon-Thu 21:00:00` for `Mon-Thu 9pm` or `Mon-Thu 9 pm`.
@@ -113,7 +114,7 @@ fn uncommanded(words: &[&str]) -> Option<String> {
 
 /// The five time fields before a user, in the form of `/etc/crontab`.
 fn unowned(words: &[&str]) -> Option<String> {
-    let [.., user] = words.get(..6).filter(|_| words.len() == 6)? else { return None };
+    let [_, _, _, _, _, user] = words else { return None };
     let named = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || matches!(c, '-' | '_');
     let plain = user.starts_with(|c: char| c.is_ascii_lowercase()) && user.chars().all(named);
     // `mno` is a misspelt day.
@@ -148,8 +149,10 @@ fn shorthand(text: &str) -> Option<String> {
 fn calendar_event(words: &[&str]) -> Option<String> {
     words.first()?;
     let mut weekdays = "*".to_owned();
-    let (mut month, mut day) = ("*".to_owned(), "*".to_owned());
-    let (mut hour, mut minute) = ("0".to_owned(), "0".to_owned());
+    let mut month = "*".to_owned();
+    let mut day = "*".to_owned();
+    let mut hour = "0".to_owned();
+    let mut minute = "0".to_owned();
     // A part that is given twice, or a year, would be lost in the translation.
     let count = |is: fn(&str) -> bool| words.iter().filter(|word| is(word)).count();
     if count(|word| named_days(word).is_some()) > 1
@@ -164,11 +167,14 @@ fn calendar_event(words: &[&str]) -> Option<String> {
         } else if let [hours, minutes, rest @ ..] = &word.split(':').collect::<Vec<_>>()[..]
             && rest.iter().all(|seconds| seconds.bytes().all(|b| b == b'0'))
         {
-            (hour, minute) = (numbers(hours, 23)?, numbers(minutes, 59)?);
+            hour = numbers(hours, 23)?;
+            minute = numbers(minutes, 59)?;
         } else if let [.., months, days] = &word.split('-').collect::<Vec<_>>()[..] {
-            (month, day) = (numbers(months, 12)?, numbers(days, 31)?);
+            month = numbers(months, 12)?;
+            day = numbers(days, 31)?;
         } else if word.contains('/') && words.len() == 1 {
-            (hour, minute) = ("*".into(), numbers(word, 59)?);
+            hour = "*".into();
+            minute = numbers(word, 59)?;
         } else {
             return None;
         }
@@ -183,7 +189,7 @@ fn named_days(word: &str) -> Option<String> {
             return Some(format!("{}#{place}", weekday(day)?));
         }
         let ends: Option<Vec<&str>> =
-            part.split("..").flat_map(|one| one.split('-')).map(weekday).collect();
+            part.split("..").flat_map(|piece| piece.split('-')).map(weekday).collect();
         ends.filter(|ends| ends.len() <= 2).map(|ends| ends.join("-"))
     };
     word.split(',').map(range).collect::<Option<Vec<_>>>().map(|days| days.join(","))
@@ -192,14 +198,14 @@ fn named_days(word: &str) -> Option<String> {
 /// Converts `08`, `8..17` or `0/15` to crontab's syntax.
 fn numbers(text: &str, last: u8) -> Option<String> {
     let number = |text: &str| Some(text.parse::<u8>().ok()?.to_string());
-    let one = |part: &str| match (part.split_once('/'), part.split_once("..")) {
+    let convert = |part: &str| match (part.split_once('/'), part.split_once("..")) {
         (Some(("*" | "0" | "00", step)), _) => Some(format!("*/{}", number(step)?)),
         (Some((first, step)), _) => Some(format!("{}-{last}/{}", number(first)?, number(step)?)),
         (None, Some((first, end))) => Some(format!("{}-{}", number(first)?, number(end)?)),
         (None, None) if part == "*" => Some("*".into()),
         (None, None) => number(part),
     };
-    text.split(',').map(one).collect::<Option<Vec<_>>>().map(|parts| parts.join(","))
+    text.split(',').map(convert).collect::<Option<Vec<_>>>().map(|parts| parts.join(","))
 }
 
 /// Abbreviated days of the week in several languages; crontab's own come first.

@@ -212,7 +212,9 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
 
 /// Reports keys that contradict each other, or have no effect together.
 fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule) {
-    if let Some(at) = fields.given("prefer").filter(|_| rule.pinned) {
+    if rule.pinned
+        && let Some(at) = fields.given("prefer")
+    {
         let message = "a pinned guest is never moved, so `prefer` has no effect";
         reader.warning(&at.key_place(), message, "remove `prefer`, or `pinned`");
     }
@@ -221,7 +223,7 @@ fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule
         reader.warning(&fields.place(), message, "remove `restart`, or write `type: ct`");
     }
     let waits_in_vain = rule.preemptible && rule.use_settings().is_some();
-    if let Some(at) = fields.given("in_use").filter(|_| waits_in_vain) {
+    if waits_in_vain && let Some(at) = fields.given("in_use") {
         let message = "a preemptible guest is stopped even while it is in use";
         reader.error(&at.key_place(), message, "remove `in_use`, or `preemptible`");
     }
@@ -244,7 +246,9 @@ fn contradictions(reader: &mut Reader<'_>, fields: &Fields<'_>, rule: &GuestRule
             );
         }
     }
-    if let Some(at) = fields.given("preemptible").filter(|_| rule.preemptible) {
+    if rule.preemptible
+        && let Some(at) = fields.given("preemptible")
+    {
         let stops = Otherwise::Hibernate { or: OrElse::ShutDown };
         let stops = [Otherwise::ShutDown, stops].contains(&rule.otherwise);
         if rule.pinned || otherwise.is_some() && !stops {

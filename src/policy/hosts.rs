@@ -241,7 +241,7 @@ impl Describe for MemoryReserve {
 
 impl Describe for BTreeSet<Inhibitor> {
     fn said(&self) -> String {
-        let keys = Inhibitor::ALL.iter().filter(|(_, one)| self.contains(one));
+        let keys = Inhibitor::ALL.iter().filter(|(_, inhibitor)| self.contains(inhibitor));
         keys.map(|(key, _)| (*key).to_owned()).collect::<Vec<_>>().said()
     }
 }
@@ -280,7 +280,8 @@ fn host(
         );
     }
     let name = HostName::new(brief(name));
-    let (mut host, mut node_place) = (Host::default(), at.key_place());
+    let mut host = Host::default();
+    let mut node_place = at.key_place();
     frame.placed = Default::default();
     if at.node.is_nothing() {
         reader.error(
@@ -321,7 +322,9 @@ fn add_warnings(reader: &mut Reader<'_>, fields: &Fields<'_>, name: &HostName, h
         );
     }
     for key in ["knock", "idle", "upkeep"] {
-        if let Some(at) = fields.given(key).filter(|_| tier == Some(Tier::Low)) {
+        if tier == Some(Tier::Low)
+            && let Some(at) = fields.given(key)
+        {
             let message = format!("a host of tier low is always on, so `{key}` has no effect");
             reader.warning(&at.key_place(), message, format!("remove `{key}`"));
         }
@@ -551,9 +554,10 @@ const HOOKS: Notation<Vec<String>> = Notation {
     read: |reader, at, _| {
         let help = "write the name of a hook that spot.yaml defines under `hooks:`, such as \
                     `drain-node`; a policy cannot name a program or URL itself";
-        let name = |text: &str| match names_a_host(text) {
-            true => Ok(text.to_owned()),
-            false => {
+        let name = |text: &str| {
+            if names_a_host(text) {
+                Ok(text.to_owned())
+            } else {
                 scalars::fault(format!("`{}` cannot be the name of a hook", brief(text)), help)
             }
         };
@@ -681,7 +685,10 @@ const WATTS: Notation<PowerModel> = Notation {
         for (key, less, other) in
             [("idle", watts.idle < watts.off, "off"), ("busy", watts.busy < watts.idle, "idle")]
         {
-            if less && let Some(at) = fields.given(key).filter(|_| reader.errors() == before) {
+            if less
+                && reader.errors() == before
+                && let Some(at) = fields.given(key)
+            {
                 let message = format!("it draws less when {key} than when {other}");
                 reader.error(&at.place(), message, "look at the two figures again");
             }

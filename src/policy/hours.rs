@@ -12,15 +12,19 @@ use super::{Policy, Rule};
 impl Policy {
     /// This policy with these chosen hours; `None` if it has them already.
     pub fn with_hours(&self, chosen: &[Hours]) -> Option<Policy> {
-        let its = |rule: &Rule| {
-            let its = chosen.iter().filter(|hours| hours.policy == rule.name);
-            its.filter(|_| rule.cheapest.is_some()).cloned().collect::<Vec<_>>()
+        let hours_of = |rule: &Rule| -> Vec<Hours> {
+            if rule.cheapest.is_none() {
+                return Vec::new();
+            }
+            chosen.iter().filter(|hours| hours.policy == rule.name).cloned().collect()
         };
-        if self.rules.iter().all(|rule| rule.hours == its(rule)) {
+        if self.rules.iter().all(|rule| rule.hours == hours_of(rule)) {
             return None;
         }
         let mut policy = self.clone();
-        policy.rules.iter_mut().for_each(|rule| rule.hours = its(rule));
+        for rule in policy.rules.iter_mut() {
+            rule.hours = hours_of(rule);
+        }
         Some(policy)
     }
 }
@@ -42,9 +46,9 @@ impl Rule {
     /// How much of a window it needs, if not all. A change of the clocks may shorten the window.
     pub fn needs(&self, window: Opening) -> Option<Duration> {
         self.cheapest.as_ref()?;
-        let open = self.run.iter().filter(|one| one.open_at(window.opens).is_some());
+        let open = self.run.iter().filter(|run| run.open_at(window.opens).is_some());
         let whole = window.closes?.duration_since(window.opens).unsigned_abs();
-        Some(open.filter_map(|one| one.needs()).max()?.min(whole))
+        Some(open.filter_map(|run| run.needs()).max()?.min(whole))
     }
 
     /// The hours that were chosen in a window, if they still fit it.

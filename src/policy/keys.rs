@@ -48,7 +48,8 @@ pub(super) struct KeyInfo {
 
 /// The schema of a mapping.
 pub(super) fn mapping(rows: impl IntoIterator<Item = KeyInfo>) -> Value {
-    let (mut keys, mut needed) = (Map::new(), Vec::new());
+    let mut keys = Map::new();
+    let mut needed = Vec::new();
     for KeyInfo { key, help, required, mut schema, default } in rows {
         schema["description"] = help.trim().into();
         if required {
@@ -156,7 +157,8 @@ macro_rules! section {
                 let mut changes = Vec::new();
                 $(if self.$field != after.$field {
                     let said = $crate::describe::Describe::said;
-                    let (from, to) = (said(&self.$field), said(&after.$field));
+                    let from = said(&self.$field);
+                    let to = said(&after.$field);
                     changes.push($crate::keys::KeyChange { key: $key, from, to });
                 })+
                 changes

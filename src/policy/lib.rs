@@ -145,7 +145,7 @@ impl Policy {
         now: Timestamp,
         backups: &[BackupRun],
     ) -> impl Iterator<Item = (&str, Opening)> {
-        self.scheduled(host, now, backups).map(|one| (one.policy, one.opening))
+        self.scheduled(host, now, backups).map(|window| (window.policy, window.opening))
     }
 
     /// Every window open for `host` now, with its policy.
@@ -191,8 +191,9 @@ impl Policy {
         after: Timestamp,
         backups: &[BackupRun],
     ) -> Option<(&str, Opening)> {
-        let next =
-            self.upcoming_windows(host, after, backups).min_by_key(|one| one.opening.opens)?;
+        let next = self
+            .upcoming_windows(host, after, backups)
+            .min_by_key(|window| window.opening.opens)?;
         Some((next.policy, next.opening))
     }
 
@@ -237,7 +238,9 @@ impl Policy {
         guest: GuestTraits<'_>,
     ) -> impl Iterator<Item = (&Rule, &RestWhen)> {
         let all = self.rules.iter().filter_map(|rule| Some((rule, rule.rest_when.as_ref()?)));
-        all.filter(move |(_, rest)| rest.guests.as_ref().is_some_and(|it| it.applies(&guest)))
+        all.filter(move |(_, rest)| {
+            rest.guests.as_ref().is_some_and(|matcher| matcher.applies(&guest))
+        })
     }
 
     pub fn conditions(&self) -> impl Iterator<Item = &Condition> {
@@ -400,7 +403,8 @@ impl Match {
     pub fn applies(&self, guest: &GuestTraits<'_>) -> bool {
         let vmid = self.vmids.as_ref().is_none_or(|vmids| vmids.contains(&guest.vmid));
         // PVE stores tags in lower case unless configured otherwise.
-        let tagged = |tag: &String| guest.tags.iter().any(|one| one.eq_ignore_ascii_case(tag));
+        let tagged =
+            |tag: &String| guest.tags.iter().any(|guest_tag| guest_tag.eq_ignore_ascii_case(tag));
         let tag = self.tag.as_ref().is_none_or(tagged);
         let name = self
             .name
@@ -416,18 +420,22 @@ impl Match {
 ///
 /// Greedy with a single backtracking point, so it takes at most |pattern| × |name| steps.
 pub fn matches_pattern(pattern: &str, name: &str) -> bool {
-    let (pattern, name) = (pattern.as_bytes(), name.as_bytes());
-    let (mut p, mut n) = (0, 0);
+    let pattern = pattern.as_bytes();
+    let name = name.as_bytes();
+    let mut p = 0;
+    let mut n = 0;
     let mut star: Option<(usize, usize)> = None;
     while n < name.len() {
         if p < pattern.len() && pattern[p] == b'*' {
             star = Some((p, n));
             p += 1;
         } else if p < pattern.len() && pattern[p] == name[n] {
-            (p, n) = (p + 1, n + 1);
+            p += 1;
+            n += 1;
         } else if let Some((star_p, star_n)) = star {
             star = Some((star_p, star_n + 1));
-            (p, n) = (star_p + 1, star_n + 1);
+            p = star_p + 1;
+            n = star_n + 1;
         } else {
             return false;
         }

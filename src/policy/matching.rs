@@ -29,7 +29,8 @@ pub struct Matcher<'a> {
 
 impl<'a> Matcher<'a> {
     pub(super) fn new(rules: &'a [GuestRule]) -> Matcher<'a> {
-        let (mut filed, mut longest) = (BTreeMap::<Key<'_>, Vec<usize>>::new(), 0);
+        let mut filed = BTreeMap::<Key<'_>, Vec<usize>>::new();
+        let mut longest = 0;
         for (number, rule) in rules.iter().enumerate() {
             for key in keys(&rule.matches) {
                 if let Key::Name(name) = &key {

@@ -11,6 +11,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use spot_model::{HostName, Tier};
+use spot_yaml::diagnostic::Severity;
 use spot_yaml::reader::Position;
 
 use super::calendar::{HORIZON_DAYS, Opening, Window};
@@ -42,29 +43,22 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                 woken.extend(rule.hosts.iter().cloned());
             }
             for (window, place) in windows {
-                let mut say = |severe: bool, (message, help): (String, String)| {
-                    if severe {
-                        reader.error(place, message, &help)
-                    } else {
-                        reader.warning(place, message, &help)
-                    }
+                let mut report = |severity: Severity, message: String, help: &str| match severity {
+                    Severity::Error => reader.error(place, message, help),
+                    Severity::Warning => reader.warning(place, message, help),
                 };
                 if !window.opens_from(now) {
-                    never_opens(window, now, &mut say);
+                    never_opens(window, now, &mut report);
                     continue;
                 }
-                clocks_change(window, now, &mut say);
+                clocks_change(window, now, &mut report);
                 if let Some(host) = short(window, hosts, policy, now) {
-                    say(
-                        false,
-                        (
-                            format!(
-                                "this window lasts at most half an hour, so spot moves no guests \
-                                 to {host} for it"
-                            ),
-                            "make it longer, unless only the host itself is needed".to_owned(),
-                        ),
+                    let message = format!(
+                        "this window lasts at most half an hour, so spot moves no guests to \
+                         {host} for it"
                     );
+                    let help = "make it longer, unless only the host itself is needed";
+                    report(Severity::Warning, message, help);
                 }
                 for (name, _) in hosts {
                     let quieted = policy
@@ -74,10 +68,9 @@ pub(super) fn look(pages: &mut [ParsedFile<'_>], policy: &Policy, now: Timestamp
                     if quieted.as_ref().is_none_or(|quieted| !quieted.wholly()) {
                         woken.insert(name.clone());
                     }
-                    for reported in
-                        quieted.iter().flat_map(|one| one.describe(name, &rule.name, window))
-                    {
-                        say(false, reported);
+                    let Some(quieted) = quieted else { continue };
+                    for (message, help) in quieted.describe(name, &rule.name, window) {
+                        report(Severity::Warning, message, &help);
                     }
                 }
             }
@@ -105,45 +98,34 @@ fn short<'h>(
 }
 
 /// The effect of the spring clock change on a window.
-fn clocks_change(window: &Window, now: Timestamp, say: &mut impl FnMut(bool, (String, String))) {
+fn clocks_change(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity, String, &str)) {
     let shown = |at: Timestamp| at.to_zoned(window.zone().clone());
     // A window that overlaps itself every day has already been reported.
     if !window.overlaps_itself()
         && let Some(overlap) = window.clock_overlap(now, end(now))
     {
-        let (opens, closes) = (shown(overlap.opens), shown(overlap.closes));
-        say(
-            false,
-            (
-                format!(
-                    "clocks change on {day}: this window opens at {opens}, before it has closed \
-                     at {closes}",
-                    day = opens.strftime("%Y-%m-%d"),
-                    opens = opens.strftime("%H:%M"),
-                    closes = closes.strftime("%H:%M")
-                ),
-                "`for` is elapsed time; write `to` with the time that the clock shows, or leave \
-                 it: the two windows then merge"
-                    .to_owned(),
-            ),
+        let day = shown(overlap.opens).strftime("%Y-%m-%d");
+        let opens = shown(overlap.opens).strftime("%H:%M");
+        let closes = shown(overlap.closes).strftime("%H:%M");
+        let message = format!(
+            "clocks change on {day}: this window opens at {opens}, before it has closed at {closes}"
         );
+        let help = "`for` is elapsed time; write `to` with the time that the clock shows, or leave \
+                    it: the two windows then merge";
+        report(Severity::Warning, message, help);
     }
     if let Some(skipped) = window.clock_skips(now, end(now)) {
-        let (day, time) = (skipped.strftime("%Y-%m-%d"), skipped.strftime("%H:%M"));
-        say(
-            false,
-            (
-                format!(
-                    "clocks change on {day} and skip {time}, so this window does not open then"
-                ),
-                "move it out of the skipped hour, or write `for`, which is elapsed time".to_owned(),
-            ),
-        );
+        let day = skipped.strftime("%Y-%m-%d");
+        let time = skipped.strftime("%H:%M");
+        let message =
+            format!("clocks change on {day} and skip {time}, so this window does not open then");
+        let help = "move it out of the skipped hour, or write `for`, which is elapsed time";
+        report(Severity::Warning, message, help);
     }
 }
 
 /// Why a window does not open, and when it will.
-fn never_opens(window: &Window, now: Timestamp, say: &mut impl FnMut(bool, (String, String))) {
+fn never_opens(window: &Window, now: Timestamp, report: &mut impl FnMut(Severity, String, &str)) {
     let date = |at: Timestamp| at.to_zoned(window.zone().clone()).strftime("%Y-%m-%d").to_string();
     let next = match window.next_at_last(now) {
         Some(next) => format!("before {}", date(next)),
@@ -151,47 +133,29 @@ fn never_opens(window: &Window, now: Timestamp, say: &mut impl FnMut(bool, (Stri
     };
     let from = date(now);
     let once = window.once().map(|once| once.opens);
-    if let Some(opens) = once.filter(|_| window.is_excepted_from(now)) {
+    if let Some(opens) = once
+        && window.is_excepted_from(now)
+    {
         // It may be open now without the exception, but its date is past.
-        say(
-            opens > now,
-            (
-                format!("this window does not open: `except` leaves out {day}", day = date(opens)),
-                "move it to a policy of its own, which has no `except`".to_owned(),
-            ),
-        );
+        let severity = if opens > now { Severity::Error } else { Severity::Warning };
+        let message = format!("this window does not open: `except` leaves out {}", date(opens));
+        report(severity, message, "move it to a policy of its own, which has no `except`");
     } else if let Some(opens) = once.filter(|opens| *opens <= now) {
-        say(
-            false,
-            (
-                format!("this window of {day} is over", day = date(opens)),
-                "remove it, or correct its year".to_owned(),
-            ),
-        );
+        let message = format!("this window of {} is over", date(opens));
+        report(Severity::Warning, message, "remove it, or correct its year");
     } else if once.is_some() && window.clock_skips(now, end(now)).is_some() {
-        clocks_change(window, now, say);
+        clocks_change(window, now, report);
     } else if window.is_excepted_from(now) {
-        say(
-            true,
-            (
-                format!(
-                    "this window never opens in the {HORIZON_DAYS} days from {from}: `except` \
-                     leaves no date {next}"
-                ),
-                "shorten `except`, or remove the window".to_owned(),
-            ),
+        let message = format!(
+            "this window never opens in the {HORIZON_DAYS} days from {from}: `except` leaves no \
+             date {next}"
         );
+        report(Severity::Error, message, "shorten `except`, or remove the window");
     } else {
-        say(
-            false,
-            (
-                format!(
-                    "this window does not open in the {HORIZON_DAYS} days from {from} on, nor \
-                     {next}"
-                ),
-                "remove it, unless you mean to wait so long".to_owned(),
-            ),
+        let message = format!(
+            "this window does not open in the {HORIZON_DAYS} days from {from} on, nor {next}"
         );
+        report(Severity::Warning, message, "remove it, unless you mean to wait so long");
     }
 }
 
@@ -214,7 +178,7 @@ impl QuietEffect {
         let mut quieted = QuietEffect::default();
         let mut opening = window.open_at(now).or_else(|| window.next_after(now));
         let end = end(now);
-        while let Some(Opening { opens, closes }) = opening.filter(|one| one.opens < end) {
+        while let Some(Opening { opens, closes }) = opening.filter(|opening| opening.opens < end) {
             if *left == 0 {
                 break;
             }
@@ -255,29 +219,30 @@ impl QuietEffect {
         }
         let mut reported = Vec::new();
         if let Some(first) = self.first_swallowed {
+            let day = shown(first).strftime("%a %Y-%m-%d");
             reported.push((
                 format!(
                     "{host} has quiet hours in {swallowed} of {openings} openings of this window \
-                     of `{policy}`, first on {day}",
-                    day = shown(first).strftime("%a %Y-%m-%d")
+                     of `{policy}`, first on {day}"
                 ),
                 "move the window, or shorten the host's `quiet`".to_owned(),
             ));
         }
         if let Some((opens, woken)) = self.first_late {
-            let (opens, woken) = (shown(opens), shown(woken));
+            let opens = shown(opens);
+            let woken = shown(woken);
             let when = if late == openings {
                 "whenever".to_owned()
             } else {
                 format!("at {late} of {openings} times that")
             };
-            let day = if opens.date() == woken.date() { "%H:%M" } else { "%a %H:%M" };
+            let pattern = if opens.date() == woken.date() { "%H:%M" } else { "%a %H:%M" };
+            let opens = opens.strftime(pattern);
+            let woken = woken.strftime("%a %Y-%m-%d at %H:%M");
             reported.push((
                 format!(
                     "{host} has quiet hours {when} this window of `{policy}` opens. It is woken \
-                     on {woken} instead of {opens}",
-                    woken = woken.strftime("%a %Y-%m-%d at %H:%M"),
-                    opens = opens.strftime(day)
+                     on {woken} instead of {opens}"
                 ),
                 "move the window, or shorten the host's `quiet`".to_owned(),
             ));
@@ -294,7 +259,7 @@ fn preferred_hosts_wake_some_day(
 ) {
     for ParsedFile { reader, draft, .. } in pages {
         // Guests with `knock` are skipped, because a magic packet wakes their hosts too.
-        for GuestDraft { prefer, .. } in draft.guests.iter().filter(|it| !it.rule.knock) {
+        for GuestDraft { prefer, .. } in draft.guests.iter().filter(|guest| !guest.rule.knock) {
             let asleep: Vec<&(HostName, Position)> = prefer
                 .iter()
                 .filter(|(name, _)| {
@@ -305,20 +270,13 @@ fn preferred_hosts_wake_some_day(
                 .collect();
             for (host, place) in &asleep {
                 let all = asleep.len() == prefer.len() && prefer.len() > 1;
-                let (message, help) = if all {
-                    (
-                        format!(
-                            "no policy ever wakes {host} or another host that this rule prefers"
-                        ),
-                        "name it in a policy, or wake it by `spot up` when you want it".to_owned(),
-                    )
+                let message = if all {
+                    format!("no policy ever wakes {host} or another host that this rule prefers")
                 } else {
-                    (
-                        format!("no policy ever wakes {host}, which this rule prefers"),
-                        "name it in a policy, or wake it by `spot up` when you want it".to_owned(),
-                    )
+                    format!("no policy ever wakes {host}, which this rule prefers")
                 };
-                reader.warning(place, message, &help);
+                let help = "name it in a policy, or wake it by `spot up` when you want it";
+                reader.warning(place, message, help);
             }
         }
     }

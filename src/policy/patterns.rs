@@ -105,7 +105,8 @@ fn cron() -> Value {
         };
         full.iter().map(word).collect::<Vec<_>>().join("|")
     };
-    let (months, weekdays) = (names(&MONTHS), names(&WEEKDAYS));
+    let months = names(&MONTHS);
+    let weekdays = names(&WEEKDAYS);
     // `or` is what else may follow a number.
     let field_with = |number: &str, or: &str| {
         let part = format!(r"(\*(/[0-9]{{1,2}})?|({number})(-({number})(/[0-9]{{1,2}})?{or})?)");
@@ -126,11 +127,10 @@ fn cron() -> Value {
         let part = format!(r"((\*|{number})(/[0-9]{{1,2}})?|({number})\.\.({number}))");
         format!("{part}(,{part})*")
     };
-    let date = format!(
-        r"{days}(,{days})*(\s+\*-{month}-\*)?|\*-({month}-)?{day}",
-        month = event_field("0?[1-9]|1[0-2]"),
-        day = event_field("0?[1-9]|[12][0-9]|3[01]"),
-    );
+    let event_month = event_field("0?[1-9]|1[0-2]");
+    let event_day = event_field("0?[1-9]|[12][0-9]|3[01]");
+    let date =
+        format!(r"{days}(,{days})*(\s+\*-{event_month}-\*)?|\*-({event_month}-)?{event_day}");
     let time = format!("{}:{}", event_field("[01]?[0-9]|2[0-3]"), event_field("[0-5]?[0-9]"));
     let half_to_the_minute = r"(0?[1-9]|1[0-2])(:[0-5]?[0-9](:00)?)?\s*[AaPp][Mm]";
     let event = format!(r"^\s*(({date})\s+)?({time}(:00)?|{half_to_the_minute})\s*$");

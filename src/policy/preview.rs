@@ -71,7 +71,7 @@ fn hosts(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
         }
     }
     let new = after.hosts().iter().filter(|(name, _)| before.host(name).is_none());
-    changes.extend(new.map(|(name, host)| format!("{name} is new, tier {tier}", tier = host.tier)));
+    changes.extend(new.map(|(name, host)| format!("{name} is new, tier {}", host.tier)));
 }
 
 fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<String>) {
@@ -82,7 +82,8 @@ fn settings(name: &HostName, before: &Host, after: &Host, changes: &mut Vec<Stri
     if before.wake_fingerprint() != after.wake_fingerprint() {
         changes.push(format!("{name}: its wake settings change; test its wake again"));
     }
-    let proven = before.wake.changes(&after.wake).into_iter().filter(|one| one.key == "proven");
+    let proven =
+        before.wake.changes(&after.wake).into_iter().filter(|change| change.key == "proven");
     changes.extend(described("host", name.as_str(), proven.collect()));
 }
 
@@ -90,7 +91,8 @@ fn rules(before: &Policy, after: &Policy, changes: &mut Vec<String>) {
     let by_name = |policy: &Policy| -> BTreeMap<String, Rule> {
         policy.rules().iter().map(|rule| (rule.name.clone(), rule.clone())).collect()
     };
-    let (was, is) = (by_name(before), by_name(after));
+    let was = by_name(before);
+    let is = by_name(after);
     for (name, rule) in &was {
         let Some(now) = is.get(name) else {
             changes.push(format!("policy {name} is removed"));

@@ -103,7 +103,8 @@ pub(super) fn keys() -> Vec<&'static str> {
 
 /// The list of policies for editors.
 pub(super) fn schema() -> Value {
-    let (mut keys, mut times) = (Rule::schema(), Times::schema());
+    let mut keys = Rule::schema();
+    let mut times = Times::schema();
     if let Some(keys) = keys["properties"].as_object_mut() {
         keys.extend(times["properties"].as_object_mut().map(std::mem::take).unwrap_or_default());
     }
@@ -151,8 +152,10 @@ fn rule(reader: &mut Reader<'_>, at: &Located<'_>, frame: &mut ParseContext) -> 
         let help = "name the hosts that fill up here, and those that help before";
         reader.error(place, format!("{name} cannot help itself"), help);
     }
-    let when = fields.given("when").filter(|_| rule.when.is_some());
-    if let Some(at) = when.as_ref().filter(|_| fields.has("for_backups")) {
+    let when = if rule.when.is_some() { fields.given("when") } else { None };
+    if let Some(at) = &when
+        && fields.has("for_backups")
+    {
         let message = "`for_backups` cannot be combined with `when`, because backups do not wait for a signal";
         reader.error(&at.key_place(), message, "write a policy for each of them");
     }

@@ -19,7 +19,7 @@ const DATE_FORM: &str =
 
 /// A date or a range of dates, both ends with a year or both without.
 pub fn except(text: &str) -> Result<Except, ValueError> {
-    let not_one = || ValueError {
+    let not_a_date = || ValueError {
         message: format!("`{}` is not a date or a range of dates", brief(text)),
         help: written_otherwise(text)
             .map_or_else(|| DATE_FORM.into(), |date| format!("write `{date}`")),
@@ -27,8 +27,9 @@ pub fn except(text: &str) -> Result<Except, ValueError> {
     let (first, last) = text.split_once("..").unwrap_or((text, text));
     match (first.trim().len(), last.trim().len()) {
         (10, 10) => {
-            let day = |text: &str| text.trim().parse::<Date>().map_err(|_| not_one());
-            let (first, last) = (day(first)?, day(last)?);
+            let day = |text: &str| text.trim().parse::<Date>().map_err(|_| not_a_date());
+            let first = day(first)?;
+            let last = day(last)?;
             if last < first {
                 return fault(
                     format!("`{}` ends before it begins", brief(text)),
@@ -41,7 +42,7 @@ pub fn except(text: &str) -> Result<Except, ValueError> {
             // A leap year, so that 02-29 is valid.
             let day = |text: &str| {
                 let date =
-                    format!("2028-{}", text.trim()).parse::<Date>().map_err(|_| not_one())?;
+                    format!("2028-{}", text.trim()).parse::<Date>().map_err(|_| not_a_date())?;
                 Ok::<_, ValueError>((date.month(), date.day()))
             };
             Ok(Except::Yearly { first: day(first)?, last: day(last)? })
@@ -50,7 +51,7 @@ pub fn except(text: &str) -> Result<Except, ValueError> {
             format!("`{}` has a year at one end only", brief(text)),
             "write the year at both ends, or at none",
         ),
-        _ => Err(not_one()),
+        _ => Err(not_a_date()),
     }
 }
 
@@ -60,7 +61,9 @@ pub(super) fn written_otherwise(text: &str) -> Option<String> {
     /// Two dates with a word between them.
     const LONGEST: usize = 30;
     let ends = text.split_once(" - ").or_else(|| text.split_once(" to "));
-    if let Some((first, last)) = ends.filter(|_| text.len() <= LONGEST) {
+    if text.len() <= LONGEST
+        && let Some((first, last)) = ends
+    {
         let date = |text: &str| match except(text) {
             Ok(_) => Some(text.trim().to_owned()),
             Err(_) => written_otherwise(text),
@@ -74,10 +77,10 @@ pub(super) fn written_otherwise(text: &str) -> Option<String> {
         ('.', [day, month]) => (None, *month, *day),
         ('-' | '/', [year, month, day]) if year.len() == 4 => (Some(*year), *month, *day),
         // A number above 12 can only be the day.
-        ('-' | '/', [one, other, year]) if year.len() == 4 => {
-            match [one, other].map(|number| number.parse().is_ok_and(|number: u8| number > 12)) {
-                [true, false] => (Some(*year), *other, *one),
-                [false, true] => (Some(*year), *one, *other),
+        ('-' | '/', [first, second, year]) if year.len() == 4 => {
+            match [first, second].map(|number| number.parse().is_ok_and(|number: u8| number > 12)) {
+                [true, false] => (Some(*year), *second, *first),
+                [false, true] => (Some(*year), *first, *second),
                 _ => return None,
             }
         }

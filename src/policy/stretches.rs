@@ -44,7 +44,9 @@ pub fn between(
 
 /// The start of the period open at `at`.
 fn began(windows: &[Window], at: Timestamp) -> Option<Timestamp> {
-    let earliest = |at| windows.iter().filter_map(|one| one.open_at(at)).map(|one| one.opens).min();
+    let earliest = |at| {
+        windows.iter().filter_map(|window| window.open_at(at)).map(|opening| opening.opens).min()
+    };
     let mut start = earliest(at)?;
     // A window that never closes has no start. The search stops at a date that stays the same all
     // year, so that the result does not change.
@@ -69,12 +71,13 @@ pub fn closes(windows: &[Window], start: Timestamp) -> Option<Timestamp> {
     let limit = start.checked_add(horizon()).unwrap_or(Timestamp::MAX);
     let mut reached = start;
     for _ in 0..joins(windows) {
-        let open: Vec<Opening> = windows.iter().filter_map(|one| one.open_at(reached)).collect();
+        let open: Vec<Opening> =
+            windows.iter().filter_map(|window| window.open_at(reached)).collect();
         if open.is_empty() {
             return Some(reached);
         }
         // If one end is unknown, so is the end of the whole period.
-        let closes: Option<Vec<Timestamp>> = open.iter().map(|one| one.closes).collect();
+        let closes: Option<Vec<Timestamp>> = open.iter().map(|opening| opening.closes).collect();
         reached = closes?.into_iter().max()?;
         if reached > limit {
             return None;
@@ -84,7 +87,7 @@ pub fn closes(windows: &[Window], start: Timestamp) -> Option<Timestamp> {
 }
 
 fn next(windows: &[Window], after: Timestamp) -> Option<Timestamp> {
-    windows.iter().filter_map(|one| one.next_after(after)).map(|one| one.opens).min()
+    windows.iter().filter_map(|window| window.next_after(after)).map(|opening| opening.opens).min()
 }
 
 /// … so that no policy delays a turn.

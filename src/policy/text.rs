@@ -96,7 +96,7 @@ pub fn read_despite(
 ) -> ParsedPolicy {
     let lost = missing.iter().any(|fault| fault.severity == Severity::Error);
     let mut files: Vec<&PolicyFile> = files.iter().collect();
-    files.sort_by(|one, other| one.name.cmp(&other.name));
+    files.sort_by(|left, right| left.name.cmp(&right.name));
     let mut pages: Vec<ParsedFile<'_>> = files.iter().map(|file| ParsedFile::read(file)).collect();
     let policy = together(&mut pages, lost, from);
     let marks = marks(&pages);
@@ -182,7 +182,8 @@ pub(super) struct FileDraft {
 impl<'f> ParsedFile<'f> {
     fn read(file: &'f PolicyFile) -> ParsedFile<'f> {
         if file.text.len() > LARGEST_FILE_BYTES {
-            let (reader, draft) = (Reader::new(&file.name, ""), FileDraft::default());
+            let reader = Reader::new(&file.name, "");
+            let draft = FileDraft::default();
             let mut page = ParsedFile { reader, draft, known: Completeness::Nothing };
             page.reader.faults.push(too_large(&file.name, file.text.len() as u64));
             return page;
@@ -276,7 +277,9 @@ impl FileDraft {
             accepted: accepted.map(|at| accept::read(reader, &at, &mut frame)).unwrap_or_default(),
             migrations: migrations.map(|at| whole(reader, &at, &mut frame)),
         };
-        if let Some(at) = except.filter(|_| frame.windows == quiet_windows) {
+        if let Some(at) = except
+            && frame.windows == quiet_windows
+        {
             let message = "this file has no windows of policies or guests, so `except` has no \
                            effect"
                 .to_owned();

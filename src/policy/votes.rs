@@ -47,7 +47,7 @@ impl NeverOff {
     pub fn sentence(&self) -> String {
         let names: Vec<&str> = self.hosts.iter().map(HostName::as_str).collect();
         let can = match names.as_slice() {
-            [one] => format!("{one} can never be off"),
+            [only] => format!("{only} can never be off"),
             [] => "no host can ever be off".to_owned(),
             several => format!("{} can never be off together", list(several)),
         };
@@ -72,7 +72,8 @@ const REPORTED_AT_MOST: usize = 20;
 /// The smallest sets of hosts that should be off together at some time in the 400 days from `now`,
 /// but whose votes are needed.
 pub fn never_off(policy: &Policy, votes: &Votes, now: Timestamp) -> Vec<NeverOff> {
-    let (all, needed) = (votes.all(), votes.needed(policy));
+    let all = votes.all();
+    let needed = votes.needed(policy);
     let without = |hosts: &BTreeSet<&HostName>| {
         let gone = hosts.iter().filter_map(|host| votes.hosts.get(*host)).sum::<u32>();
         all.saturating_sub(gone)
@@ -158,12 +159,12 @@ fn edges(policy: &Policy, now: Timestamp) -> Vec<Edge<'_>> {
         .filter(|rule| rule.when.is_none())
         .flat_map(|rule| rule.run.iter().map(|window| (window, rule.hosts.as_slice())))
         .collect();
-    let each = OPENINGS_AT_MOST / windows.len().max(1);
+    let most_per_window = OPENINGS_AT_MOST / windows.len().max(1);
     for (window, hosts) in windows {
         let mut opening = window.open_at(now).or_else(|| window.next_after(now));
         let mut seen = 0;
-        while let Some(Opening { opens, closes }) = opening.filter(|one| one.opens < end) {
-            if seen == each {
+        while let Some(Opening { opens, closes }) = opening.filter(|opening| opening.opens < end) {
+            if seen == most_per_window {
                 // Further openings of this window are unknown, so the search ends here.
                 end = opens;
                 break;

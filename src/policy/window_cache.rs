@@ -44,11 +44,12 @@ impl WindowCache {
     /// The window open at `now`, and the next one after it.
     pub fn at(&self, windows: &[Window], now: Timestamp) -> (Option<Opening>, Option<Opening>) {
         let mut kept = self.0.lock().expect("nothing panics while it holds this");
-        let holds = |one: &&CachedPeriod| (one.from..one.until).contains(&now);
-        if let Some(known) = kept.iter().find(holds) {
+        let covers_now = |period: &&CachedPeriod| (period.from..period.until).contains(&now);
+        if let Some(known) = kept.iter().find(covers_now) {
             return (known.open, known.next);
         }
-        let (open, next) = (stretches::open_at(windows, now), stretches::next_after(windows, now));
+        let open = stretches::open_at(windows, now);
+        let next = stretches::next_after(windows, now);
         let closes = open.and_then(|open| open.closes);
         let edge = closes.into_iter().chain(next.map(|next| next.opens)).min();
         let without = || now.checked_add(WITHOUT_EDGE).unwrap_or(Timestamp::MAX);

@@ -31,8 +31,8 @@ const CRON: Notation<String> = Notation {
         if let Some(place) = place_in_comment(reader, at) {
             let message = format!("`{place}` after a blank is a comment, so this means every week");
             let help = format!(
-                "write `{text}{place}`; if it is meant as a comment, put a blank after the `#`",
-                text = text.trim()
+                "write `{}{place}`; if it is meant as a comment, put a blank after the `#`",
+                text.trim()
             );
             reader.warning(&at.place(), message, help);
         }
@@ -148,37 +148,13 @@ fn window(
     }
     let zone = frame.zone.clone().unwrap_or(TimeZone::UTC);
     let spec = WindowSpec { from: &from, until, except: frame.except.clone(), zone };
-    let window = Window::new(spec).and_then(|window| match lasts.filter(|_| to.is_some()) {
-        Some(length) => window.needing(length),
-        None => Ok(window),
+    let window = Window::new(spec).and_then(|window| match lasts {
+        Some(length) if to.is_some() => window.needing(length),
+        Some(_) | None => Ok(window),
     });
     match window {
         Ok(window) => {
-            let missed = window.misses_its_week();
-            let missed = missed.map(|it| {
-                (
-                    format!(
-                        "in some months the day of `to` comes before that of `from`, and the \
-                         window stays open for {longest}",
-                        longest = about(it)
-                    ),
-                    "leave out the `#` in `to`: the first such day after `from` closes it"
-                        .to_owned(),
-                )
-            });
-            match (window.overlaps_itself(), missed) {
-                (true, Some((message, help))) => reader.error(&at.place(), message, help),
-                (true, None) => {
-                    let message = if window.never_closes() {
-                        "this window is longer than its period, so it never closes"
-                    } else {
-                        "this window opens again before it has closed"
-                    };
-                    reader.error(&at.place(), message, "shorten it, or let it open less often");
-                }
-                (false, Some((message, help))) => reader.warning(&at.place(), message, help),
-                (false, None) => {}
-            }
+            check_length(reader, at, &window);
             Some(window)
         }
         Err(WindowError { part, message, help }) => {
@@ -191,5 +167,30 @@ fn window(
             reader.refuse(&wrong.as_ref().unwrap_or(at).place(), message, help);
             None
         }
+    }
+}
+
+/// Reports a window that overlaps itself, or that stays open for weeks in some months.
+fn check_length(reader: &mut Reader<'_>, at: &Located<'_>, window: &Window) {
+    let overlaps = window.overlaps_itself();
+    if let Some(longest) = window.misses_its_week() {
+        let message = format!(
+            "in some months the day of `to` comes before that of `from`, and the window stays \
+             open for {}",
+            about(longest)
+        );
+        let help = "leave out the `#` in `to`: the first such day after `from` closes it";
+        if overlaps {
+            reader.error(&at.place(), message, help);
+        } else {
+            reader.warning(&at.place(), message, help);
+        }
+    } else if overlaps {
+        let message = if window.never_closes() {
+            "this window is longer than its period, so it never closes"
+        } else {
+            "this window opens again before it has closed"
+        };
+        reader.error(&at.place(), message, "shorten it, or let it open less often");
     }
 }

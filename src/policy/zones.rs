@@ -141,14 +141,17 @@ pub fn likely_zone(name: &str) -> Option<String> {
 pub fn nearest_to(name: &str) -> Option<String> {
     /// Shorter words are too similar to some zone name by chance.
     const SHORTEST_MISSPELT: usize = 6;
+    if name.trim().len() < SHORTEST_MISSPELT {
+        return None;
+    }
     let alike = |zone: &String| {
-        let (parts, zones) = (name.split('/'), zone.split('/'));
+        let parts = name.split('/');
+        let zones = zone.split('/');
         parts.clone().count() == zones.clone().count()
             && parts.zip(zones).all(|(part, zone)| nearest(part, [zone].into_iter()).is_some())
     };
     let names: Vec<String> = zone_names().into_iter().filter(alike).collect();
-    let long = name.trim().len() >= SHORTEST_MISSPELT;
-    nearest(name, names.iter().map(String::as_str)).filter(|_| long).map(str::to_owned)
+    nearest(name, names.iter().map(String::as_str)).map(str::to_owned)
 }
 
 /// A warning for zones with a constant offset, with the zone that follows daylight saving time if
@@ -185,8 +188,8 @@ pub fn fixed_offset_warning(zone: &TimeZone, name: &str) -> Option<(String, Stri
 /// If the zones agree at both ends of a period and at every clock change in it, they agree
 /// throughout.
 pub fn first_difference(
-    one: &TimeZone,
-    other: &TimeZone,
+    first: &TimeZone,
+    second: &TimeZone,
     from: Timestamp,
     until: Timestamp,
 ) -> Option<Timestamp> {
@@ -195,10 +198,10 @@ pub fn first_difference(
         changes.take_while(|at| *at < until).take(CHANGES_AT_MOST).collect::<Vec<_>>()
     };
     let mut instants = vec![from];
-    instants.extend(changes(one));
-    instants.extend(changes(other));
+    instants.extend(changes(first));
+    instants.extend(changes(second));
     instants.sort();
-    instants.into_iter().find(|at| one.to_offset(*at) != other.to_offset(*at))
+    instants.into_iter().find(|at| first.to_offset(*at) != second.to_offset(*at))
 }
 
 /// The names of all zones.

@@ -53,7 +53,10 @@ impl Window {
             return fault(WindowPart::From, never, "write a date that exists");
         }
         if let (Close::To(to), Until::To(_)) = (&self.close, until) {
-            let lasts = |from: DateTime, to: DateTime| Duration::try_from(to.duration_since(from));
+            let is_too_long = |from: DateTime, to: DateTime| {
+                Duration::try_from(to.duration_since(from))
+                    .is_ok_and(|length| length > LONGEST_OPENING)
+            };
             match (self.from.once(), to.once()) {
                 (None, Some(to)) => {
                     let after = to.date().saturating_add(1.day());
@@ -70,13 +73,10 @@ impl Window {
                     let help = "write a later `to`; after New Year's Eve, with the next year";
                     return fault(WindowPart::To, "the window would close before it opens", help);
                 }
-                (Some(from), Some(to)) if lasts(from, to).is_ok_and(|it| it > LONGEST_OPENING) => {
+                (Some(from), Some(to)) if is_too_long(from, to) => {
                     let message = "a window is open for at most 366 days";
-                    return fault(
-                        WindowPart::To,
-                        message,
-                        "correct the year, or write two windows",
-                    );
+                    let help = "correct the year, or write two windows";
+                    return fault(WindowPart::To, message, help);
                 }
                 (_, None) if to.next(first.into(), last).is_none() => {
                     return fault(WindowPart::To, never, "write a date that exists");
@@ -84,11 +84,8 @@ impl Window {
                 (Some(_), Some(_)) | (_, None) => {}
             }
             if *to == self.from {
-                return fault(
-                    WindowPart::To,
-                    "the window would close when it opens",
-                    "write a later `to`, or `for: 24h` for a whole day",
-                );
+                let help = "write a later `to`, or `for: 24h` for a whole day";
+                return fault(WindowPart::To, "the window would close when it opens", help);
             }
         }
         // An excepted date is reported by the look ahead, which knows whether it is past.
@@ -108,7 +105,7 @@ impl Window {
         let Close::To(to) = &self.close else { return Vec::new() };
         let window = self.in_any_year();
         let (first, last) = self.every_kind_of_day();
-        let after = |one: &DateTime| window.next_from(*one + 1.second(), last);
+        let after = |opens: &DateTime| window.next_from(*opens + 1.second(), last);
         let openings = std::iter::successors(window.next_from(first.into(), last), after);
         let lasts = |from: DateTime| Some(to.next(from + 1.second(), last)?.duration_since(from));
         let lengths = openings.take(OPENINGS_OF_A_DAY as usize).filter_map(lasts);
@@ -119,15 +116,18 @@ impl Window {
     /// may come before the first Saturday.
     pub fn misses_its_week(&self) -> Option<Duration> {
         const WEEK: Duration = Duration::from_secs(7 * 86_400);
-        let counts = matches!(&self.close, Close::To(to) if to.counts_weeks());
-        let lengths = counts.then(|| self.lengths())?;
-        let (shortest, longest) = (*lengths.iter().min()?, *lengths.iter().max()?);
+        if !matches!(&self.close, Close::To(to) if to.counts_weeks()) {
+            return None;
+        }
+        let lengths = self.lengths();
+        let shortest = *lengths.iter().min()?;
+        let longest = *lengths.iter().max()?;
         (shortest < WEEK && longest > 2 * WEEK).then_some(longest)
     }
 
     /// Rejects a length that does not fit into every opening.
     pub(super) fn judge_need(&self, length: Duration) -> Result<(), WindowError> {
-        match self.lengths().into_iter().min().filter(|it| *it < length) {
+        match self.lengths().into_iter().min().filter(|shortest| *shortest < length) {
             None => Ok(()),
             Some(shortest) => Err(WindowError {
                 part: WindowPart::For,
@@ -185,22 +185,26 @@ impl Window {
             let narrowest = self.from.narrowest_gap_in_day_seconds();
             return narrowest.is_some_and(|gap| i64::from(gap) < length.as_secs());
         }
-        let mut one = first;
+        let mut opening = first;
         for _ in 0..OPENINGS_OF_A_DAY {
-            let Some(next) = self.from.next(one + 1.second(), first.date()) else { return false };
-            if self.is_open_still(one, next) {
+            let Some(next) = self.from.next(opening + 1.second(), first.date()) else {
+                return false;
+            };
+            if self.is_open_still(opening, next) {
                 return true;
             }
-            one = next;
+            opening = next;
         }
         false
     }
 
-    /// Whether an opening at `one` is still open at `next`, by civil time.
-    fn is_open_still(&self, one: DateTime, next: DateTime) -> bool {
+    /// Whether what opened at `opening` is still open at `next`, by civil time.
+    fn is_open_still(&self, opening: DateTime, next: DateTime) -> bool {
         match &self.close {
-            Close::For { length, .. } => one.checked_add(*length).is_ok_and(|closes| next < closes),
-            Close::To(to) => to.next(one + 1.second(), next.date()).is_none_or(|to| next < to),
+            Close::For { length, .. } => {
+                opening.checked_add(*length).is_ok_and(|closes| next < closes)
+            }
+            Close::To(to) => to.next(opening + 1.second(), next.date()).is_none_or(|to| next < to),
         }
     }
 
@@ -225,20 +229,20 @@ impl Window {
         for change in changes.take_while(|at| *at < until).take(CHANGES_AT_MOST) {
             let Ok(earliest) = change.checked_sub(*length) else { continue };
             let limit = self.reached(change).date().saturating_add(HORIZON_DAYS.days());
-            let Some(mut one) = self.next_from(self.reached(earliest), limit) else { continue };
+            let Some(mut opening) = self.next_from(self.reached(earliest), limit) else { continue };
             for _ in 0..OPENINGS_OF_A_NIGHT {
-                let opened = self.instant(one);
-                let Some(next) = self.next_from(one + 1.second(), limit) else { break };
-                let (opens, closes) = (self.instant(next), opened.saturating_add(*length));
-                let Ok(closes) = closes else { break };
-                let touch = next.duration_since(one) == *length;
+                let opened = self.instant(opening);
+                let Some(next) = self.next_from(opening + 1.second(), limit) else { break };
+                let opens = self.instant(next);
+                let Ok(closes) = opened.saturating_add(*length) else { break };
+                let touch = next.duration_since(opening) == *length;
                 if opened < opens && opens < closes && !touch {
                     return Some(ClockOverlap { opens, closes });
                 }
                 if opened > change {
                     break;
                 }
-                one = next;
+                opening = next;
             }
         }
         None
@@ -255,14 +259,15 @@ impl Window {
             // The last time that the clock shows before the change, and the first one after it.
             let before = self.reached(change.checked_sub(1.second()).ok()?);
             let after = self.reached(change);
-            let mut one = before;
+            let mut opening = before;
             for _ in 0..OPENINGS_OF_A_NIGHT {
-                one = self.next_from(one.checked_add(1.second()).ok()?, after.date())?;
-                if one >= after {
+                opening = self.next_from(opening.checked_add(1.second()).ok()?, after.date())?;
+                if opening >= after {
                     return None;
                 }
-                if to.next(one + 1.second(), after.date()).is_some_and(|closes| closes <= after) {
-                    return Some(one);
+                if to.next(opening + 1.second(), after.date()).is_some_and(|closes| closes <= after)
+                {
+                    return Some(opening);
                 }
             }
             None

@@ -78,7 +78,8 @@ impl Window {
             if joined.date() >= limit {
                 break;
             }
-            (from, opens) = (joined, at);
+            from = joined;
+            opens = at;
         }
         RunEnd { closes: None }
     }
@@ -101,7 +102,8 @@ impl Window {
             if closed < opens {
                 break;
             }
-            (from, opens) = (earlier, self.instant(earlier));
+            from = earlier;
+            opens = self.instant(earlier);
         }
         opens
     }

@@ -16,7 +16,8 @@ pub(super) struct Nth([u8; PLACES.len()]);
 impl Nth {
     /// Takes the parts with `#` out of the field for the day of the week; also returns the others.
     pub(super) fn take(field: &str) -> Result<(Nth, Vec<&str>), CronError> {
-        let (mut nth, mut others) = (Nth::default(), Vec::new());
+        let mut nth = Nth::default();
+        let mut others = Vec::new();
         for part in field.split(',') {
             let Some((day, place)) = part.split_once('#') else {
                 if let Some(day) =
@@ -33,7 +34,8 @@ impl Nth {
                 return fault(format!("`{part}` does not name one day of the week"), help);
             }
             let number = WEEKDAY.number(day)? % 7;
-            let Some(place) = PLACES.iter().position(|it| it.eq_ignore_ascii_case(place)) else {
+            let Some(place) = PLACES.iter().position(|known| known.eq_ignore_ascii_case(place))
+            else {
                 return fault(
                     format!("`{part}` names no {} of a month", WEEKDAY.show(number)),
                     format!(
@@ -45,7 +47,7 @@ impl Nth {
         }
         // `Sat#1,3` would add every Wednesday.
         let after = field.split(',').zip(field.split(',').skip(1));
-        let mut bare = after.filter_map(|(one, next)| Some((one.split_once('#')?.0, next)));
+        let mut bare = after.filter_map(|(part, next)| Some((part.split_once('#')?.0, next)));
         if let Some((day, place)) = bare.find(|(_, next)| PLACES.contains(next)) {
             return fault(
                 format!("`{place}` in `{field}` may be a day of the week or a week of the month"),

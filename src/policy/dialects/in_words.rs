@@ -40,9 +40,9 @@ pub(super) fn schedule(text: &str, weekday: fn(&str) -> Option<&'static str>) ->
 /// `2026-12-31 20:00` for `31 Dec 2026 20:00` or `December 31st, 2026 8 pm`.
 pub(super) fn date(text: &str) -> Option<String> {
     let (words, time) = words_and_time(text);
-    let [one, other, year] = &words[..] else { return None };
+    let [first, second, year] = &words[..] else { return None };
     let month = |word: &str| MONTHS.iter().position(|month| word.starts_with(month));
-    let (month, day) = month(one).zip(Some(other)).or_else(|| month(other).zip(Some(one)))?;
+    let (month, day) = month(first).zip(Some(second)).or_else(|| month(second).zip(Some(first)))?;
     let day: u8 = day.trim_end_matches(|c: char| !c.is_ascii_digit()).parse().ok()?;
     Some(format!("{year}-{:02}-{day:02} {}", month + 1, time.strftime("%H:%M")))
 }

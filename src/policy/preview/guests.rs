@@ -14,18 +14,19 @@ pub(super) fn guests(before: &[GuestRule], after: &[GuestRule], changes: &mut Ve
     let labels = |rules: &[GuestRule]| -> Vec<String> {
         rules.iter().map(|rule| guests_matching(&rule.matches)).collect()
     };
-    let (was, is) = (labels(before), labels(after));
+    let was = labels(before);
+    let is = labels(after);
     for (label, rule) in was.iter().zip(before) {
         match is.iter().position(|other| other == label).and_then(|place| after.get(place)) {
             Some(now) if now == rule => {}
             Some(now) => {
-                changes.push(format!("{label}: {changes}", changes = treatment(rule, now)));
+                changes.push(format!("{label}: {}", treatment(rule, now)));
             }
             None => changes.push(format!("{label}: their rule is removed")),
         }
     }
     for (label, rule) in is.iter().zip(after).filter(|(label, _)| !was.contains(label)) {
-        changes.push(format!("{label}: a new rule, {rule}", rule = describe(rule)));
+        changes.push(format!("{label}: a new rule, {}", describe(rule)));
     }
     let kept = |labels: &[String], others: &[String]| -> Vec<String> {
         labels.iter().filter(|label| others.contains(label)).cloned().collect()

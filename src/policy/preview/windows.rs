@@ -28,7 +28,8 @@ type WindowPeriod = (Timestamp, Timestamp);
 pub(super) fn windows(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     let Ok(end) = now.checked_add(WEEK) else { return };
     for name in before.hosts().keys().filter(|name| after.host(name).is_some()) {
-        let (was, is) = (stretches(before, name, now, end), stretches(after, name, now, end));
+        let was = stretches(before, name, now, end);
+        let is = stretches(after, name, now, end);
         if was != is {
             let zone = zone(after, name).or(zone(before, name)).unwrap_or(TimeZone::UTC);
             let later = |policy| {
@@ -68,8 +69,8 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
         }
         if both.any(|host| differ(host, week, end)) {
             changes.push(format!(
-                "policy {policy}: its windows change, but not in the next 7 days",
-                policy = rule.name
+                "policy {}: its windows change, but not in the next 7 days",
+                rule.name
             ));
         }
     }
@@ -78,8 +79,10 @@ pub(super) fn later(before: &Policy, after: &Policy, now: Timestamp, changes: &m
 /// Windows with a date that come or go, however far ahead. Those that are over change nothing.
 pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &mut Vec<String>) {
     fn coming(policy: &Policy, now: Timestamp) -> BTreeSet<(&String, Opening)> {
-        let windows =
-            policy.rules().iter().flat_map(|rule| rule.run.iter().map(move |it| (rule, it)));
+        let windows = policy
+            .rules()
+            .iter()
+            .flat_map(|rule| rule.run.iter().map(move |window| (rule, window)));
         let once = windows.filter_map(|(rule, window)| {
             let once = window.once()?;
             let comes = once.closes.is_none_or(|closes| closes > now);
@@ -87,7 +90,8 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
         });
         once.collect()
     }
-    let (was, is) = (coming(before, now), coming(after, now));
+    let was = coming(before, now);
+    let is = coming(after, now);
     for (policy, Opening { opens, .. }) in &was {
         if !is.iter().any(|(name, once)| name == policy && once.opens == *opens) {
             changes.push(format!("policy {policy} no longer has its window of {opens}"));
@@ -101,13 +105,13 @@ pub(super) fn dated(before: &Policy, after: &Policy, now: Timestamp, changes: &m
 
 /// A change in how much of its windows a rule needs.
 fn needs(was: &Rule, is: &Rule) -> Option<String> {
-    let said = |rule: &Rule| {
+    let needed_length = |rule: &Rule| {
         let lengths: BTreeSet<Duration> = rule.run.iter().filter_map(Window::needs).collect();
         if lengths.is_empty() { "all".to_owned() } else { list(lengths.into_iter().map(length)) }
     };
-    let (from, to) = (said(was), said(is));
-    (from != to)
-        .then(|| format!("policy {policy} needs {to} of its window, not {from}", policy = is.name))
+    let from = needed_length(was);
+    let to = needed_length(is);
+    (from != to).then(|| format!("policy {} needs {to} of its window, not {from}", is.name))
 }
 
 /// The periods between two instants in which windows keep a host on, with adjacent ones merged.
@@ -157,7 +161,8 @@ fn week(
     lasting: &BTreeSet<i8>,
     changes: &mut Vec<String>,
 ) {
-    let (hours_before, hours) = (total(was), total(is));
+    let hours_before = total(was);
+    let hours = total(is);
     match (was.is_empty(), is.is_empty()) {
         (_, true) => {
             changes.push(format!("{name} has no window in the next 7 days any more"));
@@ -170,25 +175,38 @@ fn week(
         }
         (false, false) => {}
     }
-    for (lost, one, other) in [(true, before, after), (false, after, before)] {
-        let weekday = |date: &Date| date.weekday().to_monday_zero_offset();
-        let (days, dates): (Vec<&Date>, Vec<&Date>) =
-            one.difference(other).partition(|date| lasting.contains(&weekday(date)));
-        let days = named_days(&days.into_iter().map(weekday).collect());
-        let dates = list(dates);
-        changes.extend((!days.is_empty()).then(|| match lost {
-            true => format!("{name} no longer runs on {days}"),
-            false => format!("{name} also runs on {days}"),
-        }));
-        changes.extend((!dates.is_empty()).then(|| match lost {
-            true => format!("{name} has no window on {dates}"),
-            false => format!("{name} has an additional window on {dates}"),
-        }));
+    let (lost_days, lost_dates) = days_only_in(before, after, lasting);
+    if !lost_days.is_empty() {
+        changes.push(format!("{name} no longer runs on {lost_days}"));
+    }
+    if !lost_dates.is_empty() {
+        changes.push(format!("{name} has no window on {lost_dates}"));
+    }
+    let (new_days, new_dates) = days_only_in(after, before, lasting);
+    if !new_days.is_empty() {
+        changes.push(format!("{name} also runs on {new_days}"));
+    }
+    if !new_dates.is_empty() {
+        changes.push(format!("{name} has an additional window on {new_dates}"));
     }
     if hours != hours_before {
-        let (hours, before) = (length(hours), length(hours_before));
+        let hours = length(hours);
+        let before = length(hours_before);
         changes.push(format!("{name} is scheduled for {hours} of the next 7 days, not {before}"));
     }
+}
+
+/// The days that `dates` has and `others` lacks, as two lists in words: the days of the week that
+/// are among `lasting`, and the remaining dates.
+fn days_only_in(
+    dates: &BTreeSet<Date>,
+    others: &BTreeSet<Date>,
+    lasting: &BTreeSet<i8>,
+) -> (String, String) {
+    let weekday = |date: &Date| date.weekday().to_monday_zero_offset();
+    let (weekly, single): (Vec<&Date>, Vec<&Date>) =
+        dates.difference(others).partition(|date| lasting.contains(&weekday(date)));
+    (named_days(&weekly.into_iter().map(weekday).collect()), list(single))
 }
 
 /// The next event, if it comes earlier or later than before.
@@ -201,7 +219,8 @@ fn next(
 ) {
     let first = |stretches: &[WindowPeriod]| stretches.first().copied();
     let open = |stretch: Option<WindowPeriod>| stretch.is_some_and(|(opens, _)| opens <= now);
-    let (before, after) = (first(was), first(is));
+    let before = first(was);
+    let after = first(is);
     match (open(before), open(after), after) {
         (true, false, _) => {
             return changes.push(format!(
@@ -252,7 +271,8 @@ fn dates(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<Date> {
 fn weekdays(stretches: &[WindowPeriod], zone: &TimeZone) -> BTreeSet<i8> {
     const MOST_WEEKS: usize = 28;
     let dates = dates(stretches, zone);
-    let on = |day: i8| dates.iter().filter(move |it| it.weekday().to_monday_zero_offset() == day);
+    let on =
+        |day: i8| dates.iter().filter(move |date| date.weekday().to_monday_zero_offset() == day);
     (0..7).filter(|day| on(*day).count() >= MOST_WEEKS).collect()
 }
 
