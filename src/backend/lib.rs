@@ -305,7 +305,8 @@ impl Clock for RealClock {
         // What systemd said before a step says nothing about the new time.
         if before.zip(asked.booted).is_some_and(|(old, new)| new.duration_since(old).as_secs() != 0)
         {
-            (asked.state, asked.at) = (spot_model::ClockState::Unknown, None);
+            asked.state = spot_model::ClockState::Unknown;
+            asked.at = None;
         }
         let holds = match asked.state {
             spot_model::ClockState::Synchronised | spot_model::ClockState::Vouched => {

@@ -106,7 +106,9 @@ impl<B: Doorbell> Listener<B> {
     ) -> Result<Option<Session>, ArpProxyReport> {
         let interface = Interface::in_subnet_of(order.sleeper.address).map_err(failure)?;
         let interface = interface.ok_or(ArpProxyReport::NoInterface)?;
-        if let Some(mut session) = former.filter(|it| it.protocol.is_for(&interface, order)) {
+        if let Some(mut session) =
+            former.filter(|session| session.protocol.is_for(&interface, order))
+        {
             session.protocol.follow(interface, order.clone());
             return Ok(Some(session));
         }
@@ -121,12 +123,15 @@ impl<B: Doorbell> Listener<B> {
 
     /// Handles frames and timers for some time.
     async fn work(&mut self, order: &ArpProxyOrder, until: Instant) {
-        let (mut frames, mut counted_since) = (0, now());
+        let mut frames = 0;
+        let mut counted_since = now();
         while now() < until {
             if now() >= counted_since + FRAME_BATCH_INTERVAL {
-                (frames, counted_since) = (0, now());
+                frames = 0;
+                counted_since = now();
             }
-            let protocol_due = self.session.as_ref().map(|it| self.began + it.protocol.next_due());
+            let protocol_due =
+                self.session.as_ref().map(|session| self.began + session.protocol.next_due());
             let due = protocol_due.into_iter().chain(self.ring_due).fold(until, Instant::min);
             let received = match &self.session {
                 Some(session) if frames < FRAMES_AT_ONCE => {
@@ -201,9 +206,10 @@ impl<B: Doorbell> Listener<B> {
 }
 
 fn failure(why: io::Error) -> ArpProxyReport {
-    match socket::is_refusal(&why) {
-        true => ArpProxyReport::NotPermitted,
-        false => ArpProxyReport::Failed(why.to_string()),
+    if socket::is_refusal(&why) {
+        ArpProxyReport::NotPermitted
+    } else {
+        ArpProxyReport::Failed(why.to_string())
     }
 }
 

@@ -79,9 +79,11 @@ impl<S: Backend> WithChecks<S> {
         hosts: BTreeSet<HostName>,
     ) -> &mut S {
         if checks != self.checks {
-            (self.answers, self.jobs) = (Rc::default(), JoinSet::new());
+            self.answers = Rc::default();
+            self.jobs = JoinSet::new();
         }
-        (self.checks, self.hosts) = (checks, hosts);
+        self.checks = checks;
+        self.hosts = hosts;
         &mut self.backend
     }
 
@@ -92,11 +94,13 @@ impl<S: Backend> WithChecks<S> {
             return;
         }
         drop(answers);
-        let (answers, question) = (self.answers.clone(), question.clone());
+        let answers = self.answers.clone();
+        let question = question.clone();
         let what = format!("check {name} of {host}");
         let check = self.checks.get(name).cloned();
         let known = self.hosts.contains(host);
-        let (name, host) = (name.to_owned(), host.clone());
+        let name = name.to_owned();
+        let host = host.clone();
         self.jobs.spawn_local(async move {
             let answer = match check {
                 Some(_) if !known => {
@@ -140,7 +144,8 @@ impl<S: Backend> Backend for WithChecks<S> {
         let mut answers = self.answers.borrow_mut();
         answers.known.retain(|_, stamped| now.since(stamped.asked) <= MAX_ANSWER_AGE);
         if !answers.known.is_empty() {
-            let checked = answers.known.iter().map(|(one, answer)| (one.clone(), answer.clone()));
+            let checked =
+                answers.known.iter().map(|(question, answer)| (question.clone(), answer.clone()));
             seen.answers.extend(checked);
         }
         seen
@@ -180,9 +185,12 @@ async fn run(words: &[String], host: &HostName, limit: Duration) -> Result<bool,
 
 /// No message contains the URL, because it may include a secret and the web page shows the message.
 async fn get(url: &str, within: Duration) -> Result<bool, String> {
-    let describe = |why: reqwest::Error| match why.is_timeout() {
-        true => format!("it did not end within {} s", within.as_secs()),
-        false => format!("its URL gave no answer: {}", why.without_url()),
+    let describe = |why: reqwest::Error| {
+        if why.is_timeout() {
+            format!("it did not end within {} s", within.as_secs())
+        } else {
+            format!("its URL gave no answer: {}", why.without_url())
+        }
     };
     let client = http::client(Proxy::FromEnvironment).timeout(within).build().map_err(describe)?;
     let status = client.get(url).send().await.map_err(describe)?.status().as_u16();

@@ -69,7 +69,7 @@ pub fn without_secrets(said: &str, sent: &[&str]) -> String {
     }
     let mut shown: Vec<&str> =
         words.iter().zip(hidden).map(|(word, hidden)| if hidden { "…" } else { word }).collect();
-    shown.dedup_by(|one, other| *one == "…" && one == other);
+    shown.dedup_by(|word, previous| *word == "…" && word == previous);
     shown.join(" ")
 }
 

@@ -74,7 +74,8 @@ impl<S: Backend> WithHooks<S> {
         hooks: BTreeMap<String, HostHook>,
         hosts: BTreeSet<HostName>,
     ) -> &mut S {
-        (self.hooks, self.hosts) = (hooks, hosts);
+        self.hooks = hooks;
+        self.hosts = hosts;
         &mut self.backend
     }
 
@@ -90,7 +91,8 @@ impl<S: Backend> WithHooks<S> {
             Some(hook) => Ok(hook.clone()),
             None => Err(format!("spot.yaml has no hook {name}; add it under `hooks`")),
         };
-        let (runs, run) = (self.runs.clone(), run.clone());
+        let runs = self.runs.clone();
+        let run = run.clone();
         self.jobs.spawn_local(async move {
             let end = match hook {
                 Ok(hook) => call(&hook, &run).await,
@@ -119,7 +121,8 @@ impl<S: Backend> Backend for WithHooks<S> {
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
         while self.jobs.try_join_next().is_some() {}
-        let (now, mut others) = (self.backend.now(), Vec::new());
+        let now = self.backend.now();
+        let mut others = Vec::new();
         for question in questions {
             match question {
                 Question::Hook(run) => self.begin(run, now),
@@ -129,7 +132,9 @@ impl<S: Backend> Backend for WithHooks<S> {
         let mut seen = self.backend.observe(&others).await;
         for (run, end) in self.runs.borrow().values() {
             let question = Question::Hook(run.clone());
-            if let Some(end) = end.as_ref().filter(|_| questions.contains(&question)) {
+            if let Some(end) = end
+                && questions.contains(&question)
+            {
                 seen.answers.insert(question, end.clone());
             }
         }
@@ -174,7 +179,8 @@ async fn execute(
         Some(code) => format!("{program} ended with {code}"),
         None => late.unwrap_or_else(|| format!("{program} was killed")),
     };
-    let lines: Vec<&str> = ran.output.lines().map(str::trim).filter(|it| !it.is_empty()).collect();
+    let lines: Vec<&str> =
+        ran.output.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
     let last = lines[lines.len().saturating_sub(LINES_SHOWN)..].iter().copied();
     let shown = last.chain([ran.complaint.as_str()]).filter(|line| !line.is_empty());
     let cut = |line: &str, most: usize| line.chars().take(most).collect::<String>();
@@ -185,9 +191,12 @@ async fn execute(
 }
 
 async fn post(url: &str, run: &HookRun, limit: Duration) -> Result<(), String> {
-    let failed = |why: reqwest::Error| match why.is_timeout() {
-        true => format!("its URL did not answer within {} s", limit.as_secs()),
-        false => format!("its URL gave no answer: {}", http::cause(why)),
+    let failed = |why: reqwest::Error| {
+        if why.is_timeout() {
+            format!("its URL did not answer within {} s", limit.as_secs())
+        } else {
+            format!("its URL gave no answer: {}", http::cause(why))
+        }
     };
     let client = http::client(Proxy::FromEnvironment).timeout(limit).build().map_err(failed)?;
     let body = serde_json::json!({ "host": run.host, "hook": run.point }).to_string();

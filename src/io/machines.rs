@@ -81,17 +81,20 @@ struct MachineState {
 
 impl MachineState {
     fn take(&mut self, asked: Moment, found: ProbeResult) {
-        (self.asking, self.fault) = (false, None);
+        self.asking = false;
+        self.fault = None;
         match found {
             ProbeResult::Serves(uptime) => {
                 let reported_uptime = uptime.map(|seconds| (asked, seconds));
                 self.up = reported_uptime.or(self.up).or(Some((asked, 0)));
-                (self.serves, self.silent_since) = (Some(true), None);
+                self.serves = Some(true);
+                self.silent_since = None;
             }
             ProbeResult::Silent(_) => {
                 let since = *self.silent_since.get_or_insert(asked);
                 if self.serves != Some(true) || asked.since(since) >= SILENCE_UNTIL_OFF {
-                    (self.serves, self.up) = (Some(false), None);
+                    self.serves = Some(false);
+                    self.up = None;
                 }
             }
             ProbeResult::Stranger(why) => (self.serves, self.fault) = (None, Some(why)),
@@ -99,7 +102,7 @@ impl MachineState {
     }
 
     fn readiness(&self, now: Moment) -> Readiness {
-        let up = self.up.filter(|_| self.silent_since.is_none());
+        let up = if self.silent_since.is_none() { self.up } else { None };
         Readiness {
             api: up.is_some(),
             quorate: true,
@@ -178,7 +181,8 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             let cut = self.cache.borrow().cut.clone();
             let cache = MachineReadings { machines, cut, ..MachineReadings::default() };
             self.cache = Rc::new(RefCell::new(cache));
-            (self.setup, self.link) = (Rc::new(setup), link);
+            self.setup = Rc::new(setup);
+            self.link = link;
         }
         &mut self.backend
     }
@@ -190,10 +194,13 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
             if known.asking || known.asked.is_some_and(|at| now.since(at) < PROBE_INTERVAL) {
                 continue;
             }
-            (known.asked, known.asking) = (Some(now), true);
+            known.asked = Some(now);
+            known.asking = true;
             let jobs = if known.silent_since.is_none() { &mut *awaited } else { &mut self.jobs };
-            let (name, machine) = (name.clone(), machine.clone());
-            let (link, cache) = (self.link.clone(), self.cache.clone());
+            let name = name.clone();
+            let machine = machine.clone();
+            let link = self.link.clone();
+            let cache = self.cache.clone();
             jobs.spawn_local(async move {
                 let found = probe_machine(&link, &name, &machine).await;
                 cache.borrow_mut().machines.entry(name).or_default().take(now, found);
@@ -202,8 +209,10 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     }
 
     fn list_tasks(&self, name: &HostName, asked: Moment, awaited: &mut JoinSet<()>) {
-        let (name, setup) = (name.clone(), self.setup.clone());
-        let (link, cache) = (self.link.clone(), self.cache.clone());
+        let name = name.clone();
+        let setup = self.setup.clone();
+        let link = self.link.clone();
+        let cache = self.cache.clone();
         awaited.spawn_local(async move {
             let listed = match setup.machines.get(&name).map(|machine| &machine.probe) {
                 Some(MachineProbe::Pbs(api)) => pbs::tasks(&link, name.as_str(), api).await,
@@ -227,8 +236,10 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
         if cut || !self.cache.borrow_mut().reading.insert(way.to_owned()) {
             return;
         }
-        let (way, setup) = (way.to_owned(), self.setup.clone());
-        let (link, cache) = (self.link.clone(), self.cache.clone());
+        let way = way.to_owned();
+        let setup = self.setup.clone();
+        let link = self.link.clone();
+        let cache = self.cache.clone();
         self.jobs.spawn_local(async move {
             let paths = cache.borrow().paths.clone();
             let reading = Ways { link: &link, setup: &setup, paths: &paths }.read(&way).await;
@@ -264,18 +275,19 @@ impl<S: Backend, L: MachineLink> WithMachines<S, L> {
     async fn switch(&self, step: &WakeStep) -> RequestResult {
         let paths = self.cache.borrow().paths.clone();
         let ways = Ways { link: &self.link, setup: &self.setup, paths: &paths };
-        let switched = match step.cut {
-            true => ways.cut_power(&step.way).await,
-            false => ways.switch_on(&step.way).await,
+        let switched = if step.cut {
+            ways.cut_power(&step.way).await
+        } else {
+            ways.switch_on(&step.way).await
         };
         if step.cut {
             self.cache.borrow_mut().cut.insert(step.way.clone(), self.backend.now());
         }
         let via = vec![step.way.clone()];
-        switched.map_or_else(
-            |not| not,
-            |()| RequestResult::Sent { packets: 0, via, failures: Vec::new() },
-        )
+        match switched {
+            Ok(()) => RequestResult::Sent { packets: 0, via, failures: Vec::new() },
+            Err(failure) => failure,
+        }
     }
 }
 
@@ -290,9 +302,14 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
 
     async fn wait_until(&self, at: Moment) {
         // A machine that has just fallen silent is asked again in time to count as off.
-        let doubted =
-            |known: &MachineState| known.silent_since.filter(|_| known.serves == Some(true));
-        let since = self.cache.borrow().machines.values().filter_map(doubted).min();
+        let since = self
+            .cache
+            .borrow()
+            .machines
+            .values()
+            .filter(|machine| machine.serves == Some(true))
+            .filter_map(|machine| machine.silent_since)
+            .min();
         let again =
             since.map(|since| since.plus(SILENCE_UNTIL_OFF).max(self.now().plus(PROBE_INTERVAL)));
         let again = again.filter(|again| again.monotonic < at.monotonic);
@@ -304,7 +321,9 @@ impl<S: Backend, L: MachineLink> Backend for WithMachines<S, L> {
             return self.backend.observe(questions).await;
         }
         while self.jobs.try_join_next().is_some() {}
-        let (now, mut awaited, mut others) = (self.backend.now(), JoinSet::new(), Vec::new());
+        let now = self.backend.now();
+        let mut awaited = JoinSet::new();
+        let mut others = Vec::new();
         self.probe_machines(now, &mut awaited);
         let mut listed = Vec::new();
         for question in questions {

@@ -130,14 +130,14 @@ impl PolicyRevision {
             return whole;
         }
         let names =
-            self.files.iter().map(|file| &file.name).chain(newer.iter().map(|one| &one.file));
+            self.files.iter().map(|file| &file.name).chain(newer.iter().map(|fault| &fault.file));
         for name in names.filter(|name| in_capitals(name)) {
             // The others are valid without this file, so it also causes the faults reported in
             // them.
             let mut errors: Vec<&Diagnostic> =
                 whole.faults.iter().filter(|fault| fault.severity == Severity::Error).collect();
             errors.sort_by_key(|fault| fault.file != *name);
-            let why = errors.first().map_or("it cannot be read", |one| &one.message);
+            let why = errors.first().map_or("it cannot be read", |fault| &fault.message);
             let message =
                 format!("this file is left out, because it does not fit the others: {why}");
             let help = "mend it, or remove it if it is not meant";
@@ -335,7 +335,7 @@ fn is_policy(path: &Path) -> bool {
 
 fn has_yaml_ending(path: &Path) -> bool {
     path.extension()
-        .is_some_and(|end| ["yaml", "yml"].iter().any(|one| end.eq_ignore_ascii_case(one)))
+        .is_some_and(|end| ["yaml", "yml"].iter().any(|known| end.eq_ignore_ascii_case(known)))
 }
 
 /// `WINDOWS.YAML`

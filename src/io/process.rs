@@ -61,9 +61,11 @@ pub async fn attempt(program: Program) -> Result<Attempt, TransportError> {
         .spawn()
         .map_err(|why| TransportError::Unreached(format!("{name} cannot be run: {why}")))?;
     let mut group = ProcessGroup::of(&child);
-    let (mut output, mut errors) = (Vec::new(), Vec::new());
+    let mut output = Vec::new();
+    let mut errors = Vec::new();
     let ended = {
-        let (stdout, stderr) = (child.stdout.take(), child.stderr.take());
+        let stdout = child.stdout.take();
+        let stderr = child.stderr.take();
         let mut reading = pin!(async {
             tokio::join!(collect(stdout, &mut output), collect(stderr, &mut errors));
         });
@@ -118,7 +120,7 @@ impl ProcessGroup {
         let id = program.id().and_then(|id| i32::try_from(id).ok());
         // systemd ends all processes of its unit by itself.
         let is_unit = std::env::var_os("NOTIFY_SOCKET").is_some();
-        let guard = id.filter(|_| !is_unit).and_then(start_guard);
+        let guard = if is_unit { None } else { id.and_then(start_guard) };
         ProcessGroup { id: id.map(Pid::from_raw), guard }
     }
 

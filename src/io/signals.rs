@@ -123,7 +123,9 @@ pub fn follow<C: Clock>(
 ) {
     let limits = RateLimiter::default();
     for (name, source) in sources.clone() {
-        let (clock, note, limits) = (clock.clone(), note.clone(), limits.clone());
+        let clock = clock.clone();
+        let note = note.clone();
+        let limits = limits.clone();
         let mut paused = paused.clone();
         tokio::task::spawn_local(async move {
             let mut failures = 0;

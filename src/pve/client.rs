@@ -554,7 +554,8 @@ fn forbidden(to: &HostName, token: &str, text: &str) -> String {
     let Some((path, right)) = named else {
         return format!("{to} does not let the token {token} do this: {text}");
     };
-    let (path, right) = (path.trim(), right.trim());
+    let path = path.trim();
+    let right = right.trim();
     // Grant it on all guests; otherwise the next guest would lack it again.
     let at = if path.starts_with("/vms/") { "/vms" } else { path };
     let grant = rights::grant(token, at, right);

@@ -28,7 +28,7 @@ impl CallCounts {
         let endpoint = format!("{method} {}", endpoint(path));
         let outcome = outcome(answer);
         let mut counts = self.0.lock().expect("nothing panics while it holds this");
-        let known = counts.keys().any(|(one, _)| *one == endpoint);
+        let known = counts.keys().any(|(counted, _)| *counted == endpoint);
         // An endpoint usually has up to three outcomes.
         let room = counts.len() < ENDPOINTS * 3;
         let key = if known || room { endpoint } else { OTHER.to_owned() };
@@ -59,7 +59,8 @@ impl<T: Transport> Transport for CountingTransport<T> {
     }
 
     async fn send(&self, call: Call) -> Result<Reply, TransportError> {
-        let (method, path) = (call.method.as_str(), call.path.clone());
+        let method = call.method.as_str();
+        let path = call.path.clone();
         let answer = self.inner.send(call).await;
         self.calls.count(method, &path, &answer);
         answer

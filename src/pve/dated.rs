@@ -23,7 +23,10 @@ impl HostClocks {
         let dates = self.0.borrow();
         let ahead = dates.iter().filter_map(|(host, (read, date))| {
             let passed = now.monotonic.saturating_sub(*read);
-            let theirs = date.checked_add(passed).ok().filter(|_| passed < MAX_READING_AGE)?;
+            if passed >= MAX_READING_AGE {
+                return None;
+            }
+            let theirs = date.checked_add(passed).ok()?;
             Some((host.clone(), theirs.duration_since(now.civil)))
         });
         ahead.collect()

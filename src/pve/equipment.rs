@@ -33,7 +33,8 @@ fn version(versions: &str) -> Option<String> {
 /// The bridges of Linux and Open vSwitch, which include the VNets of PVE's SDN. `network` has the
 /// host's configuration files.
 fn bridges(addresses: &str, network: &[&str]) -> BTreeSet<String> {
-    let (mut bridges, mut interface) = (BTreeSet::new(), None);
+    let mut bridges = BTreeSet::new();
+    let mut interface = None;
     for line in addresses.lines() {
         if !line.starts_with(char::is_whitespace) {
             // `3: vmbr0: <BROADCAST,MULTICAST,UP,LOWER_UP> mtu 1500 …`
@@ -53,7 +54,9 @@ fn bridges(addresses: &str, network: &[&str]) -> BTreeSet<String> {
 /// The Linux bridges that are not VLAN-aware, and to which only guests are connected.
 fn without_vlans(addresses: &str) -> BTreeSet<String> {
     const PORTS_OF_GUESTS: [&str; 3] = ["tap", "veth", "fwpr"];
-    let (mut plain, mut connected, mut interface) = (BTreeSet::new(), BTreeSet::new(), "");
+    let mut plain = BTreeSet::new();
+    let mut connected = BTreeSet::new();
+    let mut interface = "";
     for line in addresses.lines() {
         if !line.starts_with(char::is_whitespace) {
             interface = line.split(": ").nth(1).unwrap_or_default();

@@ -371,7 +371,7 @@ impl Nested {
     }
 
     fn all<'a>(&'a self, name: &'a str) -> impl Iterator<Item = &'a Nested> + 'a {
-        self.sections.iter().filter(move |(own, _)| own == name).map(|(_, section)| section)
+        self.sections.iter().filter(move |(title, _)| title == name).map(|(_, section)| section)
     }
 }
 
@@ -582,7 +582,10 @@ fn interface_addresses(report: &str) -> Vec<String> {
     let address = |line: &str| {
         let mut words = line.split_whitespace();
         let family = words.next()?;
-        let word = words.next().filter(|_| family == "inet" || family == "inet6")?;
+        if family != "inet" && family != "inet6" {
+            return None;
+        }
+        let word = words.next()?;
         let address: std::net::IpAddr = word.split('/').next()?.parse().ok()?;
         let local = address.is_loopback() || line.contains("scope link");
         (!local).then(|| address.to_string())

@@ -87,7 +87,7 @@ impl Rule {
             Protocol::Tcp => ["tcp", "6"],
             Protocol::Udp => ["udp", "17"],
         };
-        let is_other_protocol = self.protocol.as_deref().is_some_and(|own| !names.contains(&own));
+        let is_other_protocol = self.protocol.as_deref().is_some_and(|name| !names.contains(&name));
         let is_other_port = self.ports.as_deref().is_some_and(|ports| !has_port(ports, port));
         if is_other_protocol || is_other_port {
             return false;

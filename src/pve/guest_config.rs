@@ -32,15 +32,10 @@ pub fn facts(
         GuestKind::Ct => container_locals(config, shared),
     };
     let mut needed: BTreeSet<String> = needed_storages(config).map(str::to_owned).collect();
-    let hook_script = config.get("hookscript").and_then(|volume| {
-        let (storage, _) = volume.split_once(':')?;
-        needed.insert(storage.to_owned());
-        let script = HookScript { volume: volume.clone(), is_on: BTreeMap::new() };
-        (!shared.contains(storage)).then_some(script)
-    });
-    let optional = || raw_mounts(config).filter(|mount| mount.optional).map(|mount| mount.source);
-    let unneeded =
-        storages(config).map(|(_, storage)| storage).chain(optional().filter_map(storage_of));
+    needed.extend(hook_volume(config).map(|(storage, _)| storage.to_owned()));
+    let unneeded = storages(config)
+        .map(|(_, storage)| storage)
+        .chain(optional_mounts(config).filter_map(storage_of));
     GuestFacts {
         on: None,
         local,
@@ -67,16 +62,40 @@ pub fn facts(
         addresses: addresses(config),
         bridges: bridges(config),
         tagged_bridges: tagged_bridges(config),
-        processors: processors(config).filter(|_| kind == GuestKind::Vm),
+        processors: if kind == GuestKind::Vm { processors(config) } else { None },
         machine: None,
-        hook_script,
-        optional_mounts: optional()
+        hook_script: local_hook_script(config, shared),
+        optional_mounts: optional_mounts(config)
             .filter(|path| !on_every_host(path, shared))
             .map(str::to_owned)
             .collect(),
         hands_connections_over: seen.hands_connections_over,
         checksum: Some(checksum(config)),
     }
+}
+
+/// The storage and the volume of the hook script.
+fn hook_volume(config: &BTreeMap<String, String>) -> Option<(&str, &str)> {
+    let volume = config.get("hookscript")?;
+    let (storage, _) = volume.split_once(':')?;
+    Some((storage, volume))
+}
+
+/// The hook script, unless it is on a shared storage.
+fn local_hook_script(
+    config: &BTreeMap<String, String>,
+    shared: &BTreeSet<String>,
+) -> Option<HookScript> {
+    let (storage, volume) = hook_volume(config)?;
+    if shared.contains(storage) {
+        return None;
+    }
+    Some(HookScript { volume: volume.to_owned(), is_on: BTreeMap::new() })
+}
+
+/// The sources of the raw mounts that a container can start without.
+fn optional_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = &str> {
+    raw_mounts(config).filter(|mount| mount.optional).map(|mount| mount.source)
 }
 
 /// What PVE's precondition would say of a running VM, as far as its configuration shows it. PVE
@@ -178,7 +197,9 @@ fn checksum(config: &BTreeMap<String, String>) -> u32 {
     let volumes: BTreeMap<&str, &str> = storages(config).collect();
     let lines = config.iter().filter(|(key, _)| !IGNORED.contains(&key.as_str()));
     let parts = lines.flat_map(|(key, line)| match volumes.get(key.as_str()) {
-        Some(storage) => [key.as_str(), storage, line.split_once(',').map_or("", |it| it.1)],
+        Some(storage) => {
+            [key.as_str(), storage, line.split_once(',').map_or("", |(_, options)| options)]
+        }
         None => [key.as_str(), line.as_str(), ""],
     });
     let bytes = parts.flat_map(|part| part.bytes().chain([b'\n']));
@@ -317,7 +338,8 @@ fn container_locals(
     config: &BTreeMap<String, String>,
     shared: &BTreeSet<String>,
 ) -> (Vec<LocalVolume>, Vec<PassthroughDevice>) {
-    let (mut disks, mut devices) = (Vec::new(), Vec::new());
+    let mut disks = Vec::new();
+    let mut devices = Vec::new();
     for (key, line) in config {
         let unused = is_numbered(key, "unused");
         if key == "rootfs" || is_numbered(key, "mp") || unused {
@@ -349,7 +371,7 @@ fn container_locals(
         } else if key == "lxc.mount.entry" {
             let needed = raw_mounts(config).filter(|mount| !mount.optional);
             disks.extend(
-                needed.filter(|it| !on_every_host(it.source, shared)).map(RawMount::volume),
+                needed.filter(|mount| !on_every_host(mount.source, shared)).map(RawMount::volume),
             );
         }
     }
@@ -365,8 +387,13 @@ struct RawMount<'a> {
 
 impl RawMount<'_> {
     fn volume(self) -> LocalVolume {
-        let (name, kind) = (self.source.to_owned(), VolumeKind::Mount);
-        LocalVolume { name, kind, replicated: false, linked: false, bytes: None }
+        LocalVolume {
+            name: self.source.to_owned(),
+            kind: VolumeKind::Mount,
+            replicated: false,
+            linked: false,
+            bytes: None,
+        }
     }
 }
 
@@ -376,7 +403,9 @@ fn raw_mounts(config: &BTreeMap<String, String>) -> impl Iterator<Item = RawMoun
         // As in fstab(5): source, target, type, options.
         let mut fields = line.split_whitespace();
         let source = fields.next().filter(|source| source.starts_with('/'))?;
-        let optional = fields.nth(2).is_some_and(|all| all.split(',').any(|it| it == "optional"));
+        let optional = fields
+            .nth(2)
+            .is_some_and(|options| options.split(',').any(|option| option == "optional"));
         Some(RawMount { source, optional })
     })
 }

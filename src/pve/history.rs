@@ -101,10 +101,12 @@ impl Survey {
                 other => other.map_err(|why| why.to_string()),
             }
         };
-        let (mut timeframe, mut averages) = ("month", rows("month", "AVERAGE").await?);
+        let mut timeframe = "month";
+        let mut averages = rows(timeframe, "AVERAGE").await?;
         let covered: Duration = steps(&averages).map(|(step, ..)| step).sum();
         if covered < WEEK {
-            (timeframe, averages) = ("week", rows("week", "AVERAGE").await?);
+            timeframe = "week";
+            averages = rows(timeframe, "AVERAGE").await?;
         }
         Ok(samples(&averages, &rows(timeframe, "MAX").await?))
     }

@@ -269,7 +269,37 @@ impl ResultCache {
     fn answered(&self) -> bool {
         let awaited = |question: &Question| !not_awaited(question);
         self.unshown.iter().any(awaited)
-            && !self.pending.iter().any(|one| awaited(one) && self.delays(one))
+            && !self.pending.iter().any(|question| awaited(question) && self.delays(question))
+    }
+
+    /// Drops the answers that are too old to be shown.
+    fn forget_old_answers(&mut self, now: Moment) {
+        let guests = self.guests.clone();
+        let kept = |question: &Question, stamped: &StampedAnswer| {
+            // The code that uses these answers checks their age itself.
+            let never_expires = matches!(
+                question,
+                Question::Permissions
+                    | Question::BackupJobs
+                    | Question::Storages
+                    | Question::HaStatus
+                    | Question::QemuMachines(_)
+                    | Question::Pools(_)
+                    | Question::Certificates(_)
+            );
+            if never_expires {
+                return true;
+            }
+            let max_age = match (question, &stamped.answer) {
+                (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => GUESTS_KEPT,
+                (_, Ok(_) | Err(_)) => MAX_ANSWER_AGE,
+            };
+            now.since(stamped.asked) <= max_age
+        };
+        // Checked first, because `retain` on shared answers copies them.
+        if !self.answers.iter().all(|(question, stamped)| kept(question, stamped)) {
+            self.answers.retain(|question, stamped| kept(question, stamped));
+        }
     }
 
     /// Whether the first answer to a question is still on its way.
@@ -301,7 +331,8 @@ impl PveBackend {
         clock: impl Clock,
         endpoints: Endpoints,
     ) -> PveBackend {
-        let (waker, clock) = (AnyWaker::new(waker), AnyClock::new(clock));
+        let waker = AnyWaker::new(waker);
+        let clock = AnyClock::new(clock);
         let transport = DateRecorder::new(transport, clock.clone());
         let context = JobContext {
             dates: transport.dates(),
@@ -418,7 +449,8 @@ impl PveBackend {
     fn watch(&self, upid: &str) {
         let task = Question::Task(upid.to_owned());
         self.context.cache.borrow_mut().watched.insert(task.clone());
-        let (context, working) = (self.context.clone(), self.clock.working());
+        let context = self.context.clone();
+        let working = self.clock.working();
         self.jobs
             .borrow_mut()
             .spawn_local(async move { ApiJob::new(&context, working).watch(task).await });
@@ -447,7 +479,8 @@ impl PveBackend {
             return false;
         }
         drop(answers);
-        let (endpoints, entry) = (self.context.endpoints(), self.context.entry_host(to));
+        let endpoints = self.context.endpoints();
+        let entry = self.context.entry_host(to);
         self.context.client.takes_connections(&entry, endpoints.node(to)).await == Ok(true)
     }
 
@@ -486,7 +519,7 @@ impl PveBackend {
         for _ in 0..2 {
             let open = questions.iter().filter(|question| !seen.answers.contains_key(question));
             let open: Vec<Question> = open.cloned().collect();
-            let silent = seen.standalone.as_ref().is_some_and(|it| it.silent_for.is_some());
+            let silent = seen.standalone.as_ref().is_some_and(|host| host.silent_for.is_some());
             if (seen.quorate.is_some() || silent) && open.is_empty() || self.now() >= deadline {
                 break;
             }
@@ -518,8 +551,10 @@ impl PveBackend {
         seen.clock = self.clock.state();
         seen.clocks = self.context.dates.ahead(self.clock.now());
         seen.answers = cache.answers.clone();
-        let only = self.context.endpoints().in_order().into_iter().next();
-        if let Some(host) = only.filter(|_| self.context.client.standalone.get()) {
+        let first_host = self.context.endpoints().in_order().into_iter().next();
+        if self.context.client.standalone.get()
+            && let Some(host) = first_host
+        {
             poll::as_standalone(&mut seen, host, &cache);
         }
         for question in late {
@@ -636,32 +671,7 @@ impl Backend for PveBackend {
         {
             let mut cache = self.context.cache.borrow_mut();
             cache.listener = Some(listener);
-            let guests = cache.guests.clone();
-            let kept = |question: &Question, stamped: &StampedAnswer| {
-                // The code that uses these answers checks their age itself.
-                let aged = matches!(
-                    question,
-                    Question::Permissions
-                        | Question::BackupJobs
-                        | Question::Storages
-                        | Question::HaStatus
-                        | Question::QemuMachines(_)
-                        | Question::Pools(_)
-                        | Question::Certificates(_)
-                );
-                if aged {
-                    return true;
-                }
-                let kept = match (question, &stamped.answer) {
-                    (Question::Guest(vmid), Ok(_)) if guests.contains_key(vmid) => GUESTS_KEPT,
-                    (_, Ok(_) | Err(_)) => MAX_ANSWER_AGE,
-                };
-                began.since(stamped.asked) <= kept
-            };
-            // Checked first, because `retain` on shared answers copies them.
-            if !cache.answers.iter().all(|(question, stamped)| kept(question, stamped)) {
-                cache.answers.retain(|question, stamped| kept(question, stamped));
-            }
+            cache.forget_old_answers(began);
         }
         let blind = self.context.cache.borrow().listed.is_none();
         let after_look = |question: &&Question| after_look(question, blind);

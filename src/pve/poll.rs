@@ -52,9 +52,9 @@ pub struct PollResult {
     unanswered: bool,
 }
 
-/// Asks the first host that answers; `began` is when the look was asked for.
-pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
-    let mut look = PollResult::blank(began);
+/// Reads the cluster's status into `look`, from a host with quorum if there is one. Returns that
+/// host; if none answers, `look` gets the reasons as gaps.
+async fn read_status(asking: &mut ApiJob<'_>, look: &mut PollResult) -> Option<HostName> {
     let context = asking.context();
     let client = &context.client;
     let mut errors = Vec::new();
@@ -97,7 +97,7 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
             }
         }
     }
-    let Some(host) = look.from.clone() else {
+    if look.from.is_none() {
         // Keep asking hosts that reject the token, so that the message stays the same and the same
         // host gives it first.
         look.silent.retain(|(host, _)| !refused.contains(host));
@@ -107,8 +107,16 @@ pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
         look.gap(ObservationPart::Status, errors.join("; "));
         look.gap(ObservationPart::Resources, "no host answered".into());
         look.gap(ObservationPart::Tasks, "no host answered".into());
-        return look;
-    };
+    }
+    look.from.clone()
+}
+
+/// Asks the first host that answers; `began` is when the look was asked for.
+pub async fn look(asking: &mut ApiJob<'_>, began: Moment) -> PollResult {
+    let mut look = PollResult::blank(began);
+    let Some(host) = read_status(asking, &mut look).await else { return look };
+    let context = asking.context();
+    let client = &context.client;
     let resources = asking.at(&host, client.resources(&host)).await;
     let endpoints = context.endpoints();
     match resources {
@@ -312,6 +320,9 @@ impl PollResult {
         endpoints: &Endpoints,
         cache: &'a ResultCache,
     ) -> Vec<(Vmid, &'a LiveGuest, Duration)> {
+        if !cache.answers.keys().any(|question| matches!(question, Question::LiveGuests(_))) {
+            return Vec::new();
+        }
         // The cluster's list of tasks may stand still. A task that was over long before the host
         // was `asked` explains nothing that is newer than its answer.
         let last_turn = |vmid: Vmid, asked: Moment| {
@@ -326,10 +337,11 @@ impl PollResult {
             let last = turns.max_by_key(|task| (task.started, task.running(), task.ended_at));
             last.map(|task| task.kind == TaskKind::Start)
         };
-        let own = |(vmid, guest): (&Vmid, &ObservedGuest)| {
+        let if_newer = |(vmid, guest): (&Vmid, &ObservedGuest)| {
             let stamped = cache.answers.get(&Question::LiveGuests(guest.host.clone()))?;
             let Ok(Answer::LiveGuests(live)) = &stamped.answer else { return None };
-            let (own, age) = (live.get(vmid)?, self.began.since(stamped.asked));
+            let listed = live.get(vmid)?;
+            let age = self.began.since(stamped.asked);
             // A host whose pvestatd hangs has not reported since, however long ago that is.
             let report = cache.reports.get(endpoints.node(&guest.host));
             let hangs = report.is_some_and(|(_, seen)| seen.monotonic <= stamped.asked.monotonic);
@@ -338,7 +350,7 @@ impl PollResult {
                 let may_be_older = age < REPORTED_WITHIN || hangs;
                 age.is_zero() || may_be_older && last_turn(*vmid, stamped.asked) != Some(started)
             };
-            let newer = match (&guest.status, &own.status) {
+            let newer = match (&guest.status, &listed.status) {
                 (RunState::Unknown, _) => age < REPORTED_WITHIN,
                 (RunState::Stopped, RunState::Running) => unless(false),
                 // However late the report is: it may show a run that had begun before.
@@ -347,11 +359,9 @@ impl PollResult {
                 }
                 _ => false,
             };
-            newer.then_some((*vmid, own, age))
+            newer.then_some((*vmid, listed, age))
         };
-        let listed = |question: &Question| matches!(question, Question::LiveGuests(_));
-        let guests = self.guests.iter().filter(|_| cache.answers.keys().any(listed));
-        guests.flat_map(|guests| guests.iter()).filter_map(own).collect()
+        self.guests.iter().flat_map(|guests| guests.iter()).filter_map(if_newer).collect()
     }
 
     /// Every host that `spot.yaml` or PVE names.
@@ -379,7 +389,8 @@ impl PollResult {
                 reported: reported.map_or(ReportedStatus::Unknown, reported_as),
                 uptime_seconds: reported.and_then(|entry| entry.uptime_seconds),
                 memory: reported.and_then(memory).or_else(|| {
-                    self.own_report(cache, &host).filter(|_| member.is_some_and(|it| it.online))
+                    let online = member.is_some_and(|entry| entry.online);
+                    if online { self.own_report(cache, &host) } else { None }
                 }),
                 cpu: reported.and_then(|entry| entry.cpu),
                 node,
@@ -396,7 +407,9 @@ impl PollResult {
 pub fn as_standalone(seen: &mut Observation, host: HostName, cache: &ResultCache) {
     let silent_for = cache.silent_since.map(|since| seen.at.since(since));
     // Its last tasks show whether it was shut down.
-    if let Some(list) = cache.tasks.as_ref().filter(|_| silent_for.is_some()) {
+    if silent_for.is_some()
+        && let Some(list) = &cache.tasks
+    {
         seen.tasks = list.tasks.clone();
     }
     // The vote of a cluster of one is no reason to stay on.
@@ -418,7 +431,8 @@ fn memory(entry: &NodeResource) -> Option<Memory> {
 
 /// The rate between two broadcasts of a guest's host, which count the guest's uptime too.
 fn traffic(guest: &GuestResource, before: Option<&ObservedGuest>) -> Option<Traffic> {
-    let (bytes, sent_bytes) = (guest.carried_bytes?, guest.sent_bytes);
+    let bytes = guest.carried_bytes?;
+    let sent_bytes = guest.sent_bytes;
     let rates = || {
         let (last, uptime) = before.and_then(|last| Some((last.traffic?, last.uptime_seconds?)))?;
         match guest.uptime_seconds?.checked_sub(uptime)? {

@@ -73,7 +73,8 @@ async fn ask(url: &str) -> Result<PresentedCertificate, String> {
         .map_err(|why| format!("{url} does not speak TLS as PVE does: {why}"))?;
     let kept = verifier.kept.lock().expect("nothing panics while it holds this").take();
     let (certificate, issuers) = kept.ok_or_else(|| format!("{url} showed no certificate"))?;
-    let (fingerprint, holds) = (Fingerprint::of(&certificate), validity(&certificate));
+    let fingerprint = Fingerprint::of(&certificate);
+    let holds = validity(&certificate);
     Ok(PresentedCertificate { fingerprint, certificate, issuers, holds })
 }
 
@@ -159,7 +160,9 @@ fn validity(certificate: &[u8]) -> Option<(Timestamp, Timestamp)> {
 
 /// One DER element: its tag, its content, and what follows it.
 fn element(bytes: &[u8]) -> Option<(u8, &[u8], &[u8])> {
-    let (tag, length, rest) = (*bytes.first()?, *bytes.get(1)?, bytes.get(2..)?);
+    let tag = *bytes.first()?;
+    let length = *bytes.get(1)?;
+    let rest = bytes.get(2..)?;
     let (length, rest) = match length {
         0..=0x7f => (usize::from(length), rest),
         0x81..=0x84 => {

@@ -183,7 +183,8 @@ impl<'a> ApiJob<'a> {
             let working = self.working.take().unwrap_or_default();
             self.working = Some(self.context.clock.rest_until(again, working).await);
             let (asked, names) = {
-                let (now, cache) = (self.now(), self.context.cache.borrow());
+                let now = self.now();
+                let cache = self.context.cache.borrow();
                 if !cache.watched.contains(&task) {
                     return;
                 }
@@ -263,7 +264,8 @@ impl<'a> ApiJob<'a> {
     async fn evidence(&mut self, host: &HostName) -> Result<Answer, String> {
         self.own_address(host)?;
         let endpoints = self.context.endpoints();
-        let (node, reported) = (endpoints.node(host), Some(self.now()));
+        let node = endpoints.node(host);
+        let reported = Some(self.now());
         let report =
             self.at(host, self.context.client.report(host, node)).await.map_err(describe)?;
         let evidence = evidence::read(&report, node, |node| endpoints.host(node))
@@ -455,12 +457,13 @@ impl<'a> ApiJob<'a> {
                     ReadError::Unreadable(why)
                 })
             });
+            let next_run = next_run.transpose()?;
             Ok(BackupJob {
                 storage: job.storage,
                 schedule: job.schedule.unwrap_or_default(),
                 node: job.node.map(|node| self.context.endpoints().host(&node)),
                 // Some versions report a next run for disabled jobs as well.
-                next_run: next_run.transpose()?.filter(|_| job.enabled),
+                next_run: if job.enabled { next_run } else { None },
                 enabled: job.enabled,
                 id: job.id,
                 whose: job.whose,
@@ -551,7 +554,8 @@ impl<'a> ApiJob<'a> {
     }
 
     async fn qemu_machines(&mut self, host: &HostName) -> Result<Answer, String> {
-        let (to, endpoints) = (self.context.entry_host(host), self.context.endpoints());
+        let to = self.context.entry_host(host);
+        let endpoints = self.context.endpoints();
         let call = self.context.client.qemu_machines(&to, endpoints.node(host));
         Ok(Answer::QemuMachines(self.at(&to, call).await.map_err(describe)?))
     }
@@ -566,7 +570,8 @@ impl<'a> ApiJob<'a> {
     ) -> BTreeMap<HostName, bool> {
         let (mut is_on, online) = {
             let cache = self.context.cache.borrow();
-            let last = match cache.answers.get(&Question::Guest(guest)).map(|it| &it.answer) {
+            let known = cache.answers.get(&Question::Guest(guest));
+            let last = match known.map(|stamped| &stamped.answer) {
                 Some(Ok(Answer::Guest(facts))) => facts.hook_script.as_ref(),
                 Some(_) | None => None,
             };
@@ -577,7 +582,8 @@ impl<'a> ApiJob<'a> {
         // empty list therefore proves nothing.
         let mut lists = BTreeMap::new();
         for host in [own].into_iter().chain(online.iter().filter(|host| *host != own)) {
-            let (to, endpoints) = (self.context.entry_host(host), self.context.endpoints());
+            let to = self.context.entry_host(host);
+            let endpoints = self.context.endpoints();
             let call = self.context.client.snippets(&to, endpoints.node(host), script.storage());
             if let Ok(volumes) = self.at(&to, call).await {
                 lists.insert(host.clone(), volumes.contains(&script.volume));
@@ -628,11 +634,13 @@ impl<'a> ApiJob<'a> {
             all.into_iter().map(|(node, word)| (named(&node), word)).collect()
         };
         // Without HA resources nothing more needs to be read.
-        let (mut places, mut requested) = (BTreeMap::new(), BTreeMap::new());
+        let mut places = BTreeMap::new();
+        let mut requested = BTreeMap::new();
         if !manager.services.is_empty() {
             let resources = self.at(to, client.ha_resources(to)).await?;
-            let states =
-                resources.iter().filter_map(|it| Some((it.sid.clone(), it.state.clone()?)));
+            let states = resources
+                .iter()
+                .filter_map(|resource| Some((resource.sid.clone(), resource.state.clone()?)));
             requested = states.collect();
             places = self.ha_places(to, resources, &manager.nodes).await?;
         }
@@ -670,28 +678,18 @@ impl<'a> ApiJob<'a> {
         } else {
             Vec::new()
         };
-        let stays = |group: Option<&String>| {
-            groups.iter().any(|one| Some(&one.name) == group && !one.failback)
+        let stays = |name: Option<&String>| {
+            groups.iter().any(|group| Some(&group.name) == name && !group.failback)
         };
         let named =
             |(node, priority): &(String, u32)| (self.context.endpoints().host(node), *priority);
         let others = |place: &wire::HaAffinity| -> Vec<(String, u32)> {
-            let avoided = |node: &&String| place.nodes.iter().any(|(one, _)| one == *node);
+            let avoided = |node: &&String| place.nodes.iter().any(|(name, _)| name == *node);
             nodes.keys().filter(|node| !avoided(node)).map(|node| (node.clone(), 0)).collect()
         };
         let mut places = BTreeMap::new();
         for resource in resources {
-            let its = |one: &&wire::HaAffinity| {
-                if by_group {
-                    resource.group.as_ref() == Some(&one.name)
-                } else {
-                    one.resources.contains(&resource.sid)
-                }
-            };
-            // A rule that `spot` does not understand takes precedence, because it may restrict
-            // anything.
-            let place = all.iter().filter(its).min_by_key(|one| one.unknown.is_none());
-            let Some(place) = place else { continue };
+            let Some(place) = affinity_of(&resource, &all, by_group) else { continue };
             let nodes = if place.avoids { others(place) } else { place.nodes.clone() };
             // PVE ignores a rule that excludes every host.
             if place.avoids && nodes.is_empty() {
@@ -737,8 +735,9 @@ impl<'a> ApiJob<'a> {
         // `cmd-safety` does not know managers.
         let online = self.context.cache.borrow().online.clone();
         let endpoints = self.context.endpoints();
-        let has_relief = other_managers.iter().any(|it| online.contains(&endpoints.host(&it.node)));
-        if let Some(last) = own_managers.first().filter(|_| !has_relief) {
+        let has_relief =
+            other_managers.iter().any(|manager| online.contains(&endpoints.host(&manager.node)));
+        if !has_relief && let Some(last) = own_managers.first() {
             seen.needed = Some((format!("mgr.{}", last.name), "no other manager runs".into()));
         }
         if daemons.is_empty() {
@@ -758,7 +757,7 @@ impl<'a> ApiJob<'a> {
     async fn storages(&mut self, to: &HostName) -> Result<Answer, ReadError> {
         let entries = self.at(to, self.context.client.storages(to)).await?;
         let named = |node: &String| self.context.endpoints().host(node);
-        let one = |entry: wire::StorageEntry| {
+        let parse = |entry: wire::StorageEntry| {
             let hosts = entry.nodes.map(|nodes| nodes.iter().map(named).collect());
             (
                 entry.name,
@@ -770,7 +769,7 @@ impl<'a> ApiJob<'a> {
                 },
             )
         };
-        Ok(Answer::Storages(entries.into_iter().map(one).collect()))
+        Ok(Answer::Storages(entries.into_iter().map(parse).collect()))
     }
 
     async fn task(&mut self, upid: &str) -> Result<Answer, String> {
@@ -799,7 +798,8 @@ impl<'a> ApiJob<'a> {
         let to = self.context.entry_host(host);
         let endpoints = self.context.endpoints();
         let node = endpoints.node(host);
-        let (since, guest) = (since.max(0).to_string(), guest.map(|guest| guest.to_string()));
+        let since = since.max(0).to_string();
+        let guest = guest.map(|guest| guest.to_string());
         let mut filter = vec![("since", since.as_str()), ("limit", "500")];
         if let Some(guest) = &guest {
             filter.push(("vmid", guest));
@@ -832,4 +832,21 @@ fn startall_done(started: &[ObservedTask], uptime_seconds: u64, now: i64) -> Opt
 
 fn describe(trouble: ReadError) -> String {
     trouble.to_string()
+}
+
+/// The HA group or rule that places `resource`. A rule that `spot` does not understand takes
+/// precedence, because it may restrict anything.
+fn affinity_of<'a>(
+    resource: &wire::HaResource,
+    affinities: &'a [wire::HaAffinity],
+    by_group: bool,
+) -> Option<&'a wire::HaAffinity> {
+    let applies = |affinity: &&wire::HaAffinity| {
+        if by_group {
+            resource.group.as_ref() == Some(&affinity.name)
+        } else {
+            affinity.resources.contains(&resource.sid)
+        }
+    };
+    affinities.iter().filter(applies).min_by_key(|affinity| affinity.unknown.is_none())
 }

@@ -55,10 +55,13 @@ impl Resolver {
         if let Ok(address) = name.trim_matches(['[', ']']).parse() {
             return Ok(vec![address]);
         }
-        let (resolver, name) = (self.clone(), name.to_owned());
+        let resolver = self.clone();
+        let name = name.to_owned();
         let known = self.state().by_name.get(&name).cloned();
-        if let Some(known) = known.clone().filter(|_| self.state().pending.contains(&name)) {
-            return Ok(known);
+        if let Some(known) = &known
+            && self.state().pending.contains(&name)
+        {
+            return Ok(known.clone());
         }
         self.state().pending.push(name.clone());
         let lookup = tokio::task::spawn_blocking(move || resolver.refresh(name));
@@ -80,9 +83,8 @@ impl Resolver {
         state.pending.retain(|other| *other != name);
         let found = found?;
         let before = state.by_name.insert(name, found.clone()).unwrap_or_default();
-        if let Some(file) =
-            state.file.as_ref().filter(|_| found.iter().any(|ip| !before.contains(ip)))
-        {
+        let has_new_address = found.iter().any(|ip| !before.contains(ip));
+        if has_new_address && let Some(file) = &state.file {
             // The journal is on the same disk, and reports if that cannot be written.
             let _ = std::fs::write(file, serde_json::to_vec(&state.by_name)?);
         }

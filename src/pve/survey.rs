@@ -168,7 +168,8 @@ impl Survey {
 
     /// A user's permissions; PVE shows them only to tokens that may see its accounts.
     pub async fn rights_of(&self, to: &HostName, user: &str) -> SurveyResult<Permissions> {
-        let (path, asked) = ("/access/permissions".to_owned(), [("userid", user)]);
+        let path = "/access/permissions".to_owned();
+        let asked = [("userid", user)];
         let found = self.client.get(to, path, &asked, READ_LIMIT, wire::permissions).await;
         let by_path = found.map_err(|why| why.to_string())?;
         Ok(Permissions { token: user.to_owned(), by_path })
@@ -180,11 +181,11 @@ impl Survey {
         to: &HostName,
     ) -> SurveyResult<Vec<(String, String, String)>> {
         let entries = self.list(to, "/storage").await?;
-        let one = |entry: &Value| {
+        let parse = |entry: &Value| {
             let kind = text(entry, "type").unwrap_or_default();
             Some((text(entry, "storage")?, kind, text(entry, "server")?))
         };
-        Ok(entries.iter().filter_map(one).collect())
+        Ok(entries.iter().filter_map(parse).collect())
     }
 
     /// Whether a QDevice's daemon runs on the host.
@@ -230,7 +231,11 @@ impl Survey {
     pub async fn services(&self, to: &HostName, node: &str) -> SurveyResult<BTreeSet<String>> {
         let entries = self.list(to, &format!("/nodes/{node}/services")).await?;
         let runs = |entry: &Value| text(entry, "state").as_deref() == Some("running");
-        Ok(entries.iter().filter(|one| runs(one)).filter_map(|one| text(one, "service")).collect())
+        Ok(entries
+            .iter()
+            .filter(|entry| runs(entry))
+            .filter_map(|entry| text(entry, "service"))
+            .collect())
     }
 
     /// The enabled storages that a server provides: its address, and the name and type of each.
@@ -376,7 +381,8 @@ fn wake_property(line: &str) -> Option<WakeProperty> {
 
 /// `net0: virtio=BC:24:11:00:00:01,bridge=vmbr0`, and `hwaddr=` in a container's.
 fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
-    let (mut found, mut guest) = (BTreeMap::new(), None);
+    let mut found = BTreeMap::new();
+    let mut guest = None;
     for line in report.lines() {
         if let Some(command) = line.strip_prefix("# ") {
             let file = command.strip_prefix("cat /etc/pve/").and_then(|file| {
@@ -398,7 +404,9 @@ fn guest_nics(report: &str) -> BTreeMap<Mac, u32> {
 pub fn nics_behind<'a>(nics: &'a [Nic], address: &str) -> Vec<&'a Nic> {
     /// A VLAN on a bridge on a bond of cards.
     const DEEPEST: usize = 4;
-    let Some(top) = nics.iter().find(|nic| nic.addresses.iter().any(|one| one == address)) else {
+    let Some(top) =
+        nics.iter().find(|nic| nic.addresses.iter().any(|assigned| assigned == address))
+    else {
         return Vec::new();
     };
     let below = |top: &Nic| -> Vec<&'a Nic> {

@@ -138,14 +138,14 @@ fn attribute(tasks: &mut [ObservedTask]) {
         .cloned()
         .collect();
     for task in tasks.iter_mut().filter(|task| task.starter == TaskStarter::Person) {
-        let part_of = |one: &ObservedTask| {
-            let same = match one.kind {
+        let part_of = |host_task: &ObservedTask| {
+            let kinds_fit = match host_task.kind {
                 TaskKind::StartAll => task.kind == TaskKind::Start,
                 TaskKind::StopAll => matches!(task.kind, TaskKind::Stop | TaskKind::Hibernate),
                 _ => false,
             };
-            let within = one.ended_at.is_none_or(|ended| task.started <= ended);
-            same && one.host == task.host && one.started <= task.started && within
+            let within = host_task.ended_at.is_none_or(|ended| task.started <= ended);
+            kinds_fit && host_task.host == task.host && host_task.started <= task.started && within
         };
         if task.label.ends_with(" of root@pam") && whole.iter().any(part_of) {
             task.starter = TaskStarter::System;
@@ -208,7 +208,8 @@ fn carried(line: &str) -> Option<MigrationProgress> {
     let words: Vec<&str> =
         figures.split_whitespace().map(|word| word.trim_end_matches(',')).collect();
     let [done, unit, "of", whole, whole_unit, more @ ..] = words.as_slice() else { return None };
-    let (bytes, of_bytes) = (size(done, unit)?, size(whole, whole_unit)?);
+    let bytes = size(done, unit)?;
+    let of_bytes = size(whole, whole_unit)?;
     let speed = more.windows(2).find_map(|pair| size(pair[0], pair[1].strip_suffix("/s")?));
     let took = || {
         let begins = more.iter().position(|word| *word == "in")?;
@@ -220,7 +221,7 @@ fn carried(line: &str) -> Option<MigrationProgress> {
 
 /// Converts `357.9` and `MiB` to bytes.
 fn size(number: &str, unit: &str) -> Option<u64> {
-    let power = ["B", "KiB", "MiB", "GiB", "TiB"].iter().position(|one| *one == unit)?;
+    let power = ["B", "KiB", "MiB", "GiB", "TiB"].iter().position(|known| *known == unit)?;
     let (whole, tenths) = number.split_once('.').unwrap_or((number, "0"));
     let tenths: u64 = tenths.get(..1)?.parse().ok()?;
     let tenths = whole.parse::<u64>().ok()?.checked_mul(10)?.checked_add(tenths)?;

@@ -25,14 +25,16 @@ impl PveBackend {
         let relays: BTreeSet<&HostName> =
             targets.iter().filter_map(|target| target.relay.as_ref()).collect();
         // `spot`'s confined packets go only to named addresses; PVE's would reach the real network.
-        for relay in relays.into_iter().filter(|_| !self.waker.has_wake_only()) {
-            let macs: Vec<Mac> = targets.iter().map(|target| target.mac).collect();
-            match self.context.wake_by_relay(relay, host, &macs).await {
-                Ok(()) => {
-                    packets += 1;
-                    via.push(format!("{relay} as relay"));
+        if !self.waker.has_wake_only() {
+            for relay in relays {
+                let macs: Vec<Mac> = targets.iter().map(|target| target.mac).collect();
+                match self.context.wake_by_relay(relay, host, &macs).await {
+                    Ok(()) => {
+                        packets += 1;
+                        via.push(format!("{relay} as relay"));
+                    }
+                    Err(why) => failures.push(format!("the relay {relay} sent none: {why}")),
                 }
-                Err(why) => failures.push(format!("the relay {relay} sent none: {why}")),
             }
         }
         match packets {

@@ -52,7 +52,8 @@ pub struct Request {
 
 /// `None` for every other frame, and for one that is cut short.
 pub fn parse(frame: &[u8]) -> Option<Frame> {
-    let (to_mac, source) = (Mac(bytes(frame, 0)?), Mac(bytes(frame, 6)?));
+    let to_mac = Mac(bytes(frame, 0)?);
+    let source = Mac(bytes(frame, 6)?);
     match number(frame, 12)? {
         ARP => arp(source, frame.get(14..)?).map(Frame::Arp),
         IPV4 => request(to_mac, frame.get(14..)?).map(Frame::Request),
@@ -73,7 +74,8 @@ fn arp(source: Mac, packet: &[u8]) -> Option<Arp> {
 }
 
 fn request(to_mac: Mac, packet: &[u8]) -> Option<Request> {
-    let (version, header_words) = (packet.first()? >> 4, packet.first()? & 0xf);
+    let version = packet.first()? >> 4;
+    let header_words = packet.first()? & 0xf;
     if version != 4 || header_words < 5 || number(packet, 6)? & FRAGMENT_OFFSET != 0 {
         return None;
     }
@@ -83,7 +85,8 @@ fn request(to_mac: Mac, packet: &[u8]) -> Option<Request> {
         UDP => Protocol::Udp,
         _ => return None,
     };
-    let (from, to) = (bytes::<4>(packet, 12)?.into(), bytes::<4>(packet, 16)?.into());
+    let from = bytes::<4>(packet, 12)?.into();
+    let to = bytes::<4>(packet, 16)?.into();
     Some(Request { to_mac, from, to, port: Port { protocol, number: number(payload, 2)? } })
 }
 

@@ -28,9 +28,14 @@ impl Interface {
     /// Of several, the one with the smallest subnet. `None` also if this machine has the address.
     pub fn in_subnet_of(guest: Ipv4Addr) -> io::Result<Option<Interface>> {
         let all: Vec<InterfaceAddress> = getifaddrs()?.collect();
-        let own_addresses: BTreeSet<_> = all.iter().filter_map(|it| ipv4(it.address)).collect();
+        let own_addresses: BTreeSet<_> =
+            all.iter().filter_map(|entry| ipv4(entry.address)).collect();
+        if own_addresses.contains(&guest) {
+            return Ok(None);
+        }
         let in_subnet = |entry: &InterfaceAddress| {
-            let (address, mask) = (ipv4(entry.address)?, ipv4(entry.netmask)?);
+            let address = ipv4(entry.address)?;
+            let mask = ipv4(entry.netmask)?;
             let usable =
                 entry.flags.contains(InterfaceFlags::IFF_UP | InterfaceFlags::IFF_BROADCAST);
             // A further address may have a label, such as `vmbr0:1`.
@@ -40,9 +45,7 @@ impl Interface {
                 .then(|| (mask, name.to_owned(), mac, address))
         };
         let best = all.iter().rev().filter_map(in_subnet).max_by_key(|(mask, ..)| *mask);
-        let Some((_, name, mac, address)) = best.filter(|_| !own_addresses.contains(&guest)) else {
-            return Ok(None);
-        };
+        let Some((_, name, mac, address)) = best else { return Ok(None) };
         let gateways = gateways(&std::fs::read_to_string(ROUTES)?);
         Ok(Some(Interface { name, mac, address, own_addresses, gateways }))
     }

@@ -77,7 +77,8 @@ impl ArpProxy {
 
     /// Whether it can go on with this order; if not, it must begin anew.
     pub fn is_for(&self, interface: &Interface, order: &ArpProxyOrder) -> bool {
-        let (old, new) = (&self.order.sleeper, &order.sleeper);
+        let old = &self.order.sleeper;
+        let new = &order.sleeper;
         let is_same_card = (old.address, old.mac) == (new.address, new.mac);
         let is_same_link =
             (&interface.name, interface.mac) == (&self.interface.name, self.interface.mac);
@@ -85,7 +86,8 @@ impl ArpProxy {
     }
 
     pub fn follow(&mut self, interface: Interface, order: ArpProxyOrder) {
-        (self.interface, self.order) = (interface, order);
+        self.interface = interface;
+        self.order = order;
         self.next_question = self.next_question.min(self.asked + self.interval());
     }
 
@@ -171,7 +173,8 @@ impl ArpProxy {
 
     fn ask(&mut self, now: Duration) -> Action {
         self.unanswered = self.unanswered.saturating_add(1);
-        (self.asked, self.next_question) = (now, now + self.interval());
+        self.asked = now;
+        self.next_question = now + self.interval();
         let Interface { mac, address, .. } = self.interface;
         Action::Send(frames::arp_request(mac, address, self.order.sleeper.address))
     }

@@ -90,10 +90,12 @@ impl FilteredSocket {
             mr_alen: 0,
             mr_address: [0; 8],
         };
-        Ok(match promiscuous {
-            true => setsockopt(&self.socket, AddMembership, &mode),
-            false => setsockopt(&self.socket, DropMembership, &mode),
-        }?)
+        if promiscuous {
+            setsockopt(&self.socket, AddMembership, &mode)?;
+        } else {
+            setsockopt(&self.socket, DropMembership, &mode)?;
+        }
+        Ok(())
     }
 
     /// `None` for a frame that has passed the filter but is malformed.

@@ -77,7 +77,8 @@ async fn shown_by(call: &WebCall) -> Option<Fingerprint> {
 
 impl DeviceClient {
     async fn fault(&self, call: &WebCall, error: reqwest::Error) -> TransportError {
-        let (to, error) = (&call.to, error.without_url());
+        let to = &call.to;
+        let error = error.without_url();
         if let Some(shown) = spot_pve::unpinned(&error) {
             return TransportError::Untrusted(format!(
                 "{to} shows a certificate that is not under its `pins`: {shown}"
@@ -99,7 +100,9 @@ impl DeviceClient {
                 ))
             }
             Some(rustls::Error::InvalidCertificate(_)) => {
-                let pin = shown_by(call).await.map_or("FINGERPRINT".into(), |it| it.to_string());
+                let pin = shown_by(call)
+                    .await
+                    .map_or("FINGERPRINT".into(), |fingerprint| fingerprint.to_string());
                 TransportError::Untrusted(format!(
                     "{to} is not trusted ({why}); if this is its own fingerprint, add to {to} in \
                      spot.yaml: pins: [\"{pin}\"]"
@@ -161,8 +164,9 @@ impl MachineLink for RealLink {
         };
         let answered = async {
             let mut reply = request.timeout(call.limit).send().await?;
-            let location = reply.headers().get(LOCATION).and_then(|it| it.to_str().ok());
-            let (status, location) = (reply.status().as_u16(), location.map(str::to_owned));
+            let location = reply.headers().get(LOCATION).and_then(|value| value.to_str().ok());
+            let status = reply.status().as_u16();
+            let location = location.map(str::to_owned);
             let mut body = Vec::new();
             while !call.status_only
                 && body.len() <= LARGEST_BYTES

@@ -59,7 +59,8 @@ pub async fn tasks(
              its user: `proxmox-backup-manager acl update /system/tasks Audit --auth-id ID`)"
         ));
     }
-    let (status, tasks) = (status?, tasks?);
+    let status = status?;
+    let tasks = tasks?;
     let unknown = || format!("the answer of {name} is not that of a Proxmox Backup Server");
     let label = |task: &Value| {
         let kind = task["worker_type"].as_str().unwrap_or("a task").replace('_', " ");
@@ -77,7 +78,7 @@ pub async fn tasks(
     let lately = |task: &Value| {
         let ago =
             task["endtime"].as_i64().map_or(0, |end| now.saturating_sub(end).saturating_abs());
-        let of_client = task["worker_type"].as_str().is_some_and(|it| OF_CLIENTS.contains(&it));
+        let of_client = task["worker_type"].as_str().is_some_and(|kind| OF_CLIENTS.contains(&kind));
         of_client && ago < NEXT_SNAPSHOT_WITHIN_SECONDS
     };
     if running.is_empty() && newest["data"].as_array().ok_or_else(unknown)?.iter().any(lately) {

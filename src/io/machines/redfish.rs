@@ -82,7 +82,8 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
 
     /// The resource, and the path at which it was found in the end.
     async fn get(&self, path: &str) -> Result<(Value, String), String> {
-        let (call, reply) = self.send(&self.url.at(path)).await.map_err(|it| it.to_string())?;
+        let (call, reply) =
+            self.send(&self.url.at(path)).await.map_err(|error| error.to_string())?;
         let found = Url::parse(&call.url).map(|url| url[Position::BeforePath..].to_owned());
         Ok((web::document(&call, &reply)?, found.unwrap_or_else(|_| path.to_owned())))
     }
@@ -107,13 +108,15 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
     }
 
     async fn find_system(&self) -> Result<String, String> {
-        let (name, named) = (self.name, self.url.path());
+        let name = self.name;
+        let named = self.url.path();
         if named.trim_end_matches('/').len() > SYSTEMS.len() {
             return Ok(named);
         }
         let (systems, _) = self.get(SYSTEMS).await?;
         let members = systems["Members"].as_array().into_iter().flatten();
-        match members.filter_map(|one| one["@odata.id"].as_str()).collect::<Vec<_>>().as_slice() {
+        let paths: Vec<&str> = members.filter_map(|member| member["@odata.id"].as_str()).collect();
+        match paths.as_slice() {
             [only] => Ok((*only).to_owned()),
             [] => Err(format!("{name} lists no system")),
             many => Err(format!(
@@ -152,9 +155,11 @@ impl<L: MachineLink> RedfishBmc<'_, L> {
 
 /// Where a redirect leads, if that is the same server. Any other would get the password.
 fn own_target(call: &WebCall, reply: &WebReply) -> Option<String> {
-    let location =
-        reply.location.as_ref().filter(|_| matches!(reply.status, 301 | 302 | 307 | 308));
+    if !matches!(reply.status, 301 | 302 | 307 | 308) {
+        return None;
+    }
+    let location = reply.location.as_ref()?;
     let from = Url::parse(&call.url).ok()?;
-    let target = from.join(location?).ok()?;
+    let target = from.join(location).ok()?;
     (target.origin() == from.origin()).then(|| target.into())
 }

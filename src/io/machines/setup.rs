@@ -251,18 +251,20 @@ impl SwitchUrls {
 
     /// Where the state of a plug is read. For one behind Home Assistant it follows from `on`.
     pub(super) fn state(&self) -> Option<HttpValue> {
-        let of_assistant = || {
-            let on = self.on_url().filter(|_| self.off.is_some())?;
-            let path = on.path();
-            let (root, service) = path.split_once("/api/services/")?;
-            let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;
-            let entity = body["entity_id"].as_str().or(body["entity_id"][0].as_str())?;
-            // A script or a scene has a state too, but not that of a plug.
-            let switches = service.ends_with("/turn_on") && entity.starts_with("switch.");
-            let url = on.at(&format!("{root}/api/states/{entity}"));
-            switches.then(|| HttpValue { url, json: Some("/state".into()) })
-        };
-        self.state.clone().or_else(of_assistant)
+        if self.state.is_some() {
+            return self.state.clone();
+        }
+        // Only a plug that can also be switched off is asked for its state.
+        self.off.as_ref()?;
+        let on = self.on_url()?;
+        let path = on.path();
+        let (root, service) = path.split_once("/api/services/")?;
+        let body: Value = serde_json::from_str(on.body.as_deref()?).ok()?;
+        let entity = body["entity_id"].as_str().or(body["entity_id"][0].as_str())?;
+        // A script or a scene has a state too, but not that of a plug.
+        let switches = service.ends_with("/turn_on") && entity.starts_with("switch.");
+        let url = on.at(&format!("{root}/api/states/{entity}"));
+        switches.then(|| HttpValue { url, json: Some("/state".into()) })
     }
 }
 
@@ -300,8 +302,15 @@ impl HttpEndpoint {
             }
             HttpAuth::PbsToken(id, secret) => Some(format!("PBSAPIToken {id}:{}", secret.reveal())),
         };
-        let (url, body) = (self.url.reveal().to_owned(), self.body.clone());
-        let (to, method) = (to.to_owned(), self.method);
-        WebCall { to, method, url, authorization, referer: None, body, limit, status_only: false }
+        WebCall {
+            to: to.to_owned(),
+            method: self.method,
+            url: self.url.reveal().to_owned(),
+            authorization,
+            referer: None,
+            body: self.body.clone(),
+            limit,
+            status_only: false,
+        }
     }
 }

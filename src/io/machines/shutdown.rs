@@ -68,7 +68,8 @@ pub(super) async fn by_program(
 ) -> Result<(), RequestResult> {
     let program = Program { words: words.to_vec(), environment, limit: REQUEST_LIMIT };
     let ran = link.run(program).await.map_err(web::unanswered)?;
-    let (program, arguments) = words.split_first().map_or(("", words), |(it, rest)| (it, rest));
+    let (program, arguments) =
+        words.split_first().map_or(("", words), |(first, rest)| (first, rest));
     let sentence = failure(program, arguments, &ran);
     let never_began = SSH_NEVER_BEGAN.iter().any(|words| ran.complaint.contains(words));
     match ran.code {
@@ -92,7 +93,8 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
     if Path::new(words.first()?).file_name()? != "ssh" {
         return None;
     }
-    let (mut end, mut has_destination) = (1, false);
+    let mut end = 1;
+    let mut has_destination = false;
     while let Some(word) = words.get(end) {
         end += match word.strip_prefix('-') {
             // A value stands in the next word if its letter is the last of this one.
@@ -109,7 +111,7 @@ pub fn ssh_login(words: &[String]) -> Option<&[String]> {
             }
         };
     }
-    words.get(..end).filter(|_| has_destination)
+    if has_destination { words.get(..end) } else { None }
 }
 
 /// Logs in and opens no session, so that not even a command that is forced for the key runs.

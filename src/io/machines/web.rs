@@ -49,7 +49,8 @@ pub fn document(call: &WebCall, reply: &WebReply) -> Result<Value, String> {
 
 /// What the status means, and what the device itself says.
 pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
-    let (to, status) = (&call.to, reply.status);
+    let to = &call.to;
+    let status = reply.status;
     let meaning = match status {
         401 if call.authorization.is_none() => {
             format!("{to} asks for a login (401); give it one in spot.yaml")
@@ -62,12 +63,14 @@ pub fn refusal(call: &WebCall, reply: &WebReply) -> String {
         }
         _ => format!("{to} answers {status}"),
     };
-    let credential = call.authorization.as_deref().and_then(|it| Some(it.split_once(' ')?.1));
-    let login = credential.and_then(|it| String::from_utf8(STANDARD.decode(it).ok()?).ok());
+    let credential =
+        call.authorization.as_deref().and_then(|header| Some(header.split_once(' ')?.1));
+    let login =
+        credential.and_then(|encoded| String::from_utf8(STANDARD.decode(encoded).ok()?).ok());
     let password = login.as_deref().and_then(|login| Some(login.split_once(':')?.1));
     let sent = [Some(call.url.as_str()), call.body.as_deref(), credential, password];
     match explanation::in_body(&reply.body, &Vec::from_iter(sent.into_iter().flatten())) {
-        Some(said) => format!("{meaning}; it says: {said}"),
+        Some(explanation) => format!("{meaning}; it says: {explanation}"),
         None => meaning,
     }
 }

@@ -134,7 +134,8 @@ impl Branch {
     /// Refuses values that git would misinterpret; the error is a sentence with a remedy.
     pub fn new(url: &str, name: &str, path: &str, every: Duration) -> Result<Branch, String> {
         let control = |text: &str| text.chars().any(|c| c.is_control() || c == ' ');
-        let Some(transport) = GitTransport::of(url).filter(|_| !control(url)) else {
+        let transport = if control(url) { None } else { GitTransport::of(url) };
+        let Some(transport) = transport else {
             return Err(format!(
                 "`{url}` is not a repository address: use https://…, ssh://…, git@HOST:PATH or \
                  a full path; helpers such as ext:: are refused"
@@ -246,10 +247,9 @@ pub struct BranchPoller {
 
 impl BranchPoller {
     pub fn new(branch: &Branch, state: &Path) -> BranchPoller {
-        let (branch, mirror) = (branch.clone(), state.join(MIRROR));
         BranchPoller {
-            branch,
-            mirror,
+            branch: branch.clone(),
+            mirror: state.join(MIRROR),
             last_reported: None,
             too_large: false,
             reach: Reachability::default(),

@@ -21,7 +21,7 @@ const LINK_MODE: &[u8] = b"120000";
 /// The policy files of `path`, a folder or a single file; none if `revision` does not have it.
 pub async fn read_at_revision(path: &Path, revision: &str) -> Result<Vec<PolicyFile>, String> {
     let path = path.canonicalize().map_err(|why| why.to_string())?;
-    let only_file = path.file_name().filter(|_| !path.is_dir());
+    let only_file = if path.is_dir() { None } else { path.file_name() };
     let folder = only_file.and(path.parent()).unwrap_or(&path);
     let commit = format!("{revision}^{{commit}}");
     let id = ask(folder, &["rev-parse", "--verify", "--quiet", "--end-of-options", &commit]).await;

@@ -31,9 +31,13 @@ fn passed_over(folder: &Path) -> Vec<Diagnostic> {
     let mut left = ignored_files::LOOKED_INTO;
     let mut found = Vec::new();
     let mut folders = vec![folder.to_owned()];
-    while let Some(one) = folders.pop() {
-        let mut paths: Vec<PathBuf> =
-            fs::read_dir(&one).into_iter().flatten().flatten().map(|entry| entry.path()).collect();
+    while let Some(current) = folders.pop() {
+        let mut paths: Vec<PathBuf> = fs::read_dir(&current)
+            .into_iter()
+            .flatten()
+            .flatten()
+            .map(|entry| entry.path())
+            .collect();
         paths.sort();
         for path in paths {
             let Ok(below) = path.strip_prefix(folder) else { continue };

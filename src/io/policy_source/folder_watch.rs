@@ -42,8 +42,8 @@ struct InotifyWatch {
 impl FolderWatch {
     /// `path` is a folder, or a file in one.
     pub fn new(path: &Path) -> FolderWatch {
-        let file = fs::metadata(path).is_ok_and(|found| found.is_file());
-        let folder = path.parent().filter(|_| file).unwrap_or(path);
+        let is_file = fs::metadata(path).is_ok_and(|found| found.is_file());
+        let folder = if is_file { path.parent().unwrap_or(path) } else { path };
         FolderWatch { folder: folder.to_owned(), heard: None }
     }
 

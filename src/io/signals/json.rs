@@ -46,8 +46,11 @@ pub(super) fn parse(body: &str, levels: usize) -> Result<Value, String> {
 
 /// The text of the first `levels` of valid JSON; `None` if it would take too much memory.
 fn upper_levels(json: &str, levels: usize) -> Option<Vec<u8>> {
-    let (mut kept, mut tree_bytes, mut depth) = (Vec::new(), 0, 0);
-    let (mut in_string, mut is_escaped) = (false, false);
+    let mut kept = Vec::new();
+    let mut tree_bytes = 0;
+    let mut depth = 0;
+    let mut in_string = false;
+    let mut is_escaped = false;
     for byte in json.bytes() {
         let mut level = depth;
         let mut cost = 1;
@@ -62,7 +65,10 @@ fn upper_levels(json: &str, levels: usize) -> Option<Vec<u8>> {
                     cost = if byte == b'{' { OBJECT_BYTES } else { 2 * ITEM_BYTES };
                 }
             }
-            b'}' | b']' => (depth, level) = (depth - 1, depth - 1),
+            b'}' | b']' => {
+                depth -= 1;
+                level = depth;
+            }
             b',' | b':' => cost = ITEM_BYTES,
             _ => {}
         }

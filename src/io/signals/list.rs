@@ -44,21 +44,25 @@ impl ListFormat {
     pub(super) fn periods(&self, answers: &[Value]) -> Result<Vec<Period>, String> {
         let mut entries = Entries::new();
         let mut found = false;
-        for (answer, at) in answers.iter().flat_map(|one| self.at.iter().map(move |at| (one, at))) {
-            let Some(list) = answer.pointer(at).filter(|list| !list.is_null()) else { continue };
-            found = true;
-            for (key, row) in self.rows(list, at)? {
-                self.enter(key, &row, &mut entries)?;
+        for answer in answers {
+            for at in &self.at {
+                let Some(list) = answer.pointer(at).filter(|list| !list.is_null()) else {
+                    continue;
+                };
+                found = true;
+                for (key, row) in self.rows(list, at)? {
+                    self.enter(key, &row, &mut entries)?;
+                }
             }
+        }
+        if !found {
+            return Err(format!("there is nothing at `{}` in the answer", self.at.join("`, `")));
         }
         let periods = in_order(&entries);
-        match (found, periods.is_empty()) {
-            (false, _) => {
-                Err(format!("there is nothing at `{}` in the answer", self.at.join("`, `")))
-            }
-            (true, true) => Err("the list in the answer is empty".into()),
-            (true, false) => Ok(periods),
+        if periods.is_empty() {
+            return Err("the list in the answer is empty".into());
         }
+        Ok(periods)
     }
 
     /// Each entry as one value, with its key if it has one.
@@ -106,7 +110,8 @@ impl ListFormat {
             return Err(format!("the entry of {from} does not end after its start"));
         }
         let value = number(self.value.as_deref().map_or(Ok(row), field)?)?;
-        let value = value.map(|value| rounded(value * self.factor)).filter(|it| it.is_finite());
+        let value =
+            value.map(|value| rounded(value * self.factor)).filter(|value| value.is_finite());
         let known = entries.entry(from).or_insert((until, value));
         if known.1.is_none() {
             *known = (until, value);

@@ -51,7 +51,7 @@ fn value(line: &str, ups: &str, variable: &str) -> Result<String, String> {
 /// Judges the flags as `upsmon` does: a forced shutdown counts whatever else is set, and a UPS that
 /// discharges its battery to calibrate it, or is bypassed, has the mains.
 fn status(flags: &str) -> Result<String, String> {
-    let has = |flag: &str| flags.split(' ').any(|one| one == flag);
+    let has = |flag: &str| flags.split(' ').any(|word| word == flag);
     if has("FSD") || has("OB") && !has("CAL") {
         Ok(BATTERY.into())
     } else if has("OL") || has("CAL") || has("BYPASS") {

@@ -87,7 +87,8 @@ impl KnockListener {
         let last: RefCell<BTreeMap<Mac, (String, Duration)>> = RefCell::default();
         let hear = |bytes: &[u8], from: &dyn Fn() -> String| {
             let Some(mac) = target_mac(bytes).filter(|mac| waited_for(*mac)) else { return };
-            let (now, from) = (clock.now(), from());
+            let now = clock.now();
+            let from = from();
             let before = last.borrow_mut().insert(mac, (from.clone(), now.monotonic));
             if before.is_none_or(|(who, at)| who != from || now.monotonic >= at + BURST) {
                 let from_here = is_here(&from);
@@ -151,7 +152,7 @@ fn frames() -> io::Result<UdpSocket> {
 fn target_mac(bytes: &[u8]) -> Option<Mac> {
     let magic = |bytes: &&[u8]| {
         let (first, addresses) = bytes.split_at(6);
-        first == [0xff; 6] && addresses.chunks(6).all(|one| one == &addresses[..6])
+        first == [0xff; 6] && addresses.chunks(6).all(|address| address == &addresses[..6])
     };
     let found = bytes.windows(6 + 16 * 6).find(magic)?;
     Some(Mac(found[6..12].try_into().ok()?))
@@ -159,11 +160,12 @@ fn target_mac(bytes: &[u8]) -> Option<Mac> {
 
 /// Whether an IP or MAC address belongs to this machine.
 fn is_here(from: &str) -> bool {
-    let mut own = getifaddrs().into_iter().flatten().filter_map(|interface| interface.address);
-    own.any(|address| {
+    let mut addresses =
+        getifaddrs().into_iter().flatten().filter_map(|interface| interface.address);
+    addresses.any(|address| {
         let ip = address.as_sockaddr_in().map(|ip| ip.ip().to_string());
         let card = address.as_link_addr().and_then(|link| link.addr());
-        ip.or(card.map(|card| Mac(card).to_string())).is_some_and(|own| own == from)
+        ip.or(card.map(|card| Mac(card).to_string())).is_some_and(|text| text == from)
     })
 }
 

@@ -214,7 +214,7 @@ pub fn backup_jobs(body: &[u8]) -> Result<Vec<BackupEntry>, String> {
     }
     // Entries that are not numbers match no guest.
     let guests = |list: &str| -> BTreeSet<Vmid> {
-        listed(Some(list)).filter_map(|one| one.parse().ok().map(Vmid)).collect()
+        listed(Some(list)).filter_map(|id| id.parse().ok().map(Vmid)).collect()
     };
     let whose = |entry: &Entry| match (&entry.vmid, &entry.pool) {
         (Some(list), _) => BackupSelection::Only(guests(list)),
@@ -331,7 +331,7 @@ pub fn ha_resources(body: &[u8]) -> Result<Vec<HaResource>, String> {
         #[serde(default, deserialize_with = "flag")]
         failback: Option<bool>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         Ok(HaResource {
             sid: entry.sid.ok_or("a resource without an id")?,
             state: entry.state,
@@ -339,7 +339,7 @@ pub fn ha_resources(body: &[u8]) -> Result<Vec<HaResource>, String> {
             failback: entry.failback != Some(false),
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }
 
 /// The nodes that resources belong on: a rule of PVE 9 (`GET /cluster/ha/rules`) or a group of PVE
@@ -387,7 +387,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
             && entry.disable != Some(true)
             && faulty.is_none_or(serde_json::Map::is_empty)
     };
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         let unknown = match (entry.kind.as_deref(), entry.affinity.as_deref()) {
             (Some("node-affinity"), None | Some("positive" | "negative")) => None,
             (Some("node-affinity"), Some(word)) => Some(format!("affinity: {word}")),
@@ -403,7 +403,7 @@ pub fn ha_rules(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
             unknown,
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().filter(sound).map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().filter(sound).map(parse).collect()
 }
 
 pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
@@ -418,7 +418,7 @@ pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
         #[serde(default, deserialize_with = "flag")]
         nofailback: Option<bool>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         Ok(HaAffinity {
             name: entry.group.ok_or("a group without a name")?,
             resources: Vec::new(),
@@ -429,7 +429,7 @@ pub fn ha_groups(body: &[u8]) -> Result<Vec<HaAffinity>, String> {
             unknown: None,
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }
 
 /// PVE keeps lists as typed: separated by commas, semicolons or blanks.
@@ -440,11 +440,11 @@ fn listed(list: Option<&str>) -> impl Iterator<Item = &str> {
 
 /// Parses `host1:2,host2`; the default priority is 0.
 fn with_priorities(list: Option<&str>) -> Vec<(String, u32)> {
-    let one = |part: &str| match part.split_once(':') {
+    let parse = |part: &str| match part.split_once(':') {
         Some((node, priority)) => (node.to_owned(), priority.parse().unwrap_or(0)),
         None => (part.to_owned(), 0),
     };
-    listed(list).map(one).collect()
+    listed(list).map(parse).collect()
 }
 
 /// `GET /cluster/options`: `ha.shutdown_policy`, from a parsed or an unparsed option.
@@ -490,7 +490,7 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
         #[serde(default, deserialize_with = "text")]
         server: Option<String>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         let nodes = entry.nodes.filter(|nodes| !nodes.is_empty());
         Ok(StorageEntry {
             server: entry.server,
@@ -500,5 +500,5 @@ pub fn storages(body: &[u8]) -> Result<Vec<StorageEntry>, String> {
             nodes: nodes.map(|nodes| listed(Some(&nodes)).map(str::to_owned).collect()),
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }

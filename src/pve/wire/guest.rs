@@ -31,7 +31,7 @@ pub fn guests(body: &[u8]) -> Result<Vec<GuestEntry>, String> {
         #[serde(default, deserialize_with = "flag")]
         template: Option<bool>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         Ok(GuestEntry {
             vmid: vmid(entry.vmid).ok_or("a guest without a VMID")?,
             // A missing status is parsed as unknown, which counts as running.
@@ -41,7 +41,7 @@ pub fn guests(body: &[u8]) -> Result<Vec<GuestEntry>, String> {
             template: entry.template == Some(true),
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }
 
 /// `GET /nodes/{n}/{qemu|lxc}/{vmid}/config`: keys and values as written. PVE lists raw LXC lines
@@ -108,52 +108,58 @@ pub struct LocalDevice {
     pub holds: bool,
 }
 
+/// An entry of `local_disks`.
+#[derive(Deserialize)]
+struct Disk {
+    #[serde(default, deserialize_with = "text")]
+    volid: Option<String>,
+    #[serde(default, deserialize_with = "flag")]
+    shared: Option<bool>,
+    #[serde(default, deserialize_with = "flag")]
+    cdrom: Option<bool>,
+    #[serde(default, deserialize_with = "flag")]
+    is_cloudinit: Option<bool>,
+    #[serde(default, deserialize_with = "flag")]
+    is_unused: Option<bool>,
+    #[serde(default, deserialize_with = "flag")]
+    replicate: Option<bool>,
+    #[serde(default)]
+    referenced_in_snapshot: Scalar,
+    #[serde(default, deserialize_with = "number")]
+    size: Option<u64>,
+}
+
+/// An entry of `mapped-resource-info`.
+#[derive(Default, Deserialize)]
+struct Mapping {
+    #[serde(default, rename = "live-migration", deserialize_with = "flag")]
+    live: Option<bool>,
+}
+
+/// The reply that [`precondition`] reads.
+#[derive(Deserialize)]
+struct Wire {
+    #[serde(default, deserialize_with = "flag")]
+    running: Option<bool>,
+    #[serde(default, alias = "allowed-nodes")]
+    allowed_nodes: Option<Vec<String>>,
+    #[serde(default, alias = "not-allowed-nodes")]
+    not_allowed_nodes: Option<BTreeMap<String, serde_json::Value>>,
+    #[serde(default)]
+    local_disks: Option<Vec<Disk>>,
+    #[serde(default)]
+    local_resources: Option<Vec<String>>,
+    #[serde(default, rename = "mapped-resources")]
+    mapped: Option<Vec<String>>,
+    #[serde(default, rename = "mapped-resource-info")]
+    mapping: Option<BTreeMap<String, Mapping>>,
+    #[serde(default, rename = "dependent-ha-resources")]
+    dependents: Option<Vec<String>>,
+    #[serde(default, rename = "has-dbus-vmstate", deserialize_with = "flag")]
+    hands_connections_over: Option<bool>,
+}
+
 pub fn precondition(body: &[u8]) -> Result<Precondition, String> {
-    #[derive(Deserialize)]
-    struct Disk {
-        #[serde(default, deserialize_with = "text")]
-        volid: Option<String>,
-        #[serde(default, deserialize_with = "flag")]
-        shared: Option<bool>,
-        #[serde(default, deserialize_with = "flag")]
-        cdrom: Option<bool>,
-        #[serde(default, deserialize_with = "flag")]
-        is_cloudinit: Option<bool>,
-        #[serde(default, deserialize_with = "flag")]
-        is_unused: Option<bool>,
-        #[serde(default, deserialize_with = "flag")]
-        replicate: Option<bool>,
-        #[serde(default)]
-        referenced_in_snapshot: Scalar,
-        #[serde(default, deserialize_with = "number")]
-        size: Option<u64>,
-    }
-    #[derive(Default, Deserialize)]
-    struct Mapping {
-        #[serde(default, rename = "live-migration", deserialize_with = "flag")]
-        live: Option<bool>,
-    }
-    #[derive(Deserialize)]
-    struct Wire {
-        #[serde(default, deserialize_with = "flag")]
-        running: Option<bool>,
-        #[serde(default, alias = "allowed-nodes")]
-        allowed_nodes: Option<Vec<String>>,
-        #[serde(default, alias = "not-allowed-nodes")]
-        not_allowed_nodes: Option<BTreeMap<String, serde_json::Value>>,
-        #[serde(default)]
-        local_disks: Option<Vec<Disk>>,
-        #[serde(default)]
-        local_resources: Option<Vec<String>>,
-        #[serde(default, rename = "mapped-resources")]
-        mapped: Option<Vec<String>>,
-        #[serde(default, rename = "mapped-resource-info")]
-        mapping: Option<BTreeMap<String, Mapping>>,
-        #[serde(default, rename = "dependent-ha-resources")]
-        dependents: Option<Vec<String>>,
-        #[serde(default, rename = "has-dbus-vmstate", deserialize_with = "flag")]
-        hands_connections_over: Option<bool>,
-    }
     let wire = data::<Wire>(body)?;
     let mapped = wire.mapped.unwrap_or_default();
     let mapping = wire.mapping.unwrap_or_default();
@@ -200,14 +206,15 @@ fn why_barred(why: &serde_json::Value) -> Option<String> {
     let fields = why.as_object().filter(|fields| !fields.is_empty())?;
     let words = |key: &str| -> Vec<String> {
         let list = fields.get(key).and_then(|list| list.as_array()).cloned().unwrap_or_default();
-        let word = |one: &serde_json::Value| match one {
+        let word = |value: &serde_json::Value| match value {
             serde_json::Value::String(text) => Some(text.clone()),
             // `{"sid": "vm:101", "cause": "resource-affinity"}`; for `node-affinity`, `sid` is the
             // guest itself.
             serde_json::Value::Object(entry) => {
                 let by_node =
                     entry.get("cause").and_then(|why| why.as_str()) == Some("node-affinity");
-                let sid = entry.get("sid").and_then(|sid| sid.as_str()).filter(|_| !by_node);
+                let sid =
+                    if by_node { None } else { entry.get("sid").and_then(|sid| sid.as_str()) };
                 Some(sid.unwrap_or_default().to_owned())
             }
             _ => None,
@@ -259,7 +266,7 @@ pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
         #[serde(default, deserialize_with = "text")]
         error: Option<String>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         Ok(Replication {
             guest: vmid(entry.guest).ok_or("a replication job without a guest")?,
             target: entry.target.ok_or("a replication job without a target")?,
@@ -269,5 +276,5 @@ pub fn replications(body: &[u8]) -> Result<Vec<Replication>, String> {
             error: entry.error.filter(|text| !text.is_empty()),
         })
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }

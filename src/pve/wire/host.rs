@@ -97,12 +97,12 @@ pub fn ceph_monitors(body: &[u8]) -> Result<Vec<(String, String)>, String> {
         #[serde(default, deserialize_with = "text")]
         host: Option<String>,
     }
-    let one = |entry: Entry| {
+    let parse = |entry: Entry| {
         let name = entry.name.ok_or("a Ceph monitor without a name")?;
         // PVE names a monitor after its host.
         Ok((name.clone(), entry.host.unwrap_or(name)))
     };
-    data::<Vec<Entry>>(body)?.into_iter().map(one).collect()
+    data::<Vec<Entry>>(body)?.into_iter().map(parse).collect()
 }
 
 /// A manager or a metadata server of Ceph.
@@ -124,7 +124,8 @@ pub fn ceph_daemons(body: &[u8]) -> Result<Vec<CephDaemon>, String> {
         state: Option<String>,
     }
     let entries = data::<Vec<Entry>>(body)?.into_iter();
-    let running = entries.filter(|it| !matches!(it.state.as_deref(), Some("stopped" | "unknown")));
+    let running =
+        entries.filter(|entry| !matches!(entry.state.as_deref(), Some("stopped" | "unknown")));
     let daemons = running.map(|entry| {
         let name = entry.name.ok_or("a daemon of Ceph without a name")?;
         Ok(CephDaemon { node: entry.host.unwrap_or_else(|| name.clone()), name })

@@ -80,7 +80,8 @@ impl<'de> Deserialize<'de> for Resources {
                 f.write_str("a sequence")
             }
             fn visit_seq<A: SeqAccess<'de>>(self, mut seq: A) -> Result<Resources, A::Error> {
-                let (mut seen, mut tags) = (Resources::default(), BTreeMap::new());
+                let mut seen = Resources::default();
+                let mut tags = BTreeMap::new();
                 while let Some(entry) = seq.next_element()? {
                     seen.take(entry, &mut tags).map_err(de::Error::custom)?;
                 }

@@ -45,7 +45,7 @@ impl<'a> TaskWire<'a> {
             Some(token) if !user.contains('!') => format!("{user}!{token}"),
             Some(_) | None => user.into_owned(),
         };
-        let ended_at = self.endtime.filter(|_| ended.is_some());
+        let ended_at = if ended.is_some() { self.endtime } else { None };
         let ended = ended.map(Cow::into_owned);
         Ok(TaskEntry { upid, user, id: self.id.unwrap_or_default(), ended, ended_at })
     }
@@ -54,12 +54,12 @@ impl<'a> TaskWire<'a> {
 /// `GET /cluster/tasks` and `GET /nodes/{n}/tasks`: running tasks have no `endtime`, or the status
 /// `RUNNING`.
 pub fn tasks(body: &[u8]) -> Result<Vec<TaskEntry>, String> {
-    let one = |task: TaskWire| {
+    let parse = |task: TaskWire| {
         let running = task.status.as_deref() == Some("RUNNING") || task.endtime.is_none();
         let ended = (!running).then(|| task.status.clone().unwrap_or_default());
         task.entry(ended)
     };
-    data::<Vec<TaskWire>>(body)?.into_iter().map(one).collect()
+    data::<Vec<TaskWire>>(body)?.into_iter().map(parse).collect()
 }
 
 /// `GET /nodes/{n}/tasks/{upid}/status`.
@@ -100,7 +100,7 @@ pub fn task_log(body: &[u8]) -> Result<(Vec<String>, usize), String> {
         Lines::One(line) => vec![line],
     };
     let lines: Vec<String> = lines.into_iter().filter_map(|line| line.t).collect();
-    let total = serde_json::from_slice::<Total>(body).ok().and_then(|one| one.total);
+    let total = serde_json::from_slice::<Total>(body).ok().and_then(|reply| reply.total);
     let total = total.and_then(|total| usize::try_from(total).ok()).unwrap_or(lines.len());
     Ok((lines, total))
 }

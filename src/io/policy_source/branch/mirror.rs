@@ -228,7 +228,7 @@ impl Mirror<'_> {
     /// Deletes partial downloads of a cancelled fetch, which git cannot use.
     fn forget_halves(&self) {
         let packs = fs::read_dir(self.folder.join("objects/pack")).into_iter().flatten().flatten();
-        for half in packs.filter(|one| one.file_name().to_string_lossy().starts_with("tmp_")) {
+        for half in packs.filter(|entry| entry.file_name().to_string_lossy().starts_with("tmp_")) {
             let _ = fs::remove_file(half.path());
         }
     }

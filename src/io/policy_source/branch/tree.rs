@@ -79,7 +79,7 @@ impl Mirror<'_> {
         let (folders, mut files): (Vec<TreeEntry>, Vec<TreeEntry>) =
             others.into_iter().partition(|leaf| leaf.kind == "tree");
         for folder in
-            folders.iter().filter(|one| !one.name.starts_with('.')).take(FOLDERS_LOOKED_INTO)
+            folders.iter().filter(|folder| !folder.name.starts_with('.')).take(FOLDERS_LOOKED_INTO)
         {
             let leaves = self.list(&["ls-tree", "-z", "--long", "--full-tree", &folder.id]).await?;
             let deeper = |leaf: TreeEntry| TreeEntry {
@@ -145,8 +145,13 @@ struct TreeEntry {
 
 impl TreeEntry {
     fn folder(id: String) -> TreeEntry {
-        let (mode, kind) = ("040000".to_owned(), "tree".to_owned());
-        TreeEntry { mode, kind, id, bytes: None, name: String::new() }
+        TreeEntry {
+            mode: "040000".to_owned(),
+            kind: "tree".to_owned(),
+            id,
+            bytes: None,
+            name: String::new(),
+        }
     }
 
     /// `100644 blob 4b825d…    1234<tab>policies/homelab.yaml`
@@ -154,7 +159,9 @@ impl TreeEntry {
         let entry = String::from_utf8_lossy(entry);
         let (facts, name) = entry.split_once('\t')?;
         let mut facts = facts.split_ascii_whitespace().map(str::to_owned);
-        let (mode, kind, id) = (facts.next()?, facts.next()?, facts.next()?);
+        let mode = facts.next()?;
+        let kind = facts.next()?;
+        let id = facts.next()?;
         let bytes = facts.next().and_then(|bytes| bytes.parse().ok());
         Some(TreeEntry { mode, kind, id, bytes, name: name.to_owned() })
     }
