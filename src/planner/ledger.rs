@@ -2,8 +2,8 @@
 //!
 //! The journal on disk is a sequence of entries. The ledger is their fold, and `spot` remembers
 //! nothing else, so that "since", "already reported" and the last start or stop of every host and
-//! guest survive a restart. An entry is a fact in the past tense with its own time. `reasons::news`
-//! judges what happened and makes the entries.
+//! guest survive a restart. An entry is a fact in the past tense with its own time. `detect` judges
+//! what happened and makes the entries.
 //!
 //! **Does not know:** that a disk exists, what time it is, what the policies say.
 
@@ -22,6 +22,7 @@ mod effect;
 mod ended_wakes;
 mod energy;
 mod entry;
+mod entry_builders;
 mod evictions;
 mod failure;
 mod going_off;
@@ -93,7 +94,7 @@ pub use pause::{Pause, PausedBy};
 pub use plugs::{CutPlug, CutPlugs};
 use serde::{Deserialize, Serialize};
 use spot_messages::{BlockCode, Text};
-use spot_model::operation::{Operation, OperationId, RequestId};
+use spot_model::operation::{InFlight, Operation, OperationId, RequestId};
 use spot_model::request::{Move, Request};
 use spot_model::{CowArc, HostName, Hours, Vmid};
 pub use undo_log::{Replaced, UndoLog};
@@ -274,40 +275,41 @@ mod pairs {
     }
 }
 
-/// The records of a host and of a guest that were never seen.
-static NEVER_SEEN: LazyLock<(HostRecord, GuestRecord)> = LazyLock::new(Default::default);
+static NEVER_SEEN_HOST: LazyLock<HostRecord> = LazyLock::new(HostRecord::default);
+static NEVER_SEEN_GUEST: LazyLock<GuestRecord> = LazyLock::new(GuestRecord::default);
 
 impl Ledger {
     /// What is remembered of a host; an empty record for one that was never seen.
     pub fn host(&self, host: &HostName) -> &HostRecord {
-        self.hosts.get(host).unwrap_or(&NEVER_SEEN.0)
+        self.hosts.get(host).unwrap_or(&NEVER_SEEN_HOST)
     }
 
     /// What is remembered of a guest; an empty record for one that was never seen.
     pub fn guest(&self, guest: Vmid) -> &GuestRecord {
-        self.guests.get(&guest).unwrap_or(&NEVER_SEEN.1)
+        self.guests.get(&guest).unwrap_or(&NEVER_SEEN_GUEST)
     }
 
     /// When a guest last left each host because `spot` migrated or stopped it.
     pub fn last_left(&self) -> BTreeMap<HostName, Timestamp> {
-        let mut last: BTreeMap<HostName, Timestamp> = BTreeMap::new();
+        let mut last_left: BTreeMap<HostName, Timestamp> = BTreeMap::new();
         for record in self.guests.values() {
             let moved = record.placed.as_ref().map(|placed| (&placed.from, placed.at));
-            let parked = record.stopped().map(|(last, _)| (&last.host, last.at));
-            for (host, at) in moved.into_iter().chain(parked) {
-                last.entry(host.clone()).and_modify(|known| *known = at.max(*known)).or_insert(at);
+            let stopped = record.stopped().map(|(stop, _)| (&stop.host, stop.at));
+            for (host, at) in moved.into_iter().chain(stopped) {
+                let latest = last_left.entry(host.clone()).or_insert(at);
+                *latest = at.max(*latest);
             }
         }
-        last
+        last_left
     }
 
     /// Hosts that a person has drained.
     pub fn drained(&self) -> impl Iterator<Item = &HostName> {
-        self.hosts.iter().filter_map(|(host, record)| record.drained().map(|_| host))
+        self.hosts.iter().filter(|(_, record)| record.drained().is_some()).map(|(host, _)| host)
     }
 
     pub fn frozen(&self) -> impl Iterator<Item = &HostName> {
-        self.hosts.iter().filter_map(|(host, record)| record.frozen().map(|_| host))
+        self.hosts.iter().filter(|(_, record)| record.frozen().is_some()).map(|(host, _)| host)
     }
 
     /// The open operation with this purpose.
@@ -327,7 +329,9 @@ impl Ledger {
 
     /// Every lease with its host, whether or not it still counts.
     pub fn leases(&self) -> impl Iterator<Item = (&HostName, &Lease)> {
-        self.hosts.iter().flat_map(|(host, it)| it.leases.iter().map(move |lease| (host, lease)))
+        self.hosts
+            .iter()
+            .flat_map(|(host, record)| record.leases.iter().map(move |lease| (host, lease)))
     }
 
     pub fn door_lease(&self, door: &str) -> Option<(&HostName, &Lease)> {
@@ -343,20 +347,20 @@ impl Ledger {
     /// Otherwise the time since then measures its absence.
     pub fn is_watched_since(&self, since: Timestamp) -> bool {
         const NEGLIGIBLE_ABSENCE: Duration = Duration::from_mins(1);
-        let quick =
+        let was_quick_restart =
             |started| self.noted_before.is_some_and(|last| started <= last + NEGLIGIBLE_ABSENCE);
-        self.started.is_none_or(|started| started <= since || quick(started))
+        self.started.is_none_or(|started| started <= since || was_quick_restart(started))
     }
 
     /// Since when the cluster has been reported as not seen.
     pub fn unseen_since(&self) -> Option<Timestamp> {
         let unseen = self.blocked.iter().find(|(key, _)| key.code == BlockCode::Unseen);
-        unseen.map(|(_, standing)| standing.since)
+        unseen.map(|(_, block)| block.since)
     }
 
     /// The refusals of the safety check that have not been lifted.
     pub fn refused(&self) -> impl Iterator<Item = &BlockKey> {
-        self.blocked.iter().filter(|(_, standing)| standing.refused).map(|(key, _)| key)
+        self.blocked.iter().filter(|(_, block)| block.refused).map(|(key, _)| key)
     }
 
     /// What last happened to a guest since its host came up. `spot` moves a stopped guest only to
@@ -366,32 +370,31 @@ impl Ledger {
         let moved = record.placed.as_ref().map(|placed| placed.at);
         let last = record.last.as_ref()?;
         let host = self.host(&last.host);
-        Some(last).filter(|last| Some(last.at) >= host.came_up.max(host.booted).max(moved))
+        let counts_from = host.came_up.max(host.booted).max(moved);
+        (Some(last.at) >= counts_from).then_some(last)
     }
 
     /// Every request in flight, including those of ended operations.
-    pub fn in_flight(
-        &self,
-    ) -> impl Iterator<Item = (&Operation, RequestId, &spot_model::operation::InFlight)> {
+    pub fn in_flight(&self) -> impl Iterator<Item = (&Operation, RequestId, &InFlight)> {
         self.operations.values().flat_map(|operation| {
-            operation.in_flight.iter().map(move |(id, asked)| (operation, *id, asked))
+            operation.in_flight.iter().map(move |(id, sent)| (operation, *id, sent))
         })
     }
 
     /// Every request in flight, without the operation that it belongs to.
     pub fn requested(&self) -> impl Iterator<Item = &Request> {
-        self.in_flight().map(|(_, _, asked)| &asked.request)
+        self.in_flight().map(|(_, _, sent)| &sent.request)
     }
 
     /// Votes as far as known for planning; the gate does not use them. With `hopeful`, the QDevice
     /// counts as voting, whatever was last seen of it.
     pub fn vote_count(&self, members: &BTreeSet<HostName>, hopeful: bool) -> Option<VoteCount> {
         let (_, votes) = self.votes.as_ref()?;
-        let (device, cast) = self.device.map_or((0, false), |(_, votes, cast)| (votes, cast));
-        let expected = votes.values().sum::<u32>() + device;
-        let held: u32 =
+        let (device_votes, cast) = self.device.map_or((0, false), |(_, votes, cast)| (votes, cast));
+        let expected = votes.values().sum::<u32>() + device_votes;
+        let member_votes: u32 =
             votes.iter().filter(|(host, _)| members.contains(*host)).map(|(_, votes)| votes).sum();
-        let present = held + if cast || hopeful { device } else { 0 };
+        let present = member_votes + if cast || hopeful { device_votes } else { 0 };
         Some(VoteCount { expected, present, needed: expected / 2 + 1 })
     }
 

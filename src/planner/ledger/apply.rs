@@ -6,7 +6,7 @@
 use jiff::Timestamp;
 use spot_messages::BlockCode;
 use spot_model::operation::{Operation, OperationEvent, OperationId, OperationStage, OutOfOrder};
-use spot_model::request::{Migration, Move, Request, RequestResult};
+use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{HostName, Hours, Vmid};
 
 use super::effect::Effect;
@@ -14,7 +14,7 @@ use super::entry::{Entry, StopCause};
 use super::failure::AttemptKind;
 use super::guest::{GuestRecord, GuestState, Home, RunOrigin, StopRequest};
 use super::host::HostRecord;
-use super::learned::{LastMigration, keep};
+use super::learned::{LastMigration, keep_sample};
 use super::lease::{Lease, LeaseOrigin};
 use super::off_times::RECENT;
 use super::{BlockKey, BlockRecord, Ledger, PolicyRecord, QUICK_RESTART, RunningBackup};
@@ -35,8 +35,19 @@ impl Ledger {
         entry: &Entry,
         effects: &[Effect],
     ) -> Result<(), OutOfOrder> {
-        let last = self.noted_at.replace(at);
+        let previous_entry_at = self.noted_at.replace(at);
         self.last_command = self.last_command.max(entry.command());
+        self.apply_to_parts(at, entry);
+        self.apply_entry(at, entry, previous_entry_at)?;
+        for effect in effects {
+            self.apply_effect(at, effect.clone());
+        }
+        self.count_off_time(at);
+        Ok(())
+    }
+
+    /// Passes an entry to the parts of the ledger that pick their entries themselves.
+    fn apply_to_parts(&mut self, at: Timestamp, entry: &Entry) {
         self.claims.apply(entry);
         self.in_use.apply(at, entry);
         self.door_clients.apply(at, entry);
@@ -44,34 +55,35 @@ impl Ledger {
         self.uses.apply(at, entry);
         self.cut_plugs.apply(entry);
         self.evictions.apply(at, entry);
-        if let Entry::LeaseOrPause { guest: Some(guest), origin, .. } = entry
-            && origin.asked()
-            && self.guest(*guest).stop_request.is_some()
-        {
-            self.guest_mut(*guest).stop_request = None;
-        }
         if let Entry::GuestMoved { guest, from: source, .. }
         | Entry::GuestStopped { guest, host: source, .. } = entry
             && self.draining(source)
         {
             self.evictions.evicted(at, *guest, source);
         }
+    }
+
+    /// The table of what each entry changes by itself.
+    fn apply_entry(
+        &mut self,
+        at: Timestamp,
+        entry: &Entry,
+        previous_entry_at: Option<Timestamp>,
+    ) -> Result<(), OutOfOrder> {
         match entry {
             Entry::Started { term, alive, .. } => {
-                self.crashes = self.recent_crashes(at) + u32::from(self.watched);
-                self.started = Some(at);
-                self.term = (*term).max(self.term);
-                self.backups.unwatched();
-                self.hosts.values_mut().for_each(|record| record.hooks.running = None);
-                self.interrupt_off_time(last.max(*alive));
-                if last.max(*alive).is_some_and(|alive| alive + QUICK_RESTART < at) {
-                    self.back_from_absence = Some(at);
-                }
-                self.watched = true;
+                self.service_started(at, *term, previous_entry_at.max(*alive))
             }
             Entry::Stopped => self.watched = false,
-            Entry::LeaseOrPause { host, .. }
-            | Entry::LeaseEnded { host, .. }
+            Entry::LeaseOrPause { host, guest, origin, .. } => {
+                if let Some(guest) = guest
+                    && origin.asked()
+                {
+                    self.cancel_stop_request(*guest);
+                }
+                self.host_mut(host).apply(at, entry);
+            }
+            Entry::LeaseEnded { host, .. }
             | Entry::LeaseExtended { host, .. }
             | Entry::RebootExpected { host, .. }
             | Entry::RebootNoLongerExpected { host }
@@ -111,32 +123,19 @@ impl Ledger {
             | Entry::HookEnded { host, .. }
             | Entry::HooksDue { host, .. }
             | Entry::PowerOffDeclined { host, .. } => self.host_mut(host).apply(at, entry),
-            Entry::PlugRestored { host, way } => {
-                self.host_mut(host).plug_restored = Some(at);
-                let attempts = self.operations.values_mut().filter_map(|it| it.ways.last_mut());
-                for tried in attempts.filter(|tried| tried.way == *way) {
-                    tried.accepted_at.get_or_insert(at);
-                }
-            }
+            Entry::PlugRestored { host, way } => self.plug_restored(at, host, way),
             // `door_clients` applies these.
             Entry::DoorCalled { .. }
             | Entry::DoorUnanswered { .. }
             | Entry::DoorReconnecting { .. } => {}
             Entry::LinkMade { link } => self.links.made(at, link),
             Entry::LinkUsed { digest, .. } => self.links.used(digest),
-            Entry::DoorQuiet { door, .. } => {
-                let its = |lease: &Lease| lease.origin == LeaseOrigin::Door && lease.by == *door;
-                self.hosts.values_mut().for_each(|record| record.leases.retain(|one| !its(one)));
-            }
-            // Nothing to do here: `conditions` applies the first entry, and the effects of the
-            // second apply it.
-            Entry::ConditionChanged { .. } | Entry::GuestLeftPaused { .. } => {}
-            Entry::HoursChosen { hours } => {
-                let other =
-                    |one: &Hours| (&one.policy, one.window) != (&hours.policy, hours.window);
-                self.hours.retain(|one| other(one) && at < one.until + RECENT);
-                self.hours.push(hours.clone());
-            }
+            Entry::DoorQuiet { door, .. } => self.end_door_leases(door),
+            // `conditions` applies this.
+            Entry::ConditionChanged { .. } => {}
+            // Only its effects change the ledger.
+            Entry::GuestLeftPaused { .. } => {}
+            Entry::HoursChosen { hours } => self.replace_hours(at, hours),
             Entry::TestWakeRequested { host, by } => {
                 self.test_wakes.insert(host.clone(), at);
                 self.host_mut(host).tested_by = Some(by.clone());
@@ -147,12 +146,12 @@ impl Ledger {
             }
             Entry::PowerWasOut { until, .. } => self.power_back = Some(*until),
             Entry::GuestMoved { guest, from, to, .. } => {
-                let record = self.moved(*guest, to);
+                let record = self.guest_moved(*guest, to);
                 record.placed = Some(LastMigration { from: from.clone(), to: to.clone(), at });
                 record.failures.remove(&AttemptKind::Guest);
             }
             Entry::GuestMovedAway { guest, to, .. } => {
-                let record = self.moved(*guest, to);
+                let record = self.guest_moved(*guest, to);
                 record.home = Some(Home { host: to.clone(), since: Some(at) });
                 record.placed = None;
                 record.harms.remove(to);
@@ -173,7 +172,7 @@ impl Ledger {
                 let record = self.guest_mut(*guest);
                 record.kind = Some(*kind);
                 let what = GuestState::Stopped { how: *how, beside: beside.clone() };
-                record.happened(at, host, what);
+                record.set_state(at, host, what);
                 record.not_moved.clone_from(not_moved);
                 if *stays_off {
                     record.run_origin = Some(RunOrigin::EndedRequest);
@@ -187,15 +186,7 @@ impl Ledger {
             }
             Entry::GuestNameDecided { guest, means } => self.guest_mut(*guest).name_means = *means,
             Entry::GuestRunning { guest, host, by_others, .. } => {
-                let record = self.guest_mut(*guest);
-                record.started_manually = *by_others;
-                let known = record.last.as_ref().map(|last| last.host.clone());
-                if let Some(host) = host.clone().or(known) {
-                    record.home.get_or_insert(Home { host: host.clone(), since: None });
-                    record.happened(at, &host, GuestState::Runs);
-                    // A move of the stopped guest is harmless if it starts there after all.
-                    record.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
-                }
+                self.guest_mut(*guest).started(at, host.as_ref(), *by_others);
             }
             // `uses` applies these.
             Entry::UseChanged { .. }
@@ -203,41 +194,25 @@ impl Ledger {
             | Entry::SleepPostponed { .. }
             | Entry::PostponementEnded { .. } => {}
             Entry::GuestInUse { guest, .. } => {
-                self.guest_mut(*guest).brought_up.iter_mut().for_each(|it| it.used = true);
+                if let Some(brought_up) = &mut self.guest_mut(*guest).brought_up {
+                    brought_up.used = true;
+                }
             }
             Entry::GuestStartFailed { guest, host, .. } => {
-                let record = self.guest_mut(*guest);
-                let beside = match record.last.take().map(|last| last.what) {
-                    Some(GuestState::Stopped { beside, .. }) => beside,
-                    Some(GuestState::Runs | GuestState::Off | GuestState::OffAfterRequest)
-                    | None => Default::default(),
-                };
-                record.happened(at, host, GuestState::Stopped { how: StopCause::WithHost, beside });
+                self.guest_mut(*guest).start_at_boot_failed(at, host);
             }
             Entry::GuestLeftAlone { guest, .. } => {
                 let record = self.guest_mut(*guest);
                 if let Some(host) = record.last.as_ref().map(|last| last.host.clone()) {
-                    record.happened(at, &host, GuestState::Off);
+                    record.set_state(at, &host, GuestState::Off);
                 }
             }
             Entry::GuestStopRequested { guest, by, returns, .. } => {
-                let record = self.guest_mut(*guest);
-                record.stop_request =
-                    Some(StopRequest { by: by.clone(), since: at, returns: *returns });
-                record.brought_up = None;
-                record.failures.remove(&AttemptKind::Guest);
-                record.failures.remove(&AttemptKind::Stop);
+                let request = StopRequest { by: by.clone(), since: at, returns: *returns };
+                self.guest_mut(*guest).stop_requested(request);
                 self.forget_replaced_leases(*guest);
             }
-            Entry::GuestGone { guest } => {
-                self.guests.remove(guest);
-                let is_for_another = |lease: &Lease| lease.guest != Some(*guest);
-                for record in self.hosts.values_mut() {
-                    record.leases.retain(is_for_another);
-                    record.bookings.retain(is_for_another);
-                }
-                self.forget_replaced_leases(*guest);
-            }
+            Entry::GuestGone { guest } => self.forget_guest(*guest),
             Entry::GuestKnown { guest, name, memory_bytes } => {
                 let record = self.guest_mut(*guest);
                 record.name = name.clone();
@@ -245,12 +220,15 @@ impl Ledger {
             }
             Entry::GuestCards { guest, macs, addresses } => {
                 let record = self.guest_mut(*guest);
-                (record.macs, record.addresses) = (macs.clone(), addresses.clone());
+                record.macs = macs.clone();
+                record.addresses = addresses.clone();
             }
             Entry::InventorySeen { inventory, .. } => {
                 self.inventory = Some(inventory.clone());
                 // The host may have been a cluster of one until now.
-                (self.votes, self.device, self.config_version) = (None, None, None);
+                self.votes = None;
+                self.device = None;
+                self.config_version = None;
             }
             Entry::ConfigVersion { version } => {
                 // The age of a version is unknown when it is first seen, so it counts as changed
@@ -262,7 +240,8 @@ impl Ledger {
             }
             Entry::VotesSeen { version, votes } => self.votes = Some((*version, votes.clone())),
             Entry::DeviceSeen { version, votes, cast, plain_majority } => {
-                if matches!(self.device, Some((_, _, true))) && !cast && *votes > 0 {
+                let was_casting = self.device.is_some_and(|(_, _, cast)| cast);
+                if was_casting && !cast && *votes > 0 {
                     self.device_failed = Some(at);
                 }
                 self.device = Some((*version, *votes, *cast));
@@ -273,10 +252,13 @@ impl Ledger {
                     self.hosts.get(host).filter(|record| record.member)?.since
                 });
             }
-            Entry::BackupJobs { jobs } => self.backups.listed(at, jobs),
+            Entry::BackupJobs { jobs } => self.backups.update_jobs(at, jobs),
             Entry::BackupBegan { host, upid, started, storages } => {
-                let (host, storages) = (host.clone(), storages.clone());
-                let backup = RunningBackup { host, started: *started, storages };
+                let backup = RunningBackup {
+                    host: host.clone(),
+                    started: *started,
+                    storages: storages.clone(),
+                };
                 self.backups.running.insert(upid.clone(), backup);
             }
             Entry::BackupJudged { job, result } => {
@@ -286,45 +268,39 @@ impl Ledger {
             Entry::ClockCorrected { correction } => self.correct_times(*correction),
             Entry::ClockStepped { trusted_until, .. } => {
                 self.clock_stepped = trusted_until.or(Some(at));
-                self.interrupt_off_time(last);
+                self.interrupt_off_time(previous_entry_at);
             }
             Entry::EnergyCounted { month, used } => {
-                used.iter().for_each(|(host, used)| self.host_mut(host).energy.add(month, used));
+                for (host, energy) in used {
+                    self.host_mut(host).energy.add(month, energy);
+                }
             }
             // Only the history reads it.
             Entry::OnFor { .. } => {}
             Entry::ClockSettled => self.clock_stepped = None,
             Entry::OtherInstanceSeen { upid, what } => {
-                self.tasks.learn(at, upid);
+                self.tasks.remember(at, upid);
                 self.other_instance = Some((at, what.clone()));
             }
             Entry::Begun { id, purpose, .. } => {
                 self.last_operation = self.last_operation.max(*id);
                 self.operations.insert(*id, Operation::begun(*id, purpose.clone(), at));
             }
-            Entry::Progress { id, event } => self.progress(at, *id, event)?,
+            Entry::Progress { id, event } => self.advance_operation(at, *id, event)?,
             Entry::Blocked { code, host, guest, sentence, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
                 self.note_blocked(at, key, sentence);
             }
             Entry::BlockLifted { code, host, guest, .. } => {
                 let key = BlockKey { code: code.clone(), host: host.clone(), guest: *guest };
-                if let Some(standing) =
-                    self.blocked.remove(&key).filter(|_| *code == BlockCode::Unseen)
-                {
-                    self.was_unseen = Some((standing.since, at));
-                    // A host that is still ready was on all along, so no wake of it has failed.
-                    for record in self.hosts.values_mut().filter(|record| record.ready.is_some()) {
-                        record.failures.remove(&AttemptKind::Wake);
-                    }
-                }
+                self.lift_block(at, &key);
             }
             // A refusal has an entry of its own, but is recorded like any other block until it is
             // lifted.
             Entry::Refused { request, clause, sentence, advice } => {
-                let standing =
-                    self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
-                (standing.refused, standing.advice) = (true, advice.clone());
+                let block = self.note_blocked(at, BlockKey::of(clause.clone(), request), sentence);
+                block.refused = true;
+                block.advice = advice.clone();
             }
             Entry::PolicyApplied { commit, author, subject, committed, changes, .. } => {
                 self.policy = Some(commit.clone());
@@ -351,17 +327,16 @@ impl Ledger {
             | Entry::GuestStartedLate { .. }
             | Entry::GuestUnlisted { .. } => {}
         }
-        effects.iter().for_each(|effect| self.apply(at, effect.clone()));
-        self.count_off_time(at);
         Ok(())
     }
 
-    fn apply(&mut self, at: Timestamp, effect: Effect) {
+    fn apply_effect(&mut self, at: Timestamp, effect: Effect) {
         match effect {
             Effect::Off(host, off) => self.host_mut(&host).went_off(off),
-            Effect::CameUp(host, came, woken) => {
+            Effect::CameUp(host, came_up, woken) => {
                 let record = self.host_mut(&host);
-                (record.came_up, record.woken) = (Some(came), woken);
+                record.came_up = Some(came_up);
+                record.woken = woken;
             }
             Effect::Pause(..) => {}
             Effect::Leases(host, leases) => {
@@ -373,18 +348,20 @@ impl Ledger {
                 self.host_mut(&host).config_version_at_leave = version;
             }
             Effect::LinkSpeed(host, pace) => self.host_mut(&host).link_pace = Some(pace),
-            Effect::Late(host, by) => keep(&mut self.host_mut(&host).estimate_errors, by),
-            Effect::WentDown(host, at, guests) => {
+            Effect::Late(host, seconds) => {
+                keep_sample(&mut self.host_mut(&host).estimate_errors, seconds)
+            }
+            Effect::WentDown(host, went_down_at, guests) => {
                 for guest in &guests {
                     let mut beside = guests.clone();
                     beside.remove(guest);
                     let what = GuestState::Stopped { how: StopCause::WithHost, beside };
-                    self.guest_mut(*guest).happened(at, &host, what);
+                    self.guest_mut(*guest).set_state(went_down_at, &host, what);
                 }
             }
-            Effect::BroughtUp(guest, brought) => self.guest_mut(guest).brought_up = brought,
-            Effect::StartedOnRequest(guest, is_so) => {
-                self.guest_mut(guest).started_on_request = is_so
+            Effect::BroughtUp(guest, brought_up) => self.guest_mut(guest).brought_up = brought_up,
+            Effect::StartedOnRequest(guest, on_request) => {
+                self.guest_mut(guest).started_on_request = on_request
             }
             Effect::RunOrigin(guest, origin) => self.guest_mut(guest).run_origin = origin,
             Effect::OffAfterRequest(guest) => self.guest_mut(guest).end_requested_run(),
@@ -399,9 +376,69 @@ impl Ledger {
             }
             Effect::Succeeded(guest, tried) => drop(self.guest_mut(guest).failures.remove(&tried)),
             Effect::MovedUnharmed(guest, to) => drop(self.guest_mut(guest).harms.remove(&to)),
-            Effect::Begun(job, due) => self.backups.begun(&job, due),
+            Effect::Begun(job, due) => self.backups.mark_begun(&job, due),
             Effect::Watched(until) => self.noted_before = until,
         }
+    }
+
+    /// `last_alive` is the last sign of life of the previous service.
+    fn service_started(&mut self, at: Timestamp, term: u64, last_alive: Option<Timestamp>) {
+        let previous_run_crashed = self.watched;
+        self.crashes = self.recent_crashes(at) + u32::from(previous_run_crashed);
+        self.started = Some(at);
+        self.term = term.max(self.term);
+        self.backups.stop_watching();
+        for record in self.hosts.values_mut() {
+            record.hooks.running = None;
+        }
+        self.interrupt_off_time(last_alive);
+        if last_alive.is_some_and(|alive| alive + QUICK_RESTART < at) {
+            self.back_from_absence = Some(at);
+        }
+        self.watched = true;
+    }
+
+    fn plug_restored(&mut self, at: Timestamp, host: &HostName, way: &str) {
+        self.host_mut(host).plug_restored = Some(at);
+        for operation in self.operations.values_mut() {
+            if let Some(attempt) = operation.ways.last_mut()
+                && attempt.way == way
+            {
+                attempt.accepted_at.get_or_insert(at);
+            }
+        }
+    }
+
+    fn end_door_leases(&mut self, door: &str) {
+        for record in self.hosts.values_mut() {
+            record.leases.retain(|lease| lease.origin != LeaseOrigin::Door || lease.by != door);
+        }
+    }
+
+    /// The `chosen` hours replace those of the same window. Hours that are long past are dropped.
+    fn replace_hours(&mut self, at: Timestamp, chosen: &Hours) {
+        self.hours.retain(|earlier| {
+            let is_same_window = earlier.policy == chosen.policy && earlier.window == chosen.window;
+            !is_same_window && at < earlier.until + RECENT
+        });
+        self.hours.push(chosen.clone());
+    }
+
+    fn cancel_stop_request(&mut self, guest: Vmid) {
+        // `guest_mut` would create a record for a guest that was never seen.
+        if self.guest(guest).stop_request.is_some() {
+            self.guest_mut(guest).stop_request = None;
+        }
+    }
+
+    fn forget_guest(&mut self, guest: Vmid) {
+        self.guests.remove(&guest);
+        let is_for_another = |lease: &Lease| lease.guest != Some(guest);
+        for record in self.hosts.values_mut() {
+            record.leases.retain(is_for_another);
+            record.bookings.retain(is_for_another);
+        }
+        self.forget_replaced_leases(guest);
     }
 
     /// No undo brings back a lease for a guest that was deleted, or stopped on request.
@@ -411,9 +448,10 @@ impl Ledger {
         }
     }
 
-    fn moved(&mut self, guest: Vmid, to: &HostName) -> &mut GuestRecord {
+    fn guest_moved(&mut self, guest: Vmid, to: &HostName) -> &mut GuestRecord {
         let record = self.guest_mut(guest);
-        (record.not_moved, record.fenced_host) = (None, None);
+        record.not_moved = None;
+        record.fenced_host = None;
         if let Some(last) = &mut record.last {
             last.host = to.clone();
         }
@@ -421,13 +459,25 @@ impl Ledger {
     }
 
     fn note_blocked(&mut self, at: Timestamp, key: BlockKey, sentence: &str) -> &mut BlockRecord {
-        let standing =
+        let block =
             self.blocked.entry(key).or_insert(BlockRecord { since: at, ..BlockRecord::default() });
-        (standing.reported_at, standing.sentence) = (at, sentence.into());
-        standing
+        block.reported_at = at;
+        block.sentence = sentence.into();
+        block
     }
 
-    fn progress(
+    fn lift_block(&mut self, at: Timestamp, key: &BlockKey) {
+        let Some(block) = self.blocked.remove(key) else { return };
+        if key.code == BlockCode::Unseen {
+            self.was_unseen = Some((block.since, at));
+            // A host that is still ready was on all along, so no wake of it has failed.
+            for record in self.hosts.values_mut().filter(|record| record.ready.is_some()) {
+                record.failures.remove(&AttemptKind::Wake);
+            }
+        }
+    }
+
+    fn advance_operation(
         &mut self,
         at: Timestamp,
         id: OperationId,
@@ -443,7 +493,7 @@ impl Ledger {
             }
             OperationEvent::Answered { request_id, answer: RequestResult::Sent { .. } } => {
                 if let Some(Request::Wake { host, .. }) =
-                    before.in_flight.get(request_id).map(|asked| &asked.request)
+                    before.in_flight.get(request_id).map(|sent| &sent.request)
                 {
                     self.host_mut(host).last_wake_packet = Some(at);
                 }

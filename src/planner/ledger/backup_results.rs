@@ -68,7 +68,7 @@ impl JobResult {
     }
 
     fn has(&self, result: &HostResult) -> bool {
-        self.hosts.values().any(|one| one == result)
+        self.hosts.values().any(|host_result| host_result == result)
     }
 
     pub(super) fn summary(&self) -> String {

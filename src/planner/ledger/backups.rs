@@ -23,7 +23,7 @@ const LATE_AT_MOST: Duration = Duration::from_secs(10 * 60);
 /// own guests with its own scheduler.
 pub(crate) const ALL_BEGUN_WITHIN: Duration = Duration::from_secs(3 * 60);
 /// A running backup is matched by its start time; the longest take a day or two.
-const KEPT: Duration = Duration::from_secs(3 * 24 * 3600);
+const SLOTS_KEPT_FOR: Duration = Duration::from_secs(3 * 24 * 3600);
 /// More than any cluster announces in that time; the oldest are dropped first.
 const SLOTS_AT_MOST: usize = 2_000;
 
@@ -69,40 +69,30 @@ impl BackupSlot {
         self.at <= now || last_due.get(&self.job) == Some(&self.at)
     }
 
+    /// Whether a backup that `started` on `host` may be this run.
     fn fits(&self, host: &HostName, started: Timestamp) -> bool {
-        let here = self.node.as_ref().is_none_or(|node| node == host);
-        here && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
+        let is_for_host = self.node.as_ref().is_none_or(|node| node == host);
+        is_for_host && self.at <= started + CLOCK_SKEW && started <= self.at + LATE_AT_MOST
     }
 }
 
 impl Backups {
     /// The service restarted, so nothing was observed in between.
-    pub(super) fn unwatched(&mut self) {
+    pub(super) fn stop_watching(&mut self) {
         self.watched = None;
     }
 
     /// Takes PVE's job list, as read at `now`.
-    pub(super) fn listed(&mut self, now: Timestamp, jobs: &[BackupJob]) {
+    pub(super) fn update_jobs(&mut self, now: Timestamp, jobs: &[BackupJob]) {
         self.watched.get_or_insert(now);
         for old in std::mem::replace(&mut self.jobs, jobs.to_vec()) {
             let new = jobs.iter().find(|new| new.id == old.id && new.enabled);
-            if new.is_none() {
-                self.last_due.remove(&old.id);
-                self.results.remove(&old.id);
-            }
-            let Some(due) = old.next_run else { continue };
-            match new.filter(|new| new.schedule == old.schedule) {
-                Some(new) if new.next_run != old.next_run && due <= now + CLOCK_SKEW => {
-                    self.last_due.insert(old.id, due);
-                }
-                Some(_) => {}
-                None => {
-                    self.slots.retain(|slot| slot.begun || slot.job != old.id || slot.at != due)
-                }
-            }
+            self.follow_job(now, old, new);
         }
         // A future run that is no longer announced was cancelled or postponed.
-        self.slots.retain(|slot| slot.has_fallen_due(now, &self.last_due) && slot.at + KEPT > now);
+        self.slots.retain(|slot| {
+            slot.has_fallen_due(now, &self.last_due) && slot.at + SLOTS_KEPT_FOR > now
+        });
         for job in jobs {
             let (Some(storage), Some(at)) = (&job.storage, job.next_run) else { continue };
             if !self.slots.iter().any(|slot| slot.job == job.id && slot.at == at) {
@@ -116,20 +106,41 @@ impl Backups {
             }
         }
         self.slots.sort_by_key(|slot| slot.at);
-        let many = self.slots.len().saturating_sub(SLOTS_AT_MOST);
-        self.slots.drain(..many);
+        let excess = self.slots.len().saturating_sub(SLOTS_AT_MOST);
+        self.slots.drain(..excess);
+    }
+
+    /// Compares a job with its previous listing. `new` is `None` if it was deleted or disabled.
+    fn follow_job(&mut self, now: Timestamp, old: BackupJob, new: Option<&BackupJob>) {
+        if new.is_none() {
+            self.last_due.remove(&old.id);
+            self.results.remove(&old.id);
+        }
+        let Some(due) = old.next_run else { return };
+        let Some(new) = new.filter(|new| new.schedule == old.schedule) else {
+            // The run that the old schedule has announced will not begin any more.
+            self.slots.retain(|slot| slot.begun || slot.job != old.id || slot.at != due);
+            return;
+        };
+        if new.next_run != old.next_run && due <= now + CLOCK_SKEW {
+            self.last_due.insert(old.id, due);
+        }
     }
 
     /// The runs to which a backup belongs, by job and time.
     pub fn runs_of(&self, backup: &RunningBackup) -> Vec<(String, Timestamp)> {
-        let its = |slot: &&BackupSlot| {
+        let is_its_run = |slot: &&BackupSlot| {
             backup.storages.contains(&slot.storage) && slot.fits(&backup.host, backup.started)
         };
-        self.slots.iter().filter(its).map(|slot| (slot.job.clone(), slot.at)).collect()
+        self.slots.iter().filter(is_its_run).map(|slot| (slot.job.clone(), slot.at)).collect()
     }
 
-    pub(super) fn begun(&mut self, job: &str, at: Timestamp) {
-        self.slots.iter_mut().for_each(|slot| slot.begun |= slot.job == job && slot.at == at);
+    pub(super) fn mark_begun(&mut self, job: &str, due: Timestamp) {
+        for slot in &mut self.slots {
+            if slot.job == job && slot.at == due {
+                slot.begun = true;
+            }
+        }
     }
 
     /// The storages for which a backup counts; none if no job was due.
@@ -168,8 +179,8 @@ impl Backups {
     ) -> Vec<BackupRun> {
         let job_of = |slot: &BackupSlot| self.jobs.iter().find(|job| job.id == slot.job);
         let spares = |slot: &BackupSlot| job_of(slot).map(&spared_by).unwrap_or_default();
-        let waits = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
-        let due = self.slots.iter().filter(waits).map(|slot| BackupRun {
+        let is_awaited = |slot: &&BackupSlot| !slot.begun || now < slot.at + ALL_BEGUN_WITHIN;
+        let due = self.slots.iter().filter(is_awaited).map(|slot| BackupRun {
             storage: slot.storage.clone(),
             stage: BackupStage::Due(slot.at),
             schedule: job_of(slot)
@@ -238,7 +249,7 @@ mod tests {
 
     fn watched() -> Backups {
         let mut backups = Backups::default();
-        backups.listed(at("00:00"), &[job("a", "pbs", "02:00"), job("b", "nas", "04:00")]);
+        backups.update_jobs(at("00:00"), &[job("a", "pbs", "02:00"), job("b", "nas", "04:00")]);
         backups
     }
 
@@ -263,8 +274,8 @@ mod tests {
             assert_eq!(found, storages, "{started}");
         }
         let mut anew = backups;
-        anew.unwatched();
-        anew.listed(at("03:00"), &[job("a", "pbs", "12:00"), job("b", "nas", "04:00")]);
+        anew.stop_watching();
+        anew.update_jobs(at("03:00"), &[job("a", "pbs", "12:00"), job("b", "nas", "04:00")]);
         let both: BTreeSet<String> = ["nas".to_owned(), "pbs".to_owned()].into();
         assert_eq!(anew.storages_of(&backup("02:40")), both, "it began while spot was stopped");
     }
@@ -276,7 +287,7 @@ mod tests {
         let task = backup("02:01");
         let (host, storages) = (task.host.clone(), backups.storages_of(&task));
         let running = RunningBackup { host, started: task.started, storages };
-        backups.runs_of(&running).iter().for_each(|(job, at)| backups.begun(job, *at));
+        backups.runs_of(&running).iter().for_each(|(job, at)| backups.mark_begun(job, *at));
         backups.running.insert(task.upid.clone(), running);
         // The other hosts may begin a little later.
         assert_eq!(
@@ -284,7 +295,7 @@ mod tests {
             ["pbs due 02:00", "nas due 04:00", "pbs runs 02:00"]
         );
         // PVE's list already shows tomorrow's run; the running backup is remembered.
-        backups.listed(at("02:05"), &[job("a", "pbs", "23:00"), job("b", "nas", "04:00")]);
+        backups.update_jobs(at("02:05"), &[job("a", "pbs", "23:00"), job("b", "nas", "04:00")]);
         assert_eq!(
             describe(&backups, "03:00"),
             ["nas due 04:00", "pbs due 23:00", "pbs runs 02:00"]
@@ -292,7 +303,7 @@ mod tests {
         backups.running.clear();
         assert_eq!(describe(&backups, "03:30"), ["nas due 04:00", "pbs due 23:00"]);
         // A postponed or deleted job is no longer due.
-        backups.listed(at("03:40"), &[job("a", "pbs", "22:00")]);
+        backups.update_jobs(at("03:40"), &[job("a", "pbs", "22:00")]);
         assert_eq!(describe(&backups, "03:45"), ["pbs due 22:00"]);
     }
 }

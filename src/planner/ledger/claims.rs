@@ -14,15 +14,16 @@ use serde::{Deserialize, Serialize};
 use spot_model::{HostName, Vmid};
 
 use super::entry::{Entry, LeaveCause, Wants};
+use super::lease::BY_HAND;
 
 /// By host and holder: until when the host must stay on. (`None`: until the holder ends it.)
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(transparent)]
 pub struct LeaseTally(BTreeMap<HostName, BTreeMap<String, Option<Timestamp>>>);
 
-/// The holder of a claim that is always over. It marks a host that was shut down manually.
-const SHUT: &str = "";
-/// The same, which keeps when the host booted that was switched on manually.
+/// A key that is no holder. It marks a host that was shut down manually, and its time is long past.
+const SHUT_DOWN: &str = "";
+/// Another key that is no holder. Its time is the boot of a host that was switched on manually.
 const SWITCHED_ON: &str = "\n";
 /// A boot this close to the end of an outage was not manual.
 const NEAR_AN_OUTAGE: Duration = Duration::from_secs(600);
@@ -31,15 +32,14 @@ impl LeaseTally {
     /// Whether any claim to `host` is in force at `now`, other than those that ask for one of the
     /// `suspended` guests.
     pub fn any_in_force(&self, host: &HostName, now: Timestamp, suspended: &[Vmid]) -> bool {
-        let stands = |(holder, until): (&String, &Option<Timestamp>)| {
-            let asks = |guest: &Vmid| {
-                holder.strip_suffix(&key("", Some(*guest))).is_some_and(|by| by != super::BY_HAND)
-            };
-            until.is_none_or(|until| now < until) && !suspended.iter().any(asks)
-        };
-        self.0
-            .get(host)
-            .is_some_and(|claims| !claims.contains_key(SHUT) && claims.iter().any(stands))
+        let Some(claims) = self.0.get(host) else { return false };
+        if claims.contains_key(SHUT_DOWN) {
+            return false;
+        }
+        claims.iter().any(|(key, until)| {
+            until.is_none_or(|until| now < until)
+                && !suspended.iter().any(|guest| is_request_for(key, *guest))
+        })
     }
 
     /// Follows the end of a lease that has moved with a correction of the clock.
@@ -49,87 +49,122 @@ impl LeaseTally {
         from: Option<Timestamp>,
         to: Option<Timestamp>,
     ) {
-        let ends = self.0.get_mut(host).into_iter().flat_map(BTreeMap::values_mut);
-        ends.filter(|end| **end == from).for_each(|end| *end = to);
+        let Some(claims) = self.0.get_mut(host) else { return };
+        for end in claims.values_mut().filter(|end| **end == from) {
+            *end = to;
+        }
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "no other entry concerns a claim")]
     pub(super) fn apply(&mut self, entry: &Entry) {
-        if let Entry::LeaseOrPause {
-            host,
-            wants: Wants::On,
-            by,
-            guest,
-            until,
-            restored_since,
-            ..
-        } = entry
-        {
-            let claims = self.0.entry(host.clone()).or_default();
-            // A manual shutdown has ended the holder's earlier claim.
-            let shut = claims.contains_key(SHUT) && restored_since.is_none();
-            let held = claims.entry(key(by, *guest)).or_insert(*until);
-            let longest = held.zip(*until).map(|(held, until)| held.max(until));
-            *held = if shut { *until } else { longest };
-        }
-        if let Entry::LeaseExtended { host, by, guest, until } = entry {
-            self.0.entry(host.clone()).or_default().insert(key(by, *guest), Some(*until));
-        }
-        if let Entry::HostUp { host, booted, until, .. } = entry {
-            let claims = self.0.entry(host.clone()).or_default();
-            claims.remove(SHUT);
-            if until.is_some() {
-                claims.insert(key(super::BY_HAND, None), *until);
-                claims.insert(SWITCHED_ON.to_owned(), Some(*booted));
+        match entry {
+            Entry::LeaseOrPause {
+                host,
+                wants: Wants::On,
+                by,
+                guest,
+                until,
+                restored_since,
+                ..
+            } => {
+                self.add(host, claim_key(by, *guest), *until, restored_since.is_some());
             }
-        }
-        if let Entry::LeaseEnded { host, by, guest, .. } = entry
-            && let Some(claims) = self.0.get_mut(host)
-        {
-            let ended = guest.map_or(String::new(), |guest| guest.to_string());
-            claims.retain(|holder, _| match (by, guest) {
-                (None, None) => false,
-                (Some(by), _) => *holder != key(by, *guest),
-                (None, Some(_)) => !holder.ends_with(&format!("\n{ended}")),
-            });
-        }
-        if let Entry::DoorQuiet { door, guest, .. } = entry {
-            for claims in self.0.values_mut() {
-                claims.remove(&key(door, *guest));
+            Entry::LeaseExtended { host, by, guest, until } => {
+                self.claims_mut(host).insert(claim_key(by, *guest), Some(*until));
             }
-        }
-        // When a manually started guest moves, its claim moves with it and keeps the new host on.
-        if let Entry::GuestMoved { guest, from, to, .. }
-        | Entry::GuestMovedAway { guest, from, to, .. } = entry
-            && let Some(claims) = self.0.get_mut(from)
-            && let Some(claim) = claims.remove_entry(&key(super::BY_HAND, Some(*guest)))
-        {
-            self.0.entry(to.clone()).or_default().extend([claim]);
-        }
-        if let Entry::GuestGone { guest } = entry {
-            for claims in self.0.values_mut() {
-                claims.retain(|holder, _| !holder.ends_with(&format!("\n{guest}")));
-            }
-        }
-        // A host that came up when the power returned was not switched on manually.
-        if let Entry::PowerWasOut { until, .. } = entry {
-            for claims in self.0.values_mut() {
-                let booted = claims.get(SWITCHED_ON).copied().flatten();
-                let apart = booted.map(|booted| booted.duration_since(*until).unsigned_abs());
-                if apart.is_none_or(|apart| apart <= NEAR_AN_OUTAGE) {
-                    claims.remove(&key(super::BY_HAND, None));
+            Entry::HostUp { host, booted, until, .. } => {
+                let claims = self.claims_mut(host);
+                claims.remove(SHUT_DOWN);
+                if until.is_some() {
+                    claims.insert(claim_key(BY_HAND, None), *until);
+                    claims.insert(SWITCHED_ON.to_owned(), Some(*booted));
                 }
-                claims.remove(SHUT);
             }
+            Entry::LeaseEnded { host, by, guest, .. } => self.end(host, by.as_deref(), *guest),
+            Entry::DoorQuiet { door, guest, .. } => {
+                for claims in self.0.values_mut() {
+                    claims.remove(&claim_key(door, *guest));
+                }
+            }
+            Entry::GuestMoved { guest, from, to, .. }
+            | Entry::GuestMovedAway { guest, from, to, .. } => self.follow_guest(*guest, from, to),
+            Entry::GuestGone { guest } => {
+                for claims in self.0.values_mut() {
+                    claims.retain(|key, _| holder_for_guest(key, *guest).is_none());
+                }
+            }
+            Entry::PowerWasOut { until, .. } => self.power_returned(*until),
+            // Each claim that a manual shutdown ends has an entry of its own. If a UPS shut the
+            // host down, the claims stand.
+            Entry::HostLeft { host, leaving: LeaveCause::ByOthers, .. } => {
+                self.claims_mut(host).insert(SHUT_DOWN.to_owned(), Some(Timestamp::UNIX_EPOCH));
+            }
+            _others => {}
         }
-        // Each claim that a manual shutdown ends has an entry of its own. If a UPS shut the host
-        // down, the claims stand.
-        if let Entry::HostLeft { host, leaving: LeaveCause::ByOthers, .. } = entry {
-            let over = (SHUT.to_owned(), Some(Timestamp::UNIX_EPOCH));
-            self.0.entry(host.clone()).or_default().extend([over]);
+    }
+
+    fn claims_mut(&mut self, host: &HostName) -> &mut BTreeMap<String, Option<Timestamp>> {
+        self.0.entry(host.clone()).or_default()
+    }
+
+    /// A new claim does not shorten the holder's earlier one, unless a manual shutdown has
+    /// ended that.
+    fn add(&mut self, host: &HostName, key: String, until: Option<Timestamp>, is_restored: bool) {
+        let claims = self.claims_mut(host);
+        let earlier_has_ended = claims.contains_key(SHUT_DOWN) && !is_restored;
+        let end = claims.entry(key).or_insert(until);
+        let later_end = end.zip(until).map(|(earlier, new)| earlier.max(new));
+        *end = if earlier_has_ended { until } else { later_end };
+    }
+
+    fn end(&mut self, host: &HostName, holder: Option<&str>, guest: Option<Vmid>) {
+        let Some(claims) = self.0.get_mut(host) else { return };
+        match (holder, guest) {
+            (Some(holder), _) => {
+                claims.remove(&claim_key(holder, guest));
+            }
+            (None, Some(guest)) => claims.retain(|key, _| holder_for_guest(key, guest).is_none()),
+            (None, None) => claims.clear(),
+        }
+    }
+
+    /// When a manually started guest moves, its claim moves with it and keeps the new host on.
+    fn follow_guest(&mut self, guest: Vmid, from: &HostName, to: &HostName) {
+        let key = claim_key(BY_HAND, Some(guest));
+        if let Some(claims) = self.0.get_mut(from)
+            && let Some(until) = claims.remove(&key)
+        {
+            self.claims_mut(to).insert(key, until);
+        }
+    }
+
+    /// A host that came up when the power returned was not switched on manually.
+    fn power_returned(&mut self, at: Timestamp) {
+        for claims in self.0.values_mut() {
+            let booted = claims.get(SWITCHED_ON).copied().flatten();
+            let apart = booted.map(|booted| booted.duration_since(at).unsigned_abs());
+            if apart.is_none_or(|apart| apart <= NEAR_AN_OUTAGE) {
+                claims.remove(&claim_key(BY_HAND, None));
+            }
+            claims.remove(SHUT_DOWN);
         }
     }
 }
 
-fn key(by: &str, guest: Option<Vmid>) -> String {
-    guest.map_or_else(|| by.to_owned(), |guest| format!("{by}\n{guest}"))
+/// The key of a claim is its holder, followed by a line with its guest if it has one.
+fn claim_key(holder: &str, guest: Option<Vmid>) -> String {
+    match guest {
+        Some(guest) => format!("{holder}\n{guest}"),
+        None => holder.to_owned(),
+    }
+}
+
+/// The holder of the claim with this key, if that claim is for `guest`.
+fn holder_for_guest(key: &str, guest: Vmid) -> Option<&str> {
+    key.strip_suffix(&format!("\n{guest}"))
+}
+
+/// Whether somebody has asked for `guest` with this claim. A manual start is no such request.
+fn is_request_for(key: &str, guest: Vmid) -> bool {
+    holder_for_guest(key, guest).is_some_and(|holder| holder != BY_HAND)
 }

@@ -14,7 +14,11 @@ pub struct ClockCorrection {
 impl ClockCorrection {
     /// Corrects the times of past events.
     pub fn shift<'a>(self, times: impl IntoIterator<Item = &'a mut Timestamp>) {
-        times.into_iter().filter(|at| **at > self.since).for_each(|at| *at += self.by);
+        for at in times {
+            if *at > self.since {
+                *at += self.by;
+            }
+        }
     }
 
     pub(super) fn shift_operation(self, operation: &mut Operation) {

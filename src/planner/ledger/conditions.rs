@@ -24,24 +24,24 @@ pub struct ConditionRecord {
 pub struct Conditions(BTreeMap<String, ConditionRecord>);
 
 impl Conditions {
-    /// The verdict on a condition that counts.
+    /// The record of a condition, if it counts.
     pub fn counting(&self, condition: &impl Display) -> Option<&ConditionRecord> {
-        self.0.get(&condition.to_string()).filter(|verdict| verdict.counts)
+        self.0.get(&condition.to_string()).filter(|record| record.counts)
     }
 
     /// When a condition last began or ceased to count.
     pub fn changed_at(&self, condition: &impl Display) -> Option<Timestamp> {
-        self.0.get(&condition.to_string()).map(|verdict| verdict.since)
+        self.0.get(&condition.to_string()).map(|record| record.since)
     }
 
     pub(super) fn times_mut(&mut self) -> impl Iterator<Item = &mut Timestamp> {
-        self.0.values_mut().map(|verdict| &mut verdict.since)
+        self.0.values_mut().map(|record| &mut record.since)
     }
 
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         if let Entry::ConditionChanged { condition, counts, reading } = entry {
-            let verdict = ConditionRecord { counts: *counts, since: at, reading: reading.clone() };
-            self.0.insert(condition.clone(), verdict);
+            let record = ConditionRecord { counts: *counts, since: at, reading: reading.clone() };
+            self.0.insert(condition.clone(), record);
         }
     }
 }

@@ -6,7 +6,7 @@ use jiff::Timestamp;
 
 use super::Ledger;
 
-/// Fewer may be power cuts.
+/// Crashes are reported from this number on, because fewer may have been power cuts.
 const REPORTED_FROM: u32 = 3;
 /// A run of this length ends a series of crashes.
 const STABLE_AFTER: Duration = Duration::from_hours(1);
@@ -14,7 +14,8 @@ const STABLE_AFTER: Duration = Duration::from_hours(1);
 impl Ledger {
     /// How often the service has crashed in a row, if that is worth a warning.
     pub fn repeated_crashes(&self, now: Timestamp) -> Option<u32> {
-        Some(self.recent_crashes(now)).filter(|times| *times >= REPORTED_FROM)
+        let crashes = self.recent_crashes(now);
+        (crashes >= REPORTED_FROM).then_some(crashes)
     }
 
     pub(super) fn recent_crashes(&self, now: Timestamp) -> u32 {

@@ -22,7 +22,7 @@ pub struct DeclinedPowerOff {
 }
 
 impl DeclinedPowerOff {
-    /// The first, or one more after `before`, without its cause.
+    /// The first refusal, or the next one after `before`. The caller fills in its cause.
     pub fn after(before: Option<&DeclinedPowerOff>, now: Timestamp) -> DeclinedPowerOff {
         let times = before.map_or(0, |before| before.times).saturating_add(1);
         let declined = DeclinedPowerOff { since: now, times, ..DeclinedPowerOff::default() };

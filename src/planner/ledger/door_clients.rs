@@ -66,43 +66,43 @@ impl DoorClients {
         self.0.get(holder)
     }
 
+    #[expect(clippy::wildcard_enum_match_arm, reason = "no other entry concerns these clients")]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
-        if let Entry::DoorCalled { door, caller, guest, reconnects, .. } = entry {
-            let clients = self.0.entry(door.clone()).or_default();
-            clients.opened_by = Some(*caller);
-            // Other doors see the use themselves, as requests.
-            let at_own_address = guest.filter(|_| caller.port.is_some());
-            clients.unproven_wake = at_own_address.map(|guest| (caller.client, guest));
-            let earlier = clients.reconnect_wakes.take().map_or(0, |(_, count)| count);
-            if *reconnects {
-                clients.reconnect_wakes = guest.map(|guest| (guest, earlier.saturating_add(1)));
-                clients.add_share(caller.client, at);
+        match entry {
+            Entry::DoorCalled { door, caller, guest, reconnects, .. } => {
+                self.clients_mut(door).note_call(at, *caller, *guest, *reconnects);
             }
-        }
-        if let Entry::DoorUnanswered { door, address } = entry {
-            self.0.entry(door.clone()).or_default().unanswered = *address;
-        }
-        if let Entry::DoorReconnecting { door, clients } = entry {
-            self.0.entry(door.clone()).or_default().set_reconnecting(clients, at);
-        }
-        if let Entry::DoorQuiet { door, .. } = entry
-            && let Some(clients) = self.0.get_mut(door)
-        {
-            clients.opened_by = None;
-        }
-        if let Entry::GuestInUse { guest, .. }
-        | Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } = entry
-        {
-            self.0.values_mut().for_each(|clients| clients.note_use(*guest));
-        }
-        if let Entry::GuestRunning { guest, .. } = entry {
-            for clients in self.0.values_mut().filter(|clients| clients.opened_by.is_none()) {
-                clients.reconnect_wakes.take_if(|(woken, _)| woken == guest);
+            Entry::DoorUnanswered { door, address } => self.clients_mut(door).unanswered = *address,
+            Entry::DoorReconnecting { door, clients } => {
+                self.clients_mut(door).set_reconnecting(clients, at);
             }
+            Entry::DoorQuiet { door, .. } => {
+                if let Some(clients) = self.0.get_mut(door) {
+                    clients.opened_by = None;
+                }
+            }
+            Entry::GuestInUse { guest, .. }
+            | Entry::UseChanged { guest: Some(guest), quiet_since: None, .. } => {
+                for clients in self.0.values_mut() {
+                    clients.note_use(*guest);
+                }
+            }
+            Entry::GuestRunning { guest, .. } => {
+                for clients in self.0.values_mut().filter(|clients| clients.opened_by.is_none()) {
+                    clients.reconnect_wakes.take_if(|(woken, _)| woken == guest);
+                }
+            }
+            Entry::GuestStopped { guest, .. } => {
+                for clients in self.0.values_mut() {
+                    clients.count_in_vain(*guest, at);
+                }
+            }
+            _others => {}
         }
-        if let Entry::GuestStopped { guest, .. } = entry {
-            self.0.values_mut().for_each(|clients| clients.count_in_vain(*guest, at));
-        }
+    }
+
+    fn clients_mut(&mut self, door: &str) -> &mut ClientsOfDoor {
+        self.0.entry(door.to_owned()).or_default()
     }
 }
 
@@ -112,6 +112,20 @@ impl ClientsOfDoor {
         self.shares.get(&client).is_some_and(|last| {
             now < *last + SHARE_KNOWN_FOR || self.reconnecting.contains(&client)
         })
+    }
+
+    fn note_call(&mut self, at: Timestamp, caller: Caller, guest: Option<Vmid>, reconnects: bool) {
+        self.opened_by = Some(caller);
+        // Only a door at the guest's own address needs a proof of use. Any other door sees the use
+        // itself, as further requests.
+        let is_at_own_address = caller.port.is_some();
+        self.unproven_wake =
+            if is_at_own_address { guest.map(|guest| (caller.client, guest)) } else { None };
+        let earlier_wakes = self.reconnect_wakes.take().map_or(0, |(_, count)| count);
+        if reconnects {
+            self.reconnect_wakes = guest.map(|guest| (guest, earlier_wakes.saturating_add(1)));
+            self.add_share(caller.client, at);
+        }
     }
 
     fn add_share(&mut self, client: IpAddr, at: Timestamp) {

@@ -6,7 +6,7 @@ use spot_model::operation::{Operation, OperationStage};
 
 use super::clock_correction::ClockCorrection;
 
-/// A host does not boot for as long as more wakes than these take.
+/// This many wakes last longer than any boot, so an older one cannot be its cause.
 const KEPT: usize = 3;
 
 /// The latest of them since the host went off; the newest last.

@@ -49,23 +49,20 @@ impl EnergyAmount {
 
     #[expect(clippy::cast_precision_loss, reason = "an average needs few digits")]
     fn watts(self) -> Option<f64> {
-        let long = self.milliseconds >= AVERAGE_AFTER_MILLISECONDS;
-        long.then(|| self.millijoules as f64 / self.milliseconds as f64)
+        let is_long_enough = self.milliseconds >= AVERAGE_AFTER_MILLISECONDS;
+        is_long_enough.then(|| self.millijoules as f64 / self.milliseconds as f64)
     }
 }
 
 impl EnergyUse {
     pub fn add(&mut self, more: &EnergyUse) {
-        let sum = |one: Option<i64>, other: Option<i64>| {
-            one.into_iter().chain(other).reduce(i64::saturating_add)
-        };
         self.on.add(more.on);
         self.off.add(more.off);
         self.between.add(more.between);
         self.estimated.add(more.estimated);
         self.saved.add(more.saved);
-        self.cost = sum(self.cost, more.cost);
-        self.saved_cost = sum(self.saved_cost, more.saved_cost);
+        self.cost = add_costs(self.cost, more.cost);
+        self.saved_cost = add_costs(self.saved_cost, more.saved_cost);
     }
 
     /// Measured and estimated together.
@@ -75,6 +72,14 @@ impl EnergyUse {
         all.add(self.between);
         all.add(self.estimated);
         all
+    }
+}
+
+/// The sum of the costs that are known.
+fn add_costs(cost: Option<i64>, more: Option<i64>) -> Option<i64> {
+    match (cost, more) {
+        (Some(cost), Some(more)) => Some(cost.saturating_add(more)),
+        (known, None) | (None, known) => known,
     }
 }
 
@@ -112,7 +117,9 @@ impl MonthlyEnergy {
 
     fn recent_use(&self) -> EnergyUse {
         let mut sum = EnergyUse::default();
-        self.0.values().rev().take(AVERAGE_MONTHS).for_each(|used| sum.add(used));
+        for used in self.0.values().rev().take(AVERAGE_MONTHS) {
+            sum.add(used);
+        }
         sum
     }
 }

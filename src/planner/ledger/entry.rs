@@ -58,7 +58,7 @@ pub enum LeaveCause {
     /// A person or another program shut it down, as its tasks show.
     #[serde(rename = "others")]
     ByOthers,
-    /// The same while a UPS on battery rests the host: nobody meant it to be off.
+    /// It was shut down while a UPS on battery called for that, so nobody meant it to be off.
     OnBattery,
     /// It was off before the first look.
     BeforeFirstLook,
@@ -604,7 +604,7 @@ pub enum Entry {
     #[serde(rename = "guest_back")]
     GuestRunning {
         guest: Vmid,
-        #[serde(deserialize_with = "more_than_it_runs")]
+        #[serde(deserialize_with = "without_it_runs")]
         why: String,
         /// A person or a program started it.
         #[serde(default, skip_serializing_if = "is_default")]
@@ -881,8 +881,8 @@ pub enum Entry {
     },
 }
 
-/// Older journals say `it runs`, which the sentence says anyway.
-fn more_than_it_runs<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
+/// Drops the reason `it runs` of older journals, because the sentence says that anyway.
+fn without_it_runs<'de, D: Deserializer<'de>>(from: D) -> Result<String, D::Error> {
     let why = String::deserialize(from)?;
     Ok(if why == "it runs" { String::new() } else { why })
 }

@@ -51,7 +51,8 @@ impl Evictions {
                     && !last.is_back
                     && at < last.at + SAME_SLEEP_WITHIN
                 {
-                    (last.at, last.is_back) = (at, true);
+                    last.at = at;
+                    last.is_back = true;
                     last.times_undone += 1;
                 }
             }

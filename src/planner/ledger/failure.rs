@@ -68,10 +68,10 @@ impl Failure {
     }
 
     pub fn pause(&self, tried: AttemptKind) -> Duration {
-        let row = PAUSES.iter().find(|(of, ..)| *of == tried);
-        let (_, first, by, longest) = row.expect("every try has its row");
-        let further = self.times.saturating_sub(1);
-        first.saturating_mul(by.saturating_pow(further)).min(*longest)
+        let row = PAUSES.iter().find(|(kind, ..)| *kind == tried);
+        let (_, first, factor, longest) = row.expect("every try has its row");
+        let repeats = self.times.saturating_sub(1);
+        first.saturating_mul(factor.saturating_pow(repeats)).min(*longest)
     }
 
     /// When the next try may begin.

@@ -65,12 +65,15 @@ impl Ledger {
     pub fn stopped_for_power_off(&self, host: &HostName) -> Option<Timestamp> {
         let record = self.host(host);
         let since = record.came_up.max(record.declined.as_ref().map(|declined| declined.since));
-        let down = self.guests.values().filter(|guest| guest.stopped_by_command().is_none());
-        let down = down.filter_map(GuestRecord::stopped);
-        let down = down.filter(|(last, how)| {
-            last.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
+        let stops = self
+            .guests
+            .values()
+            .filter(|guest| guest.stopped_by_command().is_none())
+            .filter_map(GuestRecord::stopped);
+        let stops_for_power_off = stops.filter(|(stop, how)| {
+            stop.host == *host && !matches!(how, StopCause::WithHost | StopCause::ByPolicy)
         });
-        down.map(|(last, _)| last.at).filter(|at| Some(*at) > since).max()
+        stops_for_power_off.map(|(stop, _)| stop.at).filter(|at| Some(*at) > since).max()
     }
 
     /// Whether the `tasks` of PVE show that `host` is shutting down, whoever asked for that.

@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use jiff::Timestamp;
 use serde::{Deserialize, Serialize};
+use spot_model::request::Migration;
 use spot_model::{GuestKind, HostName, Mac, Vmid};
 
 use super::entry::StopCause;
@@ -94,7 +95,7 @@ pub struct StopRequest {
 }
 
 impl StopRequest {
-    /// Whether a shutdown that ends `at` this time may be its work.
+    /// Whether this request may have caused a shutdown that ends `at` this time.
     pub fn explains_stop(&self, at: Timestamp) -> bool {
         at < self.expires() + LATE_STOP_WITHIN
     }
@@ -179,8 +180,10 @@ impl GuestRecord {
 
     /// The command for which it is to be shut down now. As in PVE, that is tried only once.
     pub fn pending_stop(&self, now: Timestamp) -> Option<&StopRequest> {
-        let is_open = self.runs().is_some() && !self.failures.contains_key(&AttemptKind::Guest);
-        self.stop_request.as_ref().filter(|stop| is_open && now < stop.expires())
+        if self.runs().is_none() || self.failures.contains_key(&AttemptKind::Guest) {
+            return None;
+        }
+        self.stop_request.as_ref().filter(|stop| now < stop.expires())
     }
 
     /// When it last started or stopped; `None` if it was never seen to run.
@@ -206,7 +209,7 @@ impl GuestRecord {
     /// When it was shut down manually, if that was the last thing and not before `since`.
     pub fn shut_since(&self, since: Timestamp) -> Option<Timestamp> {
         let last = self.last.as_ref().filter(|last| last.what == GuestState::Off)?;
-        Some(last.at).filter(|at| *at >= since)
+        (last.at >= since).then_some(last.at)
     }
 
     pub fn runs(&self) -> Option<&LastGuestEvent> {
@@ -220,14 +223,16 @@ impl GuestRecord {
 
     /// The run that its present one continues, if a person has only restarted it.
     pub fn continued_run(&self) -> Option<EarlierRun> {
-        let started = self.runs().filter(|_| self.started_manually)?.at;
-        self.earlier_run.filter(|_| self.is_restarted_at(started))
+        let started = self.runs()?.at;
+        if self.started_manually && self.is_restarted_at(started) { self.earlier_run } else { None }
     }
 
     /// When its present run began, and whether a person started that. Restarts do not count.
     pub fn run_began(&self) -> Option<(Timestamp, bool)> {
-        let continued = self.continued_run().map(|run| (run.began, run.started_manually));
-        continued.or(self.runs().map(|last| (last.at, self.started_manually)))
+        match self.continued_run() {
+            Some(earlier) => Some((earlier.began, earlier.started_manually)),
+            None => Some((self.runs()?.at, self.started_manually)),
+        }
     }
 
     /// Its harmful moves since it last ran, with their targets.
@@ -264,18 +269,38 @@ impl GuestRecord {
         }
     }
 
-    /// It started or stopped, so earlier failures no longer count.
-    pub(super) fn happened(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
-        // A guest whose host goes down before the shutdown that a person asked for stays off too.
-        let is_meant = what != GuestState::Runs && self.pending_stop(at).is_some();
-        let is_by_spot =
-            matches!(what, GuestState::Stopped { how, .. } if how != StopCause::WithHost);
-        let stop = self.stop_request.as_ref().filter(|stop| stop.explains_stop(at));
-        let returns = stop.is_some_and(|stop| stop.returns) && (is_meant || is_by_spot);
-        let what = if is_meant && !returns { GuestState::Off } else { what };
-        if self.runs().is_none() || (matches!(what, GuestState::Stopped { .. }) && !returns) {
-            self.stop_request = None;
-        }
+    /// It was seen to run. Entries of schema 1 name no `host`; then it is still on its last one.
+    pub(super) fn started(&mut self, at: Timestamp, host: Option<&HostName>, by_others: bool) {
+        self.started_manually = by_others;
+        let last_host = self.last.as_ref().map(|last| &last.host);
+        let Some(host) = host.or(last_host).cloned() else { return };
+        self.home.get_or_insert(Home { host: host.clone(), since: None });
+        self.set_state(at, &host, GuestState::Runs);
+        // A move of the stopped guest is harmless if it starts there after all.
+        self.harms.retain(|to, harm| *to != host || harm.how != Migration::Offline);
+    }
+
+    /// It counts as stopped with its host, so that it will be started.
+    pub(super) fn start_at_boot_failed(&mut self, at: Timestamp, host: &HostName) {
+        let beside = match self.last.take().map(|last| last.what) {
+            Some(GuestState::Stopped { beside, .. }) => beside,
+            Some(GuestState::Runs | GuestState::Off | GuestState::OffAfterRequest) | None => {
+                BTreeSet::new()
+            }
+        };
+        self.set_state(at, host, GuestState::Stopped { how: StopCause::WithHost, beside });
+    }
+
+    pub(super) fn stop_requested(&mut self, request: StopRequest) {
+        self.stop_request = Some(request);
+        self.brought_up = None;
+        self.failures.remove(&AttemptKind::Guest);
+        self.failures.remove(&AttemptKind::Stop);
+    }
+
+    /// Records a start or a stop. Earlier failures no longer count after that.
+    pub(super) fn set_state(&mut self, at: Timestamp, host: &HostName, what: GuestState) {
+        let what = self.apply_stop_request(at, what);
         if what == GuestState::Off {
             self.run_origin = None;
         }
@@ -292,5 +317,23 @@ impl GuestRecord {
         self.last = Some(LastGuestEvent { at, host: host.clone(), what });
         self.failures.remove(&AttemptKind::Guest);
         self.failures.remove(&AttemptKind::Arrival);
+    }
+
+    /// The state that a guest really gets, given a `spot down --guest` for it. Drops that request
+    /// if it no longer applies.
+    fn apply_stop_request(&mut self, at: Timestamp, state: GuestState) -> GuestState {
+        // A guest whose host goes down before the shutdown that a person asked for stays off too.
+        let is_requested_stop = state != GuestState::Runs && self.pending_stop(at).is_some();
+        let is_stop_by_spot =
+            matches!(state, GuestState::Stopped { how, .. } if how != StopCause::WithHost);
+        let request = self.stop_request.as_ref().filter(|request| request.explains_stop(at));
+        let returns = request.is_some_and(|request| request.returns)
+            && (is_requested_stop || is_stop_by_spot);
+        let state = if is_requested_stop && !returns { GuestState::Off } else { state };
+        let is_unrelated_stop = matches!(state, GuestState::Stopped { .. }) && !returns;
+        if self.runs().is_none() || is_unrelated_stop {
+            self.stop_request = None;
+        }
+        state
     }
 }

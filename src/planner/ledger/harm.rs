@@ -46,9 +46,12 @@ pub struct Circumstances {
 impl Harm {
     /// When the move may be tried again; `None` if it has done harm too often.
     pub fn retry_at(&self) -> Option<Timestamp> {
+        if self.times >= HARMS_AT_MOST {
+            return None;
+        }
         let pause =
             if self.is_of_live_state() { LIVE_RETRIED_AFTER } else { RESTART_RETRIED_AFTER };
-        self.at.checked_add(pause).ok().filter(|_| self.times < HARMS_AT_MOST)
+        self.at.checked_add(pause).ok()
     }
 
     /// Whether only the transfer of a running VM failed, so that the stopped VM may still move.
@@ -60,8 +63,8 @@ impl Harm {
 impl Circumstances {
     /// Whether a part is known to have changed.
     pub fn differ_from(&self, other: &Circumstances) -> bool {
-        fn differs<T: PartialEq>(one: Option<T>, other: Option<T>) -> bool {
-            one.zip(other).is_some_and(|(one, other)| one != other)
+        fn differs<T: PartialEq>(left: Option<T>, right: Option<T>) -> bool {
+            left.zip(right).is_some_and(|(left, right)| left != right)
         }
         differs(self.configuration, other.configuration)
             || differs(self.source_version.as_ref(), other.source_version.as_ref())

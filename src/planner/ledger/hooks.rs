@@ -43,11 +43,11 @@ impl HookRecord {
 
     /// When a failed hook of `after_on` is tried again, if it is.
     pub fn next_try(&self) -> Option<Timestamp> {
-        let failure = self.failure.as_ref().filter(|it| it.times < AFTER_ON_TRIES)?;
+        let failure = self.failure.as_ref().filter(|failure| failure.times < AFTER_ON_TRIES)?;
         Some(failure.until(AttemptKind::Drain))
     }
 
-    /// The hooks of `after_on` that are owed but no longer `named`, and then those that are.
+    /// The owed hooks of `after_on` that are no longer `named`, followed by all `named` ones.
     pub fn owed_and(&self, named: &[String]) -> Vec<String> {
         let dropped = self.owed.iter().filter(|hook| !named.contains(hook));
         dropped.chain(named).cloned().collect()
@@ -106,10 +106,13 @@ impl HookRecord {
 
     pub(super) fn became_due(&mut self, hooks: &[String]) {
         self.drop_due();
-        (self.prepared, self.due) = (None, hooks.to_vec());
+        self.prepared = None;
+        self.due = hooks.to_vec();
     }
 
     pub(super) fn drop_due(&mut self) {
-        (self.due, self.failure, self.failed) = Default::default();
+        self.due.clear();
+        self.failure = None;
+        self.failed.clear();
     }
 }

@@ -4,26 +4,29 @@
 //! its schedule is paused, and whether a person has drained or frozen it. The rest is the progress
 //! of its present boot, and facts that PVE forgets.
 
+mod drains;
+
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use jiff::Timestamp;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
-use spot_model::{CpuModel, Equipment, HookRun, HostName};
+use spot_model::{CpuModel, Equipment, HookRun, Vmid};
 
+pub use self::drains::{DrainCommand, HoldRecord, HostHold};
 use super::declined::DeclinedPowerOff;
 use super::ended_wakes::EndedWakes;
 use super::energy::MonthlyEnergy;
 use super::entry::{BootCause, Entry, LeaveCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::hooks::HookRecord;
-use super::learned::{ExpectedWake, keep};
-use super::lease::{BY_HAND, CommandNumber, CommandTag, Lease};
+use super::learned::{ExpectedWake, keep_sample};
+use super::lease::{BY_HAND, Lease};
 use super::off_booking::OffBooking;
 use super::off_times::OffTimes;
 use super::on_periods::OnPeriods;
 use super::pause::{Pause, PausedBy, one_or_many};
-use super::undo_log::{Replaced, UNDO_STEPS, UndoLog};
+use super::undo_log::UndoLog;
 use super::upkeep::UpkeepRecord;
 use super::wake_card::WakeCardRecord;
 
@@ -70,142 +73,12 @@ impl OffRecord {
     }
 }
 
-impl Lease {
-    /// The entry that grants this lease.
-    pub fn granted(self, host: &HostName) -> Entry {
-        self.entry(host, None)
-    }
-
-    /// The entry by which it stands again, with its original beginning.
-    pub fn restored(self, host: &HostName) -> Entry {
-        let since = self.since;
-        self.entry(host, Some(since))
-    }
-
-    fn entry(self, host: &HostName, restored_since: Option<Timestamp>) -> Entry {
-        Entry::LeaseOrPause {
-            host: host.clone(),
-            wants: Wants::On,
-            until: self.until,
-            because: self.because,
-            by: self.by,
-            guest: self.guest,
-            origin: self.origin,
-            alone: self.alone,
-            opens: None,
-            longer: None,
-            tag: self.tag,
-            restored_since,
-            replaces: Box::default(),
-        }
-    }
-
-    /// The entry that ends this lease; `ended_by` is set if a user other than its holder ended it.
-    pub fn ended(&self, host: &HostName, why: String, ended_by: Option<String>) -> Entry {
-        let (host, by, guest) = (host.clone(), Some(self.by.clone()), self.guest);
-        Entry::LeaseEnded { host, why, by, guest, ended_by, undone: false }
-    }
-
-    /// The entry that ends it as a booking.
-    pub fn unbooked(&self, host: &HostName, why: String) -> Entry {
-        Entry::BookingEnded {
-            host: host.clone(),
-            by: self.by.clone(),
-            from: self.since,
-            guest: self.guest,
-            why,
-        }
-    }
-
-    /// Whether the guests that wait on the host are started. Others migrate there only if it stays
-    /// on for long enough.
-    pub fn brings_guests(&self) -> bool {
-        self.origin.asked() && self.guest.is_none() && !self.alone
-    }
-}
-
-impl Pause {
-    /// The entry that begins this pause. Without an end of its own, it lasts until the next window
-    /// `opens`.
-    pub fn begun(self, host: &HostName, opens: Option<Timestamp>, replaces: Replaced) -> Entry {
-        self.entry(host, opens, None, replaces)
-    }
-
-    /// The entry by which it stands again, with its original beginning.
-    pub fn restored(self, host: &HostName) -> Entry {
-        let since = self.since;
-        self.entry(host, None, Some(since), Replaced::default())
-    }
-
-    fn entry(
-        self,
-        host: &HostName,
-        opens: Option<Timestamp>,
-        restored_since: Option<Timestamp>,
-        replaces: Replaced,
-    ) -> Entry {
-        Entry::LeaseOrPause {
-            host: host.clone(),
-            wants: Wants::Off,
-            until: self.until,
-            because: None,
-            by: self.by.into(),
-            guest: None,
-            origin: Default::default(),
-            alone: false,
-            opens,
-            longer: None,
-            tag: CommandTag { command: self.command, ..CommandTag::default() },
-            restored_since,
-            replaces: Box::new(replaces),
-        }
-    }
-}
-
-impl Entry {
-    /// A pause that no command made. It takes the place of all other pauses of `host`.
-    pub fn pause(
-        host: &HostName,
-        by: impl Into<String>,
-        until: Option<Timestamp>,
-        opens: Option<Timestamp>,
-    ) -> Entry {
-        // A pause begins when its entry is written.
-        let pause = Pause { by: by.into().into(), since: Timestamp::MIN, until, command: None };
-        pause.begun(host, opens, Replaced::default())
-    }
-}
-
 /// A lease that another person or program ended, so that its holder can be notified.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct EndedLease {
     pub at: Timestamp,
     pub by: String,
     pub ended_by: String,
-}
-
-/// A host that its owner has set aside.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct HoldRecord {
-    pub what: HostHold,
-    pub by: String,
-    pub since: Timestamp,
-}
-
-/// One `spot drain`. A host stays drained until each of them is undone, or until `spot undrain`.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct DrainCommand {
-    pub by: String,
-    pub number: CommandNumber,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "snake_case")]
-pub enum HostHold {
-    /// Its guests leave, and none enters.
-    Drained,
-    /// Left exactly as it is.
-    Frozen,
 }
 
 /// When a way was last tried, and whether it woke its host.
@@ -249,7 +122,7 @@ pub struct HostRecord {
     pub last_timed_pause: Option<Timestamp>,
     #[serde(skip_serializing_if = "UndoLog::is_empty")]
     pub undo_log: UndoLog,
-    /// Read it through [`HostRecord::drain_commands`].
+    /// The commands behind its drain. Read them through [`HostRecord::drain_commands`].
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub drains: Vec<DrainCommand>,
     /// The manual shutdown in `off` no longer keeps it off.
@@ -339,11 +212,6 @@ pub struct HostRecord {
 }
 
 impl HostRecord {
-    /// Whether `spot down` came after its drain, which alone would leave it on.
-    pub fn is_sent_off_after_drain(&self) -> bool {
-        self.down_since() > self.drained().map(|mark| mark.since)
-    }
-
     pub fn presence(&self) -> Presence {
         match (self.since, self.member, self.off) {
             (None, _, _) => Presence::Unseen,
@@ -353,7 +221,7 @@ impl HostRecord {
         }
     }
 
-    /// Whether it is still to be decided how it came up, once it is up.
+    /// Whether the cause of its boot is not decided yet. That is also so while it is off.
     pub fn undecided(&self) -> bool {
         self.off.is_some() || self.came_up.is_none()
     }
@@ -374,20 +242,27 @@ impl HostRecord {
     }
 
     pub(super) fn went_off(&mut self, off: OffRecord) {
-        self.shutdown_ended &= self.off.is_some_and(|known| known.at == off.at);
+        let is_new_shutdown = self.off.is_none_or(|known| known.at != off.at);
+        if is_new_shutdown {
+            self.shutdown_ended = false;
+        }
         self.off = Some(off);
     }
 
     /// The end of the booking that keeps it off `at` that time, and of those that follow at once.
     pub fn booked_off_until(&self, at: Timestamp) -> Option<Timestamp> {
-        let end =
-            self.off_bookings.iter().filter(|off| off.covers(at)).map(|off| off.until).max()?;
+        let end = self
+            .off_bookings
+            .iter()
+            .filter(|booking| booking.covers(at))
+            .map(|booking| booking.until)
+            .max()?;
         Some(self.booked_off_until(end).unwrap_or(end))
     }
 
     /// The `end` of a window that is open `at` that time, or the booking that cuts it short.
     pub fn end_before_booking(&self, at: Timestamp, end: Timestamp) -> Timestamp {
-        let beginnings = self.off_bookings.iter().map(|off| off.from);
+        let beginnings = self.off_bookings.iter().map(|booking| booking.from);
         beginnings.filter(|from| *from > at).fold(end, Timestamp::min)
     }
 
@@ -421,42 +296,9 @@ impl HostRecord {
         self.member && self.since <= Some(down.since)
     }
 
-    /// The entries that end those of its pauses for which `ends` is true.
-    pub fn end_pauses(
-        &self,
-        host: &HostName,
-        why: &str,
-        ends: impl Fn(&Pause) -> bool,
-    ) -> Vec<Entry> {
-        let entry = |only| Entry::ScheduleResumed { host: host.clone(), why: why.to_owned(), only };
-        let ended = Vec::from_iter(self.pauses.iter().filter(|pause| ends(pause)));
-        if !ended.is_empty() && ended.len() == self.pauses.len() {
-            return vec![entry(None)];
-        }
-        ended.into_iter().map(|pause| entry(Some(pause.by.clone()))).collect()
-    }
-
-    /// The commands behind its drain. A drain from before schema 7 counts as one.
-    pub fn drain_commands(&self) -> Vec<DrainCommand> {
-        match self.drained() {
-            Some(drain) if self.drains.is_empty() => {
-                vec![DrainCommand { by: drain.by.clone(), number: CommandNumber::at(drain.since) }]
-            }
-            Some(_) | None => self.drains.clone(),
-        }
-    }
-
     /// How often `spot` has powered it off since then.
     pub fn power_offs_since(&self, since: Timestamp) -> usize {
         self.power_offs.iter().filter(|at| **at >= since).count()
-    }
-
-    pub fn drained(&self) -> Option<&HoldRecord> {
-        self.mark.iter().chain(&self.drain_during_freeze).find(|it| it.what == HostHold::Drained)
-    }
-
-    pub fn frozen(&self) -> Option<&HoldRecord> {
-        self.mark.as_ref().filter(|mark| mark.what == HostHold::Frozen)
     }
 
     pub fn failure(&self, tried: AttemptKind) -> Option<&Failure> {
@@ -466,7 +308,10 @@ impl HostRecord {
     /// Whether it was seen to wake with the settings of this fingerprint. The policy's word that it
     /// wakes (`vouched`) counts only until a wake was tried.
     pub fn proven(&self, print: &str, vouched: bool) -> bool {
-        self.proof.as_ref().map_or(vouched && self.unproven_because.is_none(), |it| it == print)
+        match &self.proof {
+            Some(proof) => proof == print,
+            None => vouched && self.unproven_because.is_none(),
+        }
     }
 
     /// The expected boot time, on the safe side: the longest of the kept samples.
@@ -477,8 +322,8 @@ impl HostRecord {
     /// How much longer than estimated its latest wakes took; the next estimate adds this.
     pub fn late_seconds(&self) -> u64 {
         /// The number of latest estimates considered.
-        const HEEDED: usize = 5;
-        let latest = self.estimate_errors.iter().rev().take(HEEDED);
+        const ESTIMATES_CONSIDERED: usize = 5;
+        let latest = self.estimate_errors.iter().rev().take(ESTIMATES_CONSIDERED);
         latest.copied().max().map_or(0, |worst| u64::try_from(worst).unwrap_or(0))
     }
 
@@ -505,7 +350,7 @@ impl HostRecord {
     /// Applies the entries that concern this host alone.
     #[expect(
         clippy::wildcard_enum_match_arm,
-        reason = "the fold names every entry, and sends these"
+        reason = "`Ledger::write` names every entry, and passes only these on"
     )]
     pub(super) fn apply(&mut self, at: Timestamp, entry: &Entry) {
         self.note_lapsed_leases(at, entry);
@@ -513,77 +358,37 @@ impl HostRecord {
             // Up to schema 5, `spot undo` restored the pause of a manual shutdown in this way.
             Entry::LeaseOrPause { wants: Wants::Off, by, .. } if by == BY_HAND => {}
             Entry::LeaseOrPause { wants: Wants::Off, until, by, tag, restored_since, .. } => {
-                let by = PausedBy::from(by.clone());
-                // Up to schema 6, a new pause replaced that of any author.
-                let spares_others = tag.command.is_some() || restored_since.is_some();
-                self.pauses.retain(|pause| spares_others && pause.by != by);
-                let since = restored_since.unwrap_or(at);
-                self.pauses.push(Pause { by, since, until: *until, command: tag.command });
+                let pause = Pause {
+                    by: PausedBy::from(by.clone()),
+                    since: restored_since.unwrap_or(at),
+                    until: *until,
+                    command: tag.command,
+                };
+                self.add_pause(pause, restored_since.is_some());
                 self.note_command(entry);
             }
             Entry::LeaseOrPause { .. } => {
                 self.leases.extend(entry.lease(at));
                 self.note_command(entry);
             }
-            Entry::HostJoined { same_boot, .. } => {
-                (self.member, self.since) = (true, Some(at));
-                (self.answering, self.ready) = (None, None);
-                if !same_boot {
-                    self.booted = None;
-                    self.on_periods.came(at);
-                }
-            }
-            Entry::HostUp { how, booted, .. } => {
-                self.off = None;
-                self.ended_wakes.clear();
-                if *how == BootCause::Watchdog {
-                    self.reset_by_watchdog = Some(*booted);
-                }
-            }
-            Entry::HostLeft { seconds, leaving, .. } => {
-                if *leaving == LeaveCause::BySpot {
-                    keep(&mut self.power_offs, at);
-                    self.was_asked_for = !self.leases.is_empty();
-                }
-                (self.member, self.since) = (false, Some(at));
-                (self.answering, self.ready, self.expected, self.declined) = Default::default();
-                self.failures.remove(&AttemptKind::PowerOff);
-                self.hooks.drop_due();
-                self.card.host_left();
-                seconds.iter().for_each(|seconds| keep(&mut self.shutdowns, *seconds));
-            }
+            Entry::HostJoined { same_boot, .. } => self.joined(at, *same_boot),
+            Entry::HostUp { how, booted, .. } => self.boot_decided(*how, *booted),
+            Entry::HostLeft { seconds, leaving, .. } => self.left(at, *leaving, *seconds),
             Entry::LeaseEnded { by: None, guest: None, .. } => {
                 self.leases.clear();
                 self.pauses.clear();
             }
             Entry::LeaseEnded { by, guest, ended_by, .. } => {
-                let its = |lease: &Lease| {
-                    by.as_ref().is_none_or(|by| lease.by == *by) && lease.guest == *guest
-                };
-                let asked = self.leases.iter().find(|one| its(one) && one.origin.asked());
-                // A job that reboots its host need not be told that this has ended its lease.
-                let asked = asked.filter(|lease| self.rebooted_by.as_ref() != Some(&lease.by));
-                if let Some((lease, ended_by)) = asked.zip(ended_by.clone()) {
-                    self.ended.retain(|one| one.at == at);
-                    self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by });
-                }
-                self.leases.retain(|lease| !its(lease));
+                self.end_leases(at, by.as_deref(), *guest, ended_by.as_deref());
             }
-            Entry::LeaseExtended { by, guest, until, .. } => {
-                let held =
-                    self.leases.iter_mut().filter(|lease| (&lease.by, lease.guest) == (by, *guest));
-                held.for_each(|lease| lease.until = Some(*until));
-            }
+            Entry::LeaseExtended { by, guest, until, .. } => self.extend_leases(by, *guest, *until),
             Entry::OffBooked { booking, .. } => self.off_bookings.push(booking.clone()),
-            Entry::OffBookingEnded { booking, .. } => {
-                self.off_bookings.retain(|it| it != booking);
-                if booking.until <= at {
-                    self.last_booked_off = self.last_booked_off.max(Some(booking.until));
-                }
-            }
+            Entry::OffBookingEnded { booking, .. } => self.end_off_booking(at, booking),
             Entry::LeaseBooked { lease, .. } => self.bookings.push(lease.clone()),
             Entry::BookingEnded { by, from, guest, .. } => {
-                self.bookings.retain(|one| (&one.by, one.since, one.guest) != (by, *from, *guest));
+                self.bookings.retain(|booking| {
+                    booking.by != *by || booking.since != *from || booking.guest != *guest
+                });
             }
             Entry::ScheduleResumed { only, .. } if !self.pauses.is_empty() => {
                 self.resume_schedule(at, only.as_ref());
@@ -593,18 +398,12 @@ impl HostRecord {
                 self.shutdown_ended = true;
             }
             Entry::DrainRequested { by, command, .. } => self.add_drain(at, by, *command),
-            Entry::Frozen { by, keeps_drain, .. } => {
-                let freeze = HoldRecord { what: HostHold::Frozen, by: by.clone(), since: at };
-                self.set_aside(Some(freeze), self.drained().filter(|_| *keeps_drain).cloned());
-            }
+            Entry::Frozen { by, keeps_drain, .. } => self.freeze(at, by, *keeps_drain),
             Entry::RebootExpected { by, .. } => self.rebooted_by = Some(by.clone()),
             Entry::RebootNoLongerExpected { .. } => self.rebooted_by = None,
             Entry::DrainReleased { only: Some(command), .. } => self.remove_drain(*command),
-            Entry::DrainReleased { only: None, .. } => {
-                self.set_aside(self.frozen().cloned(), None);
-                self.rebooted_by = None;
-            }
-            Entry::Unfrozen { .. } => self.set_aside(None, self.drained().cloned()),
+            Entry::DrainReleased { only: None, .. } => self.end_drain(),
+            Entry::Unfrozen { .. } => self.unfreeze(),
             Entry::HostEquipped { equipment, .. } => self.equipment = equipment.clone(),
             Entry::HostProcessor { processor, .. } => self.processor = Some(processor.clone()),
             Entry::HostAnswered { uptime_seconds, processor, memory_bytes, .. } => {
@@ -618,7 +417,7 @@ impl HostRecord {
                 self.ready = Some(at);
                 self.failures.remove(&AttemptKind::Wake);
                 if let Some(seconds) = boot_seconds {
-                    keep(&mut self.boots, *seconds);
+                    keep_sample(&mut self.boots, *seconds);
                 }
             }
             Entry::StoragesMissing { storages, .. } => self.missing_storages.clone_from(storages),
@@ -636,15 +435,17 @@ impl HostRecord {
                 });
             }
             Entry::StartupMeasured { seconds, .. } => self.startup_seconds = *seconds,
-            Entry::WakeServed { .. } => self.expected.iter_mut().for_each(|it| it.served = true),
-            Entry::WakeProven { print, .. } | Entry::WakeVouched { print, .. } => {
-                self.proof = Some(print.clone());
-                self.unproven_because = None;
-                if matches!(entry, Entry::WakeProven { .. }) {
-                    self.proven_at = Some(at);
-                    self.card.host_woke();
+            Entry::WakeServed { .. } => {
+                if let Some(wake) = &mut self.expected {
+                    wake.served = true;
                 }
             }
+            Entry::WakeProven { print, .. } => {
+                self.set_proof(print);
+                self.proven_at = Some(at);
+                self.card.host_woke();
+            }
+            Entry::WakeVouched { print, .. } => self.set_proof(print),
             Entry::WakeCardSeen { card, wol, .. } => self.card.seen(card, *wol),
             Entry::HealthSeen { health, .. } => self.upkeep.update(health.clone()),
             Entry::UpkeepTried { chore, until, .. } => self.upkeep.tried(*chore, *until),
@@ -662,8 +463,9 @@ impl HostRecord {
                 self.expected = None;
             }
             Entry::HookStarted { host, hook, point, after_on } => {
-                let (host, hook, point) = (host.clone(), hook.clone(), *point);
-                self.hooks.started(HookRun { host, hook, point, since: at }, after_on);
+                let run =
+                    HookRun { host: host.clone(), hook: hook.clone(), point: *point, since: at };
+                self.hooks.started(run, after_on);
             }
             Entry::HookEnded { failure, .. } => self.hooks.ended(at, failure.as_ref()),
             Entry::HooksDue { hooks, .. } => self.hooks.became_due(hooks),
@@ -675,13 +477,105 @@ impl HostRecord {
         }
     }
 
+    fn joined(&mut self, at: Timestamp, same_boot: bool) {
+        self.set_membership(at, true);
+        if !same_boot {
+            self.booted = None;
+            self.on_periods.host_came_up(at);
+        }
+    }
+
+    fn boot_decided(&mut self, how: BootCause, booted: Timestamp) {
+        self.off = None;
+        self.ended_wakes.clear();
+        if how == BootCause::Watchdog {
+            self.reset_by_watchdog = Some(booted);
+        }
+    }
+
+    fn left(&mut self, at: Timestamp, cause: LeaveCause, shutdown_seconds: Option<u64>) {
+        if cause == LeaveCause::BySpot {
+            keep_sample(&mut self.power_offs, at);
+            self.was_asked_for = !self.leases.is_empty();
+        }
+        self.set_membership(at, false);
+        self.expected = None;
+        self.declined = None;
+        self.failures.remove(&AttemptKind::PowerOff);
+        self.hooks.drop_due();
+        self.card.host_left();
+        if let Some(seconds) = shutdown_seconds {
+            keep_sample(&mut self.shutdowns, seconds);
+        }
+    }
+
+    /// After each change of its membership, the host has to show anew that it is ready.
+    fn set_membership(&mut self, at: Timestamp, is_member: bool) {
+        self.member = is_member;
+        self.since = Some(at);
+        self.answering = None;
+        self.ready = None;
+    }
+
+    fn set_proof(&mut self, fingerprint: &str) {
+        self.proof = Some(fingerprint.to_owned());
+        self.unproven_because = None;
+    }
+
+    /// Ends the leases for `guest` that `holder` has taken, or that anybody has taken.
+    fn end_leases(
+        &mut self,
+        at: Timestamp,
+        holder: Option<&str>,
+        guest: Option<Vmid>,
+        ended_by: Option<&str>,
+    ) {
+        let ends =
+            |lease: &Lease| holder.is_none_or(|holder| lease.by == holder) && lease.guest == guest;
+        let requested = self.leases.iter().find(|lease| ends(lease) && lease.origin.asked());
+        // A job that reboots its host need not be told that this has ended its lease.
+        if let Some(ended_by) = ended_by
+            && let Some(lease) = requested
+            && self.rebooted_by.as_ref() != Some(&lease.by)
+        {
+            self.ended.retain(|earlier| earlier.at == at);
+            self.ended.push(EndedLease { at, by: lease.by.clone(), ended_by: ended_by.to_owned() });
+        }
+        self.leases.retain(|lease| !ends(lease));
+    }
+
+    fn extend_leases(&mut self, holder: &str, guest: Option<Vmid>, until: Timestamp) {
+        for lease in &mut self.leases {
+            if lease.by == holder && lease.guest == guest {
+                lease.until = Some(until);
+            }
+        }
+    }
+
+    fn end_off_booking(&mut self, at: Timestamp, ended: &OffBooking) {
+        self.off_bookings.retain(|booking| booking != ended);
+        if ended.until <= at {
+            self.last_booked_off = self.last_booked_off.max(Some(ended.until));
+        }
+    }
+
+    fn add_pause(&mut self, pause: Pause, is_restored: bool) {
+        if pause.command.is_some() || is_restored {
+            self.pauses.retain(|earlier| earlier.by != pause.by);
+        } else {
+            // No command made it, or it is from schema 6 or earlier, where a host had one pause.
+            self.pauses.clear();
+        }
+        self.pauses.push(pause);
+    }
+
     /// Remembers what the command behind a new lease or pause has replaced.
     fn note_command(&mut self, entry: &Entry) {
         let Entry::LeaseOrPause { tag, restored_since: None, replaces, .. } = entry else { return };
         let Some(command) = tag.command else { return };
-        let of_leases = self.leases.iter().filter_map(|lease| lease.tag.command);
-        let of_pauses = self.pauses.iter().filter_map(|pause| pause.command);
-        self.undo_log.note(command, replaces, of_leases.chain(of_pauses).collect());
+        let lease_commands = self.leases.iter().filter_map(|lease| lease.tag.command);
+        let pause_commands = self.pauses.iter().filter_map(|pause| pause.command);
+        self.undo_log.note(command, replaces, lease_commands.chain(pause_commands).collect());
     }
 
     fn resume_schedule(&mut self, at: Timestamp, only: Option<&PausedBy>) {
@@ -690,37 +584,6 @@ impl HostRecord {
             let ran_out = pause.until.filter(|until| *until <= at);
             self.last_timed_pause = self.last_timed_pause.max(ran_out);
         }
-    }
-
-    fn add_drain(&mut self, at: Timestamp, by: &str, command: Option<CommandNumber>) {
-        self.drains = self.drain_commands();
-        if command.is_none() || self.drained().is_none() {
-            let drain = HoldRecord { what: HostHold::Drained, by: by.to_owned(), since: at };
-            self.set_aside(self.frozen().cloned(), Some(drain));
-            self.drains.clear();
-        }
-        self.drains.extend(command.map(|number| DrainCommand { by: by.to_owned(), number }));
-        if self.drains.len() > UNDO_STEPS {
-            // The first one began the drain, and is kept.
-            self.drains.remove(1);
-        }
-    }
-
-    /// Takes back one of several commands behind the drain, which goes on.
-    fn remove_drain(&mut self, command: CommandNumber) {
-        self.drains.retain(|drain| drain.number != command);
-        if let (Some(drain), Some(first)) = (self.drained(), self.drains.first()) {
-            let drain = HoldRecord { by: first.by.clone(), ..drain.clone() };
-            self.set_aside(self.frozen().cloned(), Some(drain));
-        }
-    }
-
-    fn set_aside(&mut self, freeze: Option<HoldRecord>, drain: Option<HoldRecord>) {
-        if drain.is_none() {
-            self.drains.clear();
-        }
-        (self.mark, self.drain_during_freeze) =
-            if freeze.is_some() { (freeze, drain) } else { (drain, None) };
     }
 
     pub(super) fn failed(&mut self, at: Timestamp, tried: AttemptKind, because: Option<String>) {

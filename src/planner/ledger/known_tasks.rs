@@ -15,7 +15,7 @@ use spot_model::request::RequestResult;
 use spot_model::{CLOCK_SKEW, ObservedTask, TaskKind, TaskStarter};
 
 /// Older tasks are ignored: a journal may have been lost since.
-const CONCERNS_US: Duration = Duration::from_secs(600);
+const MAX_TASK_AGE: Duration = Duration::from_secs(600);
 /// Kept for longer than that, to allow for clock differences and late answers.
 const RETENTION: Duration = Duration::from_secs(7200);
 
@@ -30,7 +30,7 @@ pub struct KnownTasks {
 }
 
 impl KnownTasks {
-    pub(super) fn learn(&mut self, at: Timestamp, upid: &str) {
+    pub(super) fn remember(&mut self, at: Timestamp, upid: &str) {
         self.by_upid.insert(upid.to_owned(), at);
         self.by_upid.retain(|_, since| *since + RETENTION >= at);
     }
@@ -45,10 +45,10 @@ impl KnownTasks {
                 self.unclear.retain(|_, since| *since + RETENTION >= at);
             }
             OperationEvent::Answered { request_id, answer } => {
-                let asked = before.in_flight.get(request_id);
-                let guest = asked.and_then(|asked| asked.request.guest());
+                let sent = before.in_flight.get(request_id);
+                let guest = sent.and_then(|sent| sent.request.guest());
                 match answer {
-                    RequestResult::Accepted { task: Some(upid) } => self.learn(at, upid),
+                    RequestResult::Accepted { task: Some(upid) } => self.remember(at, upid),
                     RequestResult::Refused { .. } | RequestResult::Undelivered { .. } => {}
                     RequestResult::Accepted { task: None }
                     | RequestResult::Ambiguous { .. }
@@ -59,11 +59,11 @@ impl KnownTasks {
                 }
             }
             OperationEvent::Settled { request_id, .. } => {
-                let Some(asked) = before.in_flight.get(request_id) else { return };
-                let known = asked.upid().is_some() || asked.was_refused();
-                if let Some(guest) = asked.request.guest().filter(|_| !known) {
+                let Some(sent) = before.in_flight.get(request_id) else { return };
+                let is_unclear = sent.upid().is_none() && !sent.was_refused();
+                if is_unclear && let Some(guest) = sent.request.guest() {
                     self.unclear.remove(&guest.to_string());
-                    self.settled.insert(guest.to_string(), (asked.requested_at, at));
+                    self.settled.insert(guest.to_string(), (sent.requested_at, at));
                 }
                 self.settled.retain(|_, (_, until)| *until + RETENTION >= at);
             }
@@ -74,16 +74,17 @@ impl KnownTasks {
     /// Whether a request of `spot` started this task, or may have because its answer is missing.
     pub fn may_be_ours(&self, task: &ObservedTask) -> bool {
         let guest = task.guest.map(|guest| guest.to_string()).unwrap_or_default();
-        let since = |since: &Timestamp| task.started + CLOCK_SKEW >= *since;
-        let within = |(from, until): &(Timestamp, Timestamp)| since(from) && task.started <= *until;
+        let began_after = |requested: &Timestamp| task.started + CLOCK_SKEW >= *requested;
+        let began_within =
+            |(from, until): &(Timestamp, Timestamp)| began_after(from) && task.started <= *until;
         self.by_upid.contains_key(&task.upid)
-            || self.unclear.get(&guest).is_some_and(since)
-            || self.settled.get(&guest).is_some_and(within)
+            || self.unclear.get(&guest).is_some_and(began_after)
+            || self.settled.get(&guest).is_some_and(began_within)
     }
 
     /// Whether `task` began recently with the API token of `spot`, but not at its request.
     pub fn is_from_other_instance(&self, task: &ObservedTask, now: Timestamp) -> bool {
-        let of_a_kind = match task.kind {
+        let is_kind_that_spot_starts = match task.kind {
             TaskKind::Start | TaskKind::Stop | TaskKind::Hibernate | TaskKind::Migrate => true,
             TaskKind::Restart
             | TaskKind::Delete
@@ -95,8 +96,8 @@ impl KnownTasks {
             | TaskKind::Other => false,
         };
         task.starter == TaskStarter::Us
-            && of_a_kind
-            && task.started + CONCERNS_US >= now
+            && is_kind_that_spot_starts
+            && task.started + MAX_TASK_AGE >= now
             && !self.may_be_ours(task)
     }
 }

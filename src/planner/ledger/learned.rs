@@ -44,8 +44,8 @@ impl ExpectedWake {
     }
 }
 
-/// Keeps the newest samples.
-pub(super) fn keep<T>(samples: &mut VecDeque<T>, sample: T) {
+/// Adds a sample, and drops the oldest ones beyond [`SAMPLES`].
+pub(super) fn keep_sample<T>(samples: &mut VecDeque<T>, sample: T) {
     samples.push_back(sample);
     while samples.len() > SAMPLES {
         samples.pop_front();

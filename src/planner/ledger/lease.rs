@@ -20,8 +20,11 @@ impl CommandNumber {
 
     /// The number of a command that is given `now`, and after the `last` one.
     pub fn after(last: Option<CommandNumber>, now: Timestamp) -> CommandNumber {
-        let free = last.map(|CommandNumber(last)| CommandNumber(last + 1));
-        free.unwrap_or(CommandNumber::at(now)).max(CommandNumber::at(now))
+        let by_time = CommandNumber::at(now);
+        match last {
+            Some(CommandNumber(last)) => by_time.max(CommandNumber(last + 1)),
+            None => by_time,
+        }
     }
 }
 
@@ -88,6 +91,12 @@ impl Lease {
     /// The user whose job holds this lease, if a job does.
     pub fn job_user(&self) -> Option<&str> {
         self.by.rsplit_once(JOB_MARK).map(|(user, _)| user)
+    }
+
+    /// Whether the guests that wait on the host are started. Others migrate there only if it stays
+    /// on for long enough.
+    pub fn brings_guests(&self) -> bool {
+        self.origin.asked() && self.guest.is_none() && !self.alone
     }
 }
 

@@ -18,29 +18,29 @@ use spot_model::{GuestKind, HostName, Vmid};
 use super::entry::{Entry, LeaveCause, StopCause, Wants};
 use super::failure::{AttemptKind, Failure};
 use super::guest::{GuestState, Home, LastGuestEvent};
-use super::host::OffRecord;
+use super::host::{HostRecord, OffRecord};
 use super::lease::{Lease, LeaseOrigin};
 use super::{BY_HAND, PausedBy};
 use super::{BlockKey, BlockRecord, Ledger};
 
-/// How long a guest that was started manually was not interrupted.
-const AT_WORK: std::time::Duration = std::time::Duration::from_secs(24 * 3600);
+/// In schema 1, a guest that was started manually kept its host on for this long.
+const MANUAL_START_LEASE: std::time::Duration = std::time::Duration::from_secs(24 * 3600);
 
 /// The parts of an old snapshot that need conversion.
 #[derive(Deserialize)]
-struct Then {
-    hosts: BTreeMap<HostName, HostThen>,
-    guests: Vec<(Vmid, GuestThen)>,
-    leases: BTreeMap<HostName, LeaseThen>,
+struct OldSnapshot {
+    hosts: BTreeMap<HostName, OldHost>,
+    guests: Vec<(Vmid, OldGuest)>,
+    leases: BTreeMap<HostName, OldLease>,
     emptying: BTreeMap<HostName, String>,
     frozen: BTreeMap<HostName, String>,
     held: Vec<(BlockKey, String)>,
-    standing: Vec<(BlockKey, StandingThen)>,
+    standing: Vec<(BlockKey, OldBlockTimes)>,
     noted_at: Option<Timestamp>,
 }
 
 #[derive(Deserialize)]
-struct HostThen {
+struct OldHost {
     presence: String,
     left: Option<(Timestamp, LeaveCause)>,
     #[serde(default)]
@@ -55,7 +55,7 @@ struct HostThen {
 }
 
 #[derive(Deserialize)]
-struct LeaseThen {
+struct OldLease {
     wants: Wants,
     until: Option<Timestamp>,
     because: Option<String>,
@@ -65,12 +65,12 @@ struct LeaseThen {
 }
 
 #[derive(Deserialize)]
-struct GuestThen {
+struct OldGuest {
     name: Option<String>,
     memory_bytes: Option<u64>,
-    parked: Option<ParkedThen>,
-    asked: Option<AskedThen>,
-    back: Option<BackThen>,
+    parked: Option<OldStop>,
+    asked: Option<OldRequest>,
+    back: Option<OldStart>,
     placed: Option<super::learned::LastMigration>,
     home: Option<HostName>,
     started_again: Option<(HostName, Timestamp)>,
@@ -81,7 +81,7 @@ struct GuestThen {
 }
 
 #[derive(Deserialize)]
-struct ParkedThen {
+struct OldStop {
     kind: GuestKind,
     host: HostName,
     how: StopCause,
@@ -91,7 +91,7 @@ struct ParkedThen {
 }
 
 #[derive(Deserialize)]
-struct AskedThen {
+struct OldRequest {
     host: HostName,
     until: Timestamp,
     by: String,
@@ -99,13 +99,13 @@ struct AskedThen {
 }
 
 #[derive(Deserialize)]
-struct BackThen {
+struct OldStart {
     host: HostName,
     at: Timestamp,
 }
 
 #[derive(Deserialize)]
-struct StandingThen {
+struct OldBlockTimes {
     since: Timestamp,
     told: Timestamp,
 }
@@ -116,7 +116,9 @@ struct StandingThen {
 /// The first versions, which kept `power_off_asked` with each host, did not store that pause.
 pub fn read(text: &str) -> serde_json::Result<Ledger> {
     let mut ledger: Ledger = serde_json::from_str(text)?;
-    if !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":") {
+    let keeps_shutdowns_as_pauses =
+        !text.contains("\"shutdown_ended\":") && !text.contains("\"power_off_asked\":");
+    if keeps_shutdowns_as_pauses {
         for record in ledger.hosts.values_mut() {
             record.shutdown_ended = record.manual_shutdown().is_some() && record.pauses.is_empty();
             record.pauses.retain(|pause| pause.by != PausedBy::Shutdown);
@@ -128,147 +130,153 @@ pub fn read(text: &str) -> serde_json::Result<Ledger> {
 /// Converts a snapshot of schema 1.
 pub fn snapshot(text: &str) -> serde_json::Result<Ledger> {
     let mut value: Value = serde_json::from_str(text)?;
-    let then = Then::deserialize(&value)?;
+    let old = OldSnapshot::deserialize(&value)?;
     // This field kept its name but changed its meaning; all others are read as they are.
     if let Some(fields) = value.as_object_mut() {
         fields.remove("guests");
     }
     let mut ledger = Ledger::deserialize(value)?;
-    let noted = then.noted_at.unwrap_or_default();
-    for (host, old) in then.hosts {
-        let record = ledger.host_mut(&host);
-        record.member = old.presence == "awake";
-        if let Some((at, by)) = old.left.filter(|_| !record.member) {
-            record.off = Some(OffRecord { at, by, gone: None, in_order: old.shut_without_quorum });
-        }
-        let failures = [
-            (AttemptKind::Wake, old.failed_wakes, old.last_failed_wake),
-            (AttemptKind::PowerOff, 1, old.last_failed_stop),
-            (AttemptKind::Arrival, old.deaths, old.deadly),
-        ];
-        for (tried, times, at) in failures {
-            if let Some(at) = at.filter(|_| times > 0) {
-                record.failures.insert(tried, Failure { times, at, because: None, to: None });
-            }
-        }
+    let noted_at = old.noted_at.unwrap_or_default();
+    for (host, old_host) in old.hosts {
+        old_host.convert(ledger.host_mut(&host));
     }
-    let mut asked: Vec<(Timestamp, Entry)> = Vec::new();
-    for (host, by) in then.emptying {
-        asked.push((noted, Entry::DrainRequested { host, by, command: None }));
+    let mut commands: Vec<(Timestamp, Entry)> = Vec::new();
+    for (host, by) in old.emptying {
+        commands.push((noted_at, Entry::DrainRequested { host, by, command: None }));
     }
-    for (host, by) in then.frozen {
-        asked.push((noted, Entry::Frozen { host, by, keeps_drain: false }));
+    for (host, by) in old.frozen {
+        commands.push((noted_at, Entry::Frozen { host, by, keeps_drain: false }));
     }
-    for (host, old) in then.leases {
-        let LeaseThen { wants, until, because, by, granted, guest } = old;
-        let lease = match wants {
-            Wants::On => Lease { by, until, because, guest, ..Lease::default() }.granted(&host),
-            Wants::Off => Entry::pause(&host, &by, until, None),
-        };
-        asked.push((granted, lease));
+    for (host, lease) in old.leases {
+        commands.push((lease.granted, lease.into_entry(&host)));
     }
-    for (vmid, old) in then.guests {
-        asked.extend(old.convert(&mut ledger, vmid));
+    for (vmid, guest) in old.guests {
+        commands.extend(guest.convert(&mut ledger, vmid));
     }
-    for (at, entry) in asked {
-        let taken = ledger.write(at, &entry, &[]);
-        debug_assert!(taken.is_ok(), "what people asked is never out of order");
+    for (at, entry) in commands {
+        let written = ledger.write(at, &entry, &[]);
+        debug_assert!(written.is_ok(), "what people asked is never out of order");
     }
-    ledger.noted_at = then.noted_at;
-    let since: BTreeMap<BlockKey, StandingThen> = then.standing.into_iter().collect();
-    for (key, sentence) in then.held {
-        let (since, told) = since.get(&key).map_or((noted, noted), |it| (it.since, it.told));
-        ledger.blocked.insert(
-            key,
-            BlockRecord { since, reported_at: told, sentence, ..BlockRecord::default() },
-        );
+    ledger.noted_at = old.noted_at;
+    let block_times: BTreeMap<BlockKey, OldBlockTimes> = old.standing.into_iter().collect();
+    for (key, sentence) in old.held {
+        let times = block_times.get(&key);
+        let since = times.map_or(noted_at, |times| times.since);
+        let reported_at = times.map_or(noted_at, |times| times.told);
+        let block = BlockRecord { since, reported_at, sentence, ..BlockRecord::default() };
+        ledger.blocked.insert(key, block);
     }
     Ok(ledger)
 }
 
-impl GuestThen {
+impl OldHost {
+    fn convert(self, record: &mut HostRecord) {
+        record.member = self.presence == "awake";
+        if !record.member
+            && let Some((at, by)) = self.left
+        {
+            record.off = Some(OffRecord { at, by, gone: None, in_order: self.shut_without_quorum });
+        }
+        let failures = [
+            (AttemptKind::Wake, self.failed_wakes, self.last_failed_wake),
+            (AttemptKind::PowerOff, 1, self.last_failed_stop),
+            (AttemptKind::Arrival, self.deaths, self.deadly),
+        ];
+        for (tried, times, at) in failures {
+            if times > 0
+                && let Some(at) = at
+            {
+                record.failures.insert(tried, Failure { times, at, because: None, to: None });
+            }
+        }
+    }
+}
+
+impl OldLease {
+    fn into_entry(self, host: &HostName) -> Entry {
+        let OldLease { wants, until, because, by, guest, .. } = self;
+        match wants {
+            Wants::On => Lease { by, until, because, guest, ..Lease::default() }.granted(host),
+            Wants::Off => Entry::pause(host, by, until, None),
+        }
+    }
+}
+
+impl OldGuest {
     /// Fills its record, and returns the leases for it.
     fn convert(self, ledger: &mut Ledger, vmid: Vmid) -> Vec<(Timestamp, Entry)> {
         let record = ledger.guest_mut(vmid);
-        (record.name, record.memory_bytes) = (self.name, self.memory_bytes);
+        record.name = self.name;
+        record.memory_bytes = self.memory_bytes;
         record.placed = self.placed;
         record.home = self.home.map(|host| Home { host, since: None });
-        if let Some(at) = self.last_failure.filter(|_| self.failures > 0) {
-            let (times, because) = (self.failures, self.failed_because);
-            record.failures.insert(AttemptKind::Guest, Failure { times, at, because, to: None });
+        if self.failures > 0
+            && let Some(at) = self.last_failure
+        {
+            let failure =
+                Failure { times: self.failures, at, because: self.failed_because, to: None };
+            record.failures.insert(AttemptKind::Guest, failure);
         }
         record.last = match (self.parked, self.back) {
-            (Some(ParkedThen { kind, host, how, at, beside }), _) => {
+            (Some(OldStop { kind, host, how, at, beside }), _) => {
                 record.kind = Some(kind);
                 Some(LastGuestEvent { at, host, what: GuestState::Stopped { how, beside } })
             }
-            (None, Some(BackThen { host, at })) => {
+            (None, Some(OldStart { host, at })) => {
                 Some(LastGuestEvent { at, host, what: GuestState::Runs })
             }
             (None, None) => None,
         };
-        let asked = self.asked.map(|AskedThen { host, until, by, at }| {
-            (at, grant(&host, vmid, &by, Some(until), LeaseOrigin::Requested))
+        let asked = self.asked.map(|OldRequest { host, until, by, at }| {
+            (at, guest_lease(&host, vmid, &by, Some(until), LeaseOrigin::Requested))
         });
         let started = self.started_again.map(|(host, at)| {
-            (at, grant(&host, vmid, BY_HAND, Some(at + AT_WORK), LeaseOrigin::Start))
+            let until = Some(at + MANUAL_START_LEASE);
+            (at, guest_lease(&host, vmid, BY_HAND, until, LeaseOrigin::Start))
         });
         asked.into_iter().chain(started).collect()
     }
 }
 
-fn grant(
+fn guest_lease(
     host: &HostName,
     guest: Vmid,
     by: &str,
     until: Option<Timestamp>,
     origin: LeaseOrigin,
 ) -> Entry {
-    let (by, guest) = (by.to_owned(), Some(guest));
-    Lease { by, origin, until, guest, ..Lease::default() }.granted(host)
+    Lease { by: by.to_owned(), origin, until, guest: Some(guest), ..Lease::default() }.granted(host)
+}
+
+/// The entry that ends the leases of all holders for `guest`, or else all leases of `host`.
+fn leases_ended(host: &HostName, guest: Option<Vmid>, why: String) -> Entry {
+    Entry::LeaseEnded { host: host.clone(), why, by: None, guest, ended_by: None, undone: false }
 }
 
 /// Translates an entry of schema 1, given the state in `ledger`.
-#[expect(clippy::wildcard_enum_match_arm, reason = "all others say today what they said then")]
+#[expect(clippy::wildcard_enum_match_arm, reason = "all others have kept their meaning")]
 pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
     match &entry {
         // A host had one lease, and each new one replaced it.
         Entry::LeaseOrPause { host, .. } => {
-            let (host, why) = (host.clone(), "a newer lease replaced it".to_owned());
-            vec![
-                Entry::LeaseEnded {
-                    host,
-                    why,
-                    by: None,
-                    guest: None,
-                    ended_by: None,
-                    undone: false,
-                },
-                entry,
-            ]
+            let ended = leases_ended(host, None, "a newer lease replaced it".to_owned());
+            vec![ended, entry]
         }
         Entry::LeaseFollowed { guest, from, to } => {
             let leases = &ledger.host(from).leases;
             let Some(lease) = leases.iter().find(|lease| lease.guest == Some(*guest)) else {
                 return Vec::new();
             };
-            let (host, why) = (from.clone(), phrase!(CAUSES, "done/runs", guest, host = to));
-            let ended = Entry::LeaseEnded {
-                host,
-                why,
-                by: None,
-                guest: Some(*guest),
-                ended_by: None,
-                undone: false,
-            };
-            vec![ended, grant(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]
+            let why = phrase!(CAUSES, "done/runs", guest, host = to);
+            let ended = leases_ended(from, Some(*guest), why);
+            vec![ended, guest_lease(to, *guest, &lease.by, lease.until, LeaseOrigin::Requested)]
         }
         Entry::GuestAsked { guest, host, until, by, .. } => {
-            vec![grant(host, *guest, by, Some(*until), LeaseOrigin::Requested)]
+            vec![guest_lease(host, *guest, by, Some(*until), LeaseOrigin::Requested)]
         }
         Entry::GuestStartedLate { guest, host, started } => {
-            let until = started.unwrap_or(at) + AT_WORK;
-            vec![grant(host, *guest, BY_HAND, Some(until), LeaseOrigin::Start)]
+            let until = started.unwrap_or(at) + MANUAL_START_LEASE;
+            vec![guest_lease(host, *guest, BY_HAND, Some(until), LeaseOrigin::Start)]
         }
         other => vec![other.clone()],
     }
@@ -279,7 +287,8 @@ pub fn translate(ledger: &Ledger, at: Timestamp, entry: Entry) -> Vec<Entry> {
 pub fn over(mut ledger: Ledger) -> Ledger {
     for record in ledger.hosts.values_mut() {
         if record.member {
-            (record.off, record.came_up) = (None, None);
+            record.off = None;
+            record.came_up = None;
         }
         record.shutdown_ended = false;
     }

@@ -15,13 +15,13 @@ use serde::{Deserialize, Serialize};
 
 use super::{Ledger, Presence};
 
-/// A shorter gap between two times off is a restart of `spot`, and no time in which it was on.
+/// A shorter gap between two periods comes from a restart of `spot`; the host was not on in it.
 const SHORTEST_TIME_ON: Duration = Duration::from_mins(30);
 /// Single periods are kept for this long; of older ones only the sum.
 pub(super) const RECENT: Duration = Duration::from_secs(7 * 24 * 3600);
 /// With a `min_on` of 15 minutes, a host cannot be off more often than this in a week. Beyond it,
 /// the oldest periods drop out of the week's figure, but not out of the total.
-const STRETCHES: usize = 672;
+const PERIODS_AT_MOST: usize = 672;
 
 /// The time one host was off.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -43,22 +43,22 @@ impl OffTimes {
         self.seconds + self.since.map_or(0, |since| seconds_between(since, now))
     }
 
-    /// Seconds off within `stretch` before `now`; `stretch` is at most [`RECENT`].
-    pub fn seconds_within(&self, stretch: Duration, now: Timestamp) -> u64 {
-        let begin = now.checked_sub(stretch).unwrap_or(Timestamp::MIN);
+    /// Seconds off within `span` before `now`; `span` is at most [`RECENT`].
+    pub fn seconds_within(&self, span: Duration, now: Timestamp) -> u64 {
+        let begin = now.checked_sub(span).unwrap_or(Timestamp::MIN);
         let open = self.since.map(|since| (since, now));
-        let stretches = self.recent.iter().copied().chain(open);
-        stretches.map(|(from, to)| seconds_between(from.max(begin), to.min(now))).sum()
+        let periods = self.recent.iter().copied().chain(open);
+        periods.map(|(from, to)| seconds_between(from.max(begin), to.min(now))).sum()
     }
 
     /// When it came on again, as far back as single periods are kept. A host that is off on both
     /// sides of a short gap did not come on: `spot` was restarted.
     pub fn ends(&self) -> impl Iterator<Item = Timestamp> {
-        let begins = self.recent.iter().map(|(from, _)| *from).chain(self.since).skip(1);
-        let next = begins.map(Some).chain([None]);
-        let ends = self.recent.iter().map(|(_, to)| *to).zip(next);
-        ends.filter(|(to, next)| next.is_none_or(|next| *to + SHORTEST_TIME_ON <= next))
-            .map(|(to, _)| to)
+        self.recent.iter().enumerate().filter_map(|(index, &(_, end))| {
+            let next_begins = self.recent.get(index + 1).map(|(from, _)| *from).or(self.since);
+            let came_on = next_begins.is_none_or(|next| end + SHORTEST_TIME_ON <= next);
+            came_on.then_some(end)
+        })
     }
 
     fn count(&mut self, at: Timestamp, off: bool) {
@@ -74,7 +74,8 @@ impl OffTimes {
         self.seconds += seconds_between(since, at);
         self.recent.push_back((since, at));
         let old = at.checked_sub(RECENT).unwrap_or(Timestamp::MIN);
-        while self.recent.front().is_some_and(|(_, to)| *to < old) || self.recent.len() > STRETCHES
+        while self.recent.front().is_some_and(|(_, to)| *to < old)
+            || self.recent.len() > PERIODS_AT_MOST
         {
             self.recent.pop_front();
         }
@@ -84,17 +85,17 @@ impl OffTimes {
 impl Ledger {
     /// Begins and ends periods according to the entry just applied.
     pub(super) fn count_off_time(&mut self, at: Timestamp) {
-        let seen = self.watched && self.unseen_since().is_none();
+        let is_cluster_seen = self.watched && self.unseen_since().is_none();
         for record in self.hosts.values_mut() {
             let presence = record.presence();
-            let off = match presence {
-                Presence::Off => seen,
+            let is_seen_off = match presence {
+                Presence::Off => is_cluster_seen,
                 Presence::On | Presence::Lost | Presence::Unseen => false,
             };
             if presence != Presence::Unseen && self.watched {
                 record.off_times.counted_since.get_or_insert(at);
             }
-            record.off_times.count(at, off);
+            record.off_times.count(at, is_seen_off);
         }
     }
 

@@ -14,7 +14,7 @@ const KEPT: usize = 120;
 /// Breaks that began this close to a time of day count for it …
 const NEAR_SECONDS: i64 = 2 * 3600;
 /// … if there were this many.
-const ENOUGH: usize = 3;
+const BREAKS_AT_LEAST: usize = 3;
 const DAY_SECONDS: i64 = 24 * 3600;
 
 /// One period in which a host was needed.
@@ -38,46 +38,47 @@ impl OnPeriods {
     }
 
     pub fn open(&self) -> Option<&OnPeriod> {
-        self.last().filter(|spell| spell.until.is_none())
+        self.last().filter(|period| period.until.is_none())
     }
 
     /// How often the host has come up for the pool since then.
     pub fn starts_since(&self, since: Timestamp) -> usize {
-        self.0.iter().filter(|spell| spell.started >= Some(since)).count()
+        self.0.iter().filter(|period| period.started >= Some(since)).count()
     }
 
     /// The median length of the breaks that began at about this time of day; `None` while there
     /// were too few.
     pub fn usual_break(&self, at: Timestamp) -> Option<Duration> {
-        let near = |began: &Timestamp| {
+        let is_near = |began: &Timestamp| {
             let apart = (at.as_second() - began.as_second()).rem_euclid(DAY_SECONDS);
             apart.min(DAY_SECONDS - apart) <= NEAR_SECONDS
         };
-        let length = |(one, next): (&OnPeriod, &OnPeriod)| {
-            Some(next.from.duration_since(one.until.filter(near)?).unsigned_abs())
+        let break_between = |(period, next): (&OnPeriod, &OnPeriod)| {
+            let began = period.until.filter(is_near)?;
+            Some(next.from.duration_since(began).unsigned_abs())
         };
         let mut breaks: Vec<Duration> =
-            self.0.iter().zip(self.0.iter().skip(1)).filter_map(length).collect();
+            self.0.iter().zip(self.0.iter().skip(1)).filter_map(break_between).collect();
         breaks.sort_unstable();
-        (breaks.len() >= ENOUGH).then(|| breaks[(breaks.len() - 1) / 2])
+        (breaks.len() >= BREAKS_AT_LEAST).then(|| breaks[(breaks.len() - 1) / 2])
     }
 
     pub(super) fn begin(&mut self, at: Timestamp) {
         self.end(at);
-        self.0.retain(|spell| spell.until.is_some_and(|until| at < until + RETENTION));
+        self.0.retain(|period| period.until.is_some_and(|until| at < until + RETENTION));
         self.0.drain(..self.0.len().saturating_sub(KEPT));
         self.0.push_back(OnPeriod { from: at, until: None, started: None });
     }
 
     pub(super) fn end(&mut self, at: Timestamp) {
-        if let Some(spell) = self.0.back_mut() {
-            spell.until.get_or_insert(at);
+        if let Some(period) = self.0.back_mut() {
+            period.until.get_or_insert(at);
         }
     }
 
-    pub(super) fn came(&mut self, at: Timestamp) {
-        if let Some(spell) = self.0.back_mut().filter(|spell| spell.until.is_none()) {
-            spell.started.get_or_insert(at);
+    pub(super) fn host_came_up(&mut self, at: Timestamp) {
+        if let Some(period) = self.0.back_mut().filter(|period| period.until.is_none()) {
+            period.started.get_or_insert(at);
         }
     }
 }
@@ -109,12 +110,12 @@ mod tests {
     #[test]
     fn only_a_boot_while_it_is_needed_counts_as_a_start() {
         let mut spells = OnPeriods::default();
-        spells.came(at(0, 1));
+        spells.host_came_up(at(0, 1));
         spells.begin(at(0, 2));
         spells.end(at(0, 3));
-        spells.came(at(0, 4));
+        spells.host_came_up(at(0, 4));
         spells.begin(at(0, 5));
-        spells.came(at(0, 6));
+        spells.host_came_up(at(0, 6));
         assert_eq!([at(0, 0), at(0, 7)].map(|since| spells.starts_since(since)), [1, 0]);
     }
 }

@@ -44,7 +44,8 @@ impl CutPlugs {
         } else if let Entry::PlugRestored { way, .. } = entry {
             self.0.remove(way);
         } else if let Entry::HostJoined { host, .. } | Entry::HostUp { host, .. } = entry {
-            // Whoever switched it on, the host has power. A plug that was not tried yet still is.
+            // The host has power again, whoever has switched it on. If the service has not tried to
+            // restore the plug yet, it still does so from its own list.
             self.0.retain(|_, plug| plug.host != *host);
         }
     }

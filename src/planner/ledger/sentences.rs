@@ -1,19 +1,19 @@
-//! Entries as sentences: the row of `words` that reports each of them, and the values it contains.
+//! The sentence that reports each entry, and its subject.
 
 use std::fmt;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_messages::{ModeCode, about, list, phrase, purpose, takes};
-use spot_model::WolState;
+use spot_messages::{ModeCode, about, list, phrase, takes};
+use spot_model::door::Caller;
 use spot_model::operation::OperationEvent;
 use spot_model::request::Request;
-use spot_model::{BackupJob, Hours};
+use spot_model::{BackupJob, HostName, Hours, Vmid, WolState};
 
 use super::upkeep::{Chore, HostHealth};
 use super::{
-    BY_HAND, BootCause, Entry, LeaseOrigin, LeaveCause, OffBooking, PausedBy, Sending, StopCause,
-    Wants,
+    BY_HAND, BootCause, Entry, HourLink, Lease, LeaseOrigin, LeaveCause, NotMoved, OffBooking,
+    PausedBy, Sending, StopCause, Wants,
 };
 
 impl Entry {
@@ -58,28 +58,12 @@ impl Entry {
             | Entry::Blocked { guest: Some(guest), .. }
             | Entry::BlockLifted { guest: Some(guest), .. } => format!("guest {guest}"),
             other => {
+                // Reading the field from JSON saves a list of the many entries that name a host.
                 let fields = serde_json::to_value(other).expect("an entry is always JSON");
                 let host = fields["host"].as_str().or(fields["to"].as_str());
                 host.unwrap_or("spot").to_owned()
             }
         }
-    }
-}
-
-fn health_seen(host: &spot_model::HostName, health: &HostHealth) -> String {
-    let pools = health.pools.iter().map(|(pool, record)| match (record.running, record.scrubbed) {
-        (Some((kind, _)), _) => format!("a {kind} of the ZFS pool {pool} is running"),
-        (None, Some(at)) => {
-            format!("the ZFS pool {pool} was scrubbed on {date}", date = at.strftime("%F"))
-        }
-        (None, None) => format!("the ZFS pool {pool} shows no scrub"),
-    });
-    let ends = health.certificates.iter().map(|certificate| certificate.ends).min();
-    let ends = ends
-        .map(|ends| format!("the certificate is valid until {date}", date = ends.strftime("%F")));
-    match health.has_chores() {
-        true => format!("on {host}, {facts}", facts = list(pools.chain(ends))),
-        false => format!("{host} no longer shows a ZFS pool or a certificate"),
     }
 }
 
@@ -91,7 +75,10 @@ impl fmt::Display for Entry {
             }
             Entry::Started { version, .. } => format!("spot {version} started"),
             Entry::Stopped => "spot stopped".to_owned(),
-            Entry::LeaseOrPause { .. } => lease_granted(self),
+            Entry::LeaseOrPause { wants: Wants::Off, host, by, until, opens, because, .. } => {
+                pause_begun(host, by, until.or(*opens), because.as_deref())
+            }
+            Entry::LeaseOrPause { wants: Wants::On, .. } => lease_granted(self),
             Entry::LeaseEnded { host, why, by: None, .. } => {
                 format!("all leases for {host} ended: {why}")
             }
@@ -107,12 +94,9 @@ impl fmt::Display for Entry {
                 }
                 None => format!("the request by {by} for {host} ended: {why}"),
             },
-            Entry::DoorCalled { door, caller, .. } => match caller.port {
-                Some(port) => format!(
-                    "{client} connected to port {port} at the address of {door}",
-                    client = caller.client
-                ),
-                None => format!("{client} sent a request to {door}", client = caller.client),
+            Entry::DoorCalled { door, caller: Caller { client, port }, .. } => match port {
+                Some(port) => format!("{client} connected to port {port} at the address of {door}"),
+                None => format!("{client} sent a request to {door}"),
             },
             Entry::DoorUnanswered { door, address } => match address {
                 Some(address) => format!(
@@ -126,17 +110,15 @@ impl fmt::Display for Entry {
                 )
             }
             Entry::DoorReconnecting { door, clients } => {
+                let clients = list(clients);
                 format!(
                     "{door} ignores {clients} for now, because requests right after a shutdown \
-                     may be automatic",
-                    clients = spot_messages::list(clients)
+                     may be automatic"
                 )
             }
             Entry::DoorQuiet { door, host, battery: true, .. } => {
-                format!(
-                    "{door} no longer keeps {host} on: the UPS is on battery",
-                    host = behind("", host.as_ref())
-                )
+                let host = prefixed("", host.as_ref());
+                format!("{door} no longer keeps {host} on: the UPS is on battery")
             }
             Entry::DoorQuiet { door, seconds: None, .. } => {
                 format!("{door} is no longer in spot.yaml, or leads elsewhere now")
@@ -150,12 +132,10 @@ impl fmt::Display for Entry {
                     None => format!("{door} has not been used for {idle}; its host may sleep"),
                 }
             }
-            Entry::LinkMade { link } => {
+            Entry::LinkMade { link: HourLink { host, expires, .. } } => {
                 format!(
                     "a notification has a link that keeps {host} on for another hour, valid until \
-                     {until}",
-                    host = link.host,
-                    until = end(Some(link.expires))
+                     {expires:.0}"
                 )
             }
             Entry::LinkUsed { host, .. } => {
@@ -168,24 +148,16 @@ impl fmt::Display for Entry {
                 format!("spot no longer expects a program to reboot {host}")
             }
             Entry::LeaseExtended { host, by, until, .. } => {
-                format!(
-                    "{by} extended its lease of {host} until {until}",
-                    until = end(Some(*until))
-                )
+                format!("{by} extended its lease of {host} until {until:.0}")
             }
             Entry::LeaseBooked { host, lease } => {
-                let (from, until) = (end(Some(lease.since)), end(lease.until));
-                let because = behind(": ", lease.because.as_ref());
-                format!(
-                    "{by} booked a lease of {host} from {from} until {until}{because}",
-                    by = lease.by
-                )
+                let Lease { by, since, .. } = lease;
+                let until = end(lease.until);
+                let because = prefixed(": ", lease.because.as_ref());
+                format!("{by} booked a lease of {host} from {since:.0} until {until}{because}")
             }
             Entry::BookingEnded { host, by, from, why, .. } => {
-                format!(
-                    "the booking of {by} for {host} from {from} is over: {why}",
-                    from = end(Some(*from))
-                )
+                format!("the booking of {by} for {host} from {from:.0} is over: {why}")
             }
             Entry::ShutdownEnded { host, why } => {
                 format!("the manual shutdown of {host} no longer keeps it off: {why}")
@@ -212,10 +184,7 @@ impl fmt::Display for Entry {
                 format!("the lease of {from} moves with guest {guest} to {to}")
             }
             Entry::GuestAsked { guest, host, until, by, .. } => {
-                format!(
-                    "{by} needs guest {guest} on {host} until {until}",
-                    until = end(Some(*until))
-                )
+                format!("{by} needs guest {guest} on {host} until {until:.0}")
             }
             Entry::GuestAskOver { guest, why } => {
                 format!("guest {guest} is no longer needed: {why}")
@@ -236,58 +205,12 @@ impl fmt::Display for Entry {
             }
             Entry::HostJoined { host, same_boot: true, .. } => format!("{host} is back"),
             Entry::HostJoined { host, .. } => format!("{host} is up"),
-            Entry::HostUp { host, how, until, .. } => match (how, until) {
-                (BootCause::Woken, _) => format!("{host} booted after spot woke it"),
-                (BootCause::Reboot, None) => format!("{host} is back after an interruption"),
-                (BootCause::Reboot, Some(_)) => {
-                    format!(
-                        "{host} is back after an interruption; it now stays on at least until \
-                         {until}",
-                        until = end(*until)
-                    )
-                }
-                (BootCause::Watchdog, _) => {
-                    format!("{host} is back, probably after a reset by its HA watchdog")
-                }
-                (BootCause::PowerBack, None) => format!("{host} is back after the power outage"),
-                (BootCause::PowerBack, Some(_)) => {
-                    format!(
-                        "{host} is back after the power outage; it now stays on at least until \
-                         {until}",
-                        until = end(*until)
-                    )
-                }
-                (BootCause::Found, Some(_)) => format!(
-                    "{host} was on when spot first looked; it stays on at least until {until}",
-                    until = end(*until)
-                ),
-                (BootCause::ByHand, Some(_)) => {
-                    format!(
-                        "{host} was switched on manually; it stays on until {until}",
-                        until = end(*until)
-                    )
-                }
-                (BootCause::CameBack, Some(_)) => {
-                    format!(
-                        "{host} came up within 10 min of its power-off; it stays on until {until}",
-                        until = end(*until)
-                    )
-                }
-                (BootCause::ByHand | BootCause::CameBack, None) => format!(
-                    "{host} was switched on manually, but `enforce` or a later `spot down` \
-                     overrides that"
-                ),
-                (BootCause::Found, None) => format!("{host} booted"),
-            },
+            Entry::HostUp { host, how, until, .. } => host_up(host, *how, *until),
             Entry::PowerWasOut { from, until } if from < until => {
-                format!(
-                    "the power failed after {from} and was back by {until}",
-                    from = end(Some(*from)),
-                    until = end(Some(*until))
-                )
+                format!("the power failed after {from:.0} and was back by {until:.0}")
             }
             Entry::PowerWasOut { until, .. } => {
-                format!("the power was out until {until}", until = end(Some(*until)))
+                format!("the power was out until {until:.0}")
             }
             Entry::HookStarted { host, hook, point, .. } => {
                 format!("hook {hook} of {host} begins ({point})")
@@ -300,35 +223,32 @@ impl fmt::Display for Entry {
             }
             Entry::HooksDue { host, hooks, given_up } => {
                 let hooks = if hooks.is_empty() { "none".to_owned() } else { list(hooks) };
-                match given_up {
-                    true => format!(
+                if *given_up {
+                    format!(
                         "{host} stays on although its before_off hooks ran, so these hooks run \
                          next: {hooks}"
-                    ),
-                    false => format!("{host} is ready, so these hooks run next: {hooks}"),
+                    )
+                } else {
+                    format!("{host} is ready, so these hooks run next: {hooks}")
                 }
             }
             Entry::InventorySeen { host, inventory } => {
                 let guests = list(inventory.guests.iter().map(|guest| guest.vmid));
-                format!(
-                    "{host} is standalone and has these guests: {guests}",
-                    guests = if guests.is_empty() { "none" } else { &guests }
-                )
+                let guests = if guests.is_empty() { "none" } else { &guests };
+                format!("{host} is standalone and has these guests: {guests}")
             }
             Entry::HostAnswered { host, .. } => format!("{host} answers"),
             Entry::HostEquipped { host, equipment } => match &equipment.version {
                 Some(version) if !equipment.bridges.is_empty() => {
-                    format!(
-                        "{host} runs PVE {version}, and has the bridges {bridges}",
-                        bridges = list(&equipment.bridges)
-                    )
+                    let bridges = list(&equipment.bridges);
+                    format!("{host} runs PVE {version}, and has the bridges {bridges}")
                 }
                 Some(_) | None => {
-                    format!("{host} has the architecture {name}", name = equipment.architecture())
+                    format!("{host} has the architecture {}", equipment.architecture())
                 }
             },
             Entry::HostProcessor { host, processor } => {
-                format!("{host} has the processor {processor}", processor = processor.model)
+                format!("{host} has the processor {}", processor.model)
             }
             Entry::HostReady { host, boot_seconds: Some(boot_seconds) } => {
                 format!("{host} is ready, {boot_seconds} s after spot began to wake it")
@@ -338,10 +258,10 @@ impl fmt::Display for Entry {
                 format!("all storages of {host} are active again")
             }
             Entry::StoragesMissing { host, storages } => {
+                let storages = list(storages);
                 format!(
                     "{host} is on without {storages}; its next wake does not wait for those \
-                     storages",
-                    storages = list(storages)
+                     storages"
                 )
             }
             Entry::HostLeft { host, leaving, began, .. } => match leaving {
@@ -386,30 +306,17 @@ impl fmt::Display for Entry {
                 format!("{host} did not wake by {way}")
             }
             Entry::OnFor { host, cause, .. } => {
-                format!("{host} is on: {why}", why = cause.sentence)
+                format!("{host} is on: {}", cause.sentence)
             }
             Entry::EnergyCounted { used, .. } => {
-                let each = used.iter().map(|(host, used)| {
-                    format!("{host} {} Wh", used.all().millijoules / 3_600_000)
+                let per_host = used.iter().map(|(host, energy)| {
+                    format!("{host} {} Wh", energy.all().millijoules / 3_600_000)
                 });
-                format!("energy used: {used}", used = each.collect::<Vec<_>>().join(", "))
+                format!("energy used: {}", Vec::from_iter(per_host).join(", "))
             }
             Entry::WakeProven { host, .. } => format!("spot has verified that it can wake {host}"),
             Entry::WakeUnproven { host, why } => format!("{host} may no longer wake: {why}"),
-            Entry::WakeCardSeen { host, card, wol } => match wol {
-                WolState::Armed => format!("Wake-on-LAN is enabled on card {card} of {host}"),
-                WolState::Disarmed => format!("Wake-on-LAN is disabled on card {card} of {host}"),
-                WolState::Missing => {
-                    format!("no network card of {host} has the MAC address of its policy")
-                }
-                WolState::Unplugged => format!("card {card} of {host} has no link"),
-                WolState::Unshown | WolState::Unsupported => {
-                    format!("card {card} of {host} does not support magic packets")
-                }
-                WolState::Unknown => {
-                    format!("card {card} of {host} has the MAC address of its policy")
-                }
-            },
+            Entry::WakeCardSeen { host, card, wol } => wake_card_seen(host, card, *wol),
             Entry::HealthSeen { host, health } => health_seen(host, health),
             Entry::UpkeepTried { host, chore: Chore::Scrub, .. } => {
                 format!("the monthly ZFS scrub of {host} is due")
@@ -435,9 +342,8 @@ impl fmt::Display for Entry {
             }
             Entry::GuestInUse { guest, until } => {
                 format!(
-                    "guest {guest} is in use, and is not stopped while that lasts, until {until} \
-                     at the latest",
-                    until = end(Some(*until))
+                    "guest {guest} is in use, and is not stopped while that lasts, until \
+                     {until:.0} at the latest"
                 )
             }
             Entry::SendingChanged { guest, sending } => match sending {
@@ -455,15 +361,15 @@ impl fmt::Display for Entry {
                 let who = guest.map_or_else(|| host.to_string(), |guest| format!("guest {guest}"));
                 match quiet_since {
                     Some(since) => {
-                        format!("{who} has been idle since {since}", since = end(Some(*since)))
+                        format!("{who} has been idle since {since:.0}")
                     }
                     None => format!("{who} is in use"),
                 }
             }
             Entry::SleepPostponed { host, guest, is_in_use: true, until, .. } => {
                 format!(
-                    "{host} stays on while guest {guest} is in use, until {until} at the latest",
-                    until = end(Some(*until))
+                    "{host} stays on while guest {guest} is in use, until {until:.0} at the \
+                     latest"
                 )
             }
             Entry::SleepPostponed { host, is_in_use: false, .. } => {
@@ -482,7 +388,7 @@ impl fmt::Display for Entry {
                 )
             }
             Entry::GuestHarmed { guest, to, harm } => {
-                format!("the move of guest {guest} to {to} failed: {why}", why = harm.why)
+                format!("the move of guest {guest} to {to} failed: {}", harm.why)
             }
             Entry::GuestHarmDropped { guest, to } => format!(
                 "guest {guest} may move to {to} again: its configuration or PVE has changed"
@@ -508,47 +414,11 @@ impl fmt::Display for Entry {
             Entry::GuestNameDecided { guest, means: None } => format!(
                 "rules and doors that use the name of guest {guest} now apply to this guest"
             ),
-            Entry::GuestStopped { guest, host, how, stays_off: true, .. } => {
-                let stopped =
-                    if *how == StopCause::Hibernated { "hibernated" } else { "shut down" };
-                format!(
-                    "guest {guest} {stopped} on {host}; it stays off, because it only ran for a \
-                     request"
-                )
+            Entry::GuestStopped { guest, host, how, not_moved, stays_off, .. } => {
+                guest_stopped(*guest, host, *how, not_moved.as_ref(), *stays_off)
             }
-            Entry::GuestStopped { guest, host, how, not_moved: Some(why), .. } => {
-                if *how == StopCause::Hibernated {
-                    format!(
-                        "guest {guest} hibernated on {host}, because it {why}; it will be started \
-                         again"
-                    )
-                } else {
-                    format!(
-                        "guest {guest} shut down on {host}, because it {why}; it will be started \
-                         again"
-                    )
-                }
-            }
-            Entry::GuestStopped { guest, host, how, .. } => match how {
-                StopCause::Hibernated => {
-                    format!("guest {guest} hibernated on {host}; it will be started again")
-                }
-                StopCause::ShutDown => {
-                    format!("guest {guest} shut down on {host}; it will be started again")
-                }
-                StopCause::ByPolicy => format!(
-                    "guest {guest} shut down on {host}; it runs again when its policy allows"
-                ),
-                StopCause::Died => format!(
-                    "guest {guest} stopped during its migration to {host}; it will be started \
-                     again"
-                ),
-                StopCause::WithHost => {
-                    format!("guest {guest} stopped with {host}; it will be started again")
-                }
-            },
             Entry::GuestRunning { guest, why, host, .. } => {
-                let on = behind(" on ", host.as_ref());
+                let on = prefixed(" on ", host.as_ref());
                 match why.as_str() {
                     "" => format!("guest {guest} runs{on}"),
                     why => format!("guest {guest} runs{on}: {why}"),
@@ -566,7 +436,7 @@ impl fmt::Display for Entry {
             }
             Entry::GuestKnown { guest, name: None, .. } => format!("guest {guest} has no name"),
             Entry::GuestCards { guest, macs, .. } => {
-                format!("guest {guest} has the MAC address {macs}", macs = list(macs))
+                format!("guest {guest} has the MAC address {}", list(macs))
             }
             Entry::ConditionChanged { condition, counts, reading } => {
                 let signal = condition.split(' ').next().unwrap_or_default();
@@ -576,39 +446,36 @@ impl fmt::Display for Entry {
                     format!("{signal} is {reading}: `{condition}` no longer applies")
                 }
             }
-            Entry::HoursChosen { hours: Hours { policy, from, until, price, .. } } => {
-                let (from, until) = (end(Some(*from)), end(Some(*until)));
-                match price {
-                    Some(price) => format!(
-                        "policy {policy} takes the cheapest hours: {from} to {until}, at {price}"
-                    ),
-                    None => format!(
-                        "policy {policy} has no prices, and keeps its hosts on from {from} to \
-                         {until}"
-                    ),
-                }
-            }
+            Entry::HoursChosen { hours: Hours { policy, from, until, price, .. } } => match price {
+                Some(price) => format!(
+                    "policy {policy} takes the cheapest hours: {from:.0} to {until:.0}, at \
+                     {price}"
+                ),
+                None => format!(
+                    "policy {policy} has no prices, and keeps its hosts on from {from:.0} to \
+                     {until:.0}"
+                ),
+            },
             Entry::ConfigVersion { version } => {
                 format!("corosync.conf has config_version {version}")
             }
             Entry::VotesSeen { votes, .. } => {
                 let votes = votes.iter().map(|(host, votes)| format!("{host} {votes}"));
+                format!("votes in corosync.conf: {}", votes.collect::<Vec<_>>().join(", "))
+            }
+            Entry::VotersChosen { hosts, .. } if hosts.is_empty() => {
+                "no host has to stay on for its vote".to_owned()
+            }
+            Entry::VotersChosen { hosts, called } if called.is_empty() => {
+                format!("kept on for the quorum: {}", list(hosts))
+            }
+            Entry::VotersChosen { hosts, called } => {
                 format!(
-                    "votes in corosync.conf: {votes}",
-                    votes = votes.collect::<Vec<_>>().join(", ")
+                    "kept on for the quorum: {}, to be replaced by {}",
+                    list(hosts),
+                    list(called)
                 )
             }
-            Entry::VotersChosen { hosts, called } => match (hosts.is_empty(), called.is_empty()) {
-                (true, _) => "no host has to stay on for its vote".to_owned(),
-                (false, true) => format!("kept on for the quorum: {hosts}", hosts = list(hosts)),
-                (false, false) => {
-                    format!(
-                        "kept on for the quorum: {hosts}, to be replaced by {next}",
-                        hosts = list(hosts),
-                        next = list(called)
-                    )
-                }
-            },
             Entry::DeviceSeen { votes: 0, .. } => "there is no QDevice".to_owned(),
             Entry::DeviceSeen { votes, cast, .. } => {
                 let votes = spot_model::quorum::votes(*votes);
@@ -621,10 +488,7 @@ impl fmt::Display for Entry {
             Entry::BackupJobs { jobs } => backup_jobs(jobs),
             Entry::BackupBegan { host, storages, .. } => {
                 let storages: Vec<&str> = storages.iter().map(String::as_str).collect();
-                format!(
-                    "a backup to {storages} started on {host}",
-                    storages = storages.join(" or ")
-                )
+                format!("a backup to {} started on {host}", storages.join(" or "))
             }
             Entry::BackupJudged { job, result } => format!("backup job {job} {}", result.summary()),
             Entry::BackupOver { host, how, .. } => format!("the backup on {host} ended: {how}"),
@@ -632,10 +496,8 @@ impl fmt::Display for Entry {
                 format!("{host} did not power off: {sentence}")
             }
             Entry::PowerOffDeclined { host, declined } => {
-                format!(
-                    "{host} stays on for now; the next try to switch it off is at {again}",
-                    again = format_args!("{:.0}", declined.again)
-                )
+                let again = declined.again;
+                format!("{host} stays on for now; the next try to switch it off is at {again:.0}")
             }
             Entry::RestInVain { host, why } => format!(
                 "{host} stays on, and guests that were stopped for its power-off start again: \
@@ -657,15 +519,15 @@ impl fmt::Display for Entry {
             Entry::OtherInstanceSeen { what, .. } => {
                 format!("another program uses spot's API token: {what}")
             }
-            Entry::Begun { purpose: what, because, .. } => {
-                format!("{what}: {because}", what = purpose(&what.to_string()))
+            Entry::Begun { purpose, because, .. } => {
+                format!("{}: {because}", spot_messages::purpose(&purpose.to_string()))
             }
             Entry::Progress { event, .. } => return event.fmt(f),
             Entry::Blocked { code, sentence, .. } if code.is_limit() => {
                 format!("a limit of this cluster: {sentence}")
             }
             Entry::Blocked { sentence, for_seconds: Some(seconds), .. } => {
-                format!("blocked for {hours} h: {sentence}", hours = seconds / 3600)
+                format!("blocked for {} h: {sentence}", seconds / 3600)
             }
             Entry::Blocked { sentence, .. } => format!("blocked: {sentence}"),
             Entry::BlockLifted { sentence, .. } => format!("no longer blocked: {sentence}"),
@@ -676,20 +538,11 @@ impl fmt::Display for Entry {
                 format!("the safety check refused to {request}: {sentence}")
             }
             Entry::PolicyApplied { commit, author, subject, rewritten, changes, .. } => {
-                let by = subject.as_ref().zip(author.as_ref());
-                let by = by.map(|(subject, by)| format!(" (\"{subject}\" by {by})"));
-                let rewritten =
-                    if *rewritten { ", of a branch whose history was rewritten" } else { "" };
-                let changes = Some(changes.join("; ")).filter(|changes| !changes.is_empty());
-                let changes = behind("; it changes: ", changes);
-                let (commit, by) = (short(commit), by.unwrap_or_default());
-                format!("policy {commit} is in force{by}{rewritten}{changes}")
+                let subject_and_author = subject.as_deref().zip(author.as_deref());
+                policy_applied(commit, subject_and_author, *rewritten, changes)
             }
             Entry::ConfigReloaded { changes } => {
-                format!(
-                    "spot.yaml was reloaded; it changes: {changes}",
-                    changes = changes.join(", ")
-                )
+                format!("spot.yaml was reloaded; it changes: {}", changes.join(", "))
             }
             Entry::PolicyRefused { sentence } => format!("policy refused: {sentence}"),
             Entry::PoliciesUnreached { sentence } => {
@@ -700,71 +553,200 @@ impl fmt::Display for Entry {
     }
 }
 
-/// An end, in whole seconds.
+/// The end of a lease or a pause, in whole seconds.
 fn end(until: Option<Timestamp>) -> String {
     until.map_or("its next window opens".into(), |until| format!("{until:.0}"))
 }
 
-fn behind(before: &str, text: Option<impl fmt::Display>) -> String {
-    text.map_or(String::new(), |text| format!("{before}{text}"))
+/// `text` with `prefix` in front of it; nothing if there is no text.
+fn prefixed(prefix: &str, text: Option<impl fmt::Display>) -> String {
+    text.map_or(String::new(), |text| format!("{prefix}{text}"))
+}
+
+/// Older entries have the opening of the next window as text, in `end_as_text`.
+fn pause_begun(
+    host: &HostName,
+    by: &str,
+    until: Option<Timestamp>,
+    end_as_text: Option<&str>,
+) -> String {
+    let has_end = until.is_some() || end_as_text.is_some();
+    let until = end_as_text.map_or_else(|| end(until), str::to_owned);
+    if PausedBy::from(by.to_owned()) == PausedBy::Idleness {
+        format!("{host} is idle; its schedule is paused until {until}")
+    } else if has_end {
+        format!("{by} switches {host} off until {until}")
+    } else {
+        format!("{by} switches {host} off")
+    }
 }
 
 fn lease_granted(granted: &Entry) -> String {
-    let Entry::LeaseOrPause {
-        host, wants, until, because, by, guest, origin, opens, longer, ..
-    } = granted
+    let Entry::LeaseOrPause { host, until, because, by, guest, origin, opens, longer, .. } =
+        granted
     else {
         return String::new();
     };
-    let has_end = until.or(*opens).is_some() || because.is_some();
-    let until = match (wants, because) {
-        // An earlier version kept the opening of the next window here.
-        (Wants::Off, Some(opens)) => opens.clone(),
-        (Wants::Off | Wants::On, _) => end(until.or(*opens)),
-    };
-    let with = behind(" for guest ", guest.as_ref());
-    match (wants, origin, guest) {
-        (Wants::Off, _, _) if PausedBy::from(by.clone()) == PausedBy::Idleness => {
-            format!("{host} is idle; its schedule is paused until {until}")
-        }
-        (Wants::Off, _, _) if has_end => format!("{by} switches {host} off until {until}"),
-        (Wants::Off, _, _) => format!("{by} switches {host} off"),
-        (Wants::On, LeaseOrigin::Knock, Some(guest)) => {
-            let because = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));
+    let until = end(until.or(*opens));
+    let for_guest = prefixed(" for guest ", guest.as_ref());
+    match (origin, guest) {
+        (LeaseOrigin::Knock, Some(guest)) => {
+            let name = because.as_ref().map_or(String::new(), |name| format!(" ({name})"));
             format!(
-                "{by} sent a magic packet for guest {guest}{because}; {host} stays on until \
-                 {until}"
+                "{by} sent a magic packet for guest {guest}{name}; {host} stays on until {until}"
             )
         }
-        (Wants::On, LeaseOrigin::Knock, None) => {
+        (LeaseOrigin::Knock, None) => {
             format!("{by} sent a magic packet for {host}; it stays on until {until}")
         }
-        (Wants::On, LeaseOrigin::Start, Some(guest)) => {
+        (LeaseOrigin::Start, Some(guest)) => {
             format!("guest {guest} keeps {host} on, until {until} at the latest")
         }
-        (Wants::On, LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{with}"),
-        (Wants::On, origin, _) if origin.is_manual() => match because {
+        (LeaseOrigin::Door, _) => format!("{by} is in use and keeps {host} on{for_guest}"),
+        (origin, _) if origin.is_manual() => match because {
             Some(guest) => format!("guest {guest} is in use; {host} stays on until {until}"),
             None => format!(
                 "{host} gets back the lease that it got when it was switched on, until {until}"
             ),
         },
-        (Wants::On, _, _) => {
-            let because = behind(": ", because.as_ref());
+        (_, _) => {
+            let because = prefixed(": ", because.as_ref());
             match longer {
                 Some(longer) => format!(
-                    "{by} needs {host} until {until}{with}{because}; an earlier lease of {by} keeps it on until {longer:.0}"
+                    "{by} needs {host} until {until}{for_guest}{because}; an earlier lease of {by} \
+                     keeps it on until {longer:.0}"
                 ),
-                None => format!("{by} keeps {host} on until {until}{with}{because}"),
+                None => format!("{by} keeps {host} on until {until}{for_guest}{because}"),
             }
         }
     }
 }
 
+fn host_up(host: &HostName, how: BootCause, stays_on_until: Option<Timestamp>) -> String {
+    match (how, stays_on_until) {
+        (BootCause::Woken, _) => format!("{host} booted after spot woke it"),
+        (BootCause::Reboot, None) => format!("{host} is back after an interruption"),
+        (BootCause::Reboot, Some(until)) => format!(
+            "{host} is back after an interruption; it now stays on at least until {until:.0}"
+        ),
+        (BootCause::Watchdog, _) => {
+            format!("{host} is back, probably after a reset by its HA watchdog")
+        }
+        (BootCause::PowerBack, None) => format!("{host} is back after the power outage"),
+        (BootCause::PowerBack, Some(until)) => format!(
+            "{host} is back after the power outage; it now stays on at least until {until:.0}"
+        ),
+        (BootCause::Found, None) => format!("{host} booted"),
+        (BootCause::Found, Some(until)) => {
+            format!("{host} was on when spot first looked; it stays on at least until {until:.0}")
+        }
+        (BootCause::ByHand, Some(until)) => {
+            format!("{host} was switched on manually; it stays on until {until:.0}")
+        }
+        (BootCause::CameBack, Some(until)) => {
+            format!("{host} came up within 10 min of its power-off; it stays on until {until:.0}")
+        }
+        (BootCause::ByHand | BootCause::CameBack, None) => format!(
+            "{host} was switched on manually, but `enforce` or a later `spot down` overrides that"
+        ),
+    }
+}
+
+fn wake_card_seen(host: &HostName, card: &str, wol: WolState) -> String {
+    match wol {
+        WolState::Armed => format!("Wake-on-LAN is enabled on card {card} of {host}"),
+        WolState::Disarmed => format!("Wake-on-LAN is disabled on card {card} of {host}"),
+        WolState::Missing => {
+            format!("no network card of {host} has the MAC address of its policy")
+        }
+        WolState::Unplugged => format!("card {card} of {host} has no link"),
+        WolState::Unshown | WolState::Unsupported => {
+            format!("card {card} of {host} does not support magic packets")
+        }
+        WolState::Unknown => {
+            format!("card {card} of {host} has the MAC address of its policy")
+        }
+    }
+}
+
+fn health_seen(host: &HostName, health: &HostHealth) -> String {
+    if !health.has_chores() {
+        return format!("{host} no longer shows a ZFS pool or a certificate");
+    }
+    let mut facts = Vec::new();
+    for (pool, record) in &health.pools {
+        facts.push(match (record.running, record.scrubbed) {
+            (Some((kind, _)), _) => format!("a {kind} of the ZFS pool {pool} is running"),
+            (None, Some(at)) => {
+                format!("the ZFS pool {pool} was scrubbed on {}", at.strftime("%F"))
+            }
+            (None, None) => format!("the ZFS pool {pool} shows no scrub"),
+        });
+    }
+    if let Some(ends) = health.certificates.iter().map(|certificate| certificate.ends).min() {
+        facts.push(format!("the certificate is valid until {}", ends.strftime("%F")));
+    }
+    format!("on {host}, {}", list(facts))
+}
+
+fn guest_stopped(
+    guest: Vmid,
+    host: &HostName,
+    how: StopCause,
+    not_moved: Option<&NotMoved>,
+    stays_off: bool,
+) -> String {
+    let stopped = if how == StopCause::Hibernated { "hibernated" } else { "shut down" };
+    if stays_off {
+        return format!(
+            "guest {guest} {stopped} on {host}; it stays off, because it only ran for a request"
+        );
+    }
+    if let Some(why) = not_moved {
+        return format!(
+            "guest {guest} {stopped} on {host}, because it {why}; it will be started again"
+        );
+    }
+    match how {
+        StopCause::Hibernated | StopCause::ShutDown => {
+            format!("guest {guest} {stopped} on {host}; it will be started again")
+        }
+        StopCause::ByPolicy => {
+            format!("guest {guest} shut down on {host}; it runs again when its policy allows")
+        }
+        StopCause::Died => format!(
+            "guest {guest} stopped during its migration to {host}; it will be started again"
+        ),
+        StopCause::WithHost => {
+            format!("guest {guest} stopped with {host}; it will be started again")
+        }
+    }
+}
+
+fn policy_applied(
+    commit: &str,
+    subject_and_author: Option<(&str, &str)>,
+    is_rewritten: bool,
+    changes: &[String],
+) -> String {
+    let mut sentence = format!("policy {} is in force", short_commit(commit));
+    if let Some((subject, author)) = subject_and_author {
+        sentence += &format!(" (\"{subject}\" by {author})");
+    }
+    if is_rewritten {
+        sentence += ", of a branch whose history was rewritten";
+    }
+    let changes = changes.join("; ");
+    if !changes.is_empty() {
+        sentence += &format!("; it changes: {changes}");
+    }
+    sentence
+}
+
 /// A commit is usually identified by its first characters.
-fn short(commit: &str) -> &str {
-    let hash = commit.len() > 12 && commit.bytes().all(|byte| byte.is_ascii_hexdigit());
-    if hash { &commit[..12] } else { commit }
+fn short_commit(commit: &str) -> &str {
+    let is_hash = commit.len() > 12 && commit.bytes().all(|byte| byte.is_ascii_hexdigit());
+    if is_hash { &commit[..12] } else { commit }
 }
 
 /// The next run of each job that has one.
@@ -773,8 +755,10 @@ fn backup_jobs(jobs: &[BackupJob]) -> String {
         let storage = job.storage.as_deref().unwrap_or("a folder");
         job.next_run.map(|at| format!("{} to {storage} at {at}", job.id))
     };
-    match jobs.iter().filter_map(next).collect::<Vec<_>>().as_slice() {
-        [] => "no backup jobs scheduled".to_owned(),
-        coming => format!("next backups: {jobs}", jobs = coming.join(", ")),
+    let coming: Vec<String> = jobs.iter().filter_map(next).collect();
+    if coming.is_empty() {
+        "no backup jobs scheduled".to_owned()
+    } else {
+        format!("next backups: {}", coming.join(", "))
     }
 }

@@ -34,8 +34,8 @@ impl Replaced {
     }
 
     fn commands(&self) -> impl Iterator<Item = CommandNumber> {
-        let of_leases = self.leases.iter().filter_map(|lease| lease.tag.command);
-        of_leases.chain(self.pause.as_ref().and_then(|pause| pause.command))
+        let lease_commands = self.leases.iter().filter_map(|lease| lease.tag.command);
+        lease_commands.chain(self.pause.as_ref().and_then(|pause| pause.command))
     }
 }
 
@@ -54,24 +54,24 @@ impl UndoLog {
         record.map(|(_, replaced)| replaced.clone()).unwrap_or_default()
     }
 
-    /// Notes what `command` replaced. The records of commands that are neither `standing` nor can
-    /// be restored are dropped.
+    /// Notes what `command` replaced. Only the records of those commands are kept that are still
+    /// `in_force`, or that an undo can bring back into force.
     pub(super) fn note(
         &mut self,
         command: CommandNumber,
         replaced: &Replaced,
-        mut standing: BTreeSet<CommandNumber>,
+        mut in_force: BTreeSet<CommandNumber>,
     ) {
         self.0.retain(|(number, _)| *number != command);
         if !replaced.is_empty() {
             self.0.push((command, replaced.clone()));
         }
         for (number, replaced) in self.0.iter().rev() {
-            if standing.contains(number) {
-                standing.extend(replaced.commands());
+            if in_force.contains(number) {
+                in_force.extend(replaced.commands());
             }
         }
-        self.0.retain(|(number, _)| standing.contains(number));
+        self.0.retain(|(number, _)| in_force.contains(number));
         self.0.drain(..self.0.len().saturating_sub(UNDO_STEPS));
     }
 

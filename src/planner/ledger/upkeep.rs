@@ -75,7 +75,9 @@ impl HostHealth {
     pub fn updated_by(&self, seen: &Observation, host: &HostName) -> HostHealth {
         let mut health = self.clone();
         if let Some(Answer::Pools(observed)) = seen.last_answer(&Question::Pools(host.clone())) {
-            health.pools.values_mut().for_each(|pool| pool.running = None);
+            for pool in health.pools.values_mut() {
+                pool.running = None;
+            }
             if let ObservedPools::Listed(pools) = observed {
                 health.pools.clear();
                 for (name, pool) in pools {
@@ -127,12 +129,15 @@ impl PoolRecord {
             PoolScan::Idle => {}
             PoolScan::Scrubbed(at) => record.scrubbed = Some(at),
             PoolScan::Running { kind, since } => {
-                let same = known.and_then(|known| known.running).filter(|(was, _)| *was == kind);
-                let (known, shown) = (same.map(|(_, at)| at), since.filter(|at| *at <= now));
+                let same_scan = known
+                    .and_then(|known| known.running)
+                    .filter(|(known_kind, _)| *known_kind == kind);
+                let known_start = same_scan.map(|(_, at)| at);
+                let shown_start = since.filter(|at| *at <= now);
                 let since = match kind {
-                    ScanKind::Scrub => shown.or(known),
+                    ScanKind::Scrub => shown_start.or(known_start),
                     // With a failing disk it begins again and again, which must not move its limit.
-                    ScanKind::Resilver => known.or(shown),
+                    ScanKind::Resilver => known_start.or(shown_start),
                 };
                 record.running = Some((kind, since.unwrap_or(now)));
             }

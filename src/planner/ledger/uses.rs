@@ -24,7 +24,7 @@ pub struct Uses {
     /// Of hosts with `idle:`, since they came up.
     pub hosts: BTreeMap<HostName, LastUse>,
     pub postponed: BTreeMap<HostName, Postponement>,
-    /// When a sleep last began to wait for load of each guest that was not yet use.
+    /// For each guest, when a sleep last began to wait to see whether its load means use.
     pub spikes: BTreeMap<Vmid, Timestamp>,
     /// When a lease for each guest last ended.
     pub lease_ends: BTreeMap<Vmid, Timestamp>,
@@ -49,13 +49,17 @@ impl Uses {
             }
             Entry::SendingChanged { guest, sending } => {
                 let alone_since = self.sending.remove(guest).and_then(Sending::alone_since);
-                self.sending.extend(sending.map(|sending| (*guest, sending)));
+                if let Some(sending) = sending {
+                    self.sending.insert(*guest, *sending);
+                }
                 if let (Some(since), Some(Sending::Constant)) = (alone_since, sending) {
                     self.guests.insert(*guest, LastUse::Ended(since));
                 }
             }
             Entry::SleepPostponed { host, guest, is_in_use, postponement, .. } => {
-                self.spikes.extend((!is_in_use).then_some((*guest, at)));
+                if !is_in_use {
+                    self.spikes.insert(*guest, at);
+                }
                 self.postponed.insert(host.clone(), *postponement);
             }
             Entry::PostponementEnded { host, .. } => drop(self.postponed.remove(host)),

@@ -41,12 +41,18 @@ impl Voters {
         called: &BTreeSet<HostName>,
         came_up: impl Fn(&HostName) -> Option<Timestamp>,
     ) {
-        let ended = self.called.keys().filter(|host| !called.contains(*host));
-        self.starts.extend(ended.filter_map(|host| Some((host.clone(), came_up(host)?))));
+        let no_longer_called = self.called.keys().filter(|host| !called.contains(*host));
+        for host in no_longer_called {
+            if let Some(started) = came_up(host) {
+                self.starts.push((host.clone(), started));
+            }
+        }
         self.starts.retain(|(_, started)| at < *started + RETENTION);
         let since = |host: &HostName| self.called.get(host).copied().unwrap_or(at);
         self.called = called.iter().map(|host| (host.clone(), since(host))).collect();
-        self.passed.extend(self.hosts.difference(hosts).map(|host| (host.clone(), at)));
+        for former_voter in self.hosts.difference(hosts) {
+            self.passed.insert(former_voter.clone(), at);
+        }
         self.passed.retain(|host, passed| !hosts.contains(host) && at < *passed + RETENTION);
         self.hosts.clone_from(hosts);
     }

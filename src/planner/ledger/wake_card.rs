@@ -34,7 +34,8 @@ impl WakeCardRecord {
 
     pub(super) fn seen(&mut self, name: &str, wol: WolState) {
         self.at_last_wake = self.at_last_wake.or(self.state()).or(Some(wol));
-        (self.name, self.wol) = (name.to_owned(), wol);
+        self.name = name.to_owned();
+        self.wol = wol;
     }
 
     pub(super) fn host_left(&mut self) {

@@ -1,0 +1,114 @@
+//! The drain and the freeze of a host, and the commands behind a drain.
+//!
+//! A host can be drained and frozen at once. Then `mark` has the freeze, and `drain_during_freeze`
+//! has the drain.
+
+use jiff::Timestamp;
+use serde::{Deserialize, Serialize};
+
+use super::HostRecord;
+use crate::ledger::lease::CommandNumber;
+use crate::ledger::undo_log::UNDO_STEPS;
+
+/// A host that its owner has set aside.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HoldRecord {
+    pub what: HostHold,
+    pub by: String,
+    pub since: Timestamp,
+}
+
+/// One `spot drain`. A host stays drained until each of them is undone, or until `spot undrain`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DrainCommand {
+    pub by: String,
+    pub number: CommandNumber,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum HostHold {
+    /// Its guests leave, and none enters.
+    Drained,
+    /// Left exactly as it is.
+    Frozen,
+}
+
+impl HostRecord {
+    pub fn drained(&self) -> Option<&HoldRecord> {
+        let mut holds = self.mark.iter().chain(&self.drain_during_freeze);
+        holds.find(|hold| hold.what == HostHold::Drained)
+    }
+
+    pub fn frozen(&self) -> Option<&HoldRecord> {
+        self.mark.as_ref().filter(|mark| mark.what == HostHold::Frozen)
+    }
+
+    /// The commands behind its drain. A drain from before schema 7 counts as one.
+    pub fn drain_commands(&self) -> Vec<DrainCommand> {
+        match self.drained() {
+            Some(drain) if self.drains.is_empty() => {
+                vec![DrainCommand { by: drain.by.clone(), number: CommandNumber::at(drain.since) }]
+            }
+            Some(_) | None => self.drains.clone(),
+        }
+    }
+
+    /// Whether `spot down` came after its drain, which alone would leave it on.
+    pub fn is_sent_off_after_drain(&self) -> bool {
+        self.down_since() > self.drained().map(|mark| mark.since)
+    }
+
+    pub(super) fn add_drain(&mut self, at: Timestamp, by: &str, command: Option<CommandNumber>) {
+        self.drains = self.drain_commands();
+        if command.is_none() || self.drained().is_none() {
+            let drain = HoldRecord { what: HostHold::Drained, by: by.to_owned(), since: at };
+            self.set_holds(self.frozen().cloned(), Some(drain));
+            self.drains.clear();
+        }
+        if let Some(number) = command {
+            self.drains.push(DrainCommand { by: by.to_owned(), number });
+        }
+        if self.drains.len() > UNDO_STEPS {
+            // The first one began the drain, and is kept.
+            self.drains.remove(1);
+        }
+    }
+
+    /// Takes back one of several commands behind the drain, which goes on.
+    pub(super) fn remove_drain(&mut self, command: CommandNumber) {
+        self.drains.retain(|drain| drain.number != command);
+        if let (Some(drain), Some(first)) = (self.drained(), self.drains.first()) {
+            let drain = HoldRecord { by: first.by.clone(), ..drain.clone() };
+            self.set_holds(self.frozen().cloned(), Some(drain));
+        }
+    }
+
+    pub(super) fn end_drain(&mut self) {
+        self.set_holds(self.frozen().cloned(), None);
+        self.rebooted_by = None;
+    }
+
+    pub(super) fn freeze(&mut self, at: Timestamp, by: &str, keeps_drain: bool) {
+        let freeze = HoldRecord { what: HostHold::Frozen, by: by.to_owned(), since: at };
+        let drain = if keeps_drain { self.drained().cloned() } else { None };
+        self.set_holds(Some(freeze), drain);
+    }
+
+    pub(super) fn unfreeze(&mut self) {
+        self.set_holds(None, self.drained().cloned());
+    }
+
+    fn set_holds(&mut self, freeze: Option<HoldRecord>, drain: Option<HoldRecord>) {
+        if drain.is_none() {
+            self.drains.clear();
+        }
+        if freeze.is_some() {
+            self.mark = freeze;
+            self.drain_during_freeze = drain;
+        } else {
+            self.mark = drain;
+            self.drain_during_freeze = None;
+        }
+    }
+}
