@@ -10,6 +10,7 @@ mod arrival;
 mod backups;
 mod effects;
 mod ending;
+mod guest_requests;
 mod guests;
 mod harm;
 mod hosts;
@@ -27,9 +28,11 @@ use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use jiff::{SignedDuration, Timestamp};
+use jiff::Timestamp;
 use spot_messages::phrase;
-use spot_model::operation::{InFlight, OperationEvent, OperationStage, Outcome};
+use spot_model::operation::{
+    InFlight, OperationEvent, OperationId, OperationStage, Outcome, RequestId,
+};
 use spot_model::request::{Move, Request, RequestResult};
 use spot_model::{CLOCK_SKEW, HostName, Observation, ObservationPart, Question, RunState};
 use spot_policy::Policy;
@@ -47,7 +50,7 @@ pub(crate) use self::votes::ledger_with_votes;
 use crate::ledger::{Entry, Ledger, known_tasks};
 use crate::reasons::desired::{AnnouncedEnd, end_now};
 use crate::reasons::facts::Facts;
-use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, signal, upkeep};
+use crate::reasons::{activity, booking, cheapest, idle, in_use, knock, sending, signal, upkeep};
 
 /// An empty host that has not begun to stop after this time has ignored the request.
 const STOP_BEGINS_WITHIN: Duration = Duration::from_secs(600);
@@ -80,9 +83,9 @@ pub fn changes(
         // Endings are written first, because one entry ends all leases of a holder and would also
         // end one that was just granted.
         ending::endings(facts),
-        arrival::follows(facts, &noticed),
+        arrival::consequences(facts, &noticed),
         activity::changed(facts),
-        crate::reasons::sending::changed(facts),
+        sending::changed(facts),
         in_use::begun(facts),
         booking::begun(facts),
         with_trusted_clock(cheapest::chosen),
@@ -101,28 +104,33 @@ pub fn notice<'a>(
     ledger: &'a Ledger,
     seen: &'a Observation,
 ) -> (Vec<Entry>, Cow<'a, Ledger>) {
-    let (ledger, at) = (Cow::Borrowed(ledger), seen.at.civil);
-    let mut changes = ChangeDetector { policy, ledger, seen, at, entries: vec![] };
+    let mut detector = ChangeDetector {
+        policy,
+        ledger: Cow::Borrowed(ledger),
+        seen,
+        at: seen.at.civil,
+        entries: vec![],
+    };
     if seen.quorate.is_none() {
-        changes.note_without_cluster_status();
-        return (changes.entries, changes.ledger);
+        detector.note_without_cluster_status();
+        return (detector.entries, detector.ledger);
     }
-    changes.note_votes();
+    detector.note_votes();
     for (host, observed) in &seen.hosts {
-        changes.note_host(host, observed);
+        detector.note_host(host, observed);
     }
-    changes.note_equipment();
+    detector.note_equipment();
     if seen.has_part(ObservationPart::Resources) {
-        changes.note_guests();
-        changes.drop_outdated_harms();
-        changes.note_inventory();
+        detector.note_guests();
+        detector.drop_outdated_harms();
+        detector.note_inventory();
     }
-    changes.note_startups();
-    changes.note_backups();
-    changes.note_other_instances();
-    changes.settle_requests(|_| true);
-    changes.end_operations(|_| true);
-    (changes.entries, changes.ledger)
+    detector.note_startups();
+    detector.note_backups();
+    detector.note_other_instances();
+    detector.settle_requests(|_| true);
+    detector.end_operations(|_| true);
+    (detector.entries, detector.ledger)
 }
 
 /// The questions whose answers show the outcome of the hooks and requests in flight.
@@ -130,45 +138,60 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
     let hooks = ledger.hosts.values().filter_map(|record| record.hooks.running.clone());
     let mut questions: BTreeSet<Question> = hooks.map(Question::Hook).collect();
     for (_, _, sent) in ledger.in_flight() {
-        let pending = PendingRequest { asked: sent, ledger, seen };
-        let runs_on = match &sent.request {
-            Request::Migrate { from, .. } => from,
-            Request::Hibernate { host, .. }
+        match &sent.request {
+            Request::Migrate { from: host, .. }
+            | Request::Hibernate { host, .. }
             | Request::ShutDownGuest { host, .. }
             | Request::ResumeGuest { host, .. }
-            | Request::StartGuest { host, .. } => host,
+            | Request::StartGuest { host, .. } => {
+                let pending = PendingRequest { sent, ledger, seen };
+                questions.extend(task_questions(pending, host));
+                questions.extend(live_guests_question(pending, host));
+            }
             Request::PowerOff { host } => {
                 if seen.at.civil >= sent.requested_at + STOP_BEGINS_WITHIN {
                     questions.insert(Question::Readiness(host.clone()));
                 }
-                continue;
             }
-            Request::Wake { .. } => continue,
-        };
-        match &sent.result {
-            Some(RequestResult::Accepted { task: Some(upid) }) => {
-                if !seen.tasks.iter().any(|task| task.upid == *upid && !task.running()) {
-                    questions.insert(Question::Task(upid.clone()));
-                }
-                questions.extend(
-                    progress_question(sent, upid, seen)
-                        .filter(|_| !outcome::task_has_ended(pending)),
-                );
-            }
-            None
-            | Some(RequestResult::Ambiguous { .. } | RequestResult::Accepted { task: None }) => {
-                questions.insert(search_for_task(sent, runs_on));
-            }
-            Some(
-                RequestResult::Sent { .. }
-                | RequestResult::Refused { .. }
-                | RequestResult::Undelivered { .. },
-            ) => {}
+            Request::Wake { .. } => {}
         }
-        questions.extend(outcome::task_without_cause(pending).map(Question::TaskReason));
-        let by_ha_manager = outcome::ha_managers_migration(pending).filter(|task| task.running());
-        questions.extend(by_ha_manager.map(|task| Question::Task(task.upid.clone())));
-        questions.extend(live_guests_question(pending, runs_on));
+    }
+    questions
+}
+
+/// The questions about the task of a request for a guest, which `runs_on` that host.
+fn task_questions(pending: PendingRequest<'_>, runs_on: &HostName) -> Vec<Question> {
+    let PendingRequest { sent, seen, .. } = pending;
+    let mut questions = Vec::new();
+    match &sent.result {
+        Some(RequestResult::Accepted { task: Some(upid) }) => {
+            let is_listed_as_ended =
+                seen.tasks.iter().any(|task| task.upid == *upid && !task.running());
+            if !is_listed_as_ended {
+                questions.push(Question::Task(upid.clone()));
+            }
+            if let Some(progress) = progress_question(sent, upid, seen)
+                && !outcome::task_has_ended(pending)
+            {
+                questions.push(progress);
+            }
+        }
+        None | Some(RequestResult::Ambiguous { .. } | RequestResult::Accepted { task: None }) => {
+            questions.push(search_for_task(sent, runs_on));
+        }
+        Some(
+            RequestResult::Sent { .. }
+            | RequestResult::Refused { .. }
+            | RequestResult::Undelivered { .. },
+        ) => {}
+    }
+    if let Some(upid) = outcome::task_without_cause(pending) {
+        questions.push(Question::TaskReason(upid));
+    }
+    if let Some(migration) = outcome::ha_managers_migration(pending)
+        && migration.running()
+    {
+        questions.push(Question::Task(migration.upid.clone()));
     }
     questions
 }
@@ -177,27 +200,27 @@ pub fn questions(ledger: &Ledger, seen: &Observation) -> BTreeSet<Question> {
 /// starts, stops and moves in the journal yet, and the answers that did show them are lost.
 pub fn questions_after_restart(ledger: &Ledger, now: Timestamp) -> BTreeSet<Question> {
     let hosts = ledger.guests.values().filter_map(|record| {
-        let (last, changed) =
-            (record.last.as_ref()?, record.last_event_at().max(record.arrived())?);
-        (now < changed + REPORT_KEPT_FOR && ledger.host(&last.host).member).then_some(&last.host)
+        let host = &record.last.as_ref()?.host;
+        let changed = record.last_event_at().max(record.arrived())?;
+        (now < changed + REPORT_KEPT_FOR && ledger.host(host).member).then_some(host)
     });
     hosts.cloned().map(Question::LiveGuests).collect()
 }
 
 /// Asks the host of a guest itself where PVE's report cannot show the outcome of a request yet.
 fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Option<Question> {
-    let request = &pending.asked.request;
+    let request = &pending.sent.request;
     let guest = pending.seen.guests.get(&request.guest()?)?;
     let has_arrived = guest.host != *runs_on;
-    let state_on_target_is_open =
-        has_arrived && (!guest.status.may_run() || outcome::target_knows(pending));
+    let state_on_target_is_unclear =
+        has_arrived && (!guest.status.may_run() || outcome::only_target_can_tell(pending));
     // PVE's report of a start, a stop or a lock comes up to ten seconds after the task has ended.
     let report_is_late = if request.migrates() {
         outcome::task_has_ended(pending) && guest.lock.is_some()
     } else {
         outcome::task_has_ended(pending) || outcome::task_is_absent(pending)
     };
-    (guest.status == RunState::Unknown || state_on_target_is_open || report_is_late)
+    (guest.status == RunState::Unknown || state_on_target_is_unclear || report_is_late)
         .then(|| Question::LiveGuests(guest.host.clone()))
 }
 
@@ -205,8 +228,9 @@ fn live_guests_question(pending: PendingRequest<'_>, runs_on: &HostName) -> Opti
 fn progress_question(sent: &InFlight, upid: &str, seen: &Observation) -> Option<Question> {
     let question = Question::TaskProgress(upid.to_owned());
     let known = seen.answers.get(&question);
-    let fresh = known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_READ_INTERVAL);
-    (sent.request.migrates() && !fresh).then_some(question)
+    let is_fresh =
+        known.is_some_and(|stamped| seen.at.since(stamped.asked) < PROGRESS_READ_INTERVAL);
+    (sent.request.migrates() && !is_fresh).then_some(question)
 }
 
 /// Where to look for a request whose answer was lost.
@@ -218,6 +242,7 @@ fn search_for_task(sent: &InFlight, host: &HostName) -> Question {
     }
 }
 
+/// Compares one observation with the ledger. Each file of `detect` adds the methods for its topic.
 struct ChangeDetector<'a> {
     policy: Option<&'a Policy>,
     /// Copied only when something has changed, which is rare.
@@ -235,7 +260,7 @@ impl ChangeDetector<'_> {
     }
 
     fn pending_request<'s>(&'s self, sent: &'s InFlight) -> PendingRequest<'s> {
-        PendingRequest { asked: sent, ledger: &self.ledger, seen: self.seen }
+        PendingRequest { sent, ledger: &self.ledger, seen: self.seen }
     }
 
     /// Tasks that another `spot` started with the same API token, each once.
@@ -275,32 +300,36 @@ impl ChangeDetector<'_> {
             })
             .collect();
         for (id, purpose, request_id, sent) in in_flight {
-            let Some(outcome) = outcome(self.pending_request(&sent)) else { continue };
-            let effective = outcome == Outcome::Effective;
-            let is_overdue = outcome == Outcome::Overdue;
-            let failure = if let Outcome::Failed { sentence } = &outcome {
-                Some(sentence.clone())
-            } else {
-                None
-            };
-            if let (Request::PowerOff { host }, Outcome::Failed { sentence }) =
-                (&sent.request, &outcome)
-            {
-                self.note(Entry::PowerOffFailed { host: host.clone(), sentence: sentence.clone() });
+            if let Some(outcome) = outcome(self.pending_request(&sent)) {
+                self.note_outcome(id, &purpose, request_id, &sent, &outcome);
             }
-            self.note(Entry::Progress {
-                id,
-                event: OperationEvent::Settled { request_id, outcome },
-            });
-            if effective {
-                self.note_effect(&purpose, &sent);
-            } else {
-                self.note_left_stopped(&sent);
-                self.note_stopped_on_source(&sent, is_overdue);
-            }
-            if let Some(why) = failure {
-                self.note_harm(&sent, &why);
-            }
+        }
+    }
+
+    /// Settles one request of the operation `id`, and notes what it did to its host or guest.
+    fn note_outcome(
+        &mut self,
+        id: OperationId,
+        purpose: &Move,
+        request_id: RequestId,
+        sent: &InFlight,
+        outcome: &Outcome,
+    ) {
+        if let Request::PowerOff { host } = &sent.request
+            && let Outcome::Failed { sentence } = outcome
+        {
+            self.note(Entry::PowerOffFailed { host: host.clone(), sentence: sentence.clone() });
+        }
+        let event = OperationEvent::Settled { request_id, outcome: outcome.clone() };
+        self.note(Entry::Progress { id, event });
+        if *outcome == Outcome::Effective {
+            self.note_success(purpose, sent);
+        } else {
+            self.note_stopped_on_target(sent);
+            self.note_stopped_on_source(sent, *outcome == Outcome::Overdue);
+        }
+        if let Outcome::Failed { sentence } = outcome {
+            self.note_harm(sent, sentence);
         }
     }
 
@@ -330,17 +359,20 @@ impl ChangeDetector<'_> {
 fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<String> {
     match purpose {
         Move::Wake(host) => {
-            // The journal still has a host as ready that fell silent with all others.
+            // If all hosts fell silent at once, the journal still has them as ready.
             let is_ready = ledger.host(host).ready.is_some() && seen.is_member(host);
             is_ready.then(|| format!("{host} is ready"))
         }
         Move::PowerOff(host) => {
             let record = ledger.host(host);
-            let done = match seen.is_machine(host) || seen.standalone.is_some() {
-                true => format!("{host} no longer answers"),
-                false => format!("{host} left the cluster"),
-            };
-            (record.since.is_some() && !record.member).then_some(done)
+            let has_left = record.since.is_some() && !record.member;
+            if !has_left {
+                None
+            } else if seen.is_machine(host) || seen.standalone.is_some() {
+                Some(format!("{host} no longer answers"))
+            } else {
+                Some(format!("{host} left the cluster"))
+            }
         }
         Move::Drain(host) => {
             let running = seen.guests_on(host).any(|(_, guest)| guest.status.may_run());
@@ -354,13 +386,12 @@ fn why_fulfilled(purpose: &Move, ledger: &Ledger, seen: &Observation) -> Option<
             let observed = seen.guests.get(guest)?;
             let runs = ledger.guest(*guest).runs().is_some_and(|last| last.host == *host);
             let paused = matches!(observed.status, RunState::Other(_));
-            let there = runs && observed.host == *host && observed.lock.is_none() && !paused;
-            there.then(|| phrase!(CAUSES, "done/runs", guest, host))
+            let runs_there = runs && observed.host == *host && observed.lock.is_none() && !paused;
+            runs_there.then(|| phrase!(CAUSES, "done/runs", guest, host))
         }
     }
 }
 
 fn whole_seconds(later: Timestamp, earlier: Timestamp) -> u64 {
-    let between: SignedDuration = later.duration_since(earlier);
-    u64::try_from(between.as_secs()).unwrap_or(0)
+    u64::try_from(later.duration_since(earlier).as_secs()).unwrap_or(0)
 }

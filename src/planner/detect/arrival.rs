@@ -30,8 +30,9 @@ const WAKE_EXPLAINS_BOOT_FOR: Duration = Duration::from_mins(10);
 const UPTIME_REPORTED_WITHIN: Duration = Duration::from_mins(1);
 
 /// Entries that follow from those just noticed, which the ledger already contains.
-pub(super) fn follows(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
-    // These are judged first: if one of them lost power, that explains why the others booted.
+pub(super) fn consequences(facts: &Facts<'_>, noticed: &[Entry]) -> Vec<Entry> {
+    // A witness is a host that should never have left. Witnesses are judged first: if one of them
+    // lost power, that explains why the others booted.
     let (witnesses, others): (Vec<&HostName>, Vec<&HostName>) =
         undecided_hosts(facts).partition(|host| should_never_have_left(facts, host));
     let mut entries: Vec<Entry> =
@@ -61,7 +62,10 @@ fn should_never_have_left(facts: &Facts<'_>, host: &HostName) -> bool {
 /// When the host booted, by its own report since it joined.
 fn boot_time(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
     let (asked, report) = facts.seen.readiness(host, Some(facts.ledger.host(host).since?))?;
-    asked.checked_sub(Duration::from_secs(report.uptime_seconds)).ok().filter(|_| report.api)
+    if !report.api {
+        return None;
+    }
+    asked.checked_sub(Duration::from_secs(report.uptime_seconds)).ok()
 }
 
 /// A host is back that should never have left: after an outage, or after a reboot or crash.
@@ -103,12 +107,13 @@ fn was_an_outage(facts: &Facts<'_>, host: &HostName, off: OffRecord, booted: Tim
         && !led_to_a_reset(facts, off)
 }
 
-/// Whether the watchdog reset another host after this one went `off`. That one had power, then.
+/// Whether the watchdog reset another host after this one went `off`. Then the other host still
+/// had power, so there was no outage.
 fn led_to_a_reset(facts: &Facts<'_>, off: OffRecord) -> bool {
     facts.ledger.hosts.iter().any(|(other, record)| {
-        let undecided =
+        let new_reset =
             boot_time(facts, other).filter(|booted| watchdog::has_reset(facts, other, *booted));
-        let reset = undecided.or(record.reset_by_watchdog);
+        let reset = new_reset.or(record.reset_by_watchdog);
         reset.is_some_and(|reset| off.at < reset && in_same_outage(off.at, reset))
     })
 }
@@ -117,26 +122,28 @@ fn led_to_a_reset(facts: &Facts<'_>, off: OffRecord) -> bool {
 fn failed_alone(facts: &Facts<'_>, host: &HostName, off: OffRecord) -> bool {
     let cluster = facts.seen.hosts.iter().filter(|(other, _)| !facts.seen.is_machine(other));
     let mut others = cluster.filter(|(other, _)| *other != host);
-    let one_ran_on = others.clone().any(|(other, observed)| {
+    let another_ran_on = others.clone().any(|(other, observed)| {
         let record = facts.ledger.host(other);
         let up_since = observed.up_since(facts.now).max(record.booted);
         record.member && record.booted.is_some() && up_since < Some(off.at)
     });
-    let one_failed_too = others.any(|(other, _)| {
-        let its_off = facts.ledger.host(other).off;
-        its_off.is_some_and(|its_off| its_off.is_unwanted() && in_same_outage(its_off.at, off.at))
+    let another_failed_too = others.any(|(other, _)| {
+        let other_off = facts.ledger.host(other).off;
+        other_off.is_some_and(|other_off| {
+            other_off.is_unwanted() && in_same_outage(other_off.at, off.at)
+        })
     });
-    off.by != LeaveCause::OnBattery && one_ran_on && !one_failed_too
+    off.by != LeaveCause::OnBattery && another_ran_on && !another_failed_too
 }
 
 /// If `spot` runs outside the cluster, its own machine shows an outage as an always-on host does:
 /// between the last sign that it was `alive` and when it `booted`, it lost power, or was off for
 /// longer than a reboot takes.
 pub fn own_outage(was_killed: bool, alive: Timestamp, booted: Timestamp) -> Option<Entry> {
-    let reboot = !was_killed && booted <= alive + RESTART_WITHIN;
+    let was_reboot = !was_killed && booted <= alive + RESTART_WITHIN;
     // After an orderly stop, the time of the power cut is unknown.
     let from = if was_killed { alive } else { booted };
-    (alive < booted && !reboot).then_some(Entry::PowerWasOut { from, until: booted })
+    (alive < booted && !was_reboot).then_some(Entry::PowerWasOut { from, until: booted })
 }
 
 /// Why a host that may sleep is on.
@@ -175,7 +182,8 @@ fn host_came_up(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
         Some(Arrival::Resumed(cause)) => {
             // A host that had been switched on manually is in use again.
             let was_in_use = record.leases.iter().any(|lease| lease.origin.is_manual());
-            vec![host_up(host, booted, cause, lease_end.filter(|_| was_in_use))]
+            let until = if was_in_use { lease_end } else { None };
+            vec![host_up(host, booted, cause, until)]
         }
         Some(Arrival::SwitchedOn(cause)) => {
             // Guests that were started manually continue when their host is switched on again.
@@ -199,9 +207,9 @@ fn judge_arrival(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Optio
     let record = facts.ledger.host(host);
     let Some(off) = record.off else { return Some(Arrival::Found) };
     let left_by_itself = !matches!(off.by, LeaveCause::BySpot | LeaveCause::BeforeFirstLook);
-    let mut returns =
+    let mut power_returns =
         outage::mains_returned(facts, host).into_iter().chain(facts.ledger.power_back);
-    let power_came_back = returns.any(|back| in_same_outage(back, booted));
+    let power_came_back = power_returns.any(|back| in_same_outage(back, booted));
     Some(if booted + BOOT_MARGIN < off.at {
         Arrival::NeverOff
     } else if watchdog::has_reset(facts, host, booted) {
@@ -244,14 +252,15 @@ fn outage_may_be_reported(facts: &Facts<'_>, off: OffRecord) -> bool {
         let record = facts.ledger.host(host);
         // PVE has no uptime of a host until its first report after a boot.
         let has_no_uptime =
-            facts.seen.hosts.get(host).is_some_and(|it| it.uptime_seconds.is_none());
+            facts.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_none());
         let has_just_booted = has_no_uptime && record.member && !facts.seen.is_machine(host);
         // After an outage, the first host to boot finds the slower ones lost.
-        let may_be_booting = record.off.is_some_and(|its| its.is_unwanted())
+        let may_be_booting = record.off.is_some_and(|witness_off| witness_off.is_unwanted())
             && record.since.is_some_and(|missed| facts.now < missed + QUORUM_FORMS_WITHIN);
-        has_just_booted
-            || may_be_booting
-            || record.off.is_some_and(|its| record.member || in_same_outage(its.at, off.at))
+        let is_back_or_left_together = record
+            .off
+            .is_some_and(|witness_off| record.member || in_same_outage(witness_off.at, off.at));
+        has_just_booted || may_be_booting || is_back_or_left_together
     })
 }
 
@@ -292,29 +301,42 @@ fn lease_of_started_guest(facts: &Facts<'_>, entry: &Entry) -> Option<Entry> {
         return None;
     };
     let settings = facts.policy.host(host)?;
-    let mut scheduled =
-        schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
-    let in_window = scheduled.any(|reason| {
-        let is_open = matches!(reason.source, ReasonSource::Window | ReasonSource::Signal { .. });
-        is_open && reason.guests == GuestScope::All
-    });
-    // A guest that is started again gets a new lease.
+    // The lease of an earlier start does not count here: each start gets a new one.
     let was_asked_for = lease::unsuspended(facts, host)
         .any(|lease| lease.guest == Some(*guest) && lease.origin.asked());
     let observed = facts.guest(*guest);
     let is_batch_work = observed.is_some_and(Guest::preemptible);
-    let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
-    let (by, origin) = (BY_HAND.to_owned(), LeaseOrigin::Start);
-    let is_leased =
-        lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none());
+    if settings.tier == Tier::Low || was_asked_for || is_batch_work {
+        return None;
+    }
     let lasts = if observed.is_some_and(|guest| was_restarted(facts, guest)) {
         NOTICE_BEFORE_SLEEP
-    } else if in_window || is_leased {
+    } else if has_open_window_for_all_guests(facts, host) || is_host_requested(facts, host) {
         settings.lease
     } else {
         in_use::LONGEST
     };
-    let (until, guest) = (Some(started + lasts), Some(*guest));
-    (settings.tier != Tier::Low && !was_asked_for && !is_batch_work)
-        .then(|| Lease { by, origin, until, guest, ..Lease::default() }.granted(host))
+    let started = observed.and_then(|guest| guest.up_since(facts.now)).unwrap_or(facts.now);
+    let lease = Lease {
+        by: BY_HAND.to_owned(),
+        origin: LeaseOrigin::Start,
+        until: Some(started + lasts),
+        guest: Some(*guest),
+        ..Lease::default()
+    };
+    Some(lease.granted(host))
+}
+
+fn has_open_window_for_all_guests(facts: &Facts<'_>, host: &HostName) -> bool {
+    let mut scheduled =
+        schedule::reasons(facts, host).into_iter().chain(signal::reasons(facts, host));
+    scheduled.any(|reason| {
+        let is_open = matches!(reason.source, ReasonSource::Window | ReasonSource::Signal { .. });
+        is_open && reason.guests == GuestScope::All
+    })
+}
+
+/// Whether somebody has asked for the host itself, and not only for one of its guests.
+fn is_host_requested(facts: &Facts<'_>, host: &HostName) -> bool {
+    lease::unsuspended(facts, host).any(|lease| lease.origin.asked() && lease.guest.is_none())
 }

@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use spot_model::{Answer, HostName, ObservationPart, ObservedTask, Question, TaskKind};
+use spot_model::{Answer, ObservationPart, ObservedTask, Question, TaskKind};
 
-use super::ChangeDetector;
+use super::{ChangeDetector, whole_seconds};
 use crate::ledger::Entry;
 
 /// A bulk start that begins later than this after a host is ready is a person's.
@@ -16,9 +16,10 @@ impl ChangeDetector<'_> {
         let Some(policy) = self.policy else { return };
         for host in policy.hosts().keys().filter(|host| policy.backups(host).next().is_some()) {
             let record = self.ledger.host(host);
-            let Some(ready) = record.ready.filter(|_| record.member && record.woken) else {
+            if !record.member || !record.woken {
                 continue;
-            };
+            }
+            let Some(ready) = record.ready else { continue };
             let startups = self.seen.tasks.iter().filter(|task| {
                 task.host == *host
                     && task.kind == TaskKind::StartAll
@@ -26,7 +27,7 @@ impl ChangeDetector<'_> {
                     && task.started < ready + STARTUP_BEGINS_WITHIN
             });
             let Some(ended) = startups.filter_map(|task| task.ended_at).max() else { continue };
-            let seconds = u64::try_from(ended.duration_since(ready).as_secs()).unwrap_or(0);
+            let seconds = whole_seconds(ended, ready);
             if seconds != record.startup_seconds {
                 self.note(Entry::StartupMeasured { host: host.clone(), seconds });
             }
@@ -43,42 +44,58 @@ impl ChangeDetector<'_> {
         if self.ledger.backups.watched.is_none() || !self.seen.has_part(ObservationPart::Tasks) {
             return;
         }
-        // PVE's task list of a host that is gone no longer changes.
-        let there = |host: &HostName| self.seen.is_member(host);
-        let backups: Vec<&ObservedTask> =
+        let tasks: Vec<&ObservedTask> =
             self.seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup).collect();
-        let mut entries = Vec::new();
-        for (upid, backup) in &self.ledger.backups.running {
-            let task = backups.iter().find(|task| task.upid == *upid);
-            let how = match task.map(|task| &task.exit_status) {
-                _ if !there(&backup.host) => "its host is gone".to_owned(),
-                None => "it is no longer listed".to_owned(),
-                Some(Some(how)) => how.clone(),
-                Some(None) => continue,
-            };
-            let host = backup.host.clone();
-            entries.push(Entry::BackupOver { host, upid: upid.clone(), how });
-        }
-        for task in backups {
-            let backups = &self.ledger.backups;
-            let news = !backups.running.contains_key(&task.upid)
-                && match &task.exit_status {
-                    None => there(&task.host),
-                    Some(_) => backups.unseen(task),
-                };
-            let storages = backups.storages_of(task);
-            if !news || storages.is_empty() {
-                continue;
-            }
-            let (host, upid) = (task.host.clone(), task.upid.clone());
-            let (started, over) = (task.started, (host.clone(), upid.clone()));
-            entries.push(Entry::BackupBegan { host, upid, started, storages });
-            if let (Some(how), (host, upid)) = (task.exit_status.clone(), over) {
-                entries.push(Entry::BackupOver { host, upid, how });
-            }
-        }
+        let mut entries = self.ended_backups(&tasks);
+        entries.extend(self.new_backups(&tasks));
         for entry in entries {
             self.note(entry);
         }
+    }
+
+    /// The entries for the backups that the ledger has as running, and that no longer run.
+    fn ended_backups(&self, tasks: &[&ObservedTask]) -> Vec<Entry> {
+        let mut entries = Vec::new();
+        for (upid, backup) in &self.ledger.backups.running {
+            // PVE's task list of a host that is gone no longer changes.
+            let how = if !self.seen.is_member(&backup.host) {
+                "its host is gone".to_owned()
+            } else if let Some(task) = tasks.iter().find(|task| task.upid == *upid) {
+                let Some(exit_status) = &task.exit_status else { continue };
+                exit_status.clone()
+            } else {
+                "it is no longer listed".to_owned()
+            };
+            entries.push(Entry::BackupOver { host: backup.host.clone(), upid: upid.clone(), how });
+        }
+        entries
+    }
+
+    /// The entries for the backups that the ledger does not know yet, even if they are over.
+    fn new_backups(&self, tasks: &[&ObservedTask]) -> Vec<Entry> {
+        let known = &self.ledger.backups;
+        let mut entries = Vec::new();
+        for task in tasks.iter().filter(|task| !known.running.contains_key(&task.upid)) {
+            let is_new =
+                if task.running() { self.seen.is_member(&task.host) } else { known.unseen(task) };
+            let storages = known.storages_of(task);
+            if !is_new || storages.is_empty() {
+                continue;
+            }
+            entries.push(Entry::BackupBegan {
+                host: task.host.clone(),
+                upid: task.upid.clone(),
+                started: task.started,
+                storages,
+            });
+            if let Some(how) = task.exit_status.clone() {
+                entries.push(Entry::BackupOver {
+                    host: task.host.clone(),
+                    upid: task.upid.clone(),
+                    how,
+                });
+            }
+        }
+        entries
     }
 }

@@ -13,7 +13,7 @@ use spot_model::operation::{InFlight, OperationEvent, OutOfOrder, Outcome};
 use spot_model::request::{Migration, Move, Request, RequestResult};
 use spot_model::{HostName, Vmid};
 
-use super::links::paces;
+use super::links::link_speeds;
 use super::usual_hours;
 use crate::ledger::{
     AttemptKind, BY_HAND, BootCause, BroughtUp, Effect, Entry, Lease, LeaseOrigin, LeaveCause,
@@ -28,103 +28,138 @@ const MIN_OBSERVATION_TIME: Duration = Duration::from_secs(60);
 /// PVE's result for a task whose process ended without one, as in a power cut.
 const TASK_DIED: &str = "unexpected status";
 
-pub(super) fn in_same_outage(one: Timestamp, other: Timestamp) -> bool {
-    one.duration_since(other).unsigned_abs() <= SAME_OUTAGE_WITHIN
+pub(super) fn in_same_outage(first: Timestamp, second: Timestamp) -> bool {
+    first.duration_since(second).unsigned_abs() <= SAME_OUTAGE_WITHIN
 }
 
 /// Applies an entry with its effects, and returns these.
 pub fn apply(ledger: &mut Ledger, at: Timestamp, entry: &Entry) -> Result<Vec<Effect>, OutOfOrder> {
     let mut effects = effects(ledger, at, entry);
     effects.extend(usual_hours::effects(ledger, at, entry));
-    ledger.write(at, entry, &effects).map(|()| effects)
+    ledger.write(at, entry, &effects)?;
+    Ok(effects)
 }
 
 #[expect(clippy::wildcard_enum_match_arm, reason = "all others change only what they name")]
 fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effect> {
     match entry {
-        Entry::Started { alive, .. } => {
-            let last = ledger.noted_at.max(*alive);
-            let watched =
-                ledger.started.is_none_or(|began| last > Some(began + MIN_OBSERVATION_TIME));
-            watched.then_some(Effect::Watched(last)).into_iter().collect()
-        }
+        Entry::Started { alive, .. } => Vec::from_iter(effect_of_service_start(ledger, *alive)),
         Entry::HostLeft { host, leaving, config_version, began, gone, .. } => {
             let off = OffRecord {
                 at: began.or(*gone).unwrap_or(at),
                 by: *leaving,
-                gone: Some(at).filter(|_| gone.is_none()),
+                // If the host left unobserved, the time of this entry says nothing about it.
+                gone: gone.is_none().then_some(at),
                 in_order: *leaving == LeaveCause::Vanished && began.is_some(),
             };
-            [effects_of_leave(ledger, host, off, *config_version), end_of_returns(ledger, host)]
-                .concat()
+            let mut effects = effects_of_leave(ledger, host, off, *config_version);
+            effects.extend(end_of_returns(ledger, host));
+            effects
         }
         Entry::HostUp { host, booted, how, until } => {
-            let since = if *how == BootCause::Found { at } else { *booted };
-            let lease =
-                until.map(|until| lease_for_switching_on(ledger, host, *how, (since, until)));
-            effect_of_boot(ledger, host, *how, *booted).into_iter().chain(lease).collect()
+            let mut effects = Vec::from_iter(effect_of_boot(ledger, host, *how, *booted));
+            if let Some(until) = until {
+                let since = if *how == BootCause::Found { at } else { *booted };
+                effects.push(lease_for_switching_on(ledger, host, *how, since, *until));
+            }
+            effects
         }
         Entry::WakeServed { host, expected_seconds, took_seconds, .. } => {
-            let expected = ledger.host(host).expected.as_ref();
-            if expected.is_some_and(|wake| !ledger.is_watched_since(wake.began)) {
-                return Vec::new();
-            }
-            let error = took_seconds.cast_signed().saturating_sub_unsigned(*expected_seconds);
-            // A guest that was delayed for hours says nothing about the next wake.
-            vec![Effect::Late(host.clone(), error.min(expected_seconds.cast_signed()))]
+            Vec::from_iter(error_of_estimate(ledger, host, *expected_seconds, *took_seconds))
         }
         Entry::BackupBegan { host, started, storages, .. } => {
             let backup =
                 RunningBackup { host: host.clone(), started: *started, storages: storages.clone() };
-            ledger
-                .backups
-                .runs_of(&backup)
-                .into_iter()
-                .map(|(job, at)| Effect::Begun(job, at))
-                .collect()
+            let runs = ledger.backups.runs_of(&backup);
+            runs.into_iter().map(|(job, due)| Effect::Begun(job, due)).collect()
         }
         Entry::PowerWasOut { from, until } => effects_of_outage(ledger, *from, *until),
         // A restored lease replaces no other, and is no new request.
         Entry::LeaseOrPause { restored_since: Some(_), .. } => Vec::new(),
         Entry::LeaseOrPause { host, wants: Wants::On, .. } => {
             let Some(lease) = entry.lease(at) else { return Vec::new() };
-            let asked = brought_up_by_lease(ledger, &lease);
-            [leases_with(ledger, host, lease)].into_iter().chain(asked).collect()
+            let brought_up = brought_up_by_lease(ledger, &lease);
+            let mut effects = vec![leases_with(ledger, host, lease)];
+            effects.extend(brought_up);
+            effects
         }
         Entry::GuestRunning { guest, by_others, host: Some(host), .. } => {
-            let on_request = !by_others && is_started_on_request(ledger, at, *guest, host);
-            let changed = (on_request != ledger.guest(*guest).started_on_request)
-                .then_some(Effect::StartedOnRequest(*guest, on_request));
-            let brought_up = brought_up_by_start(ledger, at, (*guest, host), *by_others);
-            brought_up.into_iter().chain(changed).collect()
+            effects_of_guest_start(ledger, at, *guest, host, *by_others)
         }
         Entry::GuestMoved { guest, from, to, bytes, seconds, beside } => {
-            let paces = bytes.zip(*seconds).map(|it| paces(ledger, [from, to], it, *beside));
-            let tested = left_for_test(ledger, *guest, Some(from));
-            [leases_following_guest(ledger, *guest, from, to), paces.unwrap_or_default(), tested]
-                .concat()
+            let mut effects = leases_following_guest(ledger, *guest, from, to);
+            if let (Some(bytes), Some(seconds)) = (bytes, seconds) {
+                effects.extend(link_speeds(ledger, [from, to], *bytes, *seconds, *beside));
+            }
+            effects.extend(left_for_test(ledger, *guest, Some(from)));
+            effects
         }
         Entry::GuestMovedAway { guest, from, to } => {
-            [leases_following_guest(ledger, *guest, from, to), left_for_test(ledger, *guest, None)]
-                .concat()
+            let mut effects = leases_following_guest(ledger, *guest, from, to);
+            effects.extend(left_for_test(ledger, *guest, None));
+            effects
         }
         Entry::GuestStopped { host, how: StopCause::Died, .. } => {
             vec![Effect::MigrationKilledGuest(host.clone())]
         }
-        Entry::GuestStopped { guest, host, .. } => left_for_test(ledger, *guest, Some(host)),
+        Entry::GuestStopped { guest, host, .. } => {
+            Vec::from_iter(left_for_test(ledger, *guest, Some(host)))
+        }
         Entry::GuestLeftPaused { guest, host } => {
             let failed = Effect::Failed(*guest, AttemptKind::Arrival, None, Some(host.clone()));
             vec![Effect::MigrationKilledGuest(host.clone()), failed]
         }
         Entry::Progress { id, event: OperationEvent::Settled { request_id, outcome } } => {
-            let asked =
-                ledger.operations.get(id).and_then(|operation| operation.in_flight.get(request_id));
-            let Some(asked) = asked else { return Vec::new() };
-            let unharmed = moved_unharmed(ledger, &asked.request, outcome);
-            effects_of_outcome(at, asked, outcome).into_iter().flatten().chain(unharmed).collect()
+            let operation = ledger.operations.get(id);
+            let Some(sent) = operation.and_then(|operation| operation.in_flight.get(request_id))
+            else {
+                return Vec::new();
+            };
+            let mut effects = effects_of_outcome(at, sent, outcome);
+            effects.extend(moved_unharmed(ledger, &sent.request, outcome));
+            effects
         }
         _others => Vec::new(),
     }
+}
+
+/// Notes until when the previous service has watched the cluster, unless it hardly ran.
+fn effect_of_service_start(ledger: &Ledger, alive: Option<Timestamp>) -> Option<Effect> {
+    let last_alive = ledger.noted_at.max(alive);
+    let has_watched =
+        ledger.started.is_none_or(|started| last_alive > Some(started + MIN_OBSERVATION_TIME));
+    has_watched.then_some(Effect::Watched(last_alive))
+}
+
+/// How much longer than expected a wake took, if a service has watched all of it.
+fn error_of_estimate(
+    ledger: &Ledger,
+    host: &HostName,
+    expected_seconds: u64,
+    took_seconds: u64,
+) -> Option<Effect> {
+    let wake = ledger.host(host).expected.as_ref();
+    if wake.is_some_and(|wake| !ledger.is_watched_since(wake.began)) {
+        return None;
+    }
+    let error = took_seconds.cast_signed().saturating_sub_unsigned(expected_seconds);
+    // A guest that was delayed for hours says nothing about the next wake.
+    Some(Effect::Late(host.clone(), error.min(expected_seconds.cast_signed())))
+}
+
+fn effects_of_guest_start(
+    ledger: &Ledger,
+    at: Timestamp,
+    guest: Vmid,
+    host: &HostName,
+    by_others: bool,
+) -> Vec<Effect> {
+    let mut effects = Vec::from_iter(brought_up_by_start(ledger, at, guest, host, by_others));
+    let on_request = !by_others && is_started_on_request(ledger, at, guest, host);
+    if on_request != ledger.guest(guest).started_on_request {
+        effects.push(Effect::StartedOnRequest(guest, on_request));
+    }
+    effects
 }
 
 /// The guests that ran on a host stop with it.
@@ -165,7 +200,8 @@ fn effect_of_boot(
     let record = ledger.host(host);
     let is_new_period =
         !matches!(how, BootCause::Reboot | BootCause::Watchdog) || record.came_up.is_none();
-    // What the returning mains start is in nobody's use if it slept before, or `spot` had woken it.
+    // If the returning mains start a host that was asleep before the outage, or that `spot` had
+    // woken, no person is behind that start either.
     let slept = record.off.is_some_and(|off| !off.is_unwanted());
     let woken = how == BootCause::Woken || (how == BootCause::PowerBack && (slept || record.woken));
     is_new_period.then(|| Effect::CameUp(host.clone(), booted, woken))
@@ -176,7 +212,8 @@ fn lease_for_switching_on(
     ledger: &Ledger,
     host: &HostName,
     how: BootCause,
-    (since, until): (Timestamp, Timestamp),
+    since: Timestamp,
+    until: Timestamp,
 ) -> Effect {
     let origin = match how {
         BootCause::Found => LeaseOrigin::Found,
@@ -187,10 +224,17 @@ fn lease_for_switching_on(
         | BootCause::PowerBack
         | BootCause::ByHand => LeaseOrigin::Button,
     };
-    let (mut leases, by, until) = (ledger.host(host).leases.clone(), BY_HAND.into(), Some(until));
+    let mut leases = ledger.host(host).leases.clone();
     match leases.iter_mut().find(|lease| lease.origin.is_manual()) {
-        Some(lease) => lease.until = until,
-        None => leases.push(Lease { by, origin, since, until, alone: true, ..Lease::default() }),
+        Some(lease) => lease.until = Some(until),
+        None => leases.push(Lease {
+            by: BY_HAND.into(),
+            origin,
+            since,
+            until: Some(until),
+            alone: true,
+            ..Lease::default()
+        }),
     }
     Effect::Leases(host.clone(), leases)
 }
@@ -213,8 +257,8 @@ fn effects_of_outage(ledger: &Ledger, from: Timestamp, until: Timestamp) -> Vec<
     effects
 }
 
-/// A new lease shortens no other. Of its holder's earlier ones, only the last to end is kept beside
-/// it, unless a manual shutdown has ended that.
+/// The leases of `host` with a `new` one, which shortens no other. Of the holder's earlier leases,
+/// the longest is kept if it outlasts the new one and no manual shutdown has ended it.
 fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
     let record = ledger.host(host);
     if new.origin.is_manual() {
@@ -222,8 +266,8 @@ fn leases_with(ledger: &Ledger, host: &HostName, mut new: Lease) -> Effect {
         new.since = earlier.map_or(new.since, |lease| lease.since);
     }
     let shut_at = record.off.filter(OffRecord::is_manual).map(|off| off.at);
-    let of_holder = record.leases.iter().filter(|lease| has_same_holder(lease, &new));
-    let longest = of_holder
+    let same_holder = record.leases.iter().filter(|lease| has_same_holder(lease, &new));
+    let longest = same_holder
         .filter(|lease| Some(lease.since) > shut_at && end_of(lease) > end_of(&new))
         .max_by_key(|lease| end_of(lease));
     // One entry ends all leases of a holder, so a booking that is over may still be here.
@@ -250,23 +294,24 @@ fn end_of(lease: &Lease) -> Timestamp {
 
 /// Whoever asks for a running guest without naming an end has brought it up anew.
 fn brought_up_by_lease(ledger: &Ledger, lease: &Lease) -> Option<Effect> {
-    let is_open_request = !matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::Start);
     let guest = lease.guest?;
-    if !is_open_request {
+    let record = ledger.guest(guest);
+    let is_open_request = !matches!(lease.origin, LeaseOrigin::Requested | LeaseOrigin::Start);
+    if !is_open_request || record.runs().is_none() {
         return None;
     }
-    let record = ledger.guest(guest);
-    let used = record.brought_up.is_some_and(|it| it.used);
-    record.runs().map(|_| Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
+    let used = record.brought_up.is_some_and(|earlier| earlier.used);
+    Some(Effect::BroughtUp(guest, Some(BroughtUp { at: lease.since, used })))
 }
 
 /// Whether a person is behind the start of a guest: they started it, or it came up during a lease
-/// for it or its host whose end nobody named. One that stopped with its host, or was only restarted,
-/// stays what it was.
+/// for it or its host whose end nobody named. One that stopped with its host, or was only
+/// restarted, stays what it was.
 fn brought_up_by_start(
     ledger: &Ledger,
     at: Timestamp,
-    (guest, host): (Vmid, &HostName),
+    guest: Vmid,
+    host: &HostName,
     by_others: bool,
 ) -> Option<Effect> {
     let record = ledger.guest(guest);
@@ -275,44 +320,51 @@ fn brought_up_by_start(
         leases.partition(|lease| lease.origin == LeaseOrigin::Requested);
     let has_named_end = with_end.iter().any(|lease| lease.guest == Some(guest))
         && without_end.iter().all(|lease| lease.guest != Some(guest));
-    let has_open_lease = without_end.iter().any(|lease| lease.guest.is_none_or(|it| it == guest));
-    let brought = match record.stopped() {
-        _ if has_named_end => None,
-        _ if by_others && record.is_restarted_at(at) => record.brought_up,
-        _ if by_others || has_open_lease => Some(BroughtUp { at, used: false }),
-        Some((_, StopCause::WithHost)) => record.brought_up,
-        Some(_) | None => None,
+    let has_open_lease =
+        without_end.iter().any(|lease| lease.guest.is_none_or(|vmid| vmid == guest));
+    let brought_up = if has_named_end {
+        None
+    } else if by_others && record.is_restarted_at(at) {
+        record.brought_up
+    } else if by_others || has_open_lease {
+        Some(BroughtUp { at, used: false })
+    } else if matches!(record.stopped(), Some((_, StopCause::WithHost))) {
+        record.brought_up
+    } else {
+        None
     };
-    (brought != record.brought_up).then_some(Effect::BroughtUp(guest, brought))
+    (brought_up != record.brought_up).then_some(Effect::BroughtUp(guest, brought_up))
 }
 
 /// Whether `spot` has started a guest, or woken its host, because somebody asked for that guest.
 /// A request for one that ran already, or that returns after a power cut, does not count: anybody
 /// can make such a request for the router.
 fn is_started_on_request(ledger: &Ledger, at: Timestamp, guest: Vmid, host: &HostName) -> bool {
-    let (record, its_host) = (ledger.guest(guest), ledger.host(host));
+    let record = ledger.guest(guest);
+    let host_record = ledger.host(host);
     if record.runs().is_some() {
         return record.started_on_request;
     }
-    let is_spots_start = ledger.operation(&Move::Place(guest, host.clone())).is_some();
+    let is_started_by_spot = ledger.operation(&Move::Place(guest, host.clone())).is_some();
     let mut requests = ledger.leases().map(|(_, lease)| lease).filter(|lease| {
         lease.guest == Some(guest) && lease.origin != LeaseOrigin::Start && at < end_of(lease)
     });
     if matches!(record.stopped(), Some((_, StopCause::WithHost))) {
         // "Start at boot" continues the requested run only while somebody still asks for it.
-        return record.started_on_request && (is_spots_start || requests.next().is_some());
+        return record.started_on_request && (is_started_by_spot || requests.next().is_some());
     }
     requests.any(|lease| {
         let was_stopped = Some(lease.since) >= record.last_event_at() || record.started_on_request;
-        was_stopped && (is_spots_start || (its_host.woken && its_host.since >= Some(lease.since)))
+        let has_woken_host = host_record.woken && host_record.since >= Some(lease.since);
+        was_stopped && (is_started_by_spot || has_woken_host)
     })
 }
 
 /// Notes whether a guest that `spot` took from `host` left for a test wake.
-fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Vec<Effect> {
-    let tested = host.filter(|host| ledger.test_wakes.contains_key(*host));
-    let news = tested.is_some() || ledger.guest(guest).left_for_test.is_some();
-    Vec::from_iter(news.then(|| Effect::LeftForTest(guest, tested.cloned())))
+fn left_for_test(ledger: &Ledger, guest: Vmid, host: Option<&HostName>) -> Option<Effect> {
+    let tested_host = host.filter(|host| ledger.test_wakes.contains_key(*host));
+    let changes_record = tested_host.is_some() || ledger.guest(guest).left_for_test.is_some();
+    changes_record.then(|| Effect::LeftForTest(guest, tested_host.cloned()))
 }
 
 /// Once a host goes off again, the guests that left for its test wake no longer return for that.
@@ -340,8 +392,8 @@ fn leases_following_guest(
     if following.is_empty() {
         return Vec::new();
     }
-    let there = [ledger.host(to).leases.clone(), following].concat();
-    vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), there)]
+    let on_target = [ledger.host(to).leases.clone(), following].concat();
+    vec![Effect::Leases(from.clone(), staying), Effect::Leases(to.clone(), on_target)]
 }
 
 /// A guest that ran before and after its migration starts the count of harms anew.
@@ -353,37 +405,73 @@ fn moved_unharmed(ledger: &Ledger, request: &Request, outcome: &Outcome) -> Opti
 }
 
 /// What the outcome of a request says about its guest.
-fn effects_of_outcome(at: Timestamp, asked: &InFlight, outcome: &Outcome) -> Option<Vec<Effect>> {
-    let guest = asked.request.guest()?;
-    // These failures are counted separately, because every retry interrupts the guest, unless the
-    // request never reached it.
-    let (tried, to, reached) = match &asked.request {
-        Request::Hibernate { .. } => (Some(AttemptKind::Hibernate), None, true),
+fn effects_of_outcome(at: Timestamp, sent: &InFlight, outcome: &Outcome) -> Vec<Effect> {
+    let Some(guest) = sent.request.guest() else { return Vec::new() };
+    let attempt = interrupting_attempt(at, sent, outcome);
+    match outcome {
+        Outcome::Effective => {
+            Vec::from_iter(attempt.map(|attempt| Effect::Succeeded(guest, attempt.kind)))
+        }
+        // If the request never began or the host went down, that is not a failure of the guest.
+        Outcome::NeverBegan | Outcome::HostLeft { .. } => Vec::new(),
+        Outcome::Failed { sentence } => {
+            let because = Some(sentence.clone());
+            let mut effects =
+                vec![Effect::Failed(guest, AttemptKind::Guest, because.clone(), None)];
+            if let Some(attempt) = attempt
+                && attempt.reached_guest
+            {
+                effects.push(Effect::Failed(guest, attempt.kind, because, attempt.target));
+            }
+            effects
+        }
+        // Without its task, nothing shows that it reached the guest. The next attempt will tell.
+        Outcome::Overdue => {
+            let because = phrase!(CAUSES, "outcome/task_gone");
+            vec![Effect::Failed(guest, AttemptKind::Guest, Some(because), None)]
+        }
+    }
+}
+
+/// A request whose failures are counted separately, because every retry interrupts the guest.
+struct InterruptingAttempt {
+    kind: AttemptKind,
+    target: Option<HostName>,
+    /// A failure does not count if the request never reached the guest.
+    reached_guest: bool,
+}
+
+fn interrupting_attempt(
+    at: Timestamp,
+    sent: &InFlight,
+    outcome: &Outcome,
+) -> Option<InterruptingAttempt> {
+    match &sent.request {
+        Request::Hibernate { .. } => Some(InterruptingAttempt {
+            kind: AttemptKind::Hibernate,
+            target: None,
+            reached_guest: true,
+        }),
         Request::ShutDownGuest { timeout_seconds, .. } => {
-            let ignored = at >= asked.requested_at + Duration::from_secs((*timeout_seconds).into());
-            let died =
+            let has_timed_out =
+                at >= sent.requested_at + Duration::from_secs((*timeout_seconds).into());
+            let task_died =
                 matches!(outcome, Outcome::Failed { sentence } if sentence.contains(TASK_DIED));
-            (Some(AttemptKind::Stop), None, ignored && !died)
+            Some(InterruptingAttempt {
+                kind: AttemptKind::Stop,
+                target: None,
+                reached_guest: has_timed_out && !task_died,
+            })
         }
-        Request::Migrate { to, how: Migration::Restart, .. } => {
-            let refused = matches!(asked.result, Some(RequestResult::Refused { .. }));
-            (Some(AttemptKind::Restart), Some(to.clone()), !refused)
-        }
+        Request::Migrate { to, how: Migration::Restart, .. } => Some(InterruptingAttempt {
+            kind: AttemptKind::Restart,
+            target: Some(to.clone()),
+            reached_guest: !matches!(sent.result, Some(RequestResult::Refused { .. })),
+        }),
         Request::Migrate { .. }
         | Request::ResumeGuest { .. }
         | Request::StartGuest { .. }
         | Request::Wake { .. }
-        | Request::PowerOff { .. } => (None, None, false),
-    };
-    let (because, reached) = match outcome {
-        Outcome::Effective => return Some(vec![Effect::Succeeded(guest, tried?)]),
-        // If the request never began or the host went down, that is not a failure of the guest.
-        Outcome::NeverBegan | Outcome::HostLeft { .. } => return None,
-        Outcome::Failed { sentence } => (Some(sentence.clone()), reached),
-        // Without its task, nothing shows that it reached the guest. The next attempt will tell.
-        Outcome::Overdue => (Some(phrase!(CAUSES, "outcome/task_gone")), false),
-    };
-    let any = Effect::Failed(guest, AttemptKind::Guest, because.clone(), None);
-    let this = tried.filter(|_| reached).map(|tried| Effect::Failed(guest, tried, because, to));
-    Some([any].into_iter().chain(this).collect())
+        | Request::PowerOff { .. } => None,
+    }
 }

@@ -59,16 +59,15 @@ fn end_of_lease(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> Entry {
     if !is_over(facts, lease) {
         return lease.ended(host, phrase!(REASONS, "over/shut", host), Some(BY_HAND.to_owned()));
     }
-    let is_early = lease.until.is_none_or(|until| facts.now < until);
-    let why = match lease.guest.filter(|_| is_early) {
-        Some(guest) if lease.origin == LeaseOrigin::Door => {
+    let has_run_out = lease.until.is_some_and(|until| until <= facts.now);
+    let why = if !has_run_out && let Some(guest) = lease.guest {
+        if lease.origin == LeaseOrigin::Door {
             format!("guest {guest} was shut down manually")
+        } else {
+            format!("guest {guest} was shut down {} ago", about(stays_after(facts, guest)))
         }
-        Some(guest) => format!(
-            "guest {guest} was shut down {idle} ago",
-            idle = about(stays_after(facts, guest))
-        ),
-        None => "its time is over".to_owned(),
+    } else {
+        "its time is over".to_owned()
     };
     lease.ended(host, why, None)
 }
@@ -79,9 +78,11 @@ fn ended_pauses(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 }
 
 fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
-    // The entry gets the time of the observation. Before the end, it would mean a cancellation.
+    // The entry gets the time of the observation. If that were before the end of the booking, the
+    // ledger would take the entry for a cancellation.
     let has_run_out = |until| facts.has_expired(until) && until <= facts.seen.at.civil;
-    let over = facts.ledger.host(host).off_bookings.iter().filter(|off| has_run_out(off.until));
+    let over =
+        facts.ledger.host(host).off_bookings.iter().filter(|booking| has_run_out(booking.until));
     let ended = |booking| Entry::OffBookingEnded {
         host: host.clone(),
         booking,
@@ -92,6 +93,7 @@ fn ended_bookings(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
 
 fn ended_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Entry> {
     facts.ledger.host(host).manual_shutdown()?;
+    // With `enforce`, a manual shutdown does not keep its host off, so it has no end to report.
     let is_heeded = facts.policy.host(host).is_some_and(|settings| !settings.enforce);
     (is_heeded && pause::manual_shutdown(facts, host).is_none())
         .then(|| Entry::ShutdownEnded { host: host.clone(), why: "its time is over".to_owned() })

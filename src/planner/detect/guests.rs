@@ -8,8 +8,7 @@ use std::collections::BTreeSet;
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::operation::InFlight;
-use spot_model::request::{Migration, Move, Request};
+use spot_model::request::{Move, Request};
 use spot_model::{
     Answer, CLOCK_SKEW, GuestKind, HostName, Observation, ObservedGuest, ObservedTask, Question,
     REPORTED_WITHIN, RunState, TaskKind, TaskStarter, Vmid, shutting_down,
@@ -17,13 +16,12 @@ use spot_model::{
 
 use super::hosts::LONG_UP;
 use super::interruptions::EXPLAINS_STOP_FOR;
-use super::outcome::{failed_at, gone};
-use super::{ChangeDetector, REPORT_KEPT_FOR, usual_hours, whole_seconds};
+use super::{ChangeDetector, REPORT_KEPT_FOR, usual_hours};
 use crate::ledger::{
     AttemptKind, Entry, GuestRecord, GuestState, HA_FOLLOW_TIMEOUT, LATE_STOP_WITHIN,
     LastGuestEvent, LeaveCause, Ledger, StopCause,
 };
-use crate::reasons::{Facts, Guest, timed};
+use crate::reasons::{Facts, timed};
 
 /// A guest that was just started or stopped may show its old state for this long.
 const OLD_STATE_SHOWN_FOR: Duration = Duration::from_secs(30);
@@ -34,25 +32,8 @@ const MAX_FAILED_START_AGE: Duration = Duration::from_secs(3600);
 
 impl ChangeDetector<'_> {
     pub(super) fn note_guests(&mut self) {
-        let failed = |(host, record): (&HostName, &crate::ledger::HostRecord)| {
-            Some((host.clone(), record.failure(AttemptKind::Arrival)?.at))
-        };
-        let hosts_with_deaths: Vec<_> = self.ledger.hosts.iter().filter_map(failed).collect();
-        for (host, died) in hosts_with_deaths {
-            self.note_survivor(&host, died);
-        }
-        let deleted = |task: &ObservedTask| {
-            let over = task.kind == TaskKind::Delete && task.succeeded() == Some(true);
-            task.guest.filter(|_| over).map(|guest| (guest, task.started))
-        };
-        let deleted: Vec<_> = self.seen.tasks.iter().filter_map(deleted).collect();
-        for (guest, at) in deleted {
-            let is_unlisted =
-                self.ledger.guests.contains_key(&guest) && !self.seen.guests.contains_key(&guest);
-            if self.ledger.guest(guest).last_event_at().map_or(is_unlisted, |last| last < at) {
-                self.note(Entry::GuestGone { guest });
-            }
-        }
+        self.note_survivors();
+        self.note_deleted_guests();
         let guests = self.seen.guests.iter().filter(|(_, observed)| !observed.template);
         for (guest, observed) in guests.clone() {
             if is_another_guest(self.ledger.guest(*guest), observed) {
@@ -70,55 +51,54 @@ impl ChangeDetector<'_> {
         }
     }
 
+    fn note_deleted_guests(&mut self) {
+        for task in &self.seen.tasks {
+            if task.kind != TaskKind::Delete || task.succeeded() != Some(true) {
+                continue;
+            }
+            let Some(guest) = task.guest else { continue };
+            let is_gone = match self.ledger.guest(guest).last_event_at() {
+                Some(last_event) => last_event < task.started,
+                None => {
+                    self.ledger.guests.contains_key(&guest)
+                        && !self.seen.guests.contains_key(&guest)
+                }
+            };
+            if is_gone {
+                self.note(Entry::GuestGone { guest });
+            }
+        }
+    }
+
     fn note_guest(&mut self, guest: Vmid, observed: &ObservedGuest) {
         if let Some(moved) = self.moved_away(guest, observed) {
-            let fence = self.fence_behind(&moved, observed);
-            [moved].into_iter().chain(fence).for_each(|entry| self.note(entry));
+            let fence = self.fence_before_move(&moved, observed);
+            self.note(moved);
+            if let Some(fence) = fence {
+                self.note(fence);
+            }
         }
-        self.start_or_stop(guest, observed).into_iter().for_each(|entry| self.note(entry));
+        if let Some(entry) = self.start_or_stop(guest, observed) {
+            self.note(entry);
+        }
         let record = self.ledger.guest(guest);
         // While PVE creates or restores a guest, it shows a placeholder for its name.
         let is_being_created = record.last.is_none() && observed.busy_lock().is_some();
         if !is_being_created
             && has_new_name_or_size(record, observed)
-            && let name @ Some(_) = observed.name.clone().or(record.name.clone())
+            && let Some(name) = observed.name.clone().or(record.name.clone())
         {
             let memory_bytes = observed.memory_bytes.or(record.memory_bytes);
-            self.note(Entry::GuestKnown { guest, name, memory_bytes });
+            self.note(Entry::GuestKnown { guest, name: Some(name), memory_bytes });
         }
     }
 
-    /// Whether it started or stopped.
+    /// The entry for a guest that has started or stopped.
     fn start_or_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
-        let record = self.ledger.guest(guest);
-        let last = record.last.as_ref();
-        let ran = record.runs().is_some();
-        let up_since = observed.up_since(self.at);
-        let report_is_current = last.is_none_or(|last| self.at >= last.at + OLD_STATE_SHOWN_FOR);
         match &observed.status {
-            RunState::Running
-                if !ran
-                    && self.boot_is_decided(&observed.host)
-                    && !self.start_is_in_doubt(guest)
-                    && really_runs(&self.ledger, self.seen, guest, observed) =>
-            {
-                // PVE starts a stopped VM for its backup, paused, and stops it again.
-                let backup = observed.locked_by_backup();
-                let has_started_anew =
-                    last.zip(up_since).is_some_and(|(last, up)| up + REPORTED_WITHIN > last.at);
-                if backup || !(report_is_current || has_started_anew) {
-                    return None;
-                }
-                let (by_others, why) = self.start_cause(guest, observed, last);
-                let host = Some(observed.host.clone());
-                Some(Entry::GuestRunning { guest, why, by_others, host })
-            }
-            RunState::Stopped
-                if ran
-                    && (report_is_current || self.host_lists_as_stopped(guest, observed))
-                    && self.stop_needs_a_cause(guest, observed) =>
-            {
-                self.stop_entry(guest, observed, last?)
+            RunState::Running => self.judge_start(guest, observed),
+            RunState::Stopped if self.has_newly_stopped(guest, observed) => {
+                self.judge_stop(guest, observed)
             }
             RunState::Stopped | RunState::Unknown if self.was_set_to_stopped(guest, observed) => {
                 Some(Entry::GuestLeftAlone {
@@ -129,8 +109,43 @@ impl ChangeDetector<'_> {
             RunState::Stopped => self
                 .stopped_manually_meanwhile(guest, &observed.host)
                 .or_else(|| self.missed_storage(guest, &observed.host)),
-            RunState::Running | RunState::Unknown | RunState::Other(_) => None,
+            RunState::Unknown | RunState::Other(_) => None,
         }
+    }
+
+    /// The entry for a guest that shows as running, if that is new and certain.
+    fn judge_start(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
+        let record = self.ledger.guest(guest);
+        let has_started = record.runs().is_none()
+            && self.boot_is_decided(&observed.host)
+            && !self.start_is_in_doubt(guest)
+            && really_runs(&self.ledger, self.seen, guest, observed);
+        // PVE starts a stopped VM for its backup, paused, and stops it again.
+        if !has_started || observed.locked_by_backup() {
+            return None;
+        }
+        let last = record.last.as_ref();
+        let uptime_shows_new_start = last
+            .zip(observed.up_since(self.at))
+            .is_some_and(|(last, up_since)| up_since + REPORTED_WITHIN > last.at);
+        if !self.report_is_current(guest) && !uptime_shows_new_start {
+            return None;
+        }
+        let (by_others, why) = self.start_cause(guest, observed, last);
+        Some(Entry::GuestRunning { guest, why, by_others, host: Some(observed.host.clone()) })
+    }
+
+    /// Whether a guest that shows as stopped ran until now, and nothing known explains its stop.
+    fn has_newly_stopped(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
+        self.ledger.guest(guest).runs().is_some()
+            && (self.report_is_current(guest) || self.host_lists_as_stopped(guest, observed))
+            && self.stop_needs_a_cause(guest, observed)
+    }
+
+    /// Whether PVE's report has had the time to show the last known start or stop of a guest.
+    fn report_is_current(&self, guest: Vmid) -> bool {
+        let last_event = self.ledger.guest(guest).last_event_at();
+        last_event.is_none_or(|at| self.at >= at + OLD_STATE_SHOWN_FOR)
     }
 
     /// Whether a guest may only seem to run, as it does during a start that fails. A start by
@@ -139,7 +154,7 @@ impl ChangeDetector<'_> {
         let is_requested = self.ledger.requested().any(|request| {
             matches!(request, Request::StartGuest { .. }) && request.guest() == Some(guest)
         });
-        let starts = self.tasks_of(guest, |what| what == TaskKind::Start);
+        let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
         let recent = Vec::from_iter(starts.filter(|task| {
             !task.ha && self.at < task.ended_at.unwrap_or(task.started) + OLD_STATE_SHOWN_FOR
         }));
@@ -149,8 +164,9 @@ impl ChangeDetector<'_> {
 
     /// Whether the guest's own host has said in this turn that it is stopped.
     fn host_lists_as_stopped(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
-        let own_list = Question::LiveGuests(observed.host.clone());
-        let Some(Answer::LiveGuests(guests)) = self.seen.answer(&own_list, Duration::ZERO) else {
+        let list_of_host = Question::LiveGuests(observed.host.clone());
+        let Some(Answer::LiveGuests(guests)) = self.seen.answer(&list_of_host, Duration::ZERO)
+        else {
             return false;
         };
         guests.get(&guest).is_some_and(|live| live.status == RunState::Stopped)
@@ -165,7 +181,7 @@ impl ChangeDetector<'_> {
     }
 
     /// The HA manager takes a guest from a sleeping host only after it has fenced that host.
-    fn fence_behind(&self, moved: &Entry, observed: &ObservedGuest) -> Option<Entry> {
+    fn fence_before_move(&self, moved: &Entry, observed: &ObservedGuest) -> Option<Entry> {
         let Entry::GuestMovedAway { guest, from, .. } = moved else { return None };
         let record = self.ledger.host(from);
         let sleeps = !record.member && record.off.is_some_and(|off| off.by == LeaveCause::BySpot);
@@ -185,14 +201,14 @@ impl ChangeDetector<'_> {
     /// and starts it again by itself, and its report lags behind an arrival. The ledger knows the
     /// migrations of `spot`; only their tasks show those of a person.
     fn stopped_by_migration(&self, guest: Vmid, observed: &ObservedGuest) -> bool {
-        let recent = |ended: Timestamp| self.at < ended + OLD_STATE_SHOWN_FOR;
+        let is_recent = |ended: Timestamp| self.at < ended + OLD_STATE_SHOWN_FOR;
         let placed = self.ledger.guest(guest).placed.as_ref();
-        let mut migrations = self.tasks_of(guest, |what| what == TaskKind::Migrate);
-        let restarts = |task: &ObservedTask| {
-            self.by_person(task) && (task.running() || task.ended_at.is_some_and(recent))
+        let mut migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
+        let is_current_manual_move = |task: &ObservedTask| {
+            self.by_person(task) && (task.running() || task.ended_at.is_some_and(is_recent))
         };
-        placed.is_some_and(|placed| recent(placed.at))
-            || (observed.kind == GuestKind::Ct && migrations.any(restarts))
+        placed.is_some_and(|placed| is_recent(placed.at))
+            || (observed.kind == GuestKind::Ct && migrations.any(is_current_manual_move))
     }
 
     /// Whether it is decided how this host came up; who started its guests depends on that.
@@ -202,9 +218,9 @@ impl ChangeDetector<'_> {
         !record.undecided() || !has_url
     }
 
-    /// Whether a person or another program did this. What a host does to its guests while it boots
-    /// or shuts down is nobody's wish.
-    fn by_person(&self, task: &ObservedTask) -> bool {
+    /// Whether a person or another program started this task. The tasks of a host that boots or
+    /// shuts down do not count, because nobody meant them for this guest.
+    pub(super) fn by_person(&self, task: &ObservedTask) -> bool {
         task.by_others() && !self.ledger.tasks.may_be_ours(task)
     }
 
@@ -217,14 +233,15 @@ impl ChangeDetector<'_> {
     ) -> (bool, String) {
         if self.ledger.has_request_for(guest) {
             // A guest that is seen for the first time may have run before.
-            return (false, last.map_or(String::new(), |_| "started by spot".to_owned()));
+            let why = if last.is_some() { "started by spot" } else { "" };
+            return (false, why.to_owned());
         }
         // The HA manager starts what has gone down with a host, and its task looks like one of
         // root. A person's start of such a guest has a task that passes the request on.
         let is_recovered = observed.ha.as_deref().is_some_and(|state| state != "ignored")
             && matches!(self.ledger.guest(guest).stopped(), Some((_, StopCause::WithHost)));
         let task = self
-            .tasks_of(guest, |what| what == TaskKind::Start)
+            .tasks_of(guest, |kind| kind == TaskKind::Start)
             .filter(|task| task.ha || !is_recovered)
             .filter(|task| last.is_none_or(|last| task.started + CLOCK_SKEW >= last.at))
             .max_by_key(|task| task.started);
@@ -234,7 +251,7 @@ impl ChangeDetector<'_> {
                 let down_since = self.ledger.host(&observed.host).down_since();
                 let started = observed.up_since(self.at).unwrap_or(self.at).max(task.started);
                 let is_last_word = down_since <= Some(started);
-                (is_last_word, format!("started manually ({label})", label = task.label))
+                (is_last_word, format!("started manually ({})", task.label))
             }
             // PVE starts it at boot, whoever switched the host on.
             Some(task) if task.starter == TaskStarter::System => {
@@ -245,51 +262,56 @@ impl ChangeDetector<'_> {
     }
 
     /// Why it stopped, which decides whether it is started again; `None` until that can be told.
-    fn stop_entry(
-        &self,
-        guest: Vmid,
-        observed: &ObservedGuest,
-        last: &LastGuestEvent,
-    ) -> Option<Entry> {
-        let (kind, host) = (observed.kind, observed.host.clone());
-        let stays_off = |why: String| Entry::GuestLeftAlone { guest, why };
-        let starts_again = |how: StopCause| self.stopped(guest, kind, host.clone(), how);
-        let task = self.stopping_task(guest, last);
-        let moved =
-            self.tasks_of(guest, |what| what == TaskKind::Migrate).map(|task| task.started).max();
-        let with_host = self.stopped_with_host(guest, &host, last);
-        let failed_within = |tried: AttemptKind, within: Duration| {
-            let failure = self.ledger.guest(guest).failures.get(&tried);
-            failure.is_some_and(|failure| self.at < failure.at + within)
-        };
-        let reported =
-            self.seen.hosts.get(&host).is_some_and(|observed| observed.uptime_seconds.is_some());
-        Some(match task {
-            Some(task) if task.starter == TaskStarter::System => starts_again(StopCause::WithHost),
-            Some(task) if self.ledger.tasks.may_be_ours(task) => {
-                starts_again(self.stopped_for(guest, &host, None))
+    fn judge_stop(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
+        let last = self.ledger.guest(guest).last.as_ref()?;
+        let host = &observed.host;
+        let stays_off = |why: String| Some(Entry::GuestLeftAlone { guest, why });
+        let starts_again =
+            |how: StopCause| Some(self.stop_entry(guest, observed.kind, host.clone(), how));
+        let with_host = self.stopped_with_host(guest, host, last);
+        if let Some(task) = self.stopping_task(guest, last) {
+            if task.starter == TaskStarter::System {
+                return starts_again(StopCause::WithHost);
             }
-            Some(task) if task.starter != TaskStarter::Us && !with_host => {
-                stays_off(format!("it was shut down ({label})", label = task.label))
+            if self.ledger.tasks.may_be_ours(task) {
+                return starts_again(self.cause_of_requested_stop(guest, host, None));
             }
-            _ if with_host => starts_again(StopCause::WithHost),
-            _ if observed.locked_by_migration() => {
-                starts_again(self.cause_of_stop_on_arrival(&host, moved.unwrap_or(last.at)))
+            if task.starter != TaskStarter::Us && !with_host {
+                return stays_off(format!("it was shut down ({})", task.label));
             }
-            _ if failed_within(AttemptKind::Stop, LATE_STOP_WITHIN)
-                || failed_within(AttemptKind::Restart, LATE_STOP_WITHIN) =>
-            {
-                starts_again(self.stopped_for(guest, &host, None))
-            }
-            // A host without a report may have lost power and booted between two looks.
-            _ if !reported => return None,
-            Some(_) | None => stays_off("it was shut down from inside, or died".to_owned()),
-        })
+        }
+        if with_host {
+            return starts_again(StopCause::WithHost);
+        }
+        if observed.locked_by_migration() {
+            let migrations = self.tasks_of(guest, |kind| kind == TaskKind::Migrate);
+            let moved_at = migrations.map(|task| task.started).max().unwrap_or(last.at);
+            return starts_again(self.cause_of_stop_on_arrival(host, moved_at));
+        }
+        if self.may_be_a_late_stop(guest) {
+            return starts_again(self.cause_of_requested_stop(guest, host, None));
+        }
+        // A host without a report may have lost power and booted between two looks.
+        let host_has_reported =
+            self.seen.hosts.get(host).is_some_and(|observed| observed.uptime_seconds.is_some());
+        if !host_has_reported {
+            return None;
+        }
+        stays_off("it was shut down from inside, or died".to_owned())
+    }
+
+    /// Whether a guest may only now have obeyed a shutdown of `spot` that had timed out.
+    fn may_be_a_late_stop(&self, guest: Vmid) -> bool {
+        let failures = &self.ledger.guest(guest).failures;
+        [AttemptKind::Stop, AttemptKind::Restart]
+            .iter()
+            .filter_map(|kind| failures.get(kind))
+            .any(|failure| self.at < failure.at + LATE_STOP_WITHIN)
     }
 
     /// The task that has stopped a guest since `last`, if one has.
     fn stopping_task(&self, guest: Vmid, last: &LastGuestEvent) -> Option<&ObservedTask> {
-        let stops = |what| matches!(what, TaskKind::Stop | TaskKind::Hibernate | TaskKind::Restart);
+        let stops = |kind| matches!(kind, TaskKind::Stop | TaskKind::Hibernate | TaskKind::Restart);
         // The start that follows these tasks may have no task of its own.
         let is_outdated = |task: &ObservedTask| {
             (task.kind == TaskKind::Restart || task.starter == TaskStarter::Backup)
@@ -312,9 +334,9 @@ impl ChangeDetector<'_> {
 
     /// What became of a VM that stopped as it arrived on `host`: it died of that only if the host
     /// has stayed up since.
-    fn cause_of_stop_on_arrival(&self, host: &HostName, since: Timestamp) -> StopCause {
-        let fell = self.ledger.host(host).since > Some(since);
-        if fell { StopCause::WithHost } else { StopCause::Died }
+    pub(super) fn cause_of_stop_on_arrival(&self, host: &HostName, since: Timestamp) -> StopCause {
+        let host_went_down = self.ledger.host(host).since > Some(since);
+        if host_went_down { StopCause::WithHost } else { StopCause::Died }
     }
 
     /// A guest that was to be started again, but was started and stopped manually while `spot` was
@@ -330,46 +352,44 @@ impl ChangeDetector<'_> {
             });
         }
         let task = self
-            .tasks_of(guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop))
+            .tasks_of(guest, |kind| matches!(kind, TaskKind::Start | TaskKind::Stop))
             .find(|task| {
-                let over = task.ended_at.is_some_and(|ended| ended + OLD_STATE_SHOWN_FOR < self.at);
-                let done = task.succeeded() == Some(true);
-                done && over && task.started > last.at && self.by_person(task)
+                let is_reported =
+                    task.ended_at.is_some_and(|ended| ended + OLD_STATE_SHOWN_FOR < self.at);
+                let has_succeeded = task.succeeded() == Some(true);
+                has_succeeded && is_reported && task.started > last.at && self.by_person(task)
             })?;
-        let why = format!("it was started and stopped manually ({label})", label = task.label);
+        let why = format!("it was started and stopped manually ({})", task.label);
         Some(Entry::GuestLeftAlone { guest, why })
     }
 
     /// A guest whose "Start at boot" has just failed, because a storage was not there yet.
     fn missed_storage(&self, guest: Vmid, host: &HostName) -> Option<Entry> {
-        let starts = self.tasks_of(guest, |what| what == TaskKind::Start);
+        let starts = self.tasks_of(guest, |kind| kind == TaskKind::Start);
         let task = starts.max_by_key(|task| task.started)?;
-        let why = task.exit_status.as_ref().filter(|_| task.succeeded() == Some(false))?;
-        let record = self.ledger.guest(guest);
-        let known = matches!(record.stopped(), Some((_, StopCause::WithHost)))
-            || record.last.as_ref().is_some_and(|last| last.at >= task.started);
-        let missed = task.starter == TaskStarter::System
+        let why = task.exit_status.as_ref()?;
+        let missed_a_storage = task.succeeded() == Some(false)
+            && task.starter == TaskStarter::System
             && task.host == *host
             && self.at < task.started + MAX_FAILED_START_AGE
-            && ["storage", "mount"].iter().any(|word| why.contains(*word));
-        (missed && !known && record.runs().is_none()).then(|| Entry::GuestStartFailed {
-            guest,
-            host: host.clone(),
-            why: why.clone(),
-        })
+            && (why.contains("storage") || why.contains("mount"));
+        let record = self.ledger.guest(guest);
+        let is_known = matches!(record.stopped(), Some((_, StopCause::WithHost)))
+            || record.last.as_ref().is_some_and(|last| last.at >= task.started);
+        if !missed_a_storage || is_known || record.runs().is_some() {
+            return None;
+        }
+        Some(Entry::GuestStartFailed { guest, host: host.clone(), why: why.clone() })
     }
 
-    /// The task that stopped all guests of `host` by then, if no shutdown of the host followed.
+    /// The label of the task that stopped all guests of `host` by then, if the host stayed on.
     fn stopped_in_bulk(&self, host: &HostName, by: Timestamp) -> Option<&String> {
         let up_since = self.ledger.host(host).booted.filter(|booted| *booted < by)?;
         let host_stays_on = self.seen.is_member(host)
             && self.boot_is_decided(host)
             && !shutting_down(&self.seen.tasks, host, Some(up_since), self.at);
-        let bulk = self.bulk_stop(host, up_since..=by)?;
-        if !host_stays_on {
-            return None;
-        }
-        (!self.rebooted_after(bulk)).then_some(&bulk.label)
+        let stopall = self.bulk_stop(host, up_since..=by)?;
+        (host_stays_on && !self.rebooted_after(stopall)).then_some(&stopall.label)
     }
 
     fn bulk_stop(
@@ -377,128 +397,179 @@ impl ChangeDetector<'_> {
         host: &HostName,
         within: std::ops::RangeInclusive<Timestamp>,
     ) -> Option<&ObservedTask> {
-        let bulk = |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
-        self.seen.tasks.iter().filter(bulk).find(|task| within.contains(&task.started))
+        let is_bulk_stop =
+            |task: &&ObservedTask| task.host == *host && task.kind == TaskKind::StopAll;
+        self.seen.tasks.iter().filter(is_bulk_stop).find(|task| within.contains(&task.started))
     }
 
     /// Whether a host has rebooted since it stopped all its guests, which no look may have seen.
     fn rebooted_after(&self, stopall: &ObservedTask) -> bool {
         let observed = self.seen.hosts.get(&stopall.host);
         let booted = observed.and_then(|observed| observed.up_since(self.at));
-        let starts = |task: &ObservedTask| {
+        let is_later_bulk_start = |task: &ObservedTask| {
             task.host == stopall.host
                 && task.kind == TaskKind::StartAll
                 && task.started > stopall.started
         };
-        booted > Some(stopall.started) || self.seen.tasks.iter().any(starts)
+        booted > Some(stopall.started) || self.seen.tasks.iter().any(is_later_bulk_start)
     }
 
     /// Guests that were stopped manually before their host went down: they did not stop with it.
     /// `spot` saw the host until `last_seen`.
     pub(super) fn note_stopped_before(&mut self, host: &HostName, last_seen: Timestamp) {
-        let is_manual = |(guest, record): (&Vmid, &GuestRecord)| {
-            let last = record.runs().filter(|last| last.host == *host)?;
-            let turns =
-                self.tasks_of(*guest, |what| matches!(what, TaskKind::Start | TaskKind::Stop));
-            let latest = turns
-                .filter(|task| task.started > last.at && task.succeeded() == Some(true))
-                .max_by_key(|task| task.started);
-            let task = latest.filter(|task| task.kind == TaskKind::Stop && self.by_person(task))?;
-            // It was seen to run long after that stop, so it had been started without a task. The
-            // backup that did this may no longer be listed.
-            if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
-                return None;
+        let mut entries = Vec::new();
+        for (&guest, record) in &self.ledger.guests {
+            if let Some(start) = record.runs()
+                && start.host == *host
+                && let Some(task) = self.unnoticed_manual_stop(guest, start, last_seen)
+            {
+                let why = format!("it was shut down ({})", task.label);
+                entries.push(Entry::GuestLeftAlone { guest, why });
             }
-            // PVE still showed it as running.
-            let shown = self.seen.guests.get(guest).is_none_or(|observed| observed.host == *host);
-            shown.then(|| (*guest, format!("it was shut down ({label})", label = task.label)))
-        };
-        let stopped: Vec<_> = self.ledger.guests.iter().filter_map(is_manual).collect();
-        for (guest, why) in stopped {
-            self.note(Entry::GuestLeftAlone { guest, why });
+        }
+        for entry in entries {
+            self.note(entry);
         }
     }
 
-    fn tasks_of(
+    /// The task with which a person has stopped a guest since its `start`, if PVE did not show that
+    /// stop before the host went down.
+    fn unnoticed_manual_stop(
         &self,
         guest: Vmid,
-        what: impl Fn(TaskKind) -> bool,
-    ) -> impl Iterator<Item = &ObservedTask> {
-        self.seen.tasks.iter().filter(move |task| task.guest == Some(guest) && what(task.kind))
+        start: &LastGuestEvent,
+        last_seen: Timestamp,
+    ) -> Option<&ObservedTask> {
+        let task = self
+            .tasks_of(guest, |kind| matches!(kind, TaskKind::Start | TaskKind::Stop))
+            .filter(|task| task.started > start.at && task.succeeded() == Some(true))
+            .max_by_key(|task| task.started)?;
+        if task.kind != TaskKind::Stop || !self.by_person(task) {
+            return None;
+        }
+        // It was seen to run long after that stop, so it had been started without a task. The
+        // backup that did this may no longer be listed.
+        if task.ended_at.is_some_and(|ended| ended + REPORT_KEPT_FOR < last_seen) {
+            return None;
+        }
+        let has_moved =
+            self.seen.guests.get(&guest).is_some_and(|observed| observed.host != start.host);
+        (!has_moved).then_some(task)
     }
 
-    /// The guests that ran on `host` together with this one. If a guest stopped earlier that had
-    /// run with all that are left, its list is used; otherwise it is those that run there or are
-    /// being stopped.
+    pub(super) fn tasks_of(
+        &self,
+        guest: Vmid,
+        is_selected: impl Fn(TaskKind) -> bool,
+    ) -> impl Iterator<Item = &ObservedTask> {
+        self.seen
+            .tasks
+            .iter()
+            .filter(move |task| task.guest == Some(guest) && is_selected(task.kind))
+    }
+
+    /// The guests that ran on `host` together with this one.
     fn ran_beside(&self, guest: Vmid, host: &HostName) -> BTreeSet<Vmid> {
-        let runs = self.seen.guests_on(host).filter(|(_, observed)| observed.status.may_run());
-        let runs: BTreeSet<Vmid> = runs.map(|(other, _)| *other).collect();
-        let before = self.ledger.guests.iter().filter_map(|(other, record)| {
-            let last = record.last.as_ref().filter(|last| last.host == *host)?;
-            let GuestState::Stopped { beside, .. } = &last.what else { return None };
-            let knows = |vmid: &Vmid| vmid == other || beside.contains(vmid);
-            (knows(&guest) && runs.iter().all(knows)).then_some((*other, last.at, beside))
-        });
-        let mut beside = match before.min_by_key(|(_, at, _)| *at) {
-            Some((first, _, beside)) => beside.iter().copied().chain([first]).collect(),
+        let running = self.seen.guests_on(host).filter(|(_, observed)| observed.status.may_run());
+        let mut running: BTreeSet<Vmid> = running.map(|(vmid, _)| *vmid).collect();
+        running.insert(guest);
+        let mut group = match self.group_at_first_stop(host, &running) {
+            Some(group) => group,
             None => {
-                let here = |request: &&Request| request.hosts().contains(&host);
-                let stops = self.ledger.requested().filter(here).filter_map(Request::guest);
-                runs.into_iter().chain(stops).collect::<BTreeSet<Vmid>>()
+                // Guests with a request in flight may have stopped a moment ago.
+                let requests =
+                    self.ledger.requested().filter(|request| request.hosts().contains(&host));
+                running.extend(requests.filter_map(Request::guest));
+                running
             }
         };
-        beside.remove(&guest);
-        beside
+        group.remove(&guest);
+        group
+    }
+
+    /// The guests that ran on `host` when the first guest stopped that had run there with all of
+    /// the `remaining` ones.
+    fn group_at_first_stop(
+        &self,
+        host: &HostName,
+        remaining: &BTreeSet<Vmid>,
+    ) -> Option<BTreeSet<Vmid>> {
+        let stops = self.ledger.guests.iter().filter_map(|(stopped, record)| {
+            let last = record.last.as_ref().filter(|last| last.host == *host)?;
+            let GuestState::Stopped { beside, .. } = &last.what else { return None };
+            let ran_with_all =
+                remaining.iter().all(|vmid| vmid == stopped || beside.contains(vmid));
+            ran_with_all.then_some((*stopped, last.at, beside))
+        });
+        let (first, _, beside) = stops.min_by_key(|(_, at, _)| *at)?;
+        Some(beside.iter().copied().chain([first]).collect())
     }
 
     /// It is on another host, but `spot` did not request that.
     fn moved_away(&self, guest: Vmid, observed: &ObservedGuest) -> Option<Entry> {
         let record = self.ledger.guest(guest);
         let last = record.last.as_ref().map(|last| &last.host);
-        let known = last.or(record.home.as_ref().map(|home| &home.host))?;
+        let known_host = last.or(record.home.as_ref().map(|home| &home.host))?;
         // A guest that was just created has no name yet, and may be another one of that number.
-        let unnamed = observed.name.is_none() && record.name.is_some();
-        let there = observed.host == *known;
-        if there || unnamed || observed.lock.is_some() || self.ledger.has_request_for(guest) {
+        let is_unnamed = observed.name.is_none() && record.name.is_some();
+        let has_stayed = observed.host == *known_host;
+        if has_stayed || is_unnamed || observed.lock.is_some() || self.ledger.has_request_for(guest)
+        {
             return None;
         }
-        let (from, to) = (known.clone(), observed.host.clone());
+        let from = known_host.clone();
+        let to = observed.host.clone();
         // The HA manager moves partners along with a guest that `spot` migrated.
         let mut placed = self.ledger.guests.values().filter_map(|other| other.placed.as_ref());
-        let along = observed.ha.is_some()
+        let followed_a_partner = observed.ha.is_some()
             && placed.any(|other| {
                 other.from == from && other.to == to && self.at < other.at + HA_FOLLOW_TIMEOUT
             });
-        let (bytes, seconds, beside) = (None, None, 0);
-        Some(if along {
-            Entry::GuestMoved { guest, from, to, bytes, seconds, beside }
+        Some(if followed_a_partner {
+            unmeasured_move(guest, from, to)
         } else {
             Entry::GuestMovedAway { guest, from, to }
         })
     }
 
-    /// A VM that runs on after a live migration to a host where another had died, even if `spot`
-    /// did not request that migration.
-    fn note_survivor(&mut self, host: &HostName, died: Timestamp) {
-        let guest = self.seen.tasks.iter().find_map(|task| {
-            let guest = task.guest.filter(|_| task.moves() && !task.ha && task.started > died)?;
-            let observed =
-                self.seen.guests.get(&guest).filter(|observed| observed.host == *host)?;
-            let runs =
-                observed.lock.is_none() && really_runs(&self.ledger, self.seen, guest, observed);
-            (task.succeeded() == Some(true) && runs && observed.kind == GuestKind::Vm)
-                .then_some(guest)
-        });
-        if let Some(guest) = guest {
-            self.note(Entry::GuestSurvived { guest, host: host.clone() });
+    /// Notes the hosts on which a VM has died after its migration, and a later one has survived.
+    fn note_survivors(&mut self) {
+        let mut deaths = Vec::new();
+        for (host, record) in &self.ledger.hosts {
+            if let Some(death) = record.failure(AttemptKind::Arrival) {
+                deaths.push((host.clone(), death.at));
+            }
+        }
+        for (host, died) in deaths {
+            if let Some(guest) = self.survivor_on(&host, died) {
+                self.note(Entry::GuestSurvived { guest, host });
+            }
         }
     }
 
-    fn note_stopped(&mut self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) {
-        self.note(self.stopped(guest, kind, host, how));
+    /// A VM that runs on `host` after a migration `since` then, whoever requested that.
+    fn survivor_on(&self, host: &HostName, since: Timestamp) -> Option<Vmid> {
+        let migrations = self.seen.tasks.iter().filter(|task| {
+            task.moves() && !task.ha && task.started > since && task.succeeded() == Some(true)
+        });
+        migrations.filter_map(|task| task.guest).find(|guest| {
+            self.seen.guests.get(guest).is_some_and(|observed| {
+                observed.host == *host
+                    && observed.kind == GuestKind::Vm
+                    && observed.lock.is_none()
+                    && really_runs(&self.ledger, self.seen, *guest, observed)
+            })
+        })
     }
 
-    fn stopped(&self, guest: Vmid, kind: GuestKind, host: HostName, how: StopCause) -> Entry {
+    /// The entry for a guest that is to be started again, unless `spot down --guest` keeps it off.
+    pub(super) fn stop_entry(
+        &self,
+        guest: Vmid,
+        kind: GuestKind,
+        host: HostName,
+        how: StopCause,
+    ) -> Entry {
         let command = self.ledger.guest(guest).stop_request.as_ref();
         let how = match command.filter(|stop| stop.explains_stop(self.at)) {
             Some(stop) if !stop.returns => {
@@ -514,147 +585,32 @@ impl ChangeDetector<'_> {
                 usual_hours::stays_off_after_sleep(&facts, guest, &host)
             });
         let beside = self.ran_beside(guest, &host);
-        let not_moved = self.ledger.guest(guest).not_moved.clone().filter(|_| how.is_for_drain());
+        let not_moved =
+            if how.is_for_drain() { self.ledger.guest(guest).not_moved.clone() } else { None };
         Entry::GuestStopped { guest, kind, host, how, beside, not_moved, stays_off }
     }
 
-    /// Whether it had been stopped manually when `spot` requested that, while PVE still showed it
-    /// as running.
-    fn was_stopped(&self, guest: Vmid, asked: Timestamp) -> bool {
-        self.tasks_of(guest, |what| what == TaskKind::Stop).any(|task| {
-            let ended = task.ended_at.filter(|_| task.succeeded() == Some(true));
-            let before =
-                ended.is_some_and(|ended| ended <= asked && ended + REPORTED_WITHIN >= asked);
-            before && self.by_person(task)
-        })
-    }
-
-    /// A container that was stopped by a migration of `spot` and not started again is left to
-    /// `spot` to start. So is a VM that died on arrival, as its task shows.
-    pub(super) fn note_left_stopped(&mut self, asked: &InFlight) {
-        let Request::Migrate { guest, kind, from, to, how, .. } = &asked.request else { return };
-        let shown = self.seen.guests.get(guest).filter(|observed| observed.host == *to);
-        let paused = shown.is_some_and(|observed| matches!(observed.status, RunState::Other(_)));
-        let moved = || {
-            let (from, to, bytes, seconds, beside) = (from.clone(), to.clone(), None, None, 0);
-            Entry::GuestMoved { guest: *guest, from, to, bytes, seconds, beside }
-        };
-        if paused && *how == Migration::Live && failed_at(self.pending_request(asked)).is_some() {
-            self.note(moved());
-            return self.note(Entry::GuestLeftPaused { guest: *guest, host: to.clone() });
-        }
-        let there = shown.is_some_and(|observed| {
-            // For guests on a host that has left, PVE shows the last report.
-            let stopped = observed.status == RunState::Stopped || gone(to, &self.ledger, self.seen);
-            observed.lock.is_none() && stopped
-        });
-        let by_us = match how {
-            Migration::Restart => true,
-            Migration::Live => failed_at(self.pending_request(asked)).is_some(),
-            Migration::Offline => false,
-        };
-        if there && by_us {
-            self.note(moved());
-            let how = match how {
-                Migration::Live => self.cause_of_stop_on_arrival(to, asked.requested_at),
-                Migration::Restart | Migration::Offline => StopCause::ShutDown,
-            };
-            self.note_stopped(*guest, *kind, to.clone(), how);
-        }
-    }
-
-    /// A container that was shut down for a migration of `spot`, and never left its host. The tasks
-    /// would blame somebody else if that of the migration has vanished, or if the HA manager has
-    /// shut it down with a task of its own.
-    pub(super) fn note_stopped_on_source(&mut self, asked: &InFlight, has_vanished: bool) {
-        let Request::Migrate { guest, kind, from, how: Migration::Restart, .. } = &asked.request
-        else {
-            return;
-        };
-        let Some(observed) = self.seen.guests.get(guest) else { return };
-        let is_by_ha_manager = observed.ha.is_some() && asked.upid().is_some();
-        if (has_vanished || is_by_ha_manager)
-            && observed.host == *from
-            && observed.status == RunState::Stopped
-            && self.ledger.guest(*guest).runs().is_some()
-            && !self.was_stopped(*guest, asked.requested_at)
-        {
-            self.note_stopped(*guest, *kind, from.clone(), StopCause::ShutDown);
-        }
-    }
-
-    /// Bytes that a migration transferred: memory if it was live, and the disks that went along.
-    fn migrated_bytes(
+    /// Whether `spot` stopped a guest for the power-off of its host, or for its policy. The
+    /// `purpose` is unknown if the request was not seen to succeed.
+    pub(super) fn cause_of_requested_stop(
         &self,
-        vmid: Vmid,
-        to: &HostName,
-        how: Migration,
-        local_disks: bool,
-    ) -> Option<u64> {
-        let (seen, record) = (self.seen.guests.get(&vmid)?, self.ledger.guest(vmid));
-        let memory = match how {
-            Migration::Live => {
-                Guest { vmid, seen, record, rule: None, door: None }.memory(self.at)?
-            }
-            Migration::Restart | Migration::Offline => 0,
+        guest: Vmid,
+        host: &HostName,
+        purpose: Option<&Move>,
+    ) -> StopCause {
+        let is_for_drain = match purpose {
+            Some(purpose) => matches!(purpose, Move::Drain(drained) if drained == host),
+            None => !self.policy_may_stop(guest),
         };
-        let disks =
-            || Some(self.seen.guest_facts(vmid)?.copied_volumes([to]).values().sum::<u64>());
-        Some(memory + if local_disks { disks()? } else { 0 })
+        if is_for_drain { StopCause::ShutDown } else { StopCause::ByPolicy }
     }
 
-    /// Whether `spot` stopped a guest for the power-off of its host. Its `purpose` is unknown if
-    /// the request was not seen to succeed.
-    fn stopped_for(&self, guest: Vmid, host: &HostName, purpose: Option<&Move>) -> StopCause {
-        let down = |policy| {
-            let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
-            facts
-                .guest(guest)
-                .is_some_and(|it| it.preemptible() || timed::down(&facts, it).is_some())
-        };
-        match purpose {
-            Some(Move::Drain(emptied)) if emptied == host => StopCause::ShutDown,
-            None if !self.policy.is_some_and(down) => StopCause::ShutDown,
-            Some(_) | None => StopCause::ByPolicy,
-        }
-    }
-
-    /// Applies a successful request to its guest.
-    pub(super) fn note_effect(&mut self, purpose: &Move, asked: &InFlight) {
-        match &asked.request {
-            Request::Migrate { guest, from, to, how, local_disks, .. } => {
-                let bytes = self.migrated_bytes(*guest, to, *how, *local_disks);
-                let seconds = task_seconds(asked, self.seen);
-                let beside = parallel_migrations(&self.ledger, [from, to]);
-                let (guest, from, to) = (*guest, from.clone(), to.clone());
-                self.note(Entry::GuestMoved { guest, from, to, bytes, seconds, beside });
-            }
-            Request::Hibernate { guest, host } => {
-                self.note_stopped(*guest, GuestKind::Vm, host.clone(), StopCause::Hibernated);
-            }
-            Request::ShutDownGuest { guest, .. }
-                if self.was_stopped(*guest, asked.requested_at) =>
-            {
-                let (guest, why) = (*guest, "it was shut down manually just before".to_owned());
-                self.note(Entry::GuestLeftAlone { guest, why });
-            }
-            Request::ShutDownGuest { guest, kind, host, .. } => {
-                let how = self.stopped_for(*guest, host, Some(purpose));
-                self.note_stopped(*guest, *kind, host.clone(), how);
-            }
-            Request::StartGuest { guest, host, .. } => {
-                if self.ledger.guest(*guest).runs().is_none() {
-                    let (guest, host, why) =
-                        (*guest, Some(host.clone()), "started by spot".to_owned());
-                    self.note(Entry::GuestRunning { guest, why, by_others: false, host });
-                }
-            }
-            Request::ResumeGuest { guest, host } => {
-                let (guest, host, why) = (*guest, Some(host.clone()), "resumed by spot".to_owned());
-                self.note(Entry::GuestRunning { guest, why, by_others: false, host });
-            }
-            Request::Wake { .. } | Request::PowerOff { .. } => {}
-        }
+    fn policy_may_stop(&self, vmid: Vmid) -> bool {
+        let Some(policy) = self.policy else { return false };
+        let facts = Facts::new(policy, self.seen, &self.ledger, self.at);
+        facts
+            .guest(vmid)
+            .is_some_and(|guest| guest.preemptible() || timed::down(&facts, guest).is_some())
     }
 }
 
@@ -667,54 +623,35 @@ fn has_new_name_or_size(record: &GuestRecord, observed: &ObservedGuest) -> bool 
 fn is_another_guest(record: &GuestRecord, observed: &ObservedGuest) -> bool {
     let renamed = observed.name.is_some() && record.name.is_some() && observed.name != record.name;
     let size = observed.memory_bytes.zip(record.memory_bytes);
-    let resized = size.is_some_and(|(is, was)| is != was);
+    let resized = size.is_some_and(|(observed_size, known_size)| observed_size != known_size);
     let moved = record.stopped().is_some_and(|(last, _)| last.host != observed.host);
     record.kind.is_some_and(|kind| kind != observed.kind) || (renamed && (resized || moved))
-}
-
-/// The duration of a request's task, by its own host's clock.
-fn task_seconds(asked: &InFlight, seen: &Observation) -> Option<u64> {
-    let upid = asked.upid()?;
-    let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let reported_by_host = match seen.last_answer(&Question::Task(upid.clone())) {
-        Some(Answer::Task(task)) => task.as_ref(),
-        Some(_) | None => None,
-    };
-    let over =
-        [listed, reported_by_host].into_iter().flatten().find(|task| task.ended_at.is_some())?;
-    // An HA task only passes the request on.
-    let moved = over.moves() && !over.ha;
-    moved.then(|| whole_seconds(over.ended_at.unwrap_or(over.started), over.started))
-}
-
-/// Other migrations by `spot` from or to either host.
-fn parallel_migrations(ledger: &Ledger, hosts: [&HostName; 2]) -> u32 {
-    let shares = |request: &&Request| {
-        request.migrates() && request.hosts().iter().any(|host| hosts.contains(host))
-    };
-    u32::try_from(ledger.requested().filter(shares).count()).unwrap_or(u32::MAX)
 }
 
 /// Whether a guest that PVE shows as running does run. PVE shows the last report of a lost host for
 /// five minutes, and that of a host that came back until it reports again. An old report may show
 /// an uptime of seconds, so until then only a task proves a start.
 fn really_runs(ledger: &Ledger, seen: &Observation, guest: Vmid, observed: &ObservedGuest) -> bool {
-    let up = seen.is_member(&observed.host);
-    let began = observed.up_since(seen.at.civil);
-    let started = |came: Timestamp| {
-        let its = |task: &&ObservedTask| task.guest == Some(guest);
-        seen.tasks.iter().filter(its).any(|task| {
-            (task.kind == TaskKind::Start || task.moves()) && task.started + REPORTED_WITHIN >= came
-        })
-    };
+    if observed.status != RunState::Running || !seen.is_member(&observed.host) {
+        return false;
+    }
     let host = ledger.host(&observed.host);
+    let Some(joined) = host.since else { return true };
     // A host that `spot` finds running at its first start has not come back.
-    let was_found_running = |came: Timestamp| {
-        ledger.guest(guest).last.is_none() && host.booted.is_some_and(|at| at + LONG_UP <= came)
+    let was_found_running =
+        ledger.guest(guest).last.is_none() && host.booted.is_some_and(|at| at + LONG_UP <= joined);
+    if was_found_running || seen.at.civil >= joined + FIRST_REPORT {
+        return true;
+    }
+    let proves_start = |task: &ObservedTask| {
+        task.guest == Some(guest)
+            && (task.kind == TaskKind::Start || task.moves())
+            && task.started + REPORTED_WITHIN >= joined
     };
-    let came_back = host.since.filter(|came| !was_found_running(*came));
-    let old_report = came_back.is_some_and(|came| {
-        seen.at.civil < came + FIRST_REPORT && !(began >= Some(came) && started(came))
-    });
-    observed.status == RunState::Running && up && !old_report
+    observed.up_since(seen.at.civil) >= Some(joined) && seen.tasks.iter().any(proves_start)
+}
+
+/// The entry for a move that says nothing about the speed of migrations.
+pub(super) fn unmeasured_move(guest: Vmid, from: HostName, to: HostName) -> Entry {
+    Entry::GuestMoved { guest, from, to, bytes: None, seconds: None, beside: 0 }
 }

@@ -12,11 +12,13 @@ use crate::ledger::{Circumstances, Entry, Harm};
 
 impl ChangeDetector<'_> {
     /// Notes the harm of a request that has failed for this reason, if it did any.
-    pub(super) fn note_harm(&mut self, asked: &InFlight, why: &str) {
-        let harmed = match &asked.request {
-            _ if asked.was_refused() => None,
-            Request::Migrate { guest, from, to, how, .. } if self.harmed_by_migration(asked) => {
-                Some((*guest, to, self.further_harm(*guest, (from, to), *how, why)))
+    pub(super) fn note_harm(&mut self, sent: &InFlight, why: &str) {
+        if sent.was_refused() {
+            return;
+        }
+        let harmed = match &sent.request {
+            Request::Migrate { guest, from, to, how, .. } if self.harmed_by_migration(sent) => {
+                Some((*guest, to, self.next_harm(*guest, from, to, *how, why)))
             }
             Request::StartGuest { guest, host, .. } => {
                 self.harm_of_failed_start(*guest, host, why).map(|harm| (*guest, host, harm))
@@ -35,10 +37,10 @@ impl ChangeDetector<'_> {
 
     /// Whether a failed migration has interrupted its guest. If the target went off meanwhile, that
     /// was the cause, and not the move.
-    fn harmed_by_migration(&self, asked: &InFlight) -> bool {
-        let Request::Migrate { guest, from, to, how, .. } = &asked.request else { return false };
+    fn harmed_by_migration(&self, sent: &InFlight) -> bool {
+        let Request::Migrate { guest, from, to, how, .. } = &sent.request else { return false };
         let Some(observed) = self.seen.guests.get(guest) else { return false };
-        if !self.seen.is_member(to) || self.ledger.host(to).since > Some(asked.requested_at) {
+        if !self.seen.is_member(to) || self.ledger.host(to).since > Some(sent.requested_at) {
             return false;
         }
         let arrived = observed.host == *to;
@@ -49,20 +51,20 @@ impl ChangeDetector<'_> {
             Migration::Restart if arrived => !runs,
             Migration::Restart => {
                 let up_since = observed.up_since(self.at);
-                let ran_on = runs && up_since.is_some_and(|since| since < asked.requested_at);
-                observed.host == *from && (!ran_on || self.ignored_its_shutdown(asked))
+                let ran_on = runs && up_since.is_some_and(|since| since < sent.requested_at);
+                observed.host == *from && (!ran_on || self.ignored_its_shutdown(sent))
             }
         }
     }
 
     /// Whether a container was asked to stop for its migration, and PVE gave up waiting. It may be
     /// half stopped.
-    fn ignored_its_shutdown(&self, asked: &InFlight) -> bool {
-        let Request::Migrate { timeout_seconds: Some(seconds), .. } = &asked.request else {
+    fn ignored_its_shutdown(&self, sent: &InFlight) -> bool {
+        let Request::Migrate { timeout_seconds: Some(seconds), .. } = &sent.request else {
             return false;
         };
-        let gives_up = asked.requested_at + Duration::from_secs((*seconds).into());
-        failed_at(self.pending_request(asked)).is_some_and(|failed| failed >= gives_up)
+        let gives_up = sent.requested_at + Duration::from_secs((*seconds).into());
+        failed_at(self.pending_request(sent)).is_some_and(|failed| failed >= gives_up)
     }
 
     /// The harm of the first failed start on the host to which `spot` has moved a guest.
@@ -75,21 +77,23 @@ impl ChangeDetector<'_> {
         let harm = match record.harms.get(host).filter(|harm| harm.at >= placed.at) {
             Some(known) if known.start_failed => return None,
             Some(known) => Harm { why: why.to_owned(), ..known.clone() },
-            None => self.further_harm(guest, (&placed.from, host), Migration::Offline, why),
+            None => self.next_harm(guest, &placed.from, host, Migration::Offline, why),
         };
         Some(Harm { start_failed: true, ..harm })
     }
 
     /// The first harm of a move to `to`, or one more.
-    fn further_harm(
+    fn next_harm(
         &self,
         guest: Vmid,
-        (from, to): (&HostName, &HostName),
+        from: &HostName,
+        to: &HostName,
         how: Migration,
         why: &str,
     ) -> Harm {
         let before = self.ledger.guest(guest).harms.get(to);
-        let earlier = before.filter(|harm| harm.from == *from).map(|it| it.circumstances.clone());
+        let earlier =
+            before.filter(|harm| harm.from == *from).map(|harm| harm.circumstances.clone());
         Harm {
             from: from.clone(),
             how,
@@ -114,13 +118,17 @@ impl ChangeDetector<'_> {
     pub(super) fn drop_outdated_harms(&mut self) {
         let mut outdated = Vec::new();
         for (guest, record) in &self.ledger.guests {
-            for (to, harm) in record.harms.iter().filter(|(to, _)| record.stranded_on(to).is_none())
-            {
+            for (to, harm) in &record.harms {
+                if record.stranded_on(to).is_some() {
+                    continue;
+                }
                 if harm.circumstances.differ_from(&self.circumstances(*guest, &harm.from, to)) {
                     outdated.push(Entry::GuestHarmDropped { guest: *guest, to: to.clone() });
                 }
             }
         }
-        outdated.into_iter().for_each(|entry| self.note(entry));
+        for entry in outdated {
+            self.note(entry);
+        }
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 
 use jiff::{SignedDuration, Timestamp};
 use spot_model::request::Request;
-use spot_model::{HostName, ObservedHost, SHUTDOWN_AT_MOST, shutdown_began};
+use spot_model::{HostName, ObservedHost, Readiness, SHUTDOWN_AT_MOST, shutdown_began};
 
 use super::{BOOT_MARGIN, ChangeDetector, whole_seconds};
 use crate::ledger::{Entry, HostRecord, LeaveCause, Presence};
@@ -87,26 +87,34 @@ impl ChangeDetector<'_> {
     }
 
     fn note_join(&mut self, host: &HostName, join: Join) {
-        let (first_look, same_boot) = (join == Join::FirstLook, join == Join::MaybeSameBoot);
-        self.note(Entry::HostJoined { host: host.clone(), first_look, same_boot });
+        self.note(Entry::HostJoined {
+            host: host.clone(),
+            first_look: join == Join::FirstLook,
+            same_boot: join == Join::MaybeSameBoot,
+        });
     }
 
-    /// A host has left; it is up again since `back` if that is noticed only now.
+    /// Notes that a host has left. If that is noticed only after its return, `back` is its boot.
     fn note_leave(&mut self, host: &HostName, back: Option<Timestamp>) {
-        let shutdown_began = match self.seen.is_machine(host) {
-            true => self.machine_shut_down(host),
-            false => self.stopped_in_order(host, self.ledger.host(host), back),
+        let shutdown_began = if self.seen.is_machine(host) {
+            self.machine_shut_down(host)
+        } else {
+            self.stopped_in_order(host, self.ledger.host(host), back)
         };
         let requested = self.power_off_requested_at(host);
         let leaving = self.leave_cause(host, requested.is_some(), shutdown_began);
         let by_others = requested.is_none() && leaving != LeaveCause::BeforeFirstLook;
-        let timed_from = requested.filter(|_| leaving == LeaveCause::BySpot);
+        let seconds = if leaving == LeaveCause::BySpot {
+            requested.map(|requested| whole_seconds(self.at, requested))
+        } else {
+            None
+        };
         let left = Entry::HostLeft {
             host: host.clone(),
             leaving,
             config_version: self.seen.config_version,
-            seconds: timed_from.map(|requested| whole_seconds(self.at, requested)),
-            began: shutdown_began.filter(|_| by_others),
+            seconds,
+            began: if by_others { shutdown_began } else { None },
             gone: self.unobserved_since(leaving, back),
         };
         let last_seen = self.unobserved_since(LeaveCause::Vanished, back).unwrap_or(self.at);
@@ -166,22 +174,33 @@ impl ChangeDetector<'_> {
 
     /// The earliest time at which a host may have left, if nobody saw it leave.
     fn unobserved_since(&self, cause: LeaveCause, back: Option<Timestamp>) -> Option<Timestamp> {
-        // A service that has seen nothing yet knows only when the previous one last wrote.
-        let blind_since = self.ledger.unseen_since().filter(|_| cause == LeaveCause::Vanished);
-        // PVE may report a boot from before the service's start only after its first minute.
-        let has_seen_nothing = self.is_first_look_at(blind_since.unwrap_or(self.at))
-            || back.is_some_and(|back| self.is_first_look_at(back));
-        let previous_service = self.ledger.noted_before.filter(|_| has_seen_nothing);
         if cause != LeaveCause::Vanished {
-            return back.map(|back| previous_service.map_or(back, |last| last.min(back)));
+            let back = back?;
+            let previous_service = self.end_of_previous_service(self.at, Some(back));
+            return Some(previous_service.map_or(back, |ended| ended.min(back)));
         }
+        let blind_since = self.ledger.unseen_since();
+        let previous_service = self.end_of_previous_service(blind_since.unwrap_or(self.at), back);
         // While the cluster could not be seen, the host may have left at any time. A reboot in that
         // time may show only with a later report.
         let last_gap = self.ledger.was_unseen;
-        let gap_with_boot =
-            last_gap.filter(|(from, until)| back.is_some_and(|it| (*from..=*until).contains(&it)));
-        let gap_began = self.ledger.unseen_since().or(gap_with_boot.map(|(from, _)| from));
+        let gap_with_boot = last_gap
+            .filter(|(from, until)| back.is_some_and(|back| (*from..=*until).contains(&back)));
+        let gap_began = blind_since.or(gap_with_boot.map(|(from, _)| from));
         [back, previous_service, gap_began].into_iter().flatten().min()
+    }
+
+    /// When the previous service last wrote, if this one had seen nothing yet at its `last_look`,
+    /// or when the host came `back`.
+    fn end_of_previous_service(
+        &self,
+        last_look: Timestamp,
+        back: Option<Timestamp>,
+    ) -> Option<Timestamp> {
+        // PVE may report a boot from before the service's start only after its first minute.
+        let has_seen_nothing = self.is_first_look_at(last_look)
+            || back.is_some_and(|back| self.is_first_look_at(back));
+        if has_seen_nothing { self.ledger.noted_before } else { None }
     }
 
     /// A machine does not tell how it went off. It counts as shut down manually, unless it is
@@ -241,51 +260,62 @@ impl ChangeDetector<'_> {
         let record = self.ledger.host(host);
         let Some((asked, readiness)) = self.seen.readiness(host, record.since) else { return };
         if record.ready.is_some() {
-            let processor = readiness.processor.clone().filter(|_| readiness.api);
-            if let Some(processor) =
-                processor.filter(|reported| Some(reported) != record.processor.as_ref())
-            {
-                self.note(Entry::HostProcessor { host: host.clone(), processor });
-            }
+            self.note_processor(host, readiness);
             return;
         }
         // A missing storage holds back only the guests that need it.
         let since = record.since.unwrap_or(asked);
-        let missing = &readiness.storages_missing;
         let awaits_storage = asked < since + STORAGE_TIMEOUT
-            && missing.iter().any(|name| self.is_awaited(record, name));
+            && readiness.storages_missing.iter().any(|name| self.is_awaited(record, name));
         if !readiness.api || !readiness.quorate || awaits_storage {
             return;
         }
-        let missing: BTreeSet<String> = missing.iter().cloned().collect();
-        let news = (missing != record.missing_storages)
-            .then(|| Entry::StoragesMissing { host: host.clone(), storages: missing });
-        let Some(answering) = record.answering else {
-            let (uptime_seconds, processor) =
-                (readiness.uptime_seconds, readiness.processor.clone());
-            let found = self.is_first_look() && record.came_up.is_none() && record.off.is_none();
-            let memory_bytes = readiness.memory.map(|it| it.total_bytes);
-            self.note(Entry::HostAnswered {
-                host: host.clone(),
-                uptime_seconds,
-                processor,
-                memory_bytes,
-            });
-            if found && uptime_seconds >= LONG_UP.as_secs() {
-                self.note(Entry::HostReady { host: host.clone(), boot_seconds: None });
-                news.into_iter().for_each(|entry| self.note(entry));
+        match record.answering {
+            None => self.note_first_answer(host, readiness),
+            Some(answering) if asked >= answering + READY_TWICE_APART => {
+                let boot_seconds = self.measured_boot_seconds(host);
+                self.note_ready(host, readiness, boot_seconds);
             }
-            return;
-        };
-        if asked < answering + READY_TWICE_APART {
-            return;
+            Some(_) => {}
         }
-        let wake = self.ledger.waking(host);
-        let called = wake.filter(|wake| wake.fingerprint.is_some());
-        let measured = called.filter(|wake| self.ledger.is_watched_since(wake.since));
-        let boot_seconds = measured.map(|wake| whole_seconds(self.at, wake.since));
+    }
+
+    fn note_processor(&mut self, host: &HostName, readiness: &Readiness) {
+        if readiness.api
+            && let Some(processor) = &readiness.processor
+            && self.ledger.host(host).processor.as_ref() != Some(processor)
+        {
+            self.note(Entry::HostProcessor { host: host.clone(), processor: processor.clone() });
+        }
+    }
+
+    fn note_first_answer(&mut self, host: &HostName, readiness: &Readiness) {
+        let record = self.ledger.host(host);
+        let was_found_on = self.is_first_look() && record.came_up.is_none() && record.off.is_none();
+        self.note(Entry::HostAnswered {
+            host: host.clone(),
+            uptime_seconds: readiness.uptime_seconds,
+            processor: readiness.processor.clone(),
+            memory_bytes: readiness.memory.map(|memory| memory.total_bytes),
+        });
+        if was_found_on && readiness.uptime_seconds >= LONG_UP.as_secs() {
+            self.note_ready(host, readiness, None);
+        }
+    }
+
+    fn note_ready(&mut self, host: &HostName, readiness: &Readiness, boot_seconds: Option<u64>) {
         self.note(Entry::HostReady { host: host.clone(), boot_seconds });
-        news.into_iter().for_each(|entry| self.note(entry));
+        let storages: BTreeSet<String> = readiness.storages_missing.iter().cloned().collect();
+        if storages != self.ledger.host(host).missing_storages {
+            self.note(Entry::StoragesMissing { host: host.clone(), storages });
+        }
+    }
+
+    /// How long the wake of `host` has taken, if it has sent anything and was watched throughout.
+    fn measured_boot_seconds(&self, host: &HostName) -> Option<u64> {
+        let wake = self.ledger.waking(host)?;
+        let is_measured = wake.fingerprint.is_some() && self.ledger.is_watched_since(wake.since);
+        is_measured.then(|| whole_seconds(self.at, wake.since))
     }
 
     /// Whether a host that comes up waits for this storage. It does not wait for one that was

@@ -36,8 +36,8 @@ impl Interruptions {
             if !has_stopped_unasked(seen, ledger, *vmid, guest) {
                 continue;
             }
-            let Some((cause, is_at_work)) = cause(seen, *vmid, guest) else { continue };
-            if !is_at_work {
+            let Some((cause, is_in_progress)) = cause(seen, *vmid, guest) else { continue };
+            if !is_in_progress {
                 let since = awaited_before.get(vmid).copied().unwrap_or(seen.at);
                 self.awaited_since.insert(*vmid, since);
                 if seen.at.since(since) >= RUNS_AGAIN_WITHIN {
@@ -67,17 +67,17 @@ fn has_stopped_unasked(
         && !ledger.has_request_for(vmid)
 }
 
-/// What has interrupted a stopped guest, and whether that still works on it.
+/// What has interrupted a stopped guest, and whether that is still in progress.
 fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Interruption, bool)> {
     let is_recent = |task: &&ObservedTask| {
         task.host == guest.host
             && task.ended_at.is_none_or(|ended| seen.at.civil < ended + EXPLAINS_STOP_FOR)
     };
     let recent = || seen.tasks.iter().filter(is_recent);
-    let last_turn = recent()
+    let last_stopping_task = recent()
         .filter(|task| task.guest == Some(vmid) && may_have_stopped_guest(task))
         .max_by_key(|task| task.started);
-    if let Some(task) = last_turn {
+    if let Some(task) = last_stopping_task {
         return (task.kind == TaskKind::Restart).then_some((Interruption::Restart, task.running()));
     }
     let backups = || recent().filter(|task| task.may_back_up(vmid));
@@ -91,7 +91,8 @@ fn cause(seen: &Observation, vmid: Vmid, guest: &ObservedGuest) -> Option<(Inter
     if guest.ha.as_deref() == Some("started") {
         return Some((Interruption::Restart, false));
     }
-    backups().next().map(|_| (Interruption::Backup, false))
+    let had_backup = backups().next().is_some();
+    had_backup.then_some((Interruption::Backup, false))
 }
 
 fn may_have_stopped_guest(task: &ObservedTask) -> bool {

@@ -9,30 +9,36 @@ use crate::ledger::learned::OVERHEAD_SECONDS;
 use crate::ledger::{Effect, Ledger};
 
 /// The weight of a slower result, in tenths.
-const SLOWER_COUNTS: u64 = 3;
+const SLOWER_WEIGHT: u64 = 3;
 /// Smaller transfers say nothing about a link.
 const LEAST_SAMPLE_BYTES: u64 = 256 << 20;
 
 /// The speeds after a migration of `bytes` that took `seconds`, concurrently with `beside` others.
-pub(super) fn paces(
+pub(super) fn link_speeds(
     ledger: &Ledger,
     hosts: [&HostName; 2],
-    (bytes, seconds): (u64, u64),
+    bytes: u64,
+    seconds: u64,
     beside: u32,
 ) -> Vec<Effect> {
-    let travelled = seconds.saturating_sub(OVERHEAD_SECONDS).max(1);
-    let sample = bytes.saturating_mul(u64::from(beside) + 1) / travelled;
+    if bytes < LEAST_SAMPLE_BYTES {
+        return Vec::new();
+    }
+    let transfer_seconds = seconds.saturating_sub(OVERHEAD_SECONDS).max(1);
+    let sample = bytes.saturating_mul(u64::from(beside) + 1) / transfer_seconds;
     let slowest = hosts.iter().filter_map(|host| ledger.host(host).link_pace).min();
-    let learned = |host: &HostName| match ledger.host(host).link_pace.filter(|it| *it > sample) {
-        None => sample,
-        Some(pace) if Some(pace) == slowest => {
-            (pace * (10 - SLOWER_COUNTS) + sample * SLOWER_COUNTS) / 10
+    let learned = |host: &HostName| {
+        let faster_pace = ledger.host(host).link_pace.filter(|pace| *pace > sample);
+        match faster_pace {
+            None => sample,
+            Some(pace) if Some(pace) == slowest => {
+                (pace * (10 - SLOWER_WEIGHT) + sample * SLOWER_WEIGHT) / 10
+            }
+            // The other host is the slower one, so this says nothing about this host.
+            Some(pace) => pace,
         }
-        // The other host is the slower one, so this says nothing about this host.
-        Some(pace) => pace,
     };
-    let hosts = hosts.into_iter().filter(|_| bytes >= LEAST_SAMPLE_BYTES);
-    hosts.map(|host| Effect::LinkSpeed(host.clone(), learned(host))).collect()
+    hosts.into_iter().map(|host| Effect::LinkSpeed(host.clone(), learned(host))).collect()
 }
 
 #[cfg(test)]

@@ -18,9 +18,11 @@ impl ChangeDetector<'_> {
                 by_name.entry(name).or_default().push(Bearer::of(*vmid, observed, record));
             }
         }
-        let shared =
-            by_name.values().filter(|all| all.len() > 1 || all[0].claim == Claim::Secondary);
-        for (guest, means) in Vec::from_iter(shared.flat_map(|bearers| meanings(bearers))) {
+        // A guest that has lost its name to another gets it back once it is the only bearer.
+        let contested = by_name
+            .values()
+            .filter(|bearers| bearers.len() > 1 || bearers[0].claim == Claim::Secondary);
+        for (guest, means) in Vec::from_iter(contested.flat_map(|bearers| meanings(bearers))) {
             if self.ledger.guest(guest).name_means != means {
                 self.note(Entry::GuestNameDecided { guest, means });
             }

@@ -35,7 +35,7 @@ const ABSENCE_GRACE: Duration = Duration::from_secs(60);
 /// A request in flight, and what its outcome is judged by.
 #[derive(Clone, Copy)]
 pub(super) struct PendingRequest<'a> {
-    pub asked: &'a InFlight,
+    pub sent: &'a InFlight,
     pub ledger: &'a Ledger,
     pub seen: &'a Observation,
 }
@@ -51,7 +51,7 @@ fn host_left(sentence: String) -> Option<Outcome> {
 
 /// The outcome of a request, once it can be seen.
 pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
-    match &pending.asked.result {
+    match &pending.sent.result {
         Some(RequestResult::Refused { sentence }) => return failed(sentence.clone()),
         Some(RequestResult::Undelivered { .. }) => return Some(Outcome::NeverBegan),
         Some(
@@ -61,7 +61,7 @@ pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
         )
         | None => {}
     }
-    match &pending.asked.request {
+    match &pending.sent.request {
         // These packets belong to an earlier run of the service. Whether or not they were sent,
         // there is nothing to wait for.
         Request::Wake { .. } => Some(Outcome::NeverBegan),
@@ -77,7 +77,7 @@ pub(super) fn outcome(pending: PendingRequest<'_>) -> Option<Outcome> {
 }
 
 fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = pending;
+    let PendingRequest { sent, ledger, seen } = pending;
     let record = ledger.host(host);
     if !record.member {
         // Without quorum the host may be up on the other side of a partition, so the power-off
@@ -85,41 +85,41 @@ fn power_off_outcome(pending: PendingRequest<'_>, host: &HostName) -> Option<Out
         return (seen.quorate == Some(true) || seen.is_machine(host)).then_some(Outcome::Effective);
     }
     // The host came up again after the request, so that power-off is over.
-    if record.since.is_some_and(|since| since > asked.requested_at) {
+    if record.since.is_some_and(|since| since > sent.requested_at) {
         return Some(Outcome::Effective);
     }
     // A power-off in progress shows as a `stopall` task; one that ended long ago belonged to
     // something else.
-    let stopall = seen.tasks.iter().any(|task| {
-        let lately = task.started >= seen.at.civil - STOP_BEGINS_WITHIN;
+    let is_shutting_down = seen.tasks.iter().any(|task| {
+        let is_recent = task.started >= seen.at.civil - STOP_BEGINS_WITHIN;
         task.host == *host
             && task.kind == TaskKind::StopAll
-            && task.started >= asked.requested_at - CLOCK_SKEW
-            && (task.running() || lately)
+            && task.started >= sent.requested_at - CLOCK_SKEW
+            && (task.running() || is_recent)
     });
-    if seen.at.civil < asked.requested_at + STOP_BEGINS_WITHIN || stopall {
+    if seen.at.civil < sent.requested_at + STOP_BEGINS_WITHIN || is_shutting_down {
         return None;
     }
     // After ten minutes its API still answers and no stop is visible: the request was not carried
     // out.
-    let answers = seen.readiness(host, Some(asked.requested_at + STOP_BEGINS_WITHIN))?.1.api;
+    let (_, readiness) = seen.readiness(host, Some(sent.requested_at + STOP_BEGINS_WITHIN))?;
+    if !readiness.api {
+        return None;
+    }
     // A program that ends with an error may have shut its machine down, but this one has not.
-    if let Some(RequestResult::Ambiguous { sentence }) = &asked.result
+    if let Some(RequestResult::Ambiguous { sentence }) = &sent.result
         && seen.is_machine(host)
     {
-        return failed(sentence.clone()).filter(|_| answers);
+        return failed(sentence.clone());
     }
-    answers.then(|| {
-        without_effect(
-            asked,
-            format!("{host} accepted the request but did not begin to shut down within 10 min"),
-        )
-    })
+    let sentence =
+        format!("{host} accepted the request but did not begin to shut down within 10 min");
+    Some(without_effect(sent, sentence))
 }
 
-/// PVE accepted the request, so it has failed; any other never began.
-fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
-    if matches!(&asked.result, Some(RequestResult::Accepted { .. })) {
+/// A request without an effect has failed if PVE accepted it. Otherwise it never began.
+fn without_effect(sent: &InFlight, sentence: String) -> Outcome {
+    if matches!(&sent.result, Some(RequestResult::Accepted { .. })) {
         Outcome::Failed { sentence }
     } else {
         Outcome::NeverBegan
@@ -128,19 +128,20 @@ fn without_effect(asked: &InFlight, sentence: String) -> Outcome {
 
 /// The outcome of a request that has neither a task nor an effect. If PVE accepted it, the task did
 /// exist and may still be at work, so its effect is waited for.
-fn without_task(PendingRequest { asked, seen, .. }: PendingRequest<'_>) -> Option<Outcome> {
-    if asked.upid().is_none() {
-        return Some(without_effect(asked, phrase!(CAUSES, "outcome/task_gone")));
+fn without_task(pending: PendingRequest<'_>) -> Option<Outcome> {
+    let PendingRequest { sent, seen, .. } = pending;
+    if sent.upid().is_none() {
+        return Some(without_effect(sent, phrase!(CAUSES, "outcome/task_gone")));
     }
     let mut allowed = EFFECT_WITHIN;
-    if let Request::ShutDownGuest { timeout_seconds, .. } = &asked.request {
+    if let Request::ShutDownGuest { timeout_seconds, .. } = &sent.request {
         allowed = allowed.max(Duration::from_secs((*timeout_seconds).into()) + REPORTED_WITHIN);
     }
-    (seen.at.civil >= asked.requested_at + allowed).then_some(Outcome::Overdue)
+    (seen.at.civil >= sent.requested_at + allowed).then_some(Outcome::Overdue)
 }
 
 /// Whether a host has been gone long enough that nothing runs on it any more.
-pub(super) fn gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
+pub(super) fn is_long_gone(host: &HostName, ledger: &Ledger, seen: &Observation) -> bool {
     let since = ledger.host(host).since;
     seen.is_absent(host) && since.is_none_or(|left| seen.at.civil >= left + ABSENCE_GRACE)
 }
@@ -151,7 +152,7 @@ enum TaskState {
     Ended {
         upid: String,
         ok: bool,
-        text: String,
+        exit_status: String,
         /// As reported by PVE, if it was.
         ended_at: Option<Timestamp>,
     },
@@ -162,19 +163,19 @@ enum TaskState {
 }
 
 fn task_of(pending: PendingRequest<'_>, host: &HostName) -> TaskState {
-    let PendingRequest { asked, seen, .. } = pending;
-    match ha_managers_migration(pending).map(|task| &task.upid).or(asked.upid()) {
+    let PendingRequest { sent, seen, .. } = pending;
+    match ha_managers_migration(pending).map(|task| &task.upid).or(sent.upid()) {
         Some(upid) => task_named(seen, upid),
-        None => lost_task(asked, host, seen),
+        None => lost_task(sent, host, seen),
     }
 }
 
 /// The migration that the HA manager has begun for a request. The task of the request only passes
 /// it on, so this one has the outcome and the cause of a failure. Both run on the same host.
 pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&'a ObservedTask> {
-    let PendingRequest { asked, seen, .. } = pending;
-    let upid = asked.upid()?;
-    if !asked.request.migrates() {
+    let PendingRequest { sent, seen, .. } = pending;
+    let upid = sent.upid()?;
+    if !sent.request.migrates() {
         return None;
     }
     let request = seen.tasks.iter().find(|task| task.upid == *upid && task.ha)?;
@@ -187,32 +188,36 @@ pub(super) fn ha_managers_migration<'a>(pending: PendingRequest<'a>) -> Option<&
 
 fn task_named(seen: &Observation, upid: &String) -> TaskState {
     let listed = seen.tasks.iter().find(|task| task.upid == *upid);
-    let looked_up =
-        match seen.answers.get(&Question::Task(upid.clone())).map(|stamped| &stamped.answer) {
-            Some(Ok(Answer::Task(task))) => Some(task.as_ref()),
-            Some(Ok(_) | Err(_)) | None => None,
-        };
-    match (listed, looked_up) {
-        (Some(task), _) if !task.running() => state_of(task),
-        (_, Some(Some(task))) => state_of(task),
-        (Some(_), None) => TaskState::Running,
-        (Some(_) | None, Some(None)) => TaskState::Absent,
-        (None, None) => TaskState::Unknown,
+    if let Some(task) = listed
+        && !task.running()
+    {
+        return state_of(task);
+    }
+    match seen.answers.get(&Question::Task(upid.clone())).map(|stamped| &stamped.answer) {
+        Some(Ok(Answer::Task(Some(task)))) => state_of(task),
+        Some(Ok(Answer::Task(None))) => TaskState::Absent,
+        Some(Ok(_) | Err(_)) | None => {
+            if listed.is_some() {
+                TaskState::Running
+            } else {
+                TaskState::Unknown
+            }
+        }
     }
 }
 
 /// The task of a request, if that is a migration.
 fn migration_task(pending: PendingRequest<'_>) -> Option<TaskState> {
-    let Request::Migrate { from, .. } = &pending.asked.request else { return None };
+    let Request::Migrate { from, .. } = &pending.sent.request else { return None };
     Some(task_of(pending, from))
 }
 
 fn state_of(task: &ObservedTask) -> TaskState {
     match (&task.exit_status, task.succeeded()) {
-        (Some(text), Some(ok)) => TaskState::Ended {
+        (Some(exit_status), Some(ok)) => TaskState::Ended {
             upid: task.upid.clone(),
             ok,
-            text: text.clone(),
+            exit_status: exit_status.clone(),
             ended_at: task.ended_at,
         },
         (None, _) | (_, None) => TaskState::Running,
@@ -220,9 +225,10 @@ fn state_of(task: &ObservedTask) -> TaskState {
 }
 
 /// The task of a request whose answer was lost: the newest of its kind for its guest since then.
-fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
-    let (what, guest) = (asked.request.task(), asked.request.guest());
-    let looked_up = seen.answers.get(&search_for_task(asked, host));
+fn lost_task(sent: &InFlight, host: &HostName, seen: &Observation) -> TaskState {
+    let kind = sent.request.task();
+    let guest = sent.request.guest();
+    let looked_up = seen.answers.get(&search_for_task(sent, host));
     let answered = looked_up.and_then(|stamped| match &stamped.answer {
         Ok(Answer::Tasks(tasks)) => Some((stamped.asked.civil, tasks)),
         Ok(_) | Err(_) => None,
@@ -230,14 +236,14 @@ fn lost_task(asked: &InFlight, host: &HostName, seen: &Observation) -> TaskState
     let candidates = answered.iter().flat_map(|(_, tasks)| tasks.iter()).chain(&seen.tasks);
     // Tasks of the HA manager run on the host that got the request, all others on the guest's own
     // host.
-    let there = |task: &ObservedTask| task.host == *host || task.ha;
+    let is_on_its_host = |task: &ObservedTask| task.host == *host || task.ha;
     let found = candidates
-        .filter(|task| Some(task.kind) == what && task.guest == guest && there(task))
-        .filter(|task| task.started >= asked.requested_at - CLOCK_SKEW)
+        .filter(|task| Some(task.kind) == kind && task.guest == guest && is_on_its_host(task))
+        .filter(|task| task.started >= sent.requested_at - CLOCK_SKEW)
         .max_by_key(|task| (task.started, task.exit_status.is_some()));
     match (found, answered) {
         (Some(task), _) => state_of(task),
-        (None, Some((at, _))) if at >= asked.requested_at + LOOK_UP_AFTER => TaskState::Absent,
+        (None, Some((at, _))) if at >= sent.requested_at + LOOK_UP_AFTER => TaskState::Absent,
         (None, Some(_)) | (None, None) => TaskState::Unknown,
     }
 }
@@ -248,7 +254,7 @@ fn migrate_outcome(
     from: &HostName,
     to: &HostName,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = pending;
+    let PendingRequest { ledger, seen, .. } = pending;
     if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
@@ -256,104 +262,124 @@ fn migrate_outcome(
         return failed(format!("guest {guest} is no longer listed"));
     };
     let task = &task_of(pending, from);
-    let source_gone = gone(from, ledger, seen);
-    // It counts as arrived only when it is on the target, unlocked, and its task has ended: PVE
-    // shows the new node seconds before the guest has arrived (recorded).
+    let source_is_gone = is_long_gone(from, ledger, seen);
     if observed.host == *to {
-        let over = match task {
-            TaskState::Ended { .. } | TaskState::Absent => true,
-            TaskState::Running | TaskState::Unknown => source_gone,
-        };
-        if let Some(sentence) = left_locked(pending, guest, observed, task) {
-            return failed(sentence);
-        }
-        if observed.lock.is_some() || !over {
-            return None;
-        }
-        if gone(to, ledger, seen) {
-            return Some(arrived_and_left(guest, to, task));
-        }
-        return arrival_outcome(pending, guest, to, observed);
+        return outcome_on_target(pending, guest, observed, task, source_is_gone);
     }
-    let elsewhere = observed.host != *from;
+    if source_is_gone {
+        return host_left(format!("{from} was lost while guest {guest} was moving"));
+    }
+    if observed.host != *from && observed.lock.is_none() {
+        return failed(format!("guest {guest} was moved manually to {}", observed.host));
+    }
+    outcome_without_arrival(pending, guest, to, observed, task)
+}
+
+/// The outcome of a migration whose guest PVE shows on the target. It counts as arrived only when
+/// it is unlocked and its task has ended: PVE shows the new node seconds before that (recorded).
+fn outcome_on_target(
+    pending: PendingRequest<'_>,
+    guest: Vmid,
+    observed: &ObservedGuest,
+    task: &TaskState,
+    source_is_gone: bool,
+) -> Option<Outcome> {
+    if let Some(sentence) = left_locked(pending, guest, observed, task) {
+        return failed(sentence);
+    }
+    let task_is_over = match task {
+        TaskState::Ended { .. } | TaskState::Absent => true,
+        TaskState::Running | TaskState::Unknown => source_is_gone,
+    };
+    if observed.lock.is_some() || !task_is_over {
+        return None;
+    }
+    let target = &observed.host;
+    if is_long_gone(target, pending.ledger, pending.seen) {
+        return Some(arrived_and_left(guest, target, task));
+    }
+    arrival_outcome(pending, guest, target, observed)
+}
+
+/// The outcome of a migration whose guest is not on the target.
+fn outcome_without_arrival(
+    pending: PendingRequest<'_>,
+    guest: Vmid,
+    to: &HostName,
+    observed: &ObservedGuest,
+    task: &TaskState,
+) -> Option<Outcome> {
+    let PendingRequest { sent, seen, .. } = pending;
+    // While it is locked the migration is not over, unless the lock was left behind.
+    if observed.locked_by_migration() {
+        return failed(left_locked(pending, guest, observed, task)?);
+    }
     match task {
-        _ if source_gone => host_left(format!("{from} was lost while guest {guest} was moving")),
-        _ if elsewhere && observed.lock.is_none() => {
-            failed(format!("guest {guest} was moved manually to {host}", host = observed.host))
-        }
-        // While it is locked the migration is not over, unless the lock was left behind.
-        TaskState::Ended { .. } if observed.locked_by_migration() => {
-            left_locked(pending, guest, observed, task).and_then(failed)
-        }
-        TaskState::Ended { ok: false, ended_at, .. }
-            if container_is_unsettled(pending, guest, observed, *ended_at) =>
-        {
-            None
-        }
-        TaskState::Ended { ok: false, text, ended_at, .. } => {
-            result_with_cause(pending, text, *ended_at).and_then(failed)
-        }
-        TaskState::Ended { ok: true, .. } if moved_on(pending, guest, to) => {
-            Some(Outcome::Effective)
+        TaskState::Ended { ok: false, exit_status, ended_at, .. } => {
+            if container_is_unsettled(pending, guest, observed, *ended_at) {
+                return None;
+            }
+            failed(result_with_cause(pending, exit_status, *ended_at)?)
         }
         TaskState::Ended { ok: true, ended_at, .. } => {
-            let waited = seen.at.civil >= over_since(asked, *ended_at) + EFFECT_WITHIN;
-            let sentence = match observed.ha {
-                Some(_) => {
-                    format!("the HA manager accepted the request, but did not move guest {guest}")
-                }
-                None => format!("its task ended OK, and guest {guest} did not move"),
-            };
-            failed(sentence).filter(|_| waited)
+            if moved_on(pending, guest, to) {
+                Some(Outcome::Effective)
+            } else if seen.at.civil < task_end(sent, *ended_at) + EFFECT_WITHIN {
+                None
+            } else if observed.ha.is_some() {
+                failed(format!(
+                    "the HA manager accepted the request, but did not move guest {guest}"
+                ))
+            } else {
+                failed(format!("its task ended OK, and guest {guest} did not move"))
+            }
         }
-        TaskState::Absent => without_task(pending).filter(|_| !observed.locked_by_migration()),
+        TaskState::Absent => without_task(pending),
         TaskState::Running | TaskState::Unknown => None,
     }
 }
 
-/// Whether a container whose migration has failed may still be started again where it was, or has
-/// been without PVE's report showing it. Only its uptime tells whether it was interrupted.
+/// Whether it is too early to judge a container whose migration has failed. It may still be started
+/// again where it was, or PVE's report may not show that start yet. Only its uptime tells whether
+/// it was interrupted.
 fn container_is_unsettled(
     pending: PendingRequest<'_>,
     guest: Vmid,
     observed: &ObservedGuest,
     ended_at: Option<Timestamp>,
 ) -> bool {
-    let PendingRequest { asked, seen, .. } = pending;
-    let restarts = matches!(asked.request, Request::Migrate { how: Migration::Restart, .. });
-    let unreported = seen.at.civil < over_since(asked, ended_at) + REPORTED_WITHIN;
+    let PendingRequest { sent, seen, .. } = pending;
+    let restarts = matches!(sent.request, Request::Migrate { how: Migration::Restart, .. });
+    let unreported = seen.at.civil < task_end(sent, ended_at) + REPORTED_WITHIN;
     let left_to_ha =
-        observed.status == RunState::Stopped && to_be_started(pending, guest, observed);
+        observed.status == RunState::Stopped && ha_manager_will_start(pending, guest, observed);
     restarts && (unreported || left_to_ha)
 }
 
 /// When a task ended, but never before its request: its host's clock may be far behind.
-fn over_since(asked: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
-    ended_at.map_or(asked.requested_at, |ended| ended.max(asked.requested_at))
+fn task_end(sent: &InFlight, ended_at: Option<Timestamp>) -> Timestamp {
+    ended_at.map_or(sent.requested_at, |ended| ended.max(sent.requested_at))
 }
 
 /// Whether it had arrived and was immediately moved on, for example by the HA manager.
-fn moved_on(
-    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
-    guest: Vmid,
-    from: &HostName,
-) -> bool {
+fn moved_on(pending: PendingRequest<'_>, guest: Vmid, target: &HostName) -> bool {
+    let PendingRequest { sent, seen, .. } = pending;
     seen.tasks.iter().any(|task| {
-        task.host == *from
+        task.host == *target
             && task.guest == Some(guest)
             && task.moves()
             && !task.ha
-            && task.started > asked.requested_at
+            && task.started > sent.requested_at
             && task.succeeded() == Some(true)
     })
 }
 
 /// The task of a migration that failed without naming a cause; its log has it.
 pub(super) fn task_without_cause(pending: PendingRequest<'_>) -> Option<String> {
-    let TaskState::Ended { ok: false, text, upid, .. } = migration_task(pending)? else {
+    let TaskState::Ended { ok: false, exit_status, upid, .. } = migration_task(pending)? else {
         return None;
     };
-    RESULTS_WITHOUT_CAUSE.contains(&text.as_str()).then_some(upid)
+    RESULTS_WITHOUT_CAUSE.contains(&exit_status.as_str()).then_some(upid)
 }
 
 /// Task results that name no cause.
@@ -364,17 +390,17 @@ const REASON_WITHIN: Duration = Duration::from_secs(60);
 /// A task's result with the cause from its log; `None` while that is being read.
 fn result_with_cause(
     pending: PendingRequest<'_>,
-    text: &str,
+    exit_status: &str,
     ended_at: Option<Timestamp>,
 ) -> Option<String> {
-    let PendingRequest { asked, seen, .. } = pending;
-    let Some(upid) = task_without_cause(pending) else { return Some(text.to_owned()) };
+    let PendingRequest { sent, seen, .. } = pending;
+    let Some(upid) = task_without_cause(pending) else { return Some(exit_status.to_owned()) };
     match seen.answers.get(&Question::TaskReason(upid)).map(|stamped| &stamped.answer) {
-        Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{text}: {reason}")),
-        Some(Ok(_) | Err(_)) => Some(text.to_owned()),
+        Some(Ok(Answer::TaskReason(Some(reason)))) => Some(format!("{exit_status}: {reason}")),
+        Some(Ok(_) | Err(_)) => Some(exit_status.to_owned()),
         None => {
-            let late = seen.at.civil >= over_since(asked, ended_at) + REASON_WITHIN;
-            late.then(|| text.to_owned())
+            let late = seen.at.civil >= task_end(sent, ended_at) + REASON_WITHIN;
+            late.then(|| exit_status.to_owned())
         }
     }
 }
@@ -387,34 +413,34 @@ fn left_locked(
     observed: &ObservedGuest,
     task: &TaskState,
 ) -> Option<String> {
-    let PendingRequest { asked, seen, .. } = pending;
-    let TaskState::Ended { text, ended_at: Some(ended), .. } = task else { return None };
+    let PendingRequest { sent, seen, .. } = pending;
+    let TaskState::Ended { exit_status, ended_at: Some(ended), .. } = task else { return None };
     let live = Question::LiveGuests(observed.host.clone());
     let Some(Answer::LiveGuests(guests)) = seen.answer(&live, Duration::ZERO) else { return None };
     let locked = guests.get(&guest).is_some_and(|live| live.lock.as_deref() == Some("migrate"));
-    let moves = |task: &ObservedTask| task.running() && task.moves() && task.guest == Some(guest);
-    let still = seen.tasks.iter().any(moves);
+    let is_migrating =
+        seen.tasks.iter().any(|task| task.running() && task.moves() && task.guest == Some(guest));
     let within = if observed.ha.is_some() { RELEASED_BY_HA_WITHIN } else { LOCK_RELEASE_TIMEOUT };
-    let late = seen.at.civil >= over_since(asked, Some(*ended)) + within;
-    (locked && !still && late)
-        .then(|| format!("its task ended ({text}) and left guest {guest} locked (migrate)"))
+    let late = seen.at.civil >= task_end(sent, Some(*ended)) + within;
+    (locked && !is_migrating && late)
+        .then(|| format!("its task ended ({exit_status}) and left guest {guest} locked (migrate)"))
 }
 
 /// Whether the task of a request has ended.
 pub(super) fn task_has_ended(pending: PendingRequest<'_>) -> bool {
-    matches!(task_of(pending, pending.asked.request.hosts()[0]), TaskState::Ended { .. })
+    matches!(task_of(pending, pending.sent.request.hosts()[0]), TaskState::Ended { .. })
 }
 
 /// Whether PVE knows no task of a request.
 pub(super) fn task_is_absent(pending: PendingRequest<'_>) -> bool {
-    matches!(task_of(pending, pending.asked.request.hosts()[0]), TaskState::Absent)
+    matches!(task_of(pending, pending.sent.request.hosts()[0]), TaskState::Absent)
 }
 
 /// Whether only the target itself can tell if a guest runs: a container was stopped for its
 /// migration, and a VM whose task failed may have died on arrival. PVE's report may be older than
 /// that.
-pub(super) fn target_knows(pending: PendingRequest<'_>) -> bool {
-    let request = &pending.asked.request;
+pub(super) fn only_target_can_tell(pending: PendingRequest<'_>) -> bool {
+    let request = &pending.sent.request;
     matches!(request, Request::Migrate { how: Migration::Restart, .. })
         || failed_at(pending).is_some()
 }
@@ -424,28 +450,30 @@ pub(super) fn failed_at(pending: PendingRequest<'_>) -> Option<Timestamp> {
     let TaskState::Ended { ok: false, ended_at, .. } = migration_task(pending)? else {
         return None;
     };
-    Some(ended_at.unwrap_or(pending.asked.requested_at))
+    Some(ended_at.unwrap_or(pending.sent.requested_at))
 }
 
 /// The HA manager starts a migrated container in one of its next rounds.
-fn to_be_started(
-    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
+fn ha_manager_will_start(
+    pending: PendingRequest<'_>,
     guest: Vmid,
     observed: &ObservedGuest,
 ) -> bool {
-    let its = |task: &&ObservedTask| task.moves() && task.guest == Some(guest);
-    let moved = seen.tasks.iter().filter(its).filter_map(|task| task.ended_at).max();
-    observed.ha.is_some() && seen.at.civil < moved.unwrap_or(asked.requested_at) + EFFECT_WITHIN
+    let PendingRequest { sent, seen, .. } = pending;
+    let is_its_migration = |task: &&ObservedTask| task.moves() && task.guest == Some(guest);
+    let moved = seen.tasks.iter().filter(is_its_migration).filter_map(|task| task.ended_at).max();
+    observed.ha.is_some() && seen.at.civil < moved.unwrap_or(sent.requested_at) + EFFECT_WITHIN
 }
 
 /// The outcome for a guest whose target has left since. Only its task can tell, because a migration
 /// ends OK after the guest was started there.
 fn arrived_and_left(guest: Vmid, to: &HostName, task: &TaskState) -> Outcome {
-    match matches!(task, TaskState::Ended { ok: true, .. }) {
-        true => Outcome::Effective,
-        false => Outcome::HostLeft {
+    if matches!(task, TaskState::Ended { ok: true, .. }) {
+        Outcome::Effective
+    } else {
+        Outcome::HostLeft {
             sentence: format!("{to} left before guest {guest} was seen to run there"),
-        },
+        }
     }
 }
 
@@ -457,10 +485,10 @@ fn arrival_outcome(
     to: &HostName,
     observed: &ObservedGuest,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, seen, .. } = pending;
-    let ran = matches!(&asked.request, Request::Migrate { how, .. } if *how != Migration::Offline);
-    let itself = target_knows(pending);
-    if !itself && (!ran || (observed.status.may_run() && observed.status != RunState::Unknown)) {
+    let PendingRequest { sent, seen, .. } = pending;
+    let ran = matches!(&sent.request, Request::Migrate { how, .. } if *how != Migration::Offline);
+    let seems_to_run = observed.status.may_run() && observed.status != RunState::Unknown;
+    if !only_target_can_tell(pending) && (!ran || seems_to_run) {
         return Some(Outcome::Effective);
     }
     // Answers from before the end of its task may describe the guest on its way.
@@ -470,21 +498,24 @@ fn arrival_outcome(
     }
     // If PVE could not resume the guest there, it is paused. The host's list calls that running;
     // PVE's report shows it a moment later.
-    let broke = failed_at(pending).filter(|_| observed.status.may_run());
-    if broke.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN) {
+    let task_failed_at = failed_at(pending);
+    let report_may_lag =
+        task_failed_at.is_some_and(|ended| seen.at.civil < ended + REPORTED_WITHIN);
+    if observed.status.may_run() && report_may_lag {
         return None;
     }
     let how = match &observed.status {
-        RunState::Other(_) if broke.is_some() => format!("is {}", observed.status),
+        RunState::Other(_) if task_failed_at.is_some() => format!("is {}", observed.status),
         RunState::Running | RunState::Other(_) => return Some(Outcome::Effective),
         RunState::Unknown => return None,
-        RunState::Stopped if to_be_started(pending, guest, observed) => return None,
+        RunState::Stopped if ha_manager_will_start(pending, guest, observed) => return None,
         RunState::Stopped => "does not run".into(),
     };
-    let Some(TaskState::Ended { ok: false, text, ended_at, .. }) = migration_task(pending) else {
+    let Some(TaskState::Ended { ok: false, exit_status, ended_at, .. }) = migration_task(pending)
+    else {
         return failed(format!("guest {guest} moved to {to} and {how} there"));
     };
-    let why = result_with_cause(pending, &text, ended_at)?;
+    let why = result_with_cause(pending, &exit_status, ended_at)?;
     failed(format!("guest {guest} moved to {to} and {how} there ({why})"))
 }
 
@@ -495,48 +526,50 @@ fn guest_outcome(
     host: &HostName,
     should_run: bool,
 ) -> Option<Outcome> {
-    let PendingRequest { asked, ledger, seen } = pending;
+    let PendingRequest { sent, ledger, seen } = pending;
     if !seen.has_part(ObservationPart::Resources) {
         return None;
     }
     let Some(observed) = seen.guests.get(&guest) else {
         return failed(format!("guest {guest} is no longer listed"));
     };
-    if gone(host, ledger, seen) {
+    if is_long_gone(host, ledger, seen) {
         return host_left(format!("{host} left the cluster during a request for guest {guest}"));
     }
-    let known = observed.status != RunState::Unknown;
-    let asleep = should_run && observed.status.is_suspended();
-    let runs = observed.status.may_run() && known && !asleep;
-    let starts = |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
+    let is_known = observed.status != RunState::Unknown;
+    let is_suspended = should_run && observed.status.is_suspended();
+    let runs = observed.status.may_run() && is_known && !is_suspended;
+    let has_wanted_state = is_known && runs == should_run;
+    let is_its_start =
+        |task: &ObservedTask| task.guest == Some(guest) && task.kind == TaskKind::Start;
     match task_of(pending, host) {
         TaskState::Running | TaskState::Unknown => None,
         // PVE shows a container as running while its start fails, and for a moment afterwards.
         TaskState::Ended { ok: false, ended_at, .. }
-            if should_run
-                && runs
-                && seen.at.civil < over_since(asked, ended_at) + REPORTED_WITHIN =>
+            if should_run && runs && seen.at.civil < task_end(sent, ended_at) + REPORTED_WITHIN =>
         {
             None
         }
-        TaskState::Ended { ended_at, .. } if runs == should_run && known => {
+        TaskState::Ended { ended_at, .. } if has_wanted_state => {
             is_state_current(pending, observed, ended_at).then_some(Outcome::Effective)
         }
-        TaskState::Ended { ok: false, text, .. } => failed(text),
+        TaskState::Ended { ok: false, exit_status, .. } => failed(exit_status),
         // It has stopped, and was started again manually at once. Its uptime cannot show that: a
         // report of its last run may be seconds old.
         TaskState::Ended { ok: true, ended_at: Some(ended_at), .. }
             if !should_run
-                && seen.tasks.iter().any(|task| starts(task) && task.started >= ended_at) =>
+                && seen.tasks.iter().any(|task| is_its_start(task) && task.started >= ended_at) =>
         {
             Some(Outcome::Effective)
         }
         TaskState::Ended { ok: true, ended_at, .. } => {
-            let waited = seen.at.civil >= over_since(asked, ended_at) + EFFECT_WITHIN;
+            if seen.at.civil < task_end(sent, ended_at) + EFFECT_WITHIN {
+                return None;
+            }
             let state = if should_run { "does not run" } else { "still runs" };
-            failed(format!("its task ended OK, and guest {guest} {state}")).filter(|_| waited)
+            failed(format!("its task ended OK, and guest {guest} {state}"))
         }
-        TaskState::Absent if runs == should_run && known => {
+        TaskState::Absent if has_wanted_state => {
             is_state_current(pending, observed, None).then_some(Outcome::Effective)
         }
         TaskState::Absent => without_task(pending),
@@ -546,12 +579,13 @@ fn guest_outcome(
 /// Whether the observed state of a guest is newer than the end of its task. Its own host is always
 /// asked. If that answers late or not at all, PVE's next report has to do.
 fn is_state_current(
-    PendingRequest { asked, seen, .. }: PendingRequest<'_>,
+    pending: PendingRequest<'_>,
     observed: &ObservedGuest,
     ended_at: Option<Timestamp>,
 ) -> bool {
-    let own_list = Question::LiveGuests(observed.host.clone());
-    let is_reported = seen.at.civil >= over_since(asked, ended_at) + REPORTED_WITHIN;
-    seen.answer(&own_list, Duration::ZERO).is_some()
-        || (is_reported && seen.was_asked_since(&own_list, asked.requested_at))
+    let PendingRequest { sent, seen, .. } = pending;
+    let list_of_host = Question::LiveGuests(observed.host.clone());
+    let is_reported = seen.at.civil >= task_end(sent, ended_at) + REPORTED_WITHIN;
+    seen.answer(&list_of_host, Duration::ZERO).is_some()
+        || (is_reported && seen.was_asked_since(&list_of_host, sent.requested_at))
 }

@@ -24,7 +24,7 @@ fn kernel_starts_within(settings: &Host) -> Duration {
     MAX_FIRMWARE_TIME.max(settings.boot_within.saturating_sub(CLUSTER_JOIN_TIME))
 }
 
-/// What a host has proven that `booted` after a wake by `spot`.
+/// The entries that record what is proven by a host that `booted` after a wake by `spot`.
 pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec<Entry> {
     // A host that was lost unseen may have had a power cut, and have started with the power.
     let off = facts.ledger.host(host).off;
@@ -35,7 +35,8 @@ pub(super) fn woke(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -> Vec
     let ended = facts.ledger.host(host).ended_wakes.possible_causes(booted);
     let mut wakes = facts.ledger.waking(host).into_iter().chain(ended);
     let cause = wakes.find(|wake| is_caused_by(facts, host, wake, booted));
-    let Some(wake @ Operation { fingerprint: Some(print), .. }) = cause else { return Vec::new() };
+    let Some(wake) = cause else { return Vec::new() };
+    let Some(print) = &wake.fingerprint else { return Vec::new() };
     let mut entries = ways_tried(host, wake);
     entries.push(Entry::WakeProven { host: host.clone(), print: print.clone() });
     entries
@@ -63,12 +64,12 @@ fn is_caused_by(facts: &Facts<'_>, host: &HostName, wake: &Operation, booted: Ti
 
 /// The last way of a wake has woken the host, and those before it have not.
 fn ways_tried(host: &HostName, wake: &Operation) -> Vec<Entry> {
-    let tried = wake.ways.iter().zip(1..).map(|(tried, nth)| Entry::WayTried {
+    let entries = wake.ways.iter().enumerate().map(|(index, attempt)| Entry::WayTried {
         host: host.clone(),
-        way: tried.way.clone(),
-        woke: nth == wake.ways.len(),
+        way: attempt.way.clone(),
+        woke: index + 1 == wake.ways.len(),
     });
-    tried.collect()
+    entries.collect()
 }
 
 /// A proof is valid for the wake settings it was made with, whatever `proven:` says. That key
@@ -96,8 +97,8 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
         let card = wake_card::reported(facts, host)?;
         let known = &facts.ledger.host(host).card;
         // A report without the output of `ethtool` shows only that the card is there.
-        let is_news =
-            card.name != known.name || ![known.wol, WolState::Unknown].contains(&card.wol);
+        let has_new_state = card.wol != known.wol && card.wol != WolState::Unknown;
+        let is_news = card.name != known.name || has_new_state;
         is_news.then(|| Entry::WakeCardSeen {
             host: host.clone(),
             card: card.name.clone(),
@@ -115,7 +116,8 @@ pub(super) fn cards_changed(facts: &Facts<'_>) -> Vec<Entry> {
 
 /// What follows from a wake that failed, after so many `attempts`.
 pub fn wake_failed(facts: &Facts<'_>, host: &HostName, why: &str, attempts: u32) -> Vec<Entry> {
-    let (ledger, record) = (facts.ledger, facts.ledger.host(host));
+    let ledger = facts.ledger;
+    let record = ledger.host(host);
     let mut entries = vec![Entry::WakeFailed { host: host.clone(), attempts }];
     // A lost host may have no power, and the state of an unseen one is unknown. The cluster rejects
     // one that returns with an old corosync.conf. None of these shows that it does not wake.

@@ -101,9 +101,10 @@ impl ChangeDetector<'_> {
     pub(super) fn note_inventory(&mut self) {
         let Some(StandaloneHost { host, .. }) = &self.seen.standalone else { return };
         // Until its first report after a boot, PVE lists guests without their names.
-        let has_reported =
-            self.seen.hosts.get(host).is_some_and(|it| it.reported == ReportedStatus::Online)
-                && self.seen.guests.values().all(|guest| guest.status != RunState::Unknown);
+        let observed = self.seen.hosts.get(host);
+        let has_reported = observed
+            .is_some_and(|observed| observed.reported == ReportedStatus::Online)
+            && self.seen.guests.values().all(|guest| guest.status != RunState::Unknown);
         if !has_reported {
             return;
         }

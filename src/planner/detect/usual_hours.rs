@@ -49,7 +49,7 @@ pub(super) fn effects(ledger: &Ledger, at: Timestamp, entry: &Entry) -> Vec<Effe
         _others => return Vec::new(),
     };
     let has_changed = origin != ledger.guest(guest).run_origin;
-    Vec::from_iter(has_changed.then_some(Effect::RunOrigin(guest, origin)))
+    if has_changed { vec![Effect::RunOrigin(guest, origin)] } else { Vec::new() }
 }
 
 /// The origin of the run that begins now. One that was only interrupted keeps its origin.
@@ -73,6 +73,7 @@ fn origin_of_start(ledger: &Ledger, at: Timestamp, guest: Vmid) -> Option<RunOri
     if was_interrupted { record.run_origin } else { Some(RunOrigin::DueBack) }
 }
 
+/// Whether a lease of this origin counts like a start of its guest in PVE.
 fn is_a_use(origin: LeaseOrigin) -> bool {
     matches!(origin, LeaseOrigin::Knock | LeaseOrigin::Door)
 }

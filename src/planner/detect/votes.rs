@@ -29,12 +29,12 @@ impl ChangeDetector<'_> {
     }
 
     fn note_votes_of_hosts(&mut self, version: u64) {
-        let Some(read) = self.seen.answers.get(&Question::ConfiguredVotes) else { return };
-        let Ok(Answer::ConfiguredVotes(file)) = &read.answer else { return };
+        let Some(stamped) = self.seen.answers.get(&Question::ConfiguredVotes) else { return };
+        let Ok(Answer::ConfiguredVotes(file)) = &stamped.answer else { return };
         // An answer from before the change does not describe the new file, and the votes of a file
         // that is not in effect yet do not count.
-        let is_current =
-            Some(read.asked.civil) >= self.ledger.config_changed && file.config_version == version;
+        let is_current = Some(stamped.asked.civil) >= self.ledger.config_changed
+            && file.config_version == version;
         let known = self.ledger.votes.as_ref().map(|(version, votes)| (*version, votes));
         if is_current && known != Some((version, &file.hosts)) {
             self.note(Entry::VotesSeen { version, votes: file.hosts.clone() });
@@ -63,8 +63,9 @@ impl ChangeDetector<'_> {
         {
             let (votes, cast) = device_votes(evidence);
             let plain_majority = Some(is_plain_majority(evidence));
-            let known = (self.ledger.device, self.ledger.plain_majority);
-            if known != (Some((version, votes, cast)), plain_majority) {
+            if self.ledger.device != Some((version, votes, cast))
+                || self.ledger.plain_majority != plain_majority
+            {
                 self.note(Entry::DeviceSeen { version, votes, cast, plain_majority });
             }
         }
@@ -84,8 +85,8 @@ fn is_plain_majority(evidence: &Evidence) -> bool {
 /// if the votes were not read.
 pub fn ledger_of_votes(seen: &Observation, evidence: Option<&Evidence>) -> Option<Ledger> {
     let evidence = evidence.or_else(|| Some(newest_evidence(seen)?.1))?;
-    let read = seen.answers.get(&Question::ConfiguredVotes)?;
-    let Ok(Answer::ConfiguredVotes(file)) = &read.answer else { return None };
+    let stamped = seen.answers.get(&Question::ConfiguredVotes)?;
+    let Ok(Answer::ConfiguredVotes(file)) = &stamped.answer else { return None };
     Some(ledger_with_votes((file.config_version, file.hosts.clone()), evidence, seen.members()))
 }
 
@@ -95,10 +96,10 @@ pub(crate) fn ledger_with_votes(
     evidence: &Evidence,
     members: BTreeSet<HostName>,
 ) -> Ledger {
-    let (of_device, cast) = device_votes(evidence);
+    let (qdevice_votes, cast) = device_votes(evidence);
     let mut ledger = Ledger {
         votes: Some((version, votes)),
-        device: Some((version, of_device, cast)),
+        device: Some((version, qdevice_votes, cast)),
         plain_majority: Some(is_plain_majority(evidence)),
         ..Ledger::default()
     };
@@ -110,9 +111,9 @@ pub(crate) fn ledger_with_votes(
 
 /// The last report of any member on its quorum, and when it was asked for.
 fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
-    let reports = seen.answers.values().filter_map(|read| {
-        let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
-        Some((read.asked, &**evidence))
+    let reports = seen.answers.values().filter_map(|stamped| {
+        let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
+        Some((stamped.asked, &**evidence))
     });
     reports.max_by_key(|(asked, _)| *asked)
 }
@@ -120,15 +121,15 @@ fn newest_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
 /// The last report of the host from which the cluster is seen, unless it is older than another
 /// host's by more than a round of questions takes.
 fn watched_evidence(seen: &Observation) -> Option<(Moment, &Evidence)> {
-    let read = seen.answers.get(&Question::Evidence(seen.seen_from.clone()?))?;
-    let Ok(Answer::Evidence(evidence)) = &read.answer else { return None };
+    let stamped = seen.answers.get(&Question::Evidence(seen.seen_from.clone()?))?;
+    let Ok(Answer::Evidence(evidence)) = &stamped.answer else { return None };
     let (newest, _) = newest_evidence(seen)?;
-    (newest.since(read.asked) <= ROUND_TAKES).then_some((read.asked, &**evidence))
+    (newest.since(stamped.asked) <= ROUND_TAKES).then_some((stamped.asked, &**evidence))
 }
 
 /// The last report of that host on its link to the QDevice, and when it was asked for.
 fn watched_device_link(seen: &Observation) -> Option<(Moment, &DeviceLink)> {
-    let read = seen.answers.get(&Question::Device(seen.seen_from.clone()?))?;
-    let Ok(Answer::Device(link)) = &read.answer else { return None };
-    Some((read.asked, link))
+    let stamped = seen.answers.get(&Question::Device(seen.seen_from.clone()?))?;
+    let Ok(Answer::Device(link)) = &stamped.answer else { return None };
+    Some((stamped.asked, link))
 }

@@ -29,8 +29,9 @@ pub(super) fn has_reset(facts: &Facts<'_>, host: &HostName, booted: Timestamp) -
     let down_by = off.gone.map_or(booted, |gone| gone.min(booted));
     // A failure that is seen only after the boot proves nothing: a power cut takes the QDevice too.
     let device_failed = facts.ledger.device_failed.filter(|at| *at <= down_by);
-    if device_failed
-        .is_some_and(|at| booted <= at + MAX_RESET_TIME && needed_the_device(facts, at, host))
+    if let Some(at) = device_failed
+        && booted <= at + MAX_RESET_TIME
+        && needed_the_device(facts, at, host)
     {
         return true;
     }
