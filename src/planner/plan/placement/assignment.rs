@@ -136,8 +136,10 @@ struct Draft<'a> {
     free_bytes: Vec<u64>,
     taken_millicores: Vec<u64>,
     free_disks: Vec<BTreeMap<&'a str, u64>>,
+    /// The `apart` groups that have a workload in each room.
     groups: Vec<BTreeSet<&'a str>>,
-    at: Vec<Option<Place>>,
+    /// The place of each workload, if it has one yet.
+    places: Vec<Option<Place>>,
 }
 
 impl<'a> Draft<'a> {
@@ -152,35 +154,35 @@ impl<'a> Draft<'a> {
             taken_millicores: vec![0; rooms.len()],
             free_disks: rooms.iter().map(disks).collect(),
             groups: vec![BTreeSet::new(); rooms.len()],
-            at: vec![None; workloads.len()],
+            places: vec![None; workloads.len()],
         }
     }
 
     /// Why a workload cannot go to a place; only the first cause.
     fn missing(&self, workload: usize, place: Place) -> Option<MissingResource> {
-        let wants = &self.workloads[workload];
+        let needs = &self.workloads[workload];
         let room = match place {
             Place::Away => return None,
             Place::Stay(room) | Place::Room(room) => room,
         };
-        let met =
-            wants.apart.as_ref().is_some_and(|name| self.groups[room].contains(name.as_str()));
-        if met {
+        let has_group_member =
+            needs.apart.as_ref().is_some_and(|name| self.groups[room].contains(name.as_str()));
+        if has_group_member {
             return Some(MissingResource::Apart);
         }
         if matches!(place, Place::Stay(_)) {
             return None;
         }
-        if wants.memory_bytes > self.free_bytes[room] {
+        if needs.memory_bytes > self.free_bytes[room] {
             return Some(MissingResource::Memory {
-                bytes: wants.memory_bytes - self.free_bytes[room],
+                bytes: needs.memory_bytes - self.free_bytes[room],
             });
         }
-        let busy = self.taken_millicores[room].saturating_add(wants.millicores);
+        let busy = self.taken_millicores[room].saturating_add(needs.millicores);
         if self.rooms[room].most_millicores.is_some_and(|most| busy > most) {
             return Some(MissingResource::Processors);
         }
-        wants.disks.iter().find_map(|(name, bytes)| {
+        needs.disks.iter().find_map(|(name, bytes)| {
             let Some(free) = self.free_disks[room].get(name.as_str()) else {
                 // This also applies to a volume without a size, such as a container's directory.
                 return Some(MissingResource::Storage { name: name.clone(), bytes: None });
@@ -191,11 +193,11 @@ impl<'a> Draft<'a> {
     }
 
     fn admits(&self, workload: usize, place: Place) -> bool {
-        let wants = &self.workloads[workload];
+        let needs = &self.workloads[workload];
         match place {
             Place::Away => true,
             // Memory first, as the cheapest check: this is the innermost loop.
-            Place::Room(room) if wants.memory_bytes > self.free_bytes[room] => false,
+            Place::Room(room) if needs.memory_bytes > self.free_bytes[room] => false,
             Place::Stay(_) | Place::Room(_) => self.missing(workload, place).is_none(),
         }
     }
@@ -205,7 +207,8 @@ impl<'a> Draft<'a> {
         let strain = match choice.place {
             Place::Stay(_) | Place::Away => 0,
             Place::Room(room) => {
-                let (taken, free) = (self.taken_millicores[room], self.rooms[room].free_millicores);
+                let taken = self.taken_millicores[room];
+                let free = self.rooms[room].free_millicores;
                 let after = taken.saturating_add(self.workloads[workload].millicores);
                 after.saturating_sub(free) - taken.saturating_sub(free)
             }
@@ -214,42 +217,42 @@ impl<'a> Draft<'a> {
     }
 
     fn put(&mut self, workload: usize, place: Place) {
-        self.at[workload] = Some(place);
-        let wants = &self.workloads[workload];
+        self.places[workload] = Some(place);
+        let needs = &self.workloads[workload];
         let room = match place {
             Place::Away => return,
             Place::Stay(room) | Place::Room(room) => room,
         };
-        if let Some(name) = &wants.apart {
+        if let Some(name) = &needs.apart {
             self.groups[room].insert(name);
         }
         if matches!(place, Place::Stay(_)) {
             return;
         }
-        self.free_bytes[room] -= wants.memory_bytes;
-        self.taken_millicores[room] += wants.millicores;
-        for (name, bytes) in &wants.disks {
+        self.free_bytes[room] -= needs.memory_bytes;
+        self.taken_millicores[room] += needs.millicores;
+        for (name, bytes) in &needs.disks {
             let free = self.free_disks[room].get_mut(name.as_str());
-            *free.expect("only who is admitted is put") -= bytes;
+            *free.expect("`admits` has checked that the storage exists") -= bytes;
         }
     }
 
     fn take(&mut self, workload: usize) -> Option<Place> {
-        let place = self.at[workload].take()?;
-        let wants = &self.workloads[workload];
+        let place = self.places[workload].take()?;
+        let needs = &self.workloads[workload];
         let room = match place {
             Place::Away => return Some(place),
             Place::Stay(room) | Place::Room(room) => room,
         };
-        if let Some(name) = &wants.apart {
+        if let Some(name) = &needs.apart {
             self.groups[room].remove(name.as_str());
         }
         if matches!(place, Place::Stay(_)) {
             return Some(place);
         }
-        self.free_bytes[room] += wants.memory_bytes;
-        self.taken_millicores[room] -= wants.millicores;
-        for (name, bytes) in &wants.disks {
+        self.free_bytes[room] += needs.memory_bytes;
+        self.taken_millicores[room] -= needs.millicores;
+        for (name, bytes) in &needs.disks {
             *self.free_disks[room].entry(name.as_str()).or_default() += bytes;
         }
         Some(place)
@@ -265,7 +268,7 @@ impl<'a> Draft<'a> {
     /// The total cost; `None` while a workload has no place.
     fn cost(&self) -> Option<Cost> {
         let mut sum = Cost::default();
-        for (workload, place) in self.workloads.iter().zip(&self.at) {
+        for (workload, place) in self.workloads.iter().zip(&self.places) {
             let place = (*place)?;
             let choice = workload.choices.iter().find(|choice| choice.place == place)?;
             sum = sum.plus(bare_price(workload, *choice));
@@ -278,7 +281,7 @@ impl<'a> Draft<'a> {
     /// The workloads without a place, and what each room lacks for them.
     fn shortfall(&self) -> Shortfall {
         let left_over: Vec<usize> =
-            (0..self.workloads.len()).filter(|workload| self.at[*workload].is_none()).collect();
+            (0..self.workloads.len()).filter(|workload| self.places[*workload].is_none()).collect();
         let mut lacks: Vec<ResourceLack> = Vec::new();
         for workload in &left_over {
             for choice in &self.workloads[*workload].choices {

@@ -14,7 +14,7 @@ use spot_model::{HostName, Memory, RunState, Vmid};
 use spot_policy::{LocalDisks, MemoryReserve};
 
 use super::assignment::{
-    HostCapacity, MissingResource, Place, PlaceOption, Shortfall, Workload, assign,
+    HostCapacity, MissingResource, Place, PlaceOption, ResourceLack, Workload, assign,
 };
 use super::demand::Demand;
 use crate::plan::constraints::affinity::along;
@@ -63,9 +63,11 @@ impl Reservations {
             }
         }
         for (vmid, record) in &ctx.ledger.guests {
-            let placed = record.placed.as_ref().filter(|it| ctx.now < it.at + SHOWN_WITHIN);
-            let there = placed.and_then(|placed| Some((placed, ctx.guest(*vmid)?)));
-            if let Some((placed, guest)) = there.filter(|(placed, guest)| guest.host == placed.to) {
+            if let Some(placed) = &record.placed
+                && ctx.now < placed.at + SHOWN_WITHIN
+                && let Some(guest) = ctx.guest(*vmid)
+                && guest.host == placed.to
+            {
                 promised.take(&placed.to, ctx.memory(guest).unwrap_or(0));
             }
         }
@@ -117,13 +119,15 @@ pub fn arriving(ctx: &PlanContext<'_>) -> bool {
 /// Whether `host` may have room for `guest` although its figures show none, because they may count
 /// a guest that is arriving there in addition to what was promised to it.
 pub fn is_room_uncertain(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) -> bool {
-    let unpromised = room(ctx, &Reservations::default(), host, (true, !guest.preemptible()));
-    let fits = |room: HostCapacity| ctx.memory(guest).is_some_and(|needs| needs <= room.free_bytes);
+    let rules = RoomRules { keeps_reserve: true, preempts: !guest.preemptible() };
+    let Ok(unpromised) = room(ctx, &Reservations::default(), host, rules) else { return false };
+    if ctx.memory(guest).is_none_or(|needed| needed > unpromised.free_bytes) {
+        return false;
+    }
     let mut coming = ctx.ledger.requested().filter_map(Request::guest_and_destination);
-    let mut placed = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
-    unpromised.is_ok_and(fits)
-        && (coming.any(|(_, to)| to == host)
-            || placed.any(|it| it.to == *host && ctx.replan_if_future(it.at + SHOWN_WITHIN)))
+    let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
+    coming.any(|(_, to)| to == host)
+        || moves.any(|placed| placed.to == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))
 }
 
 /// Whether a block of this kind stands for `guest`. A doubt about the room does not lift it.
@@ -141,60 +145,96 @@ pub fn local_bytes<'a>(
     ctx.seen.guest_facts(vmid).map_or_else(BTreeMap::new, |facts| facts.copied_volumes(hosts))
 }
 
+/// What counts as free memory of a host.
+#[derive(Clone, Copy)]
+struct RoomRules {
+    /// The host's reserve must stay free.
+    keeps_reserve: bool,
+    /// The memory of preemptible guests counts as free, because they finish when another guest
+    /// needs their room.
+    preempts: bool,
+}
+
 /// The free capacity of a host, or why it is unknown.
 fn room(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     host: &HostName,
-    (reserves, preempts): (bool, bool),
+    rules: RoomRules,
 ) -> PlanResult<HostCapacity> {
-    let observed = ctx.seen.hosts.get(host);
-    let expected = |total_bytes| Memory { total_bytes, used_bytes: OWN_USE_BYTES };
-    let memory = match ctx.seen.is_member(host) {
-        true => observed.and_then(|observed| observed.memory),
-        false => ctx.ledger.host(host).memory_bytes.map(expected),
-    };
-    let memory =
-        memory.ok_or_else(|| Blocker::temporary(phrase!(CAUSES, "memory_unread", host)))?;
-    let reserve = match ctx.policy.host(host).map(|host| host.reserve) {
-        _ if !reserves => 0,
-        Some(MemoryReserve::Bytes(bytes)) => bytes,
-        Some(MemoryReserve::Percent(percent)) => {
-            (memory.total_bytes / 100 * u64::from(percent)).max(LEAST_RESERVE_BYTES)
-        }
-        None => LEAST_RESERVE_BYTES,
-    };
-    let taken = promised.memory.get(host).copied().unwrap_or(0);
-    // Preemptible guests finish when another one needs their room.
-    let batch = if preempts { ctx.preemptible_use(host, |it| finishes(ctx, it)).0 } else { 0 };
-    let used = memory.used_bytes.saturating_sub(batch);
-    let free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
+    let memory = host_memory(ctx, host)
+        .ok_or_else(|| Blocker::temporary(phrase!(CAUSES, "memory_unread", host)))?;
+    let reserve =
+        if rules.keeps_reserve { reserve_bytes(ctx, host, memory.total_bytes) } else { 0 };
+    let preemptible =
+        if rules.preempts { ctx.preemptible_use(host, |guest| finishes(ctx, guest)).0 } else { 0 };
+    let used = memory.used_bytes.saturating_sub(preemptible);
+    let mut free = memory.total_bytes.saturating_sub(reserve).saturating_sub(used);
     let excess = promised.margin.map(|margin| Excess::of_all(ctx, host, margin));
-    // A host at its limit is full.
-    let below = |over: i64| u64::try_from(-over - 1).unwrap_or(0);
-    let free = excess.and_then(|it| it.bytes).map_or(free, |over| free.min(below(over)));
-    let here = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
-    let storages = here.filter(|storage| ctx.seen.is_active(storage)).map(|storage| {
-        let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
-        // An unknown size does not count against the storage: PVE checks again before it copies.
-        let free = storage.free_bytes.unwrap_or(u64::MAX);
-        (storage.name.clone(), free.saturating_sub(taken.unwrap_or(0)))
-    });
-    let cpu = observed.and_then(|observed| observed.cpu);
+    if let Some(excess_bytes) = excess.and_then(|excess| excess.bytes) {
+        free = free.min(headroom(excess_bytes));
+    }
+    let promised_bytes = promised.memory.get(host).copied().unwrap_or(0);
+    let cpu = ctx.seen.hosts.get(host).and_then(|observed| observed.cpu);
     Ok(HostCapacity {
-        free_bytes: free.saturating_sub(taken),
-        most_millicores: excess.and_then(|it| it.millicores).map(below),
+        free_bytes: free.saturating_sub(promised_bytes),
+        most_millicores: excess.and_then(|excess| excess.millicores).map(headroom),
         // An unknown processor load limits nothing.
         free_millicores: cpu.map_or(u64::MAX / 4, |cpu| {
             (u64::from(cpu.cores) * 1000).saturating_sub(cpu.used_millicores)
         }),
-        storages: storages.collect(),
+        storages: free_storage_bytes(ctx, promised, host),
     })
+}
+
+/// The memory that a host reports, or is expected to have once it is on.
+fn host_memory(ctx: &PlanContext<'_>, host: &HostName) -> Option<Memory> {
+    if ctx.seen.is_member(host) {
+        return ctx.seen.hosts.get(host)?.memory;
+    }
+    let total_bytes = ctx.ledger.host(host).memory_bytes?;
+    Some(Memory { total_bytes, used_bytes: OWN_USE_BYTES })
+}
+
+fn reserve_bytes(ctx: &PlanContext<'_>, host: &HostName, total_bytes: u64) -> u64 {
+    match ctx.policy.host(host).map(|settings| settings.reserve) {
+        Some(MemoryReserve::Bytes(bytes)) => bytes,
+        Some(MemoryReserve::Percent(percent)) => {
+            (total_bytes / 100 * u64::from(percent)).max(LEAST_RESERVE_BYTES)
+        }
+        None => LEAST_RESERVE_BYTES,
+    }
+}
+
+/// How much a host can still take if its use exceeds a limit by `excess`, which is negative below
+/// the limit. One is subtracted because a host that is exactly at its limit is full.
+fn headroom(excess: i64) -> u64 {
+    u64::try_from(-excess - 1).unwrap_or(0)
+}
+
+/// The space that is neither used nor promised on each active storage of `host`.
+fn free_storage_bytes(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    host: &HostName,
+) -> BTreeMap<String, u64> {
+    let on_host = ctx.seen.storages.iter().filter(|storage| storage.host == *host);
+    on_host
+        .filter(|storage| ctx.seen.is_active(storage))
+        .map(|storage| {
+            let taken = promised.disks.get(&(host.clone(), storage.name.clone())).copied();
+            // An unknown size does not count against the storage: PVE checks again before it
+            // copies.
+            let free = storage.free_bytes.unwrap_or(u64::MAX);
+            (storage.name.clone(), free.saturating_sub(taken.unwrap_or(0)))
+        })
+        .collect()
 }
 
 /// The memory that is free on a host while all its guests run on; `None` if it is not known.
 pub fn free_bytes(ctx: &PlanContext<'_>, promised: &Reservations, host: &HostName) -> Option<u64> {
-    room(ctx, promised, host, (true, false)).ok().map(|room| room.free_bytes)
+    let rules = RoomRules { keeps_reserve: true, preempts: false };
+    room(ctx, promised, host, rules).ok().map(|room| room.free_bytes)
 }
 
 /// Whether `host` has the memory for a guest, unless one of the two figures is unknown.
@@ -243,6 +283,10 @@ impl<'a> Candidate<'a> {
             along: Vec::new(),
         }
     }
+
+    fn may_go_to(&self, host: &HostName) -> bool {
+        self.hosts.iter().any(|(allowed, _)| allowed == host)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -269,23 +313,43 @@ pub struct Fit {
     places: Vec<Place>,
 }
 
-/// The rooms of all hosts in question, and what each candidate needs or why it has no place.
-type Needs = (Vec<HostName>, Vec<PlanResult<HostCapacity>>, Vec<PlanResult<Workload>>);
+/// The hosts in question, numbered as the rooms of an assignment.
+struct Rooms {
+    /// In alphabetical order.
+    names: Vec<HostName>,
+    /// The free capacity of each, or why it is unknown.
+    capacities: Vec<PlanResult<HostCapacity>>,
+}
 
-fn survey(ctx: &PlanContext<'_>, promised: &Reservations, candidates: &[Candidate<'_>]) -> Needs {
-    let wanted = candidates.iter().flat_map(|candidate| {
+impl Rooms {
+    fn index_of(&self, host: &HostName) -> usize {
+        self.names.binary_search(host).expect("every host was collected")
+    }
+}
+
+/// The rooms of all hosts in question, and what each candidate needs or why it has no place.
+fn survey(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    candidates: &[Candidate<'_>],
+) -> (Rooms, Vec<PlanResult<Workload>>) {
+    let hosts = candidates.iter().flat_map(|candidate| {
         candidate.hosts.iter().map(|(host, _)| host).chain([&candidate.guest.host])
     });
     let names: Vec<HostName> =
-        wanted.collect::<BTreeSet<&HostName>>().into_iter().cloned().collect();
-    let reserves = !candidates.iter().all(|candidate| candidate.starts_in_place);
-    let preempts = !candidates.iter().any(|candidate| candidate.guest.preemptible());
-    let room = |host| room(ctx, promised, host, (reserves, preempts));
-    let known: Vec<PlanResult<HostCapacity>> = names.iter().map(room).collect();
-    let taken = companions(ctx, promised, candidates);
-    let needs = |candidate| workload(ctx, promised, candidate, (&names, &known), &taken);
-    let workloads = candidates.iter().map(needs).collect();
-    (names, known, workloads)
+        hosts.collect::<BTreeSet<&HostName>>().into_iter().cloned().collect();
+    let rules = RoomRules {
+        keeps_reserve: !candidates.iter().all(|candidate| candidate.starts_in_place),
+        preempts: !candidates.iter().any(|candidate| candidate.guest.preemptible()),
+    };
+    let capacities = names.iter().map(|host| room(ctx, promised, host, rules)).collect();
+    let rooms = Rooms { names, capacities };
+    let group_hosts = hosts_of_apart_groups(ctx, promised, candidates);
+    let workloads = candidates
+        .iter()
+        .map(|candidate| workload(ctx, promised, candidate, &rooms, &group_hosts))
+        .collect();
+    (rooms, workloads)
 }
 
 /// Whether all candidates fit.
@@ -294,10 +358,11 @@ pub fn fit(
     promised: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> Result<Fit, Unplaced> {
-    let (names, known, needs) = survey(ctx, promised, candidates);
-    let (mut unplaced, mut workloads) = (Vec::new(), Vec::new());
-    for (index, needs) in needs.into_iter().enumerate() {
-        match needs {
+    let (rooms, surveyed) = survey(ctx, promised, candidates);
+    let mut unplaced = Vec::new();
+    let mut workloads = Vec::new();
+    for (index, workload) in surveyed.into_iter().enumerate() {
+        match workload {
             Ok(workload) => workloads.push(workload),
             Err(why) => unplaced.push((index, why)),
         }
@@ -305,12 +370,22 @@ pub fn fit(
     if !unplaced.is_empty() {
         return Err(unplaced);
     }
-    let rooms: Vec<HostCapacity> =
-        known.iter().map(|room| room.clone().unwrap_or_default()).collect();
-    let all = (names.as_slice(), known.as_slice());
-    let places = assign(&rooms, &workloads)
-        .map_err(|short| sentences(ctx, &short, candidates, &workloads, all))?;
-    Ok(Fit { names, workloads, places })
+    let capacities: Vec<HostCapacity> =
+        rooms.capacities.iter().map(|capacity| capacity.clone().unwrap_or_default()).collect();
+    let shortfall = match assign(&capacities, &workloads) {
+        Ok(places) => return Ok(Fit { names: rooms.names, workloads, places }),
+        Err(shortfall) => shortfall,
+    };
+    let has_others = candidates.len() > 1;
+    for index in shortfall.left_over {
+        let left_over = LeftOver {
+            candidate: &candidates[index],
+            workload: &workloads[index],
+            lacks: shortfall.lacks.iter().filter(|lack| lack.workload == index).collect(),
+        };
+        unplaced.push((index, left_over.cause(ctx, &rooms, has_others)));
+    }
+    Err(unplaced)
 }
 
 /// What candidates need and hosts offer, for trying many sets of both.
@@ -319,11 +394,15 @@ pub fn demand(
     promised: &Reservations,
     candidates: &[Candidate<'_>],
 ) -> Demand {
-    let (names, known, needs) = survey(ctx, promised, candidates);
-    let home = |one: &Candidate<'_>| names.binary_search(&one.guest.host).expect("collected");
-    let workloads = needs.into_iter().map(Result::unwrap_or_default);
-    let workloads = workloads.zip(candidates.iter().map(home)).collect();
-    Demand { rooms: known.into_iter().map(Result::unwrap_or_default).collect(), names, workloads }
+    let (rooms, surveyed) = survey(ctx, promised, candidates);
+    let present_rooms = candidates.iter().map(|candidate| rooms.index_of(&candidate.guest.host));
+    let workloads =
+        surveyed.into_iter().map(Result::unwrap_or_default).zip(present_rooms).collect();
+    Demand {
+        names: rooms.names,
+        rooms: rooms.capacities.into_iter().map(Result::unwrap_or_default).collect(),
+        workloads,
+    }
 }
 
 /// A place for each candidate, in their order, with its capacity promised; or as [`fit`].
@@ -339,103 +418,119 @@ pub fn place_all(
             Place::Stay(_) => Placement::Stays,
             Place::Away => Placement::Stopped,
             Place::Room(room) => {
-                let had = if candidate.had_capacity { needs(ctx, candidate).ok() } else { None };
-                promised.take(&names[room], had.unwrap_or(workload.memory_bytes));
-                promised.take_disks(&names[room], &workload.disks);
-                promised
-                    .guests
-                    .entry(names[room].clone())
-                    .or_default()
-                    .insert(candidate.guest.vmid);
-                if let Some(group) = candidate.guest.apart() {
-                    let hosts = promised.apart.entry(group.clone()).or_default();
-                    hosts.insert(names[room].clone());
-                }
-                debug_assert!(candidate.hosts.iter().any(|(host, _)| *host == names[room]));
-                Placement::At(names[room].clone())
+                let host = &names[room];
+                debug_assert!(candidate.may_go_to(host));
+                promise_room(ctx, promised, candidate, workload, host);
+                Placement::At(host.clone())
             }
         });
     }
     Ok(placements)
 }
 
-/// The memory of a guest and of its partners.
-fn needs(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> PlanResult<u64> {
-    let own = ctx
-        .memory(candidate.guest)
-        .ok_or_else(|| Blocker::temporary("its memory size is not known".to_owned()))?;
-    candidate.along.iter().try_fold(own, |bytes, one| {
-        let unread = || {
-            Blocker::temporary(format!(
-                "the memory of {kind} {partner} is not known",
-                kind = one.kind,
-                partner = one.vmid
-            ))
-        };
-        Ok(bytes.saturating_add(ctx.memory(*one).ok_or_else(unread)?))
-    })
+/// Notes what a candidate will take on `host`.
+fn promise_room(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    candidate: &Candidate<'_>,
+    workload: &Workload,
+    host: &HostName,
+) {
+    // The workload of a guest that is known to fit has no memory, but the guest will use some.
+    let bytes = if candidate.had_capacity {
+        needed_memory(ctx, candidate).unwrap_or(workload.memory_bytes)
+    } else {
+        workload.memory_bytes
+    };
+    promised.take(host, bytes);
+    promised.take_disks(host, &workload.disks);
+    promised.guests.entry(host.clone()).or_default().insert(candidate.guest.vmid);
+    if let Some(group) = candidate.guest.apart() {
+        promised.apart.entry(group.clone()).or_default().insert(host.clone());
+    }
 }
 
+/// The memory of a guest and of its partners.
+fn needed_memory(ctx: &PlanContext<'_>, candidate: &Candidate<'_>) -> PlanResult<u64> {
+    let Some(mut bytes) = ctx.memory(candidate.guest) else {
+        return Err(Blocker::temporary("its memory size is not known".to_owned()));
+    };
+    for partner in &candidate.along {
+        let Some(partner_bytes) = ctx.memory(*partner) else {
+            let why = format!("the memory of {} {} is not known", partner.kind, partner.vmid);
+            return Err(Blocker::temporary(why));
+        };
+        bytes = bytes.saturating_add(partner_bytes);
+    }
+    Ok(bytes)
+}
+
+/// What a candidate needs and where it may go, or why it can go nowhere.
 fn workload(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     candidate: &Candidate<'_>,
-    (names, known): (&[HostName], &[PlanResult<HostCapacity>]),
-    taken: &BTreeMap<String, BTreeSet<HostName>>,
+    rooms: &Rooms,
+    group_hosts: &BTreeMap<String, BTreeSet<HostName>>,
 ) -> PlanResult<Workload> {
-    let memory_bytes = if candidate.had_capacity { 0 } else { needs(ctx, candidate)? };
-    let all = candidate.along.iter().chain([&candidate.guest]);
-    let millicores = all.filter_map(|observed| observed.cpu).map(|cpu| cpu.used_millicores).sum();
-    let number = |host: &HostName| names.binary_search(host).expect("every host was collected");
+    let guest = candidate.guest;
+    let memory_bytes = if candidate.had_capacity { 0 } else { needed_memory(ctx, candidate)? };
+    let moving = candidate.along.iter().chain([&guest]);
+    let millicores = moving.filter_map(|guest| guest.cpu).map(|cpu| cpu.used_millicores).sum();
     let mut choices = Vec::new();
-    let (mut unknown, mut barred) = (None, None);
+    let mut unknown = None;
+    let mut barred = None;
     for (host, rank) in &candidate.hosts {
-        let others = candidate.guest.apart().and_then(|name| Some((name, taken.get(name)?)));
-        if let Some((name, _)) = others.filter(|(_, hosts)| hosts.contains(host)) {
-            barred = Some(format!("another guest of `apart: {name}` runs on {host}"));
+        if let Some(why) = conflict_on(ctx, promised, guest, host, group_hosts) {
+            barred = Some(Blocker::lasting(why));
             continue;
         }
-        let keeps = |holder: &Guest<'_>| !gives_way(ctx, *holder, candidate.guest);
-        let holders = holders(ctx, candidate.guest.vmid, host, promised.guests_bound_for(host));
-        if let Some(holder) = holders.into_iter().find(keeps) {
-            barred =
-                Some(format!("guest {holder} uses its PCI card on {host}", holder = holder.vmid));
-            continue;
-        }
-        match &known[number(host)] {
-            Ok(_) => choices.push(PlaceOption { place: Place::Room(number(host)), rank: *rank }),
+        let room = rooms.index_of(host);
+        match &rooms.capacities[room] {
+            Ok(_) => choices.push(PlaceOption { place: Place::Room(room), rank: *rank }),
             Err(why) => unknown = Some(why.clone()),
         }
     }
     if let Some(rank) = candidate.stays {
-        choices.push(PlaceOption { place: Place::Stay(number(&candidate.guest.host)), rank });
+        choices.push(PlaceOption { place: Place::Stay(rooms.index_of(&guest.host)), rank });
     }
     if candidate.may_stop {
         choices.push(PlaceOption { place: Place::Away, rank: STOP_RANK });
     }
-    match (choices.is_empty(), unknown, barred) {
-        (true, Some(why), _) => return Err(why),
-        (true, None, Some(why)) => return Err(Blocker::lasting(why)),
-        (true, None, None) | (false, _, _) => {}
+    if choices.is_empty()
+        && let Some(why) = unknown.or(barred)
+    {
+        return Err(why);
     }
-    let hosts = candidate.hosts.iter().map(|(host, _)| host);
     let disks = if candidate.local_disks {
-        local_bytes(ctx, candidate.guest.vmid, hosts)
+        local_bytes(ctx, guest.vmid, candidate.hosts.iter().map(|(host, _)| host))
     } else {
         BTreeMap::new()
     };
-    Ok(Workload {
-        memory_bytes,
-        millicores,
-        disks,
-        apart: candidate.guest.apart().cloned(),
-        choices,
-    })
+    Ok(Workload { memory_bytes, millicores, disks, apart: guest.apart().cloned(), choices })
+}
+
+/// Why another guest keeps `guest` off `host`, if one does.
+fn conflict_on(
+    ctx: &PlanContext<'_>,
+    promised: &Reservations,
+    guest: Guest<'_>,
+    host: &HostName,
+    group_hosts: &BTreeMap<String, BTreeSet<HostName>>,
+) -> Option<String> {
+    if let Some(group) = guest.apart()
+        && group_hosts.get(group).is_some_and(|hosts| hosts.contains(host))
+    {
+        return Some(format!("another guest of `apart: {group}` runs on {host}"));
+    }
+    let holders = holders(ctx, guest.vmid, host, promised.guests_bound_for(host));
+    let holder = holders.into_iter().find(|holder| !gives_way(ctx, *holder, guest))?;
+    Some(format!("guest {} uses its PCI card on {host}", holder.vmid))
 }
 
 /// Hosts on which another guest of an `apart` group runs, will run, or was placed earlier in this
 /// turn. The candidates themselves do not count.
-fn companions(
+fn hosts_of_apart_groups(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     candidates: &[Candidate<'_>],
@@ -444,12 +539,14 @@ fn companions(
         return BTreeMap::new();
     }
     let mut taken = promised.apart.clone();
-    let candidate_ids: BTreeSet<Vmid> = candidates.iter().map(|one| one.guest.vmid).collect();
-    let bound = |request: &Request| {
+    let candidate_ids: BTreeSet<Vmid> =
+        candidates.iter().map(|candidate| candidate.guest.vmid).collect();
+    let destination = |request: &Request| {
         let Request::Migrate { guest, to, .. } = request else { return None };
         Some((*guest, to.clone()))
     };
-    let bound: BTreeMap<Vmid, HostName> = ctx.ledger.requested().filter_map(bound).collect();
+    let destinations: BTreeMap<Vmid, HostName> =
+        ctx.ledger.requested().filter_map(destination).collect();
     for guest in ctx.guests() {
         if candidate_ids.contains(&guest.vmid) || !guest.status.may_run() {
             continue;
@@ -457,7 +554,7 @@ fn companions(
         if let Some(name) = guest.apart().cloned() {
             let hosts = taken.entry(name).or_default();
             hosts.insert(guest.host.clone());
-            hosts.extend(bound.get(&guest.vmid).cloned());
+            hosts.extend(destinations.get(&guest.vmid).cloned());
         }
     }
     taken
@@ -468,75 +565,83 @@ fn companions(
 const CACHE_COUNTS: &str = " (ZFS's cache counts as used there; `zfs_arc_max` limits it)";
 
 fn has_zfs(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let zfs = |kind: &Option<String>| kind.as_deref() == Some("zfspool");
-    ctx.seen.storages.iter().any(|storage| storage.host == *host && zfs(&storage.kind))
+    let mut storages = ctx.seen.storages.iter();
+    storages.any(|storage| storage.host == *host && storage.kind.as_deref() == Some("zfspool"))
 }
 
-/// For each guest left over: what every host lacks for it.
-fn sentences(
-    ctx: &PlanContext<'_>,
-    short: &Shortfall,
-    candidates: &[Candidate<'_>],
-    workloads: &[Workload],
-    (names, known): (&[HostName], &[PlanResult<HostCapacity>]),
-) -> Unplaced {
-    let beside = if candidates.len() > 1 { " beside the others" } else { "" };
-    let lacks = |index: &usize| {
-        let along = candidates[*index].along.iter();
-        let along: Vec<String> =
-            along.map(|partner| format!("{} {}", partner.kind, partner.vmid)).collect();
-        let it = match along.as_slice() {
-            [] => "it".to_owned(),
-            along => format!(
-                "it and {join}, which the HA manager keeps with it",
-                join = along.join(", ")
-            ),
-        };
-        let mut parts = Vec::new();
-        for lack in short.lacks.iter().filter(|lack| lack.workload == *index) {
-            let host = &names[lack.room];
-            parts.push(match &lack.what {
-                // The message names the memory that the guest needs. The amount that is missing
-                // would change with every report.
-                MissingResource::Memory { .. } => {
-                    let mib = workloads[*index].memory_bytes.div_ceil(1 << 20);
-                    let cached = if has_zfs(ctx, host) { CACHE_COUNTS } else { "" };
-                    format!("{host} has too little free memory for {it} ({mib} MiB){cached}")
-                }
-                MissingResource::Storage { name, bytes: Some(_) } => {
-                    let bytes = workloads[*index].disks.get(name).copied().unwrap_or(0);
-                    let mib = bytes.div_ceil(1 << 20);
-                    format!(
-                        "storage {name} of {host} has too little space for its disks ({mib} MiB)"
-                    )
-                }
-                MissingResource::Storage { name, bytes: None } => {
-                    format!("{host} has no storage {name} for its disks, or it is not active there")
-                }
-                MissingResource::Apart => {
-                    format!("a guest with the same `apart` value is moving to {host}")
-                }
-                MissingResource::Processors => {
-                    format!("the processors of {host} would be too busy")
-                }
-            });
-        }
-        let theirs = |host: &HostName| candidates[*index].hosts.iter().any(|(one, _)| one == host);
-        let mut unknown = names.iter().zip(known).filter(|(host, _)| theirs(host));
-        let unknown = unknown.find_map(|(_, room)| room.as_ref().err().cloned());
-        match (parts.is_empty(), unknown) {
-            // A host whose figures are still missing may have room.
-            (_, Some(why)) => why,
-            (true, None) => {
-                let mib = workloads[*index].memory_bytes >> 20;
-                Blocker::lasting(if along.is_empty() {
-                    format!("no host has enough free memory for it ({mib} MiB)")
-                } else {
-                    format!("no host has enough free memory for {it} ({mib} MiB)")
-                })
+/// A candidate for which the assignment has found no place.
+struct LeftOver<'a> {
+    candidate: &'a Candidate<'a>,
+    workload: &'a Workload,
+    /// What each of its hosts lacks for it.
+    lacks: Vec<&'a ResourceLack>,
+}
+
+impl LeftOver<'_> {
+    /// Why it has no place. `has_others` says whether other guests were assigned with it.
+    fn cause(&self, ctx: &PlanContext<'_>, rooms: &Rooms, has_others: bool) -> Blocker {
+        // A host whose figures are still missing may have room.
+        for (host, capacity) in rooms.names.iter().zip(&rooms.capacities) {
+            if let Err(why) = capacity
+                && self.candidate.may_go_to(host)
+            {
+                return why.clone();
             }
-            (false, None) => Blocker::lasting(format!("{}{beside}", parts.join(", "))),
         }
-    };
-    short.left_over.iter().map(|index| (*index, lacks(index))).collect()
+        if self.lacks.is_empty() {
+            let guests = self.with_partners();
+            let mib = self.workload.memory_bytes >> 20;
+            return Blocker::lasting(format!(
+                "no host has enough free memory for {guests} ({mib} MiB)"
+            ));
+        }
+        let causes: Vec<String> = self
+            .lacks
+            .iter()
+            .map(|lack| self.describe_lack(ctx, &rooms.names[lack.room], &lack.what))
+            .collect();
+        let beside = if has_others { " beside the others" } else { "" };
+        Blocker::lasting(format!("{}{beside}", causes.join(", ")))
+    }
+
+    fn describe_lack(
+        &self,
+        ctx: &PlanContext<'_>,
+        host: &HostName,
+        what: &MissingResource,
+    ) -> String {
+        match what {
+            // The message names the memory that the guest needs. The amount that is missing would
+            // change with every report.
+            MissingResource::Memory { .. } => {
+                let guests = self.with_partners();
+                let mib = self.workload.memory_bytes.div_ceil(1 << 20);
+                let cached = if has_zfs(ctx, host) { CACHE_COUNTS } else { "" };
+                format!("{host} has too little free memory for {guests} ({mib} MiB){cached}")
+            }
+            MissingResource::Storage { name, bytes: Some(_) } => {
+                let bytes = self.workload.disks.get(name).copied().unwrap_or(0);
+                let mib = bytes.div_ceil(1 << 20);
+                format!("storage {name} of {host} has too little space for its disks ({mib} MiB)")
+            }
+            MissingResource::Storage { name, bytes: None } => {
+                format!("{host} has no storage {name} for its disks, or it is not active there")
+            }
+            MissingResource::Apart => {
+                format!("a guest with the same `apart` value is moving to {host}")
+            }
+            MissingResource::Processors => format!("the processors of {host} would be too busy"),
+        }
+    }
+
+    /// How a sentence refers to the guest and to those that move along with it.
+    fn with_partners(&self) -> String {
+        let partners = self.candidate.along.iter();
+        let partners: Vec<String> =
+            partners.map(|partner| format!("{} {}", partner.kind, partner.vmid)).collect();
+        if partners.is_empty() {
+            return "it".to_owned();
+        }
+        format!("it and {}, which the HA manager keeps with it", partners.join(", "))
+    }
 }

@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 
 use spot_model::HostName;
 
-use super::assignment::{HostCapacity, MissingResource, Place, PlaceOption, Workload, assign};
+use super::assignment::{
+    HostCapacity, MissingResource, Place, PlaceOption, Shortfall, Workload, assign,
+};
 
-/// The reserve and the limits keep part of any new memory free, too.
+/// Guests could use only this much of any added memory, because the reserve and the limits keep the
+/// rest free.
 const USABLE_PERCENT: u64 = 90;
 
 pub struct Demand {
@@ -30,49 +33,61 @@ pub struct CapacityLack {
 impl Demand {
     /// Whether the guests that leave, by their indexes, fit on the `open` hosts.
     pub fn fits(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> bool {
-        let (needed, free) = self.memory(&leaves, &self.open(open));
-        needed <= free && {
-            let (_, workloads) = self.workloads(leaves, open);
-            let possible = workloads.iter().all(|one| !one.choices.is_empty());
-            possible && assign(&self.rooms, &workloads).is_ok()
+        let (needed, free) = self.memory(&leaves, &self.open_rooms(open));
+        if needed > free {
+            return false;
         }
+        let (_, workloads) = self.workloads(leaves, open);
+        let all_have_a_choice = workloads.iter().all(|workload| !workload.choices.is_empty());
+        all_have_a_choice && assign(&self.rooms, &workloads).is_ok()
     }
 
     /// What the `open` hosts lack to take the guests that leave.
     pub fn lack(&self, leaves: impl Fn(usize) -> bool, open: &BTreeSet<&HostName>) -> CapacityLack {
-        let (needed, free) = self.memory(&leaves, &self.open(open));
+        let (needed, free) = self.memory(&leaves, &self.open_rooms(open));
         let (indexes, workloads) = self.workloads(leaves, open);
-        let Err(short) = assign(&self.rooms, &workloads) else { return CapacityLack::default() };
+        let Err(Shortfall { left_over, lacks }) = assign(&self.rooms, &workloads) else {
+            return CapacityLack::default();
+        };
         let mut rooms: Vec<usize> = Vec::new();
-        for lack in &short.lacks {
-            rooms.extend((!rooms.contains(&lack.room)).then_some(lack.room));
+        for lack in &lacks {
+            if !rooms.contains(&lack.room) {
+                rooms.push(lack.room);
+            }
         }
         // More memory helps only if memory is what the first of these hosts lacks for every guest
         // that is left over.
-        let memory = |workload: &usize| {
-            let mut lacks = short.lacks.iter().filter(|lack| lack.workload == *workload);
-            lacks.any(|it| it.room == rooms[0] && matches!(it.what, MissingResource::Memory { .. }))
+        let lacks_memory = |workload: &usize| {
+            lacks.iter().any(|lack| {
+                lack.workload == *workload
+                    && lack.room == rooms[0]
+                    && matches!(lack.what, MissingResource::Memory { .. })
+            })
         };
-        let bytes = match rooms.len() {
-            _ if rooms.is_empty() || !short.left_over.iter().all(memory) => 0,
-            1 if needed > free && open.len() == 1 => needed - free,
-            1.. | 0 => short.left_over.iter().map(|one| workloads[*one].memory_bytes).sum(),
+        let bytes: u64 = if rooms.is_empty() || !left_over.iter().all(lacks_memory) {
+            0
+        } else if rooms.len() == 1 && open.len() == 1 && needed > free {
+            needed - free
+        } else {
+            left_over.iter().map(|workload| workloads[*workload].memory_bytes).sum()
         };
         CapacityLack {
-            guests: short.left_over.iter().map(|one| indexes[*one]).collect(),
+            guests: left_over.iter().map(|workload| indexes[*workload]).collect(),
             hosts: rooms.into_iter().map(|room| self.names[room].clone()).collect(),
             bytes: bytes / USABLE_PERCENT * 100,
         }
     }
 
-    fn open(&self, open: &BTreeSet<&HostName>) -> Vec<bool> {
+    /// For each room, whether its host is among the `open` ones.
+    fn open_rooms(&self, open: &BTreeSet<&HostName>) -> Vec<bool> {
         self.names.iter().map(|name| open.contains(name)).collect()
     }
 
     /// The memory that the leaving guests need together, and what is free.
     fn memory(&self, leaves: impl Fn(usize) -> bool, open: &[bool]) -> (u64, u64) {
         let leaving = self.workloads.iter().enumerate().filter(|(index, _)| leaves(*index));
-        let needed = leaving.map(|(_, (one, _))| one.memory_bytes).fold(0, u64::saturating_add);
+        let needed =
+            leaving.map(|(_, (workload, _))| workload.memory_bytes).fold(0, u64::saturating_add);
         let rooms = self.rooms.iter().zip(open).filter(|(_, open)| **open);
         (needed, rooms.map(|(room, _)| room.free_bytes).fold(0, u64::saturating_add))
     }
@@ -83,25 +98,30 @@ impl Demand {
         leaves: impl Fn(usize) -> bool,
         open: &BTreeSet<&HostName>,
     ) -> (Vec<usize>, Vec<Workload>) {
-        let open = self.open(open);
-        let limited = self.rooms.iter().any(|room| room.most_millicores.is_some());
-        let one = |(index, (workload, home)): (usize, &(Workload, usize))| {
-            let open = |place: &Place| matches!(place, Place::Room(room) if open[*room]);
-            let places: Vec<Place> = match leaves(index) {
-                true => workload.choices.iter().map(|choice| choice.place).filter(open).collect(),
+        let open_rooms = self.open_rooms(open);
+        let is_open = |place: &Place| matches!(place, Place::Room(room) if open_rooms[*room]);
+        let has_cpu_limit = self.rooms.iter().any(|room| room.most_millicores.is_some());
+        let mut indexes = Vec::new();
+        let mut workloads = Vec::new();
+        for (index, (workload, present_room)) in self.workloads.iter().enumerate() {
+            let places: Vec<Place> = if leaves(index) {
+                workload.choices.iter().map(|choice| choice.place).filter(is_open).collect()
+            } else if workload.apart.is_some() {
                 // A guest that stays matters only if it has an `apart` group: it keeps the others
                 // of that group off its host.
-                false => vec![workload.apart.as_ref().map(|_| Place::Stay(*home))?],
+                vec![Place::Stay(*present_room)]
+            } else {
+                continue;
             };
-            let workload = Workload {
+            indexes.push(index);
+            workloads.push(Workload {
                 memory_bytes: workload.memory_bytes,
-                millicores: if limited { workload.millicores } else { 0 },
+                millicores: if has_cpu_limit { workload.millicores } else { 0 },
                 disks: workload.disks.clone(),
                 apart: workload.apart.clone(),
                 choices: places.into_iter().map(|place| PlaceOption { place, rank: 0 }).collect(),
-            };
-            Some((index, workload))
-        };
-        self.workloads.iter().enumerate().filter_map(one).unzip()
+            });
+        }
+        (indexes, workloads)
     }
 }

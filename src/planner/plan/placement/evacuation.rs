@@ -127,22 +127,23 @@ pub fn intrinsic_obstacle<'h>(
 ) -> Option<NotMoved> {
     if guest.pinned() {
         return Some(NotMoved::Pinned);
-    } else if guest.preemptible() {
+    }
+    if guest.preemptible() {
         return Some(NotMoved::BatchWork);
-    } else if is_halted(guest) {
-        return Some(NotMoved::Obstacle(format!(
-            "is {state} and cannot be moved",
-            state = guest.status
-        )));
-    } else if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
+    }
+    if is_halted(guest) {
+        return Some(NotMoved::Obstacle(format!("is {} and cannot be moved", guest.status)));
+    }
+    if let Err(Blocker::Intrinsic(obstacle)) = migratable(ctx, guest) {
         return Some(NotMoved::Obstacle(obstacle.sentence));
     }
+    // There is no obstacle if one of the hosts may take it.
     let barred: Vec<Blocker> =
         hosts.map(|host| never_goes(ctx, guest, host)).collect::<Option<_>>()?;
-    if let Some(Blocker::Intrinsic(obstacle)) =
-        barred.iter().find(|blocker| matches!(blocker, Blocker::Intrinsic(_)))
-    {
-        return Some(NotMoved::Obstacle(obstacle.sentence.clone()));
+    for blocker in &barred {
+        if let Blocker::Intrinsic(obstacle) = blocker {
+            return Some(NotMoved::Obstacle(obstacle.sentence.clone()));
+        }
     }
     let why =
         Vec::from_iter(barred.iter().take(MOST_REASONS_NAMED).map(Blocker::to_string)).join("; ");
@@ -167,11 +168,7 @@ pub fn why_it_stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Blocked {
         // A lock or a missing answer hides the obstacle for now.
         Ok(_) | Err(_) => {
             let remedy = phrase!(CAUSES, "remedy/stuck_on_voter", guest = guest.vmid);
-            keeps_host_on(
-                guest,
-                "it cannot move, and no rule allows spot to stop it".to_owned(),
-                remedy,
-            )
+            keeps_host_on(guest, "it cannot move, and no rule allows spot to stop it", remedy)
         }
     }
 }
@@ -194,9 +191,14 @@ pub fn departures<'a>(
     host: &HostName,
 ) -> Vec<GuestEvacuation<'a>> {
     let mut departures = departures_by_rule(ctx, promised, host);
-    // A drain by command stops guests beside one that stays, so what that one needs stays too.
-    while keep_needed_guests(ctx, &mut departures) && ctx.drained_by_command(host) {}
-    departures
+    loop {
+        let has_kept_a_guest = keep_needed_guests(ctx, &mut departures);
+        // A drain by command goes on although a guest stays. What that guest needs must then stay
+        // too, which takes another round.
+        if !has_kept_a_guest || !ctx.drained_by_command(host) {
+            return departures;
+        }
+    }
 }
 
 /// The guests of `host` that its drain would stop, if no other guest needed them; `None` while an
@@ -206,7 +208,9 @@ pub fn guests_to_stop(ctx: &PlanContext<'_>, host: &HostName) -> Option<BTreeSet
     for (guest, departure) in departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host) {
         let is_busy = ctx.ledger.has_request_for(guest.vmid) || ctx.stopping.contains(&guest.vmid);
         match departure {
-            Ok(departure) if !departure.migrates() => _ = to_stop.insert(guest.vmid),
+            Ok(departure) if !departure.migrates() => {
+                to_stop.insert(guest.vmid);
+            }
             Err(Blocker::AwaitingData) if !is_busy => return None,
             Ok(_) | Err(_) => {}
         }
@@ -335,24 +339,18 @@ fn find_places(
     candidates: Vec<Candidate<'_>>,
     goal: PlacementGoal,
 ) -> Vec<FoundPlace> {
-    // If it can be helped, the pool fills no host beyond the limits of `when_full:`.
-    let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
-    if has_limits && candidates.first().is_some_and(|first| !kept_off(ctx, &first.guest.host)) {
-        let mut within = promised.clone().within_limits(Some(Margin::NONE));
-        let placed = place_all(ctx, &mut within, &candidates).ok();
-        if let Some(placed) = placed.filter(|placed| !placed.contains(&Placement::Stopped)) {
-            *promised = within.within_limits(None);
-            return placed.into_iter().map(FoundPlace::Placed).collect();
-        }
+    if let Some(placements) = place_within_limits(ctx, promised, &candidates) {
+        return placements.into_iter().map(FoundPlace::Placed).collect();
     }
     let mut places: Vec<_> = candidates.iter().map(|_| FoundPlace::OthersLackRoom).collect();
-    let (mut numbers, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
+    // The candidates that are still tried, and the position of each in `places`.
+    let (mut positions, mut candidates): (Vec<usize>, Vec<Candidate<'_>>) =
         candidates.into_iter().enumerate().unzip();
     while !candidates.is_empty() {
         let unplaced = match place_all(ctx, promised, &candidates) {
             Ok(placements) => {
-                for (at, place) in numbers.iter().zip(placements) {
-                    places[*at] = FoundPlace::Placed(place);
+                for (position, placement) in positions.iter().zip(placements) {
+                    places[*position] = FoundPlace::Placed(placement);
                 }
                 break;
             }
@@ -360,19 +358,40 @@ fn find_places(
         };
         let mut without_place = BTreeSet::new();
         for (index, why) in unplaced {
-            places[numbers[index]] = FoundPlace::NoRoom(why);
-            without_place.insert(numbers[index]);
+            places[positions[index]] = FoundPlace::NoRoom(why);
+            without_place.insert(positions[index]);
         }
         if goal == PlacementGoal::AllOrNone || without_place.is_empty() {
             break;
         }
-        (numbers, candidates) = numbers
+        (positions, candidates) = positions
             .into_iter()
             .zip(candidates)
-            .filter(|(at, _)| !without_place.contains(at))
+            .filter(|(position, _)| !without_place.contains(position))
             .unzip();
     }
     places
+}
+
+/// Places all candidates so that no host is filled beyond the limits of `when_full:`, if that is
+/// possible without stopping a guest. It is not tried for a host that a person or a signal sends
+/// off.
+fn place_within_limits(
+    ctx: &PlanContext<'_>,
+    promised: &mut Reservations,
+    candidates: &[Candidate<'_>],
+) -> Option<Vec<Placement>> {
+    let has_limits = ctx.policy.rules().iter().any(|rule| rule.when_full.is_some());
+    if !has_limits || kept_off(ctx, &candidates.first()?.guest.host) {
+        return None;
+    }
+    let mut within_limits = promised.clone().within_limits(Some(Margin::NONE));
+    let placements = place_all(ctx, &mut within_limits, candidates).ok()?;
+    if placements.contains(&Placement::Stopped) {
+        return None;
+    }
+    *promised = within_limits.within_limits(None);
+    Some(placements)
 }
 
 /// Gives every guest that needs a host its outcome: a host, a stop, or staying.
@@ -399,7 +418,8 @@ fn assign_targets(
     for (index, place) in unassigned.into_iter().zip(places) {
         let (guest, departure) = &mut departures[index];
         let undecided = std::mem::replace(departure, Err(Blocker::AwaitingData));
-        *departure = undecided.and_then(|it| apply_place(ctx, promised, *guest, it, place, goal));
+        *departure = undecided
+            .and_then(|unassigned| apply_place(ctx, promised, *guest, unassigned, place, goal));
     }
 }
 
@@ -432,11 +452,13 @@ fn apply_place(
     match place {
         FoundPlace::Placed(Placement::At(to)) => Ok(Departure::Migrate { to, how, local_disks }),
         FoundPlace::Placed(Placement::Stays | Placement::Stopped) => {
-            // The search names no cause for a guest that may stop, so it is asked for this alone.
+            // The search names no cause for a guest that may stop. To learn the cause, it is
+            // repeated for this guest alone, without that choice.
             let alone = Candidate { local_disks, ..Candidate::new(guest, hosts) };
-            let lack = fit(ctx, promised, &[alone]).err().map(first_cause);
-            let lack =
-                lack.map_or_else(|| phrase!(CAUSES, "memory_needed"), |lack| lack.to_string());
+            let lack = match fit(ctx, promised, &[alone]) {
+                Ok(_) => phrase!(CAUSES, "memory_needed"),
+                Err(unplaced) => first_cause(unplaced).to_string(),
+            };
             without_target(ctx, guest, if_unplaced, Some(Blocker::lasting(lack)))
         }
         // It may fit once all others have arrived.
@@ -460,10 +482,10 @@ fn join_ha_partners(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>
         }
         let mut hosts = hosts.clone();
         for (partner, departure) in &mut departures[first + 1..] {
-            if let Ok(Departure::Unassigned { hosts: theirs, .. }) = departure
+            if let Ok(Departure::Unassigned { hosts: partner_targets, .. }) = departure
                 && kept_together.iter().any(|other| other.vmid == partner.vmid)
             {
-                hosts.retain(|(host, _)| theirs.iter().any(|(other, _)| other == host));
+                hosts.retain(|(host, _)| partner_targets.iter().any(|(other, _)| other == host));
                 *departure = Ok(Departure::WithPartner);
             }
         }
@@ -496,12 +518,12 @@ fn without_target(
             waits(guest.vmid, &guest.host, why.sentence).temporary()
         }
         (Blocker::Lasting(barred), unplaced) => {
-            let all = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
-            let all: Vec<String> = all.filter(|why| !why.is_empty()).collect();
-            let (why, not_moved) = if all.is_empty() {
+            let causes = unplaced.iter().map(Blocker::to_string).chain([barred.sentence]);
+            let causes: Vec<String> = causes.filter(|why| !why.is_empty()).collect();
+            let (why, not_moved) = if causes.is_empty() {
                 ("no other host that stays on can take it".to_owned(), NotMoved::OtherHostsOff)
             } else {
-                (all.join("; "), NotMoved::NoHostTakesIt(all.join("; ")))
+                (causes.join("; "), NotMoved::NoHostTakesIt(causes.join("; ")))
             };
             let remedy = phrase!(CAUSES, "remedy/another_host", vmid = guest.vmid);
             apply_otherwise(ctx, guest, keeps_host_on(guest, &why, remedy), not_moved)
@@ -516,11 +538,8 @@ fn keeps_host_on(guest: Guest<'_>, why: impl Display, remedy: impl Into<Text>) -
 
 /// The guest keeps its host on because of an obstacle, whose remedy is passed on.
 pub fn held_by_obstacle(guest: Guest<'_>, obstacle: &Blocker) -> Blocked {
-    keeps_host_on(
-        guest,
-        obstacle,
-        obstacle.blocked().map(|it| it.remedy.clone()).unwrap_or_default(),
-    )
+    let remedy = obstacle.blocked().map(|blocked| blocked.remedy.clone()).unwrap_or_default();
+    keeps_host_on(guest, obstacle, remedy)
 }
 
 /// The guest keeps its host on until its failed shutdown or hibernation is tried again.
@@ -530,7 +549,8 @@ fn held_by_failed_stop(
     (failed, until): (&Failure, Timestamp),
 ) -> Blocked {
     let why = failed.because.as_deref().unwrap_or("no reason given");
-    let (at, host) = (format!("{until:.0}"), &guest.host);
+    let at = format!("{until:.0}");
+    let host = &guest.host;
     let why = if attempt == AttemptKind::Hibernate {
         format!("its hibernation failed ({why}); spot tries again at {at}")
     } else {
@@ -540,7 +560,7 @@ fn held_by_failed_stop(
 }
 
 fn held_by_its_state(guest: Guest<'_>) -> Blocked {
-    let why = format!("it is {status} and can neither be moved nor stopped", status = guest.status);
+    let why = format!("it is {} and can neither be moved nor stopped", guest.status);
     keeps_host_on(guest, &why, phrase!(CAUSES, "remedy/in_state", vmid = guest.vmid))
 }
 
@@ -555,11 +575,8 @@ fn departure(ctx: &PlanContext<'_>, guest: Guest<'_>) -> PlanResult<Departure> {
     }
     may_leave_now(ctx, guest)?;
     if guest.pinned() || (guest.preemptible() && !guest.is_plainly_stopped()) {
-        let pinned = keeps_host_on(
-            guest,
-            "it is pinned there".to_owned(),
-            phrase!(CAUSES, "remedy/stop", vmid),
-        );
+        let pinned =
+            keeps_host_on(guest, "it is pinned there", phrase!(CAUSES, "remedy/stop", vmid));
         let not_moved = if guest.pinned() { NotMoved::Pinned } else { NotMoved::BatchWork };
         return apply_otherwise(ctx, guest, pinned, not_moved);
     }
@@ -614,7 +631,7 @@ fn open_targets(
     guest: Guest<'_>,
     how: Migration,
 ) -> (Vec<(HostName, u32)>, Blocker) {
-    let mut barred_there = Vec::new();
+    let mut lasting_causes = Vec::new();
     let mut open: Vec<(HostName, u32)> = Vec::new();
     let mut temporary = None;
     let mut obstacle = None;
@@ -638,29 +655,26 @@ fn open_targets(
                 open.push((host.clone(), rank.saturating_add(is_second_choice.into())));
             }
             Err(Blocker::AwaitingData) => return (Vec::new(), Blocker::AwaitingData),
-            Err(Blocker::Temporary(barred)) => _ = temporary.get_or_insert(barred),
-            Err(Blocker::Intrinsic(barred)) => _ = obstacle.get_or_insert(barred),
-            Err(Blocker::Lasting(barred)) => barred_there.push(barred.sentence),
+            Err(Blocker::Temporary(barred)) => temporary = temporary.or(Some(barred)),
+            Err(Blocker::Intrinsic(barred)) => obstacle = obstacle.or(Some(barred)),
+            Err(Blocker::Lasting(barred)) => lasting_causes.push(barred.sentence),
         }
     }
-    let nowhere = match (temporary, obstacle) {
+    let if_unplaced = match (temporary, obstacle) {
         (Some(why), _) => Blocker::Temporary(why),
         // If a host would take it, the lack of room is reported instead.
         (None, Some(obstacle)) if open.is_empty() => Blocker::Intrinsic(obstacle),
         (None, _) => {
-            barred_there.truncate(MOST_REASONS_NAMED);
-            Blocker::lasting(barred_there.join("; "))
+            lasting_causes.truncate(MOST_REASONS_NAMED);
+            Blocker::lasting(lasting_causes.join("; "))
         }
     };
-    (open, nowhere)
+    (open, if_unplaced)
 }
 
 fn held_by_its_rule(guest: Guest<'_>) -> Blocked {
-    keeps_host_on(
-        guest,
-        "its rule says `otherwise: keep-awake`".to_owned(),
-        phrase!(CAUSES, "remedy/stop", vmid = guest.vmid),
-    )
+    let remedy = phrase!(CAUSES, "remedy/stop", vmid = guest.vmid);
+    keeps_host_on(guest, "its rule says `otherwise: keep-awake`", remedy)
 }
 
 /// Applies `otherwise` to a guest that does not migrate. `if_it_stays` is reported if its rule does
@@ -671,14 +685,16 @@ fn apply_otherwise(
     if_it_stays: Blocked,
     not_moved: NotMoved,
 ) -> PlanResult<Departure> {
-    let (vmid, Some(rule)) = (guest.vmid, guest.rule) else { return if_it_stays.lasting() };
+    let Some(rule) = guest.rule else { return if_it_stays.lasting() };
+    let vmid = guest.vmid;
     if rule.otherwise.interrupts() {
         // PVE cannot shut down a paused guest, and a hibernated one would run after its resume.
         if matches!(guest.status, RunState::Other(_)) && !guest.status.is_suspended() {
             return held_by_its_state(guest).lasting();
         }
-        let allowed = device_allows_stop(ctx, vmid, Some(&guest.host));
-        allowed.or_else(|blocker| held_by_obstacle(guest, &blocker).lasting())?;
+        if let Err(blocker) = device_allows_stop(ctx, vmid, Some(&guest.host)) {
+            return held_by_obstacle(guest, &blocker).lasting();
+        }
     }
     let failed_hibernation = could_not_stop(ctx, guest, AttemptKind::Hibernate);
     if rule.otherwise.hibernates() && failed_hibernation.is_none() && can_hibernate(ctx, guest)? {
@@ -692,18 +708,20 @@ fn apply_otherwise(
         };
     }
     let could_migrate = matches!(not_moved, NotMoved::OtherHostsOff | NotMoved::NoHostTakesIt(_));
-    let blocked = match (could_migrate, failed_hibernation) {
-        (true, _) if rule.otherwise.shuts_down() => {
-            keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))
-        }
-        (true, _) if rule.otherwise == Otherwise::KeepAwake => held_by_its_rule(guest),
-        (_, Some(failure)) => held_by_failed_stop(guest, AttemptKind::Hibernate, failure),
-        (_, None) => if_it_stays,
+    let blocked = if could_migrate && rule.otherwise.shuts_down() {
+        keeps_host_on(guest, phrase!(CAUSES, "ha"), phrase!(CAUSES, "remedy/ha", vmid))
+    } else if could_migrate && rule.otherwise == Otherwise::KeepAwake {
+        held_by_its_rule(guest)
+    } else if let Some(failure) = failed_hibernation {
+        held_by_failed_stop(guest, AttemptKind::Hibernate, failure)
+    } else {
+        if_it_stays
     };
     blocked.lasting()
 }
 
-/// If its rule allows a guest no other host, it would be stopped without any obstacle too.
+/// The cause to report for a guest that is stopped. If its rule allows it no other host, that is
+/// named instead of the obstacle that was `found`, because removing the obstacle would not help.
 fn decisive_cause(ctx: &PlanContext<'_>, guest: Guest<'_>, found: NotMoved) -> NotMoved {
     let is_bound_by_rule = matches!(found, NotMoved::Pinned | NotMoved::BatchWork);
     if is_bound_by_rule || fallback_hosts(ctx, guest).next().is_some() {

@@ -1,7 +1,7 @@
-//! The pool: what should run, runs on the cheapest hosts that carry it.
+//! The pool keeps the cheapest hosts on that have room for all guests that should run.
 //!
-//! One question a turn: beside the hosts that are on for reasons of their own, which further ones
-//! carry the guests that fit nowhere else? The answer is a reason for each of them. Drains, returns
+//! Some hosts are on for reasons of their own. In each turn the pool asks which further ones are
+//! needed for the guests that fit nowhere else, and gives each of them a reason. Drains, returns
 //! and relief follow from it as from any other reason. Where hosts are needed for their votes, the
 //! same search is made with the votes first, and the voters that it finds stay on.
 
@@ -49,50 +49,48 @@ const MAX_CHOICE_AGE: Duration = Duration::from_mins(30);
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct PoolState {
     choice: PoolChoice,
-    chosen: Option<Timestamp>,
+    chosen_at: Option<Timestamp>,
     /// These go on after a quick restart of the service.
     pub watches: BTreeMap<HostName, NeedTimer>,
     /// The hosts that will stay on for guests when all windows and leases have ended.
     pub night: Vec<Carrier>,
-    foreseen: Option<Timestamp>,
+    /// When `night` was worked out.
+    foreseen_at: Option<Timestamp>,
     /// The fingerprint of guests and commands, and when it last changed.
-    basis: u64,
-    changed: Option<Timestamp>,
+    fingerprint: u64,
+    changed_at: Option<Timestamp>,
     sleep_watches: BTreeMap<HostName, SleepWatch>,
 }
 
 /// Gives the hosts that the pool needs their reasons, and notes which others stay on anyway.
 pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageOutput) {
     ctx.sleep_watches.replace(postponement::watches(ctx, &before.sleep_watches));
-    let measured = is_measured(ctx) && !begins_in_motion(ctx, before);
-    let mut output = if measured { voters::choose(ctx) } else { StageOutput::default() };
-    let pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
-    let mut pool = if measured { renew_choice(ctx, pool) } else { pool };
+    let has_figures = is_measured(ctx) && !has_started_while_guests_move(ctx, before);
+    let mut pool = PoolState { watches: BTreeMap::new(), ..before.clone() };
+    let mut output = StageOutput::default();
+    if has_figures {
+        output = voters::choose(ctx);
+        pool = renew_choice(ctx, pool);
+    }
     let mut reasons = fetch::reasons(ctx);
     let mut wakes = Vec::new();
     for (host, settings) in ctx.policy.hosts() {
         if settings.tier == Tier::Low || ctx.left_alone(host) {
             continue;
         }
-        let last = before.watches.get(host);
         let choice = &pool.choice;
-        let need = match last {
-            // While figures are missing, the previous result is kept.
-            Some(last) if !measured => last.need,
-            None if overflow::inherited(ctx, host) => Some(PoolNeed::Room),
-            None if !measured => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
-            Some(_) | None => {
-                ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host))
-            }
-        };
-        let timer = NeedTimer::after(last, need.filter(|_| !kept_off(ctx, host)), ctx.now);
+        let timer = next_timer(ctx, choice, host, before.watches.get(host), has_figures);
         let replaced =
             choice.carriers.keys().any(|other| needed_since(ctx, other) > needed_since(ctx, host));
         let verdict = hysteresis::judge(ctx, host, timer, replaced);
-        reasons.extend(verdict.on.map(|on| (host.clone(), reason_to_be_on(ctx, choice, host, on))));
+        if let Some(on) = verdict.on {
+            reasons.push((host.clone(), reason_to_be_on(ctx, choice, host, on)));
+        }
+        if let Some(at) = verdict.exchange_at {
+            wakes.push((at, host.clone()));
+        }
         output.entries.extend(verdict.entry);
         output.blocked.extend(verdict.blocked);
-        wakes.extend(verdict.exchange_at.map(|at| (at, host.clone())));
         pool.watches.insert(host.clone(), timer);
     }
     output.blocked.extend(announce_exchanges(ctx, &pool.choice, &wakes));
@@ -112,13 +110,33 @@ pub fn pool(ctx: &mut PlanContext<'_>, before: &PoolState) -> (PoolState, StageO
     (pool, output)
 }
 
+/// Whether the pool needs `host`, and since when. `last` is the timer of the previous turn.
+fn next_timer(
+    ctx: &PlanContext<'_>,
+    choice: &PoolChoice,
+    host: &HostName,
+    last: Option<&NeedTimer>,
+    has_figures: bool,
+) -> NeedTimer {
+    let need = match last {
+        // While figures are missing, the previous result is kept.
+        Some(last) if !has_figures => last.need,
+        None if overflow::inherited(ctx, host) => Some(PoolNeed::Room),
+        None if !has_figures => ctx.ledger.host(host).on_periods.open().map(|_| PoolNeed::Full),
+        Some(_) | None => ctx.with_freshness(Freshness::Cached, || present_need(ctx, choice, host)),
+    };
+    let is_overruled = need.is_some() && kept_off(ctx, host);
+    NeedTimer::after(last, if is_overruled { None } else { need }, ctx.now)
+}
+
 fn add_storage_reasons(ctx: &mut PlanContext<'_>) {
     for server in ctx.policy.hosts().keys() {
-        if ctx.desired_state(server).is_some_and(|desired| !desired.off_for_test_wake) {
-            for reason in storage::reasons(ctx, server, &ctx.desired) {
-                if !ctx.reasons(server).contains(&reason) {
-                    ctx.add_reason(server, reason);
-                }
+        if ctx.desired_state(server).is_none_or(|desired| desired.off_for_test_wake) {
+            continue;
+        }
+        for reason in storage::reasons(ctx, server, &ctx.desired) {
+            if !ctx.reasons(server).contains(&reason) {
+                ctx.add_reason(server, reason);
             }
         }
     }
@@ -129,7 +147,8 @@ fn needed_since(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
     ctx.ledger.host(host).on_periods.last().map(|period| period.from)
 }
 
-/// Tells of each host that will be replaced when that begins; `wakes` are the hosts in its place.
+/// Reports for each host that will be replaced when the exchange begins. `wakes` are the hosts that
+/// take its place, each with the time at which it is woken.
 fn announce_exchanges(
     ctx: &PlanContext<'_>,
     choice: &PoolChoice,
@@ -155,39 +174,42 @@ fn fingerprint(ctx: &PlanContext<'_>) -> u64 {
     hasher.finish()
 }
 
-/// Makes the choice of hosts and the outlook for the night anew, unless they are recent enough or
-/// the figures are in motion.
+/// Makes the choice of hosts and the outlook for the night anew, unless they are recent enough, or
+/// the figures are unreliable because guests move or hosts come up.
 fn renew_choice(ctx: &PlanContext<'_>, mut pool: PoolState) -> PoolState {
     // A guest on its way counts on two hosts, and a host that comes up has no figures yet.
     let in_motion = arriving(ctx)
         || ctx.desired.keys().any(|host| matches!(ctx.state(host), HostState::Waking(_)));
-    let basis = fingerprint(ctx);
-    let changes_now = std::mem::replace(&mut pool.basis, basis) != basis;
+    let fingerprint = fingerprint(ctx);
+    let changes_now = pool.fingerprint != fingerprint;
     if changes_now {
-        pool.changed = Some(ctx.now);
+        pool.fingerprint = fingerprint;
+        pool.changed_at = Some(ctx.now);
     }
-    let choice_is_outdated = changes_now || predates_change(ctx, pool.chosen, pool.changed);
+    let choice_is_outdated = changes_now || predates_change(ctx, pool.chosen_at, pool.changed_at);
     let is_steady = !pool.choice.carriers.is_empty() && pool.choice.certain && !choice_is_outdated;
-    let choice_stands = (in_motion && is_recent(ctx, pool.chosen, MAX_CHOICE_AGE))
-        || (is_steady && is_recent(ctx, pool.chosen, CHOICE_INTERVAL));
+    let choice_stands = (in_motion && is_recent(ctx, pool.chosen_at, MAX_CHOICE_AGE))
+        || (is_steady && is_recent(ctx, pool.chosen_at, CHOICE_INTERVAL));
     let without_reason = hosts_without_reason(ctx);
     if without_reason.is_empty() {
-        (pool.choice, pool.chosen) = (PoolChoice::default(), Some(ctx.now));
+        pool.choice = PoolChoice::default();
+        pool.chosen_at = Some(ctx.now);
     } else if !choice_stands || !without_reason.is_subset(&pool.choice.without_reason) {
         let choice = ctx.with_freshness(Freshness::Cached, || {
             choice::choose_carriers(ctx, |host| ctx.lasts(host, SAVING_LASTS))
         });
-        (pool.choice, pool.chosen) = (PoolChoice { without_reason, ..choice }, Some(ctx.now));
+        pool.choice = PoolChoice { without_reason, ..choice };
+        pool.chosen_at = Some(ctx.now);
     }
     let outlook_stands = if in_motion {
-        is_recent(ctx, pool.foreseen, MAX_CHOICE_AGE)
+        is_recent(ctx, pool.foreseen_at, MAX_CHOICE_AGE)
     } else {
-        let is_outdated = changes_now || predates_change(ctx, pool.foreseen, pool.changed);
-        is_recent(ctx, pool.foreseen, OUTLOOK_INTERVAL) && !is_outdated
+        let is_outdated = changes_now || predates_change(ctx, pool.foreseen_at, pool.changed_at);
+        is_recent(ctx, pool.foreseen_at, OUTLOOK_INTERVAL) && !is_outdated
     };
     if !outlook_stands {
         pool.night = ctx.with_freshness(Freshness::CachedOnly, || night::carriers(ctx));
-        pool.foreseen = Some(ctx.now);
+        pool.foreseen_at = Some(ctx.now);
     }
     pool
 }
@@ -205,8 +227,8 @@ fn predates_change(
     made: Option<Timestamp>,
     changed: Option<Timestamp>,
 ) -> bool {
-    let moments = changed.into_iter().flat_map(|at| [at, at + SHOWN_WITHIN]);
-    moments.filter(|at| *at <= ctx.now).any(|at| made < Some(at))
+    let Some(changed) = changed else { return false };
+    [changed, changed + SHOWN_WITHIN].into_iter().any(|at| at <= ctx.now && made < Some(at))
 }
 
 /// Whether the cluster was seen completely, with the memory of every host that has been on for a
@@ -219,9 +241,9 @@ fn is_measured(ctx: &PlanContext<'_>) -> bool {
 
 /// Whether the service has started while guests move. Until they have arrived, the hosts that the
 /// journal names stay chosen.
-fn begins_in_motion(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
-    let lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MAX_CHOICE_AGE);
-    before.chosen.is_none() && lately && arriving(ctx)
+fn has_started_while_guests_move(ctx: &PlanContext<'_>, before: &PoolState) -> bool {
+    let has_started_lately = ctx.ledger.started.is_some_and(|at| ctx.now < at + MAX_CHOICE_AGE);
+    before.chosen_at.is_none() && has_started_lately && arriving(ctx)
 }
 
 /// Hosts that are on without a reason of their own.
@@ -232,11 +254,10 @@ fn hosts_without_reason(ctx: &PlanContext<'_>) -> BTreeSet<HostName> {
 
 /// Why the pool needs `host` at this moment, if it does.
 fn present_need(ctx: &PlanContext<'_>, choice: &PoolChoice, host: &HostName) -> Option<PoolNeed> {
-    let needed = ctx.ledger.host(host).on_periods.open().is_some();
+    let is_needed_already = ctx.ledger.host(host).on_periods.open().is_some();
     // The pool takes over a host that has a reason of its own only when that reason has ended.
-    let carries = choice.carriers.contains_key(host) && (needed || !ctx.wanted(host));
-    let carries = carries.then_some(PoolNeed::Room);
-    overflow::need(ctx, host).or(carries)
+    let carries = choice.carriers.contains_key(host) && (is_needed_already || !ctx.wanted(host));
+    overflow::need(ctx, host).or(carries.then_some(PoolNeed::Room))
 }
 
 fn reason_to_be_on(

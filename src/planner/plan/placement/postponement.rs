@@ -84,10 +84,11 @@ pub fn watches(
     hosts.map(watch).collect()
 }
 
-/// After a restart of the service, the announced end stands for that of the host's own reasons.
+/// After a restart of the service it is not known when the host's own reasons ended, so the end
+/// that was announced is taken instead.
 fn first_watch(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
     let announced = ctx.ends.get(host).and_then(|end| end.at).filter(|at| *at <= ctx.now);
-    let own_reason_at = announced.filter(|_| ctx.pausing_signal(host).is_none());
+    let own_reason_at = if ctx.pausing_signal(host).is_some() { None } else { announced };
     SleepWatch { own_reason_at, kept_at: None, contested_at: Some(ctx.now) }
 }
 
@@ -96,7 +97,9 @@ fn watch_of(ctx: &PlanContext<'_>, host: &HostName) -> SleepWatch {
 }
 
 fn update_watch(ctx: &PlanContext<'_>, host: &HostName, update: impl FnOnce(&mut SleepWatch)) {
-    ctx.sleep_watches.borrow_mut().get_mut(host).map(update);
+    if let Some(watch) = ctx.sleep_watches.borrow_mut().get_mut(host) {
+        update(watch);
+    }
 }
 
 /// Whether `host` keeps its vote or its guests for now, so that no host is woken to replace one
@@ -127,7 +130,7 @@ pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
         if has_own_reason(ctx, host) {
             update_watch(ctx, host, |watch| watch.own_reason_at = Some(ctx.now));
         }
-        output.entries.extend(ending(ctx, host));
+        output.entries.extend(entry_if_ended(ctx, host));
         let sleep = sleep_of(ctx, host);
         let postponement = match sleep {
             Sleep::Due => postponement(ctx, host, ctx.now),
@@ -144,15 +147,15 @@ pub fn postpone(ctx: &mut PlanContext<'_>) -> StageOutput {
         let interrupted = ctx.with_freshness(Freshness::Cached, || interrupted(ctx, host, &waits));
         waits.retain(|wait| interrupted.contains(&wait.guest));
         if sleep == Sleep::Due {
-            output.entries.extend(beginning(ctx, host, postponement, &waits));
+            output.entries.extend(entry_if_begun(ctx, host, postponement, &waits));
         }
         add_reasons(ctx, host, waits);
     }
     output.and(hosts.iter().flat_map(|host| unread_signals(ctx, host)).collect())
 }
 
-/// Whether a reason is that of a schedule, a lease or a signal, or any other that `host` has for
-/// itself.
+/// Whether `host` has a reason of its own, such as a schedule, a lease or a signal. The pool, its
+/// vote and a postponed sleep do not count.
 fn has_own_reason(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     ctx.reasons(host).iter().any(|reason| match reason.source {
         ReasonSource::Use => !is_for_use_of_guest(reason),
@@ -199,8 +202,12 @@ fn sleep_of(ctx: &PlanContext<'_>, host: &HostName) -> Sleep {
 
 /// The postponement that stands, or the one that would begin if the sleep is `due` then.
 fn postponement(ctx: &PlanContext<'_>, host: &HostName, due: Timestamp) -> Postponement {
-    let standing = ctx.ledger.uses.postponed.get(host).filter(|_| !has_own_reason(ctx, host));
-    standing.copied().unwrap_or_else(|| Postponement { due, is_saving: is_saving(ctx, host) })
+    if let Some(standing) = ctx.ledger.uses.postponed.get(host)
+        && !has_own_reason(ctx, host)
+    {
+        return *standing;
+    }
+    Postponement { due, is_saving: is_saving(ctx, host) }
 }
 
 /// Whether a host has stayed on beyond its own reasons, for its vote or for the pool.
@@ -208,13 +215,14 @@ fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     let own_end = watch_of(ctx, host).own_reason_at;
     let pool_end = record.on_periods.last().map(|period| period.until.unwrap_or(ctx.now));
-    let vote_end = match ctx.quorum_hosts.keeps_on(host) {
-        true => Some(ctx.now),
-        false => ctx.ledger.voters.passed.get(host).copied(),
+    let vote_end = if ctx.quorum_hosts.keeps_on(host) {
+        Some(ctx.now)
+    } else {
+        ctx.ledger.voters.passed.get(host).copied()
     };
     let handover = if ctx.quorum_hosts.is_usual(host) { Duration::ZERO } else { HANDOVER_WITHIN };
     let outlasts = |end: Option<Timestamp>, margin: Duration| {
-        end > own_end.map(|own| own + margin) && end >= record.came_up
+        end > own_end.map(|own_end| own_end + margin) && end >= record.came_up
     };
     outlasts(pool_end, Duration::ZERO) || outlasts(vote_end, handover)
 }
@@ -222,9 +230,8 @@ fn is_saving(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 /// Whether a person or a `rest_when` wants the host off whatever its guests do. A lease that goes
 /// on in spite of a paused schedule ends like any other.
 fn is_overridden(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let (record, Some(desired)) = (ctx.ledger.host(host), ctx.desired_state(host)) else {
-        return true;
-    };
+    let Some(desired) = ctx.desired_state(host) else { return true };
+    let record = ctx.ledger.host(host);
     let is_sent_off =
         desired.down().is_some() && record.down_since() >= record.booted.max(record.came_up);
     let postponed = ctx.ledger.uses.postponed.get(host).map(|postponement| postponement.due);
@@ -260,11 +267,12 @@ fn waits_of(ctx: &PlanContext<'_>, host: &HostName, sleep: Postponement) -> Vec<
     let wait = |guest: Guest<'_>| {
         let limit = in_use::limit(ctx, guest, sleep)?;
         let is_in_use = use_state(ctx, guest).is_in_use();
-        let reason = match is_in_use {
-            true => in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit),
-            false => while_uncertain(ctx, guest, sleep, limit),
+        let reason = if is_in_use {
+            in_use::while_in_use(ctx, guest, sleep.due.min(ctx.now), limit)?
+        } else {
+            while_uncertain(ctx, guest, sleep, limit)?
         };
-        let reason = Reason { source: ReasonSource::Postponed, ..reason? };
+        let reason = Reason { source: ReasonSource::Postponed, ..reason };
         Some(Wait { guest: guest.vmid, limit, reason, is_in_use })
     };
     loaded_guests(ctx, host).into_iter().filter_map(wait).collect()
@@ -288,8 +296,10 @@ fn while_uncertain(
     let mut stops = ctx.ledger.requested().filter(|request| request.stops_guest());
     let is_too_late = stops.any(|request| request.hosts() == [host])
         || (ctx.is_leaving(host) && ctx.ledger.stopped_for_power_off(host).is_some());
-    let watched = burst_watch(ctx, guest, load_record(ctx, guest));
-    let text = match watched.filter(|(until, _)| ctx.replan_if_future(*until)).map(|(_, why)| why) {
+    let unwatched = burst_watch(ctx, guest, load_record(ctx, guest))
+        .filter(|(watch_ends, _)| ctx.replan_if_future(*watch_ends))
+        .map(|(_, why)| why);
+    let text = match unwatched {
         Some(Unwatched::ServiceStarted) => coded!(REASONS, "at_work/unwatched", guest = guest.vmid),
         Some(Unwatched::BackedUp) => coded!(REASONS, "at_work/backed_up", guest = guest.vmid),
         None => coded!(REASONS, "at_work/may", guest = guest.vmid),
@@ -306,74 +316,92 @@ fn interrupted(ctx: &PlanContext<'_>, host: &HostName, waits: &[Wait]) -> BTreeS
     // The host that would take its guests is not on yet.
     if is_kept(ctx, host) {
         let guests = waits.iter().filter_map(|wait| ctx.guest(wait.guest));
-        return guests.filter(|it| never_migrates_live(ctx, *it)).map(|it| it.vmid).collect();
+        return guests
+            .filter(|guest| never_migrates_live(ctx, *guest))
+            .map(|guest| guest.vmid)
+            .collect();
     }
     // Whether a needed guest keeps the host on is known only later, when other hosts are planned.
-    let fates = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
+    let departures = departures_by_rule(ctx, &mut Reservations::in_flight(ctx), host);
     let is_postponed = ctx.ledger.uses.postponed.contains_key(host);
-    let is_blocked = fates.iter().any(|(_, fate)| fate.as_ref().is_err_and(Blocker::is_lasting));
+    let is_blocked =
+        departures.iter().any(|(_, departure)| departure.as_ref().is_err_and(Blocker::is_lasting));
     if !is_expected_to_wake(ctx, host) || (is_blocked && !is_postponed) {
         return BTreeSet::new();
     }
-    // While the fate of a guest is open, a sleep that has waited for it goes on waiting.
-    let counts = |(guest, fate): &&GuestEvacuation<'_>| match fate {
+    // While the departure of a guest is undecided, a sleep that has waited for it goes on waiting.
+    let is_interrupted = |(guest, departure): &&GuestEvacuation<'_>| match departure {
         Ok(departure) => departure.interrupts(*guest),
         Err(_) => is_postponed,
     };
-    fates.iter().filter(counts).map(|(guest, _)| guest.vmid).collect()
+    departures.iter().filter(is_interrupted).map(|(guest, _)| guest.vmid).collect()
 }
 
 /// Keeps a drain from interrupting a guest in use that was expected to migrate live. Another drain
 /// may have taken its room in this turn.
-pub fn spare_guests_in_use(ctx: &PlanContext<'_>, fates: &mut [GuestEvacuation<'_>]) {
-    for (guest, fate) in fates.iter_mut().filter(|(it, _)| ctx.waited_for.contains(&it.vmid)) {
-        if fate.as_ref().is_ok_and(|departure| departure.interrupts(*guest)) {
-            *fate =
+pub fn spare_guests_in_use(ctx: &PlanContext<'_>, departures: &mut [GuestEvacuation<'_>]) {
+    for (guest, departure) in departures {
+        if ctx.waited_for.contains(&guest.vmid)
+            && departure.as_ref().is_ok_and(|departure| departure.interrupts(*guest))
+        {
+            *departure =
                 blocked!("guest_in_use/stays", host = &guest.host, guest = guest.vmid).temporary();
         }
     }
 }
 
-/// Adds the reasons that outlast those which the guests give their host already. Spikes need no
-/// reason beside a use.
-fn add_reasons(ctx: &mut PlanContext<'_>, host: &HostName, waits: Vec<Wait>) {
-    let any_in_use = waits.iter().any(|wait| wait.is_in_use);
-    for wait in waits.into_iter().filter(|wait| wait.is_in_use || !any_in_use) {
-        if !is_covered(ctx, host, &wait) {
-            ctx.use_limits.extend(wait.is_in_use.then_some((wait.guest, wait.limit)));
-            ctx.add_reason(host, wait.reason);
+/// Adds the reasons of `waits`, unless a guest already keeps its host on for as long. If any guest
+/// is in use, those that only may be in use add no reason.
+fn add_reasons(ctx: &mut PlanContext<'_>, host: &HostName, mut waits: Vec<Wait>) {
+    if waits.iter().any(|wait| wait.is_in_use) {
+        waits.retain(|wait| wait.is_in_use);
+    }
+    for wait in waits {
+        if is_covered(ctx, host, &wait) {
+            continue;
         }
+        if wait.is_in_use {
+            ctx.use_limits.insert(wait.guest, wait.limit);
+        }
+        ctx.add_reason(host, wait.reason);
     }
 }
 
 /// Whether a guest that a person brought up keeps its host on for as long anyway.
 fn is_covered(ctx: &PlanContext<'_>, host: &HostName, wait: &Wait) -> bool {
     let end = |reason: &Reason| reason.until.unwrap_or(Timestamp::MAX);
-    let mut own = ctx.reasons(host).iter().filter(|reason| is_for_use_of_guest(reason));
-    own.any(|it| it.guests == GuestScope::Only(wait.guest) && end(it) >= end(&wait.reason))
+    ctx.reasons(host).iter().any(|reason| {
+        is_for_use_of_guest(reason)
+            && reason.guests == GuestScope::Only(wait.guest)
+            && end(reason) >= end(&wait.reason)
+    })
 }
 
 /// The entry for a sleep that waits from now on.
-fn beginning(
+fn entry_if_begun(
     ctx: &PlanContext<'_>,
     host: &HostName,
     postponement: Postponement,
     waits: &[Wait],
 ) -> Option<Entry> {
+    if ctx.ledger.uses.postponed.contains_key(host) {
+        return None;
+    }
     let counts_from_due = |wait: &&Wait| {
-        let has_key = ctx.guest(wait.guest).and_then(use_settings).is_some();
-        has_key || postponement.is_saving || !ctx.wanted(host)
+        let has_use_settings = ctx.guest(wait.guest).and_then(use_settings).is_some();
+        has_use_settings || postponement.is_saving || !ctx.wanted(host)
     };
-    let wait = waits.iter().filter(counts_from_due).max_by_key(|it| (it.is_in_use, it.limit))?;
-    let until = wait.reason.until.filter(|_| !wait.is_in_use).unwrap_or(wait.limit);
-    let (guest, is_in_use) = (wait.guest, wait.is_in_use);
-    let entry = Entry::SleepPostponed { host: host.clone(), guest, is_in_use, until, postponement };
-    (!ctx.ledger.uses.postponed.contains_key(host)).then_some(entry)
+    let &Wait { guest, limit, ref reason, is_in_use } =
+        waits.iter().filter(counts_from_due).max_by_key(|wait| (wait.is_in_use, wait.limit))?;
+    let until = if is_in_use { limit } else { reason.until.unwrap_or(limit) };
+    Some(Entry::SleepPostponed { host: host.clone(), guest, is_in_use, until, postponement })
 }
 
 /// The entry for a sleep that is no longer due, or no longer waits.
-fn ending(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
-    ctx.ledger.uses.postponed.get(host)?;
+fn entry_if_ended(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
+    if !ctx.ledger.uses.postponed.contains_key(host) {
+        return None;
+    }
     let contested_at = watch_of(ctx, host).contested_at;
     let is_forgotten = contested_at.is_none_or(|at| at + POSTPONEMENT_EXPIRY <= ctx.now)
         && ctx.seen.is_complete()
@@ -388,23 +416,25 @@ fn ending(ctx: &PlanContext<'_>, host: &HostName) -> Option<Entry> {
 /// The signals that keep `host` on only because they cannot be read.
 fn unread_signals(ctx: &PlanContext<'_>, host: &HostName) -> Vec<Blocked> {
     let reasons = ctx.reasons(host);
-    let only_use = !reasons.is_empty() && reasons.iter().all(|it| it.code == ReasonCode::AtWork);
+    let only_use =
+        !reasons.is_empty() && reasons.iter().all(|reason| reason.code == ReasonCode::AtWork);
     if !only_use && !is_kept(ctx, host) {
         return Vec::new();
     }
     let unread = |guest: Guest<'_>| {
-        load_record(ctx, guest).filter(|record| record.sample == LoadSample::Unreadable)?;
+        if load_record(ctx, guest)?.sample != LoadSample::Unreadable {
+            return None;
+        }
         let condition = use_settings(guest)?.when.as_ref()?;
         let signal = ctx.seen.signals.get(&condition.signal)?;
-        let why = match (&signal.fault, &signal.last) {
-            (Some((why, _)), _) => why.clone(),
-            (None, last) => format!(
-                "its value {reading} does not fit the condition `{condition}`",
-                reading = last.as_ref()?.0
-            ),
+        let why = if let Some((fault, _)) = &signal.fault {
+            fault.clone()
+        } else {
+            let reading = &signal.last.as_ref()?.0;
+            format!("its value {reading} does not fit the condition `{condition}`")
         };
-        let (guest, signal) = (guest.vmid, &condition.signal);
-        Some(blocked!("signal_unread/guest", host, guest, signal, why))
+        let signal = &condition.signal;
+        Some(blocked!("signal_unread/guest", host, guest = guest.vmid, signal, why))
     };
     ctx.running_on(host).filter_map(unread).collect()
 }

@@ -18,12 +18,13 @@ use crate::reasons::in_use::is_waited_for;
 use crate::reasons::{Guest, ReasonSource};
 
 /// No guest moves twice within this time for the sake of the pool, unless its host goes.
-const RESTS: Duration = Duration::from_hours(1);
+const MIN_TIME_BETWEEN_MOVES: Duration = Duration::from_hours(1);
 
 /// Whether `helper` is on because `host` is full.
 pub fn helps(ctx: &PlanContext<'_>, helper: &HostName, host: &HostName) -> bool {
-    let helps = |it: &_| matches!(it, ReasonSource::Pressure { hosts, .. } if hosts.contains(host));
-    ctx.reasons(helper).iter().any(|one| helps(&one.source))
+    ctx.reasons(helper).iter().any(|reason| {
+        matches!(&reason.source, ReasonSource::Pressure { hosts, .. } if hosts.contains(host))
+    })
 }
 
 /// The next guest of each full host that goes to a helper, and where.
@@ -33,64 +34,74 @@ pub fn leaving(ctx: &PlanContext<'_>, promised: &Reservations) -> BTreeMap<Vmid,
         for when in ctx.policy.when_full_rules(helper) {
             let full = when.hosts.iter().filter(|host| helps(ctx, helper, host));
             for host in full.filter(|host| ctx.seen.is_member(host) && !ctx.left_alone(host)) {
-                let next = next(ctx, promised, when, (host, helper));
-                leaving.extend(next.map(|vmid| (vmid, helper.clone())));
+                if let Some(vmid) = next_to_leave(ctx, promised, when, host, helper) {
+                    leaving.insert(vmid, helper.clone());
+                }
             }
         }
     }
     leaving
 }
 
-fn next(
+/// The smallest guest whose move to `helper` relieves `host` enough, or else the largest.
+fn next_to_leave(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     when: &WhenFull,
-    (host, helper): (&HostName, &HostName),
+    host: &HostName,
+    helper: &HostName,
 ) -> Option<Vmid> {
-    let records = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
-    let mut left = records.filter(|placed| placed.from == *host);
-    if !Excess::of(ctx, host, when, Margin::NONE).full()
-        || left.any(|placed| ctx.replan_if_future(placed.at + SHOWN_WITHIN))
-    {
+    if !Excess::of(ctx, host, when, Margin::NONE).full() || has_guest_just_left(ctx, host) {
         return None;
     }
     let moving = ctx.in_flight_guests();
-    let runs = ctx.guests_on(host).filter(|guest| guest.needs_room());
-    let (goes, stays): (Vec<_>, Vec<_>) = runs
-        .partition(|guest| moving.contains(&guest.vmid) || prefers(ctx, *guest, (host, helper)));
+    let running = ctx.guests_on(host).filter(|guest| guest.needs_room());
+    let (leaving, staying): (Vec<_>, Vec<_>) = running.partition(|guest| {
+        moving.contains(&guest.vmid) || prefers_helper(ctx, *guest, host, helper)
+    });
     let memory = |guest: &Guest<'_>| ctx.memory(*guest).unwrap_or(0).cast_signed();
-    let cores = |guest: &Guest<'_>| guest.cpu.map_or(0, |cpu| cpu.used_millicores).cast_signed();
+    let cpu = |guest: &Guest<'_>| guest.cpu.map_or(0, |cpu| cpu.used_millicores).cast_signed();
     // The guests that prefer the helper may free enough room when they leave.
-    let over = Excess::of(ctx, host, when, Margin::RELIEF);
-    let bytes = over.bytes.map_or(0, |over| over - goes.iter().map(memory).sum::<i64>());
-    let millicores = over.millicores.map_or(0, |over| over - goes.iter().map(cores).sum::<i64>());
-    let needed = if bytes > 0 { bytes } else { millicores };
+    let excess = Excess::of(ctx, host, when, Margin::RELIEF);
+    let bytes = excess.bytes.map_or(0, |over| over - leaving.iter().map(memory).sum::<i64>());
+    let millicores =
+        excess.millicores.map_or(0, |over| over - leaving.iter().map(cpu).sum::<i64>());
+    let lacks_memory = bytes > 0;
+    let needed = if lacks_memory { bytes } else { millicores };
     if needed <= 0 {
         return None;
     }
-    let weight = |guest: &Guest<'_>| if bytes > 0 { memory(guest) } else { cores(guest) };
-    let mut able: Vec<(i64, Vmid)> = stays
+    let load_of = |guest: &Guest<'_>| if lacks_memory { memory(guest) } else { cpu(guest) };
+    let mut movable: Vec<(i64, Vmid)> = staying
         .into_iter()
-        .filter(|guest| able(ctx, promised, *guest, helper))
-        .map(|guest| (weight(&guest), guest.vmid))
-        .filter(|(weight, _)| *weight > 0)
+        .filter(|guest| can_move_now(ctx, promised, *guest, helper))
+        .map(|guest| (load_of(&guest), guest.vmid))
+        .filter(|(load, _)| *load > 0)
         .collect();
-    able.sort_unstable();
-    let enough = able.iter().find(|(weight, _)| *weight >= needed);
-    enough.or(able.last()).map(|(_, vmid)| *vmid)
+    movable.sort_unstable();
+    let smallest_sufficient = movable.iter().find(|(load, _)| *load >= needed);
+    smallest_sufficient.or(movable.last()).map(|(_, vmid)| *vmid)
+}
+
+/// Whether a guest has left `host` so recently that its figures may still count that guest.
+fn has_guest_just_left(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let mut moves = ctx.ledger.guests.values().filter_map(|record| record.placed.as_ref());
+    moves.any(|placed| placed.from == *host && ctx.replan_if_future(placed.at + SHOWN_WITHIN))
 }
 
 /// Whether a guest leaves `host` for `helper` by its own rule.
-fn prefers(
+fn prefers_helper(
     ctx: &PlanContext<'_>,
     guest: Guest<'_>,
-    (host, helper): (&HostName, &HostName),
+    host: &HostName,
+    helper: &HostName,
 ) -> bool {
-    let first = guest.preferred_hosts().iter().find(|one| [host, helper].contains(one));
-    first == Some(helper) && moves(ctx, guest, helper)
+    let better =
+        guest.preferred_hosts().iter().find(|preferred| [host, helper].contains(preferred));
+    better == Some(helper) && may_move(ctx, guest, helper)
 }
 
-fn able(
+fn can_move_now(
     ctx: &PlanContext<'_>,
     promised: &Reservations,
     guest: Guest<'_>,
@@ -107,10 +118,10 @@ fn able(
 pub fn may_help(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     guest.needs_room()
         && guest.rule.is_none_or(|rule| rule.may_run_on(helper))
-        && moves(ctx, guest, helper)
+        && may_move(ctx, guest, helper)
 }
 
-fn moves(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+fn may_move(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
     let restart_waits = guest.kind == GuestKind::Ct && is_waited_for(ctx, guest);
     !moved_recently(ctx, guest)
         && !restart_waits
@@ -120,5 +131,9 @@ fn moves(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
 
 /// Whether a guest has moved too recently to move again for the pool.
 pub fn moved_recently(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    guest.record.placed.as_ref().is_some_and(|placed| ctx.replan_if_future(placed.at + RESTS))
+    guest
+        .record
+        .placed
+        .as_ref()
+        .is_some_and(|placed| ctx.replan_if_future(placed.at + MIN_TIME_BETWEEN_MOVES))
 }

@@ -71,20 +71,25 @@ fn cannot_migrate(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
     intrinsic_obstacle(ctx, guest, targets).is_some()
 }
 
-/// What would still depend on a guest if its own host went to sleep, as a predicate of that guest.
+/// What would still depend on a guest if its own host went to sleep. The sentence of the result has
+/// no subject, so that it can follow the name of that guest.
 pub fn lasting_need(
     ctx: &PlanContext<'_>,
     needed: Guest<'_>,
     stays_on: StaysOn<'_>,
 ) -> Option<Blocked> {
-    let (vmid, host) = (needed.vmid, &needed.host);
+    let vmid = needed.vmid;
+    let host = &needed.host;
     let stays_on = |other: &HostName| other != host && (ctx.is_always_on(other) || stays_on(other));
     let (why, remedy) = if let Some(user) = lasting_user(ctx, vmid, &stays_on) {
         (phrase!(CAUSES, "needed/guest", user), phrase!(CAUSES, "remedy/needed", user, vmid))
     } else {
         // A hook may disable the storage before its server goes off.
-        ctx.policy.host(host).filter(|settings| settings.before_off.is_empty())?;
-        let mount = served_by_guest(ctx, needed).find(|it| is_mounted(it) && stays_on(&it.host))?;
+        if !ctx.policy.host(host)?.before_off.is_empty() {
+            return None;
+        }
+        let mount = served_by_guest(ctx, needed)
+            .find(|storage| is_mounted(storage) && stays_on(&storage.host))?;
         mounted_by(ctx, needed, &mount.name, &mount.host, mount.kind.as_deref()?)
     };
     Some(blocked!("obstacle/needed", why).guest(vmid).remedy(remedy))
@@ -92,14 +97,17 @@ pub fn lasting_need(
 
 /// A guest that goes on running and needs this one, itself or through others that run.
 fn lasting_user(ctx: &PlanContext<'_>, needed: Vmid, stays_on: StaysOn<'_>) -> Option<Vmid> {
+    // Most guests have no users, and then nothing needs to be allocated.
     ctx.dependencies.users_of(needed).next()?;
-    let (mut visited, mut pending) = (BTreeSet::from([needed]), vec![needed]);
+    let mut visited = BTreeSet::from([needed]);
+    let mut pending = vec![needed];
     while let Some(next) = pending.pop() {
         let users = ctx.dependencies.users_of(next).filter(|user| visited.insert(*user));
         for user in users.filter_map(|user| ctx.guest(user)) {
             if !runs_or_will_start(ctx, user, stays_on) {
                 continue;
-            } else if goes_on_running(ctx, user, stays_on) {
+            }
+            if goes_on_running(ctx, user, stays_on) {
                 return Some(user.vmid);
             }
             pending.push(user.vmid);
@@ -116,11 +124,12 @@ fn runs_or_will_start(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<
 
 /// Whether neither the clock nor the sleep of a host stops a guest.
 fn goes_on_running(ctx: &PlanContext<'_>, user: Guest<'_>, stays_on: StaysOn<'_>) -> bool {
-    let has_refuge = || {
+    let can_move_to_running_host = || {
         let mut others = fallback_hosts(ctx, user);
         others.any(|(host, _)| stays_on(host) && may_ever_go(ctx, user, host))
     };
-    let outlasts_sleeps = || stays_on(&user.host) || !may_stop(ctx, user) || has_refuge();
+    let outlasts_sleeps =
+        || stays_on(&user.host) || !may_stop(ctx, user) || can_move_to_running_host();
     ctx.dependencies.is_in_circle(user.vmid) || (!user.has_schedule() && outlasts_sleeps())
 }
 

@@ -4,59 +4,59 @@
 //! better. A search is needed only where capacity is tight, and each of its parts has a step limit,
 //! so that it cannot delay a turn.
 
-use super::{Cost, Draft, HostCapacity, Place, Shortfall, Workload, bare_price};
+use super::{Cost, Draft, HostCapacity, Place, PlaceOption, Shortfall, Workload, bare_price};
 
 /// Step limit of the exact search. 6 guests on 4 hosts (4,096 assignments) take far fewer; 20
 /// guests on 4 hosts are usually decided within it.
-const STEPS: u32 = 20_000;
+const MAX_SEARCH_STEPS: u32 = 20_000;
 /// Step limit of all evictions together.
-const EVICTIONS: u32 = 20_000;
+const MAX_EVICTION_STEPS: u32 = 20_000;
 /// The longest chain of evictions.
-const CHAIN: u32 = 4;
+const MAX_EVICTION_CHAIN: u32 = 4;
 /// Larger sets are searched only if the draft failed: their drafts are good, and an exact search
 /// would not finish in time.
-const SEARCHED: usize = 48;
+const MAX_WORKLOADS_TO_OPTIMISE: usize = 48;
 /// Larger sets are not searched at all: the recursion is as deep as the set is large.
-const TOO_MANY: usize = 400;
+const MAX_WORKLOADS_TO_SEARCH: usize = 400;
 /// Rounds of improvement of a draft; each one visits every guest once.
-const ROUNDS: u32 = 8;
+const MAX_POLISH_ROUNDS: u32 = 8;
 
 pub(super) fn best(
     rooms: &[HostCapacity],
     workloads: &[Workload],
 ) -> Result<Vec<Place>, Shortfall> {
-    let cheapest: Vec<Cost> = workloads.iter().map(least).collect();
-    let bound = cheapest.iter().fold(Cost::default(), |sum, cost| sum.plus(*cost));
+    let cheapest: Vec<Cost> = workloads.iter().map(lowest_cost).collect();
+    let lower_bound = cheapest.iter().fold(Cost::default(), |sum, cost| sum.plus(*cost));
     let mut draft = first_draft(rooms, workloads);
-    let mut found = draft.cost().map(|cost| (cost, draft.at.clone()));
-    if found.as_ref().is_some_and(|(cost, _)| *cost > bound) {
+    let mut found = draft.cost().map(|cost| (cost, draft.places.clone()));
+    if found.as_ref().is_some_and(|(cost, _)| *cost > lower_bound) {
         polish(&mut draft);
-        found = draft.cost().map(|cost| (cost, draft.at.clone()));
+        found = draft.cost().map(|cost| (cost, draft.places.clone()));
     }
-    let decided = found.as_ref().is_some_and(|(cost, _)| *cost <= bound);
-    let limit = if found.is_none() { TOO_MANY } else { SEARCHED };
-    if !decided && workloads.len() <= limit {
+    let is_optimal = found.as_ref().is_some_and(|(cost, _)| *cost <= lower_bound);
+    let limit = if found.is_none() { MAX_WORKLOADS_TO_SEARCH } else { MAX_WORKLOADS_TO_OPTIMISE };
+    if !is_optimal && workloads.len() <= limit {
         let mut search = Search::new(rooms, workloads, &cheapest, found);
-        search.go(0, Cost::default());
+        search.explore(0, Cost::default());
         found = search.found;
     }
     match found {
-        Some((_, at)) => Ok(at.into_iter().flatten().collect()),
+        Some((_, places)) => Ok(places.into_iter().flatten().collect()),
         None => Err(draft.shortfall()),
     }
 }
 
 /// The cheapest of a workload's own choices, regardless of other workloads.
-fn least(workload: &Workload) -> Cost {
+fn lowest_cost(workload: &Workload) -> Cost {
     workload.choices.iter().map(|choice| bare_price(workload, *choice)).min().unwrap_or_default()
 }
 
 /// The hardest first: the fewest choices, then the largest.
 fn by_difficulty(workloads: &[Workload]) -> Vec<usize> {
     let mut order: Vec<usize> = (0..workloads.len()).collect();
-    order.sort_by_key(|workload| {
-        let one = &workloads[*workload];
-        (one.choices.len(), std::cmp::Reverse(one.burden_bytes()), *workload)
+    order.sort_by_key(|index| {
+        let workload = &workloads[*index];
+        (workload.choices.len(), std::cmp::Reverse(workload.burden_bytes()), *index)
     });
     order
 }
@@ -73,24 +73,27 @@ fn first_draft<'a>(rooms: &'a [HostCapacity], workloads: &'a [Workload]) -> Draf
     let mut best: Option<Draft<'a>> = None;
     for order in [by_size(workloads), by_difficulty(workloads)] {
         let mut draft = Draft::new(rooms, workloads);
-        let mut steps = EVICTIONS;
+        let mut steps = MAX_EVICTION_STEPS;
         for workload in order {
             if let Some(place) = draft.cheapest(workload) {
                 draft.put(workload, place);
             } else {
-                evict(&mut draft, workload, CHAIN, &mut steps);
+                evict(&mut draft, workload, MAX_EVICTION_CHAIN, &mut steps);
             }
         }
-        let left = draft.at.iter().filter(|place| place.is_none()).count();
-        if left == 0 {
+        let unplaced = count_unplaced(&draft);
+        if unplaced == 0 {
             return draft;
         }
-        let before = best.as_ref().map(|best| best.at.iter().filter(|at| at.is_none()).count());
-        if before.is_none_or(|before| left < before) {
+        if best.as_ref().is_none_or(|best| unplaced < count_unplaced(best)) {
             best = Some(draft);
         }
     }
     best.expect("two drafts were made")
+}
+
+fn count_unplaced(draft: &Draft<'_>) -> usize {
+    draft.places.iter().filter(|place| place.is_none()).count()
 }
 
 /// Makes room for `workload` by moving another one, which may in turn evict the next.
@@ -101,9 +104,10 @@ fn evict(draft: &mut Draft<'_>, workload: usize, chain: u32, steps: &mut u32) ->
     let workloads = draft.workloads;
     for choice in &workloads[workload].choices {
         let Place::Room(room) = choice.place else { continue };
-        let there: Vec<usize> =
-            (0..workloads.len()).filter(|one| draft.at[*one] == Some(Place::Room(room))).collect();
-        for other in there {
+        let occupants: Vec<usize> = (0..workloads.len())
+            .filter(|other| draft.places[*other] == Some(Place::Room(room)))
+            .collect();
+        for other in occupants {
             if *steps == 0 {
                 return false;
             }
@@ -129,7 +133,7 @@ fn evict(draft: &mut Draft<'_>, workload: usize, chain: u32, steps: &mut u32) ->
 /// Moves workloads until a complete assignment gets no cheaper.
 fn polish(draft: &mut Draft<'_>) {
     let Some(mut cost) = draft.cost() else { return };
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_POLISH_ROUNDS {
         let before = cost;
         for workload in 0..draft.workloads.len() {
             let Some(place) = draft.take(workload) else { continue };
@@ -165,16 +169,23 @@ impl<'a> Search<'a> {
         let mut to_come = vec![(Cost::default(), 0u64)];
         for workload in order.iter().rev() {
             let (cost, bytes) = to_come[to_come.len() - 1];
-            let only_rooms = |choice: &super::PlaceOption| matches!(choice.place, Place::Room(_));
-            let needs = workloads[*workload].choices.iter().all(only_rooms);
-            let needed = if needs { workloads[*workload].memory_bytes } else { 0 };
+            let is_move = |choice: &PlaceOption| matches!(choice.place, Place::Room(_));
+            let must_move = workloads[*workload].choices.iter().all(is_move);
+            let needed = if must_move { workloads[*workload].memory_bytes } else { 0 };
             to_come.push((cost.plus(cheapest[*workload]), bytes.saturating_add(needed)));
         }
         to_come.reverse();
-        Search { draft: Draft::new(rooms, workloads), order, to_come, found, steps: STEPS }
+        Search {
+            draft: Draft::new(rooms, workloads),
+            order,
+            to_come,
+            found,
+            steps: MAX_SEARCH_STEPS,
+        }
     }
 
-    fn go(&mut self, depth: usize, cost: Cost) {
+    /// Tries every place for the workloads from `depth` on. The earlier ones have cost `cost`.
+    fn explore(&mut self, depth: usize, cost: Cost) {
         if self.steps == 0 {
             return;
         }
@@ -185,7 +196,7 @@ impl<'a> Search<'a> {
             return;
         }
         let Some(workload) = self.order.get(depth).copied() else {
-            self.found = Some((cost, self.draft.at.clone()));
+            self.found = Some((cost, self.draft.places.clone()));
             return;
         };
         let choices = self.draft.workloads[workload].choices.iter();
@@ -197,7 +208,7 @@ impl<'a> Search<'a> {
         open.sort();
         for (price, _, place) in open {
             self.draft.put(workload, place);
-            self.go(depth + 1, cost.plus(price));
+            self.explore(depth + 1, cost.plus(price));
             self.draft.take(workload);
         }
     }

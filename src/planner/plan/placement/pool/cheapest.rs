@@ -1,15 +1,17 @@
 //! The cheapest set of hosts that is enough.
 
 /// Up to this many hosts, every set is tried.
-const ALL_SETS: usize = 6;
+const MAX_HOSTS_FOR_FULL_SEARCH: usize = 6;
 
 /// Which hosts to take. `costs` are in ascending order, and of equal sets the one with earlier
 /// hosts wins. All hosts together are always enough.
 pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
     let hosts = costs.len();
-    if hosts <= ALL_SETS {
-        let set = |bits: u32| (0..hosts).map(|host| bits >> host & 1 == 1).collect::<Vec<_>>();
-        let mut sets: Vec<Vec<bool>> = (0..(1 << hosts) - 1).map(set).collect();
+    if hosts <= MAX_HOSTS_FOR_FULL_SEARCH {
+        let from_bits =
+            |bits: u32| (0..hosts).map(|host| bits >> host & 1 == 1).collect::<Vec<_>>();
+        // The set of all hosts is left out, because it need not be tried.
+        let mut sets: Vec<Vec<bool>> = (0..(1 << hosts) - 1).map(from_bits).collect();
         sets.sort_by_key(|set| cost(costs, set));
         return sets.into_iter().find(|set| enough(set)).unwrap_or_else(|| vec![true; hosts]);
     }
@@ -23,7 +25,9 @@ pub fn cheapest(costs: &[u64], enough: impl Fn(&[bool]) -> bool) -> Vec<bool> {
     }
     for host in (0..taken.saturating_sub(1)).rev() {
         set[host] = false;
-        set[host] = !enough(&set);
+        if !enough(&set) {
+            set[host] = true;
+        }
     }
     set
 }

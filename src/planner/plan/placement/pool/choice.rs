@@ -12,7 +12,7 @@ use spot_policy::{Host, Inhibitor};
 
 use super::cheapest::{cheapest, cost};
 use super::hysteresis::{is_on_for_pool, may_start};
-use super::overflow::{helper_rules, margin_without};
+use super::overflow::{is_helper, margin_without};
 use crate::ledger::{AttemptKind, SAVING_LASTS};
 use crate::plan::constraints::inhibit::{inhibitors, untagged};
 use crate::plan::context::{Freshness, PlanContext};
@@ -46,14 +46,16 @@ pub struct PoolChoice {
     pub certain: bool,
 }
 
-/// The choice for now. `stays_on`: whether a host is on for long by its own reasons.
+/// The choice for now. `stays_on` says whether a host is on for long by its own reasons.
 pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bool) -> PoolChoice {
     let problem = PoolProblem::new(ctx, stays_on, |_| true);
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&on);
     let mut replaced = Vec::new();
-    if let Some(all) = problem.exchange(&on).filter(|all| problem.exchange_lasts(&on, all)) {
-        let next = problem.carriers(&all);
+    if let Some(cheaper) = problem.exchange(&on)
+        && problem.exchange_lasts(&on, &cheaper)
+    {
+        let next = problem.carriers(&cheaper);
         replaced.extend(carriers.keys().filter(|host| !next.contains_key(*host)).cloned());
         // The hosts that are on carry their guests until the others are ready.
         carriers.extend(next);
@@ -65,6 +67,13 @@ pub fn choose_carriers(ctx: &PlanContext<'_>, stays_on: impl Fn(&HostName) -> bo
 /// For each of the options of a [`PoolProblem`], whether it is taken.
 type OptionSet = Vec<bool>;
 
+/// A guest that needs room elsewhere unless its host is taken.
+struct GuestOnOption {
+    vmid: Vmid,
+    /// The index of its host among the options.
+    option: usize,
+}
+
 /// The hosts to choose from, and the guests that need room.
 pub struct PoolProblem<'s, 'a> {
     ctx: &'s PlanContext<'a>,
@@ -74,8 +83,8 @@ pub struct PoolProblem<'s, 'a> {
     /// The cheapest first.
     options: Vec<&'a HostName>,
     costs: Vec<u64>,
-    /// Each guest, with its host among the options.
-    guests: Vec<(Vmid, usize)>,
+    /// In the order of the workloads of `demand`.
+    guests: Vec<GuestOnOption>,
     demand: Demand,
     /// Whether the configurations of all guests in question are known.
     pub certain: bool,
@@ -91,14 +100,15 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     ) -> PoolProblem<'s, 'a> {
         // The drain has the last word: a host that it cannot empty stays on, although the pool sees
         // room for its guests. If the pool sees none either, the host remains a choice.
-        let first = PoolProblem::keeping(ctx, &stays_on, &runs, &BTreeSet::new());
-        let kept = |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
-        if !first.options.iter().any(|host| kept(host)) {
-            return first;
+        let problem = PoolProblem::keeping(ctx, &stays_on, &runs, &BTreeSet::new());
+        let is_drain_stuck =
+            |host: &HostName| has_lasted(ctx, host, |code| *code == BlockCode::GuestStays);
+        if !problem.options.iter().any(|host| is_drain_stuck(host)) {
+            return problem;
         }
-        let spared =
-            first.options.iter().zip(first.cheapest_without_wakes()).filter(|(_, needed)| !needed);
-        let kept = spared.map(|(host, _)| *host).filter(|host| kept(host)).collect();
+        let taken = problem.cheapest_without_wakes();
+        let spared = problem.options.iter().zip(taken).filter(|(_, is_taken)| !is_taken);
+        let kept = spared.map(|(host, _)| *host).filter(|host| is_drain_stuck(host)).collect();
         PoolProblem::keeping(ctx, &stays_on, &runs, &kept)
     }
 
@@ -116,7 +126,9 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
             .filter(|host| !ctx.left_alone(host) && !ctx.seen.is_machine(host));
         let (on, off): (Vec<&HostName>, Vec<&HostName>) =
             hosts.partition(|host| ctx.state(host).serves());
-        let (mut base, mut held, mut options) = (BTreeSet::new(), BTreeSet::new(), Vec::new());
+        let mut base = BTreeSet::new();
+        let mut held = BTreeSet::new();
+        let mut options = Vec::new();
         for host in on {
             if stays_on(host) && ctx.open_to_guests(host) {
                 base.insert(host);
@@ -141,11 +153,15 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let (options, costs) = by_cost(ctx, options);
         let open = base.iter().chain(&options).copied().collect();
         let mut candidates: Vec<Candidate<'a>> = Vec::new();
-        let (mut guests, mut certain) = (Vec::new(), true);
-        for (option, host) in options.iter().enumerate().filter(|(_, it)| ctx.seen.is_member(it)) {
+        let mut guests = Vec::new();
+        let mut certain = true;
+        for (option, host) in options.iter().enumerate() {
+            if !ctx.seen.is_member(host) {
+                continue;
+            }
             for guest in ctx.guests_on(host).filter(|guest| runs(*guest) && must_run(ctx, *guest)) {
                 certain &= guest.facts(ctx.seen).is_some();
-                guests.push((guest.vmid, option));
+                guests.push(GuestOnOption { vmid: guest.vmid, option });
                 candidates.push(reachable(ctx, guest, &open));
             }
         }
@@ -164,7 +180,7 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     fn fits(&self, set: &[bool]) -> bool {
-        self.demand.fits(|guest| !set[self.guests[guest].1], &self.open_hosts(set))
+        self.demand.fits(|guest| !set[self.guests[guest].option], &self.open_hosts(set))
     }
 
     /// The cheapest set of the options that are on.
@@ -173,48 +189,50 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
     }
 
     fn cheapest_among(&self, admits: impl Fn(&HostName) -> bool) -> OptionSet {
-        let among: Vec<usize> =
+        let admitted: Vec<usize> =
             (0..self.options.len()).filter(|option| admits(self.options[*option])).collect();
-        let widened = |some: &[bool]| {
+        // The search numbers only the admitted options, but a set has an entry for each option.
+        let to_option_set = |taken: &[bool]| {
             let mut set = vec![false; self.options.len()];
-            among.iter().zip(some).for_each(|(option, taken)| set[*option] = *taken);
+            for (option, is_taken) in admitted.iter().zip(taken) {
+                set[*option] = *is_taken;
+            }
             set
         };
-        let costs: Vec<u64> = among.iter().map(|option| self.costs[*option]).collect();
-        widened(&cheapest(&costs, |some| self.fits(&widened(some))))
+        let costs: Vec<u64> = admitted.iter().map(|option| self.costs[*option]).collect();
+        to_option_set(&cheapest(&costs, |taken| self.fits(&to_option_set(taken))))
     }
 
     /// A set with hosts that are off, if it is clearly cheaper than `on`.
     pub fn exchange(&self, on: &[bool]) -> Option<OptionSet> {
-        let taken = self.options.iter().zip(on).filter(|(_, taken)| **taken);
-        let mut taken = taken.map(|(host, _)| *host).peekable();
+        let taken = self.hosts_in(on);
         // If a person or a signal keeps one of these hosts off, no other host is woken in exchange.
-        if taken.peek().is_none() || taken.any(|host| !may_take_guests(self.ctx, host)) {
+        if taken.is_empty() || taken.iter().any(|host| !may_take_guests(self.ctx, host)) {
             return None;
         }
-        let all = self.cheapest_among(|_| true);
-        saves_enough(cost(&self.costs, &all), cost(&self.costs, on)).then_some(all)
+        let best = self.cheapest_among(|_| true);
+        saves_enough(cost(&self.costs, &best), cost(&self.costs, on)).then_some(best)
     }
 
     /// Whether the hosts that an exchange replaces can go off, and for long enough.
-    fn exchange_lasts(&self, on: &[bool], all: &[bool]) -> bool {
-        let ctx = self.ctx;
-        let allows_exchange = |(host, (on, all)): (&&HostName, (&bool, &bool))| match (on, all) {
-            (true, false) => {
-                let soon = openings(ctx, host).any(|opens| opens < ctx.now + SAVING_LASTS);
-                !ctx.wanted(host) && !soon && is_uninhibited(ctx, host)
+    fn exchange_lasts(&self, before: &[bool], after: &[bool]) -> bool {
+        if !self.certain {
+            return false;
+        }
+        let mut replaced = Vec::new();
+        for (option, host) in self.options.iter().copied().enumerate() {
+            let is_replaced = before[option] && !after[option];
+            let is_woken = !before[option] && after[option] && !self.ctx.seen.is_member(host);
+            if is_replaced {
+                if !could_sleep_for_long(self.ctx, host) {
+                    return false;
+                }
+                replaced.push(host);
+            } else if is_woken && was_started_lately(self.ctx, host) {
+                return false;
             }
-            (false, true) if !ctx.seen.is_member(host) => {
-                let since = ctx.now.checked_sub(MIN_EXCHANGE_INTERVAL).unwrap_or(ctx.now);
-                ctx.ledger.host(host).on_periods.starts_since(since) == 0
-            }
-            (false, true) | (true, true) | (false, false) => true,
-        };
-        let choices = || self.options.iter().zip(on.iter().zip(all));
-        let mut replaced = choices().filter(|(_, (on, all))| **on && !**all);
-        self.certain
-            && choices().all(allows_exchange)
-            && !replaced.any(|(host, _)| keeps_its_place(ctx, host))
+        }
+        !replaced.into_iter().any(|host| keeps_its_place(self.ctx, host))
     }
 
     /// The hosts of a set that the pool keeps on, with what each of them carries.
@@ -231,28 +249,49 @@ impl<'s, 'a> PoolProblem<'s, 'a> {
         let mut without = set.to_vec();
         without[option] = false;
         let open = self.open_hosts(&without);
-        let leaves = |guest: usize| !without[self.guests[guest].1];
+        let leaves = |guest: usize| !without[self.guests[guest].option];
         let lack = self.demand.lack(leaves, &open);
-        // Either of two guests that must stay apart may be left over. The one on this host stays.
-        let group = |guest: usize| self.demand.workloads[guest].0.apart.as_ref();
-        let staying = |left_over: usize| {
-            let mut own = (0..self.guests.len()).filter(|guest| self.guests[*guest].1 == option);
-            own.find(|guest| group(*guest).is_some() && group(*guest) == group(left_over))
-                .filter(|mate| self.demand.fits(|guest| leaves(guest) && guest != *mate, &open))
-                .unwrap_or(left_over)
-        };
-        let guests =
-            BTreeSet::from_iter(lack.guests.iter().map(|guest| self.guests[staying(*guest)].0));
-        let guests = Vec::from_iter(guests);
-        CarriedGuests { guests, full: lack.hosts, bytes: lack.bytes }
+        let apart_group = |guest: usize| self.demand.workloads[guest].0.apart.as_ref();
+        let mut guests = BTreeSet::new();
+        for left_over in lack.guests {
+            // Either of two guests that must stay apart may be left over. The one on this host is
+            // named, if all others have room once it stays.
+            let group = apart_group(left_over);
+            let group_member = (0..self.guests.len()).find(|guest| {
+                self.guests[*guest].option == option
+                    && group.is_some()
+                    && apart_group(*guest) == group
+            });
+            let staying = group_member
+                .filter(|member| self.demand.fits(|guest| leaves(guest) && guest != *member, &open))
+                .unwrap_or(left_over);
+            guests.insert(self.guests[staying].vmid);
+        }
+        CarriedGuests { guests: Vec::from_iter(guests), full: lack.hosts, bytes: lack.bytes }
     }
 
     /// The hosts that take guests if this set stays on.
     fn open_hosts(&self, set: &[bool]) -> BTreeSet<&'a HostName> {
-        let taken = self.options.iter().zip(set).filter(|(_, taken)| **taken);
-        let taken = taken.map(|(host, _)| *host).filter(|host| may_take_guests(self.ctx, host));
+        let taken = self.hosts_in(set).into_iter().filter(|host| may_take_guests(self.ctx, host));
         self.base.iter().copied().chain(taken).collect()
     }
+
+    fn hosts_in(&self, set: &[bool]) -> Vec<&'a HostName> {
+        let taken = self.options.iter().zip(set).filter(|(_, is_taken)| **is_taken);
+        taken.map(|(host, _)| *host).collect()
+    }
+}
+
+/// Whether a host that is replaced would go off, and stay off long enough for a saving.
+fn could_sleep_for_long(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let opens_soon = openings(ctx, host).any(|opens| opens < ctx.now + SAVING_LASTS);
+    !ctx.wanted(host) && !opens_soon && is_uninhibited(ctx, host)
+}
+
+/// Whether the pool has started a host too recently to wake it for an exchange.
+fn was_started_lately(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    let since = ctx.now.checked_sub(MIN_EXCHANGE_INTERVAL).unwrap_or(ctx.now);
+    ctx.ledger.host(host).on_periods.starts_since(since) > 0
 }
 
 /// Whether no inhibitor would keep a host on.
@@ -260,10 +299,10 @@ pub fn is_uninhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let Some(settings) = ctx.policy.host(host) else { return false };
     // The cached answers are checked first, so that a known inhibitor is not read again every time.
     let cached = ctx.with_freshness(Freshness::Cached, || inhibitors(ctx, host, settings, false));
-    cached.iter().all(|blocker| *blocker == Blocker::AwaitingData)
-        && ctx
-            .with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, false))
-            .is_empty()
+    if cached.iter().any(|blocker| *blocker != Blocker::AwaitingData) {
+        return false;
+    }
+    ctx.with_freshness(Freshness::Fresh, || inhibitors(ctx, host, settings, false)).is_empty()
 }
 
 /// Whether the pool may give guests to a host: nobody has sent it off or drained it.
@@ -321,16 +360,16 @@ fn by_cost<'a>(
 ) -> (Vec<&'a HostName>, Vec<u64>) {
     let running_costs = costs(ctx, &hosts);
     let cost = |host: &HostName| {
-        let going = ctx.ledger.draining(host) || !may_take_guests(ctx, host);
-        running_costs[host] + if going { COST_OF_GOING_OFF } else { 0 }
+        let is_going_off = ctx.ledger.draining(host) || !may_take_guests(ctx, host);
+        running_costs[host] + if is_going_off { COST_OF_GOING_OFF } else { 0 }
     };
     hosts.sort_by_cached_key(|host| {
-        let off = !ctx.seen.is_member(host);
+        let is_off = !ctx.seen.is_member(host);
         (
             cost(host),
-            off,
+            is_off,
             !is_on_for_pool(ctx, host),
-            helper_rules(ctx, host).next().is_none(),
+            !is_helper(ctx, host),
             ctx.tier(host),
             *host,
         )

@@ -31,9 +31,10 @@ pub fn reasons(ctx: &PlanContext<'_>) -> Vec<(HostName, Reason)> {
 
 /// The reason of its host to be on for this guest, if it has one.
 fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
-    let (stopped, cause) = guest.record.stopped().filter(|_| !guest.preemptible())?;
-    let (host, record) = (&guest.host, ctx.ledger.host(&guest.host));
-    if record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
+    let (stopped, cause) = guest.record.stopped()?;
+    let host = &guest.host;
+    let record = ctx.ledger.host(host);
+    if guest.preemptible() || record.mark.is_some() || kept_off(ctx, host) || ctx.wanted(host) {
         return None;
     }
     let since = match cause {
@@ -46,13 +47,16 @@ fn reason_to_fetch(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Reason> {
         StopCause::ByPolicy => outage_ended(ctx, guest),
         StopCause::Died => None,
     };
-    let since = since.filter(|_| ctx.should_run(guest))?.max(stopped.at);
+    let since = since?.max(stopped.at);
+    if !ctx.should_run(guest) {
+        return None;
+    }
     let stopped_with_host = cause == StopCause::WithHost;
     // Once the host is back, a guest that does not start does not keep it on.
     let is_due = match (record.off, record.came_up) {
         (Some(off), _) if stopped_with_host => off.is_unwanted(),
         (Some(off), _) => off.at < since,
-        (None, came) => came.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
+        (None, came_up) => came_up.is_some_and(|at| stopped.at < at && ctx.now < at + FETCH_WITHIN),
     };
     let guests = if stopped_with_host { GuestScope::None } else { GuestScope::Only(guest.vmid) };
     let sentence = coded!(REASONS, "left_behind", guest = guest.vmid);
@@ -67,21 +71,24 @@ fn belongs_elsewhere(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
 
 /// Since when a better host has been ready for a guest that `spot` had moved to where it lies.
 fn preferred_since(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    guest.record.placed.as_ref().filter(|placed| placed.to == guest.host)?;
+    if guest.record.placed.as_ref()?.to != guest.host {
+        return None;
+    }
     let better = guest.preferred_hosts().iter().take_while(|other| **other != guest.host);
     let mut better = better.filter(|other| ctx.takes(other, guest.vmid));
-    let to = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
-    let brings = ctx.reasons(to).iter().filter(|reason| reason.brings(guest.vmid));
-    brings
+    let target = better.find(|other| has_room(ctx, &Reservations::in_flight(ctx), guest, other))?;
+    let reasons = ctx.reasons(target).iter().filter(|reason| reason.brings(guest.vmid));
+    reasons
         .map(|reason| reason.since)
         .filter(|since| *since <= ctx.now)
         .max()
-        .max(ctx.ledger.host(to).ready)
+        .max(ctx.ledger.host(target).ready)
 }
 
 /// When the outage ended that stopped a guest, which would have run on otherwise.
 fn outage_ended(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    let rested = ctx.policy.guest_rest_conditions(guest.traits());
-    let ended = rested.filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is)).max();
-    ended.filter(|_| !may_stop(ctx, guest))
+    let conditions = ctx.policy.guest_rest_conditions(guest.traits());
+    let ended =
+        conditions.filter_map(|(_, rest)| ctx.ledger.conditions.changed_at(&rest.is)).max()?;
+    if may_stop(ctx, guest) { None } else { Some(ended) }
 }

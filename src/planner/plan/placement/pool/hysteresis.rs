@@ -47,8 +47,11 @@ pub struct NeedTimer {
 
 impl NeedTimer {
     pub fn after(last: Option<&NeedTimer>, need: Option<PoolNeed>, now: Timestamp) -> NeedTimer {
-        let same = last.filter(|last| last.need.is_some() == need.is_some());
-        NeedTimer { need, since: same.map_or(now, |last| last.since.min(now)) }
+        let since = match last {
+            Some(last) if last.need.is_some() == need.is_some() => last.since.min(now),
+            Some(_) | None => now,
+        };
+        NeedTimer { need, since }
     }
 }
 
@@ -128,15 +131,16 @@ fn while_spare(
     let room_since = period.until.unwrap_or(since);
     let is_helper = ctx.policy.when_full_rules(host).next().is_some();
     let may_linger = is_on(ctx, host) && !kept_off(ctx, host) && (is_helper || !replaced);
-    let until = Some(gathers_at(ctx, host, room_since))
-        .filter(|until| may_linger && ctx.replan_if_future(*until));
-    let period_ends = period.until.is_none()
-        && (until.is_none() || !ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER));
+    let until = gathers_at(ctx, host, room_since);
+    let lingers = may_linger && ctx.replan_if_future(until);
+    let period_is_open = period.until.is_none();
+    let period_ends =
+        period_is_open && (!lingers || !ctx.replan_if_future(room_since + ROOM_COUNTS_AFTER));
     // If the host has been off since that period, it is now on for another reason.
-    let since = period.from;
-    let until = until.filter(|_| period.until.is_none() || is_on_for_pool(ctx, host));
+    let stays_on = lingers && (period_is_open || is_on_for_pool(ctx, host));
+    let on = OnForPool { need: PoolNeed::Past, since: period.from, until: Some(until) };
     PoolVerdict {
-        on: until.map(|until| OnForPool { need: PoolNeed::Past, since, until: Some(until) }),
+        on: stays_on.then_some(on),
         entry: period_ends.then(|| Entry::PoolSpares { host: host.clone(), since: room_since }),
         ..PoolVerdict::default()
     }
@@ -148,29 +152,28 @@ fn gathers_at(ctx: &PlanContext<'_>, host: &HostName, room_since: Timestamp) -> 
     if ctx.policy.when_full_rules(host).next().is_none() {
         return room_since + ROOM_COUNTS_AFTER;
     }
-    let usual = ctx.ledger.host(host).on_periods.usual_break(room_since);
+    let usual_break = ctx.ledger.host(host).on_periods.usual_break(room_since);
     // A host that has used its last start of the day could not be woken again, so it counts as
     // needed until the day ends.
-    let (began, ends) = local_day(ctx, room_since);
-    let needed = if has_starts_left(ctx, host, began) { room_since + SAVING_LASTS } else { ends };
-    match usual {
-        Some(usual) if room_since + usual >= needed => room_since + ROOM_COUNTS_AFTER,
-        Some(_) | None if needed == ends => ends.max(room_since + SHORTEST_BREAK),
-        Some(_) | None => {
-            room_since + SHORTEST_BREAK.max(usual.unwrap_or_default() + BEYOND_USUAL_BREAK)
-        }
+    let (day_began, day_ends) = local_day(ctx, room_since);
+    let room_needed_until =
+        if has_starts_left(ctx, host, day_began) { room_since + SAVING_LASTS } else { day_ends };
+    if usual_break.is_some_and(|length| room_since + length >= room_needed_until) {
+        room_since + ROOM_COUNTS_AFTER
+    } else if room_needed_until == day_ends {
+        day_ends.max(room_since + SHORTEST_BREAK)
+    } else {
+        room_since + SHORTEST_BREAK.max(usual_break.unwrap_or_default() + BEYOND_USUAL_BREAK)
     }
 }
 
 /// Whether a host is on for the pool, or has waited since then for room to last.
 pub fn is_on_for_pool(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
-    record.on_periods.last().is_some_and(|period| {
-        period.until.is_none_or(|room_since| {
-            let same_boot = record.member && record.came_up.is_some_and(|came| came <= room_since);
-            same_boot && ctx.now < gathers_at(ctx, host, room_since)
-        })
-    })
+    let Some(period) = record.on_periods.last() else { return false };
+    let Some(room_since) = period.until else { return true };
+    let same_boot = record.member && record.came_up.is_some_and(|came_up| came_up <= room_since);
+    same_boot && ctx.now < gathers_at(ctx, host, room_since)
 }
 
 /// The block of a host that has had all its starts of today.

@@ -28,17 +28,22 @@ pub fn carriers(ctx: &PlanContext<'_>) -> Vec<Carrier> {
         PoolProblem::new(ctx, |host| is_on_for_good(ctx, host), |guest| !guest.has_schedule());
     let on = problem.cheapest_without_wakes();
     let mut carriers = problem.carriers(&problem.exchange(&on).unwrap_or(on));
-    let held = problem.held.iter().filter(|host| !ctx.is_always_on(host));
-    carriers.extend(held.filter_map(|host| Some(bound(host, stuck(ctx, host)?))));
+    for host in problem.held.iter().filter(|host| !ctx.is_always_on(host)) {
+        if let Some(guest) = stuck(ctx, host) {
+            carriers.insert(host.clone(), stuck_guest(guest));
+        }
+    }
     let carrying: BTreeSet<HostName> = carriers.keys().cloned().collect();
     let stays_on = |host: &HostName| carrying.contains(host) || is_on_for_good(ctx, host);
-    // A voter is among them, because it could not even rest while another host has the vote.
+    // Voters are checked too: a needed guest would keep one on even while another has the vote.
     let others = ctx.policy.hosts().keys().filter(|host| {
         ctx.open_to_guests(host) && !ctx.is_always_on(host) && !carrying.contains(*host)
     });
-    carriers.extend(
-        others.filter_map(|host| Some(bound(host, kept_for_others(ctx, host, &stays_on)?.vmid))),
-    );
+    for host in others {
+        if let Some(guest) = kept_for_others(ctx, host, &stays_on) {
+            carriers.insert(host.clone(), stuck_guest(guest.vmid));
+        }
+    }
     let carrier =
         |(host, carries)| Carrier { obstacle: obstacle(ctx, &carries, &stays_on), host, carries };
     carriers.into_iter().map(carrier).collect()
@@ -52,9 +57,9 @@ fn is_on_for_good(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     })
 }
 
-/// A host with a guest that stays there whatever room the others have.
-fn bound(host: &HostName, guest: Vmid) -> (HostName, CarriedGuests) {
-    (host.clone(), CarriedGuests { guests: vec![guest], full: Vec::new(), bytes: 0 })
+/// A guest that stays on its host whatever room the others have.
+fn stuck_guest(guest: Vmid) -> CarriedGuests {
+    CarriedGuests { guests: vec![guest], full: Vec::new(), bytes: 0 }
 }
 
 /// The first obstacle of guests that do not stay for lack of room.
@@ -63,10 +68,10 @@ fn obstacle(
     carries: &CarriedGuests,
     stays_on: StaysOn<'_>,
 ) -> Option<(Vmid, Blocked)> {
-    let mut bound = ctx
-        .guests()
-        .filter(|guest| carries.full.is_empty() && carries.guests.contains(&guest.vmid));
-    bound.find_map(|guest| {
+    if !carries.full.is_empty() {
+        return None;
+    }
+    ctx.guests().filter(|guest| carries.guests.contains(&guest.vmid)).find_map(|guest| {
         if let Some(need) = lasting_need(ctx, guest, stays_on) {
             return Some((guest.vmid, need));
         }

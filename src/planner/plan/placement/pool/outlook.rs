@@ -104,7 +104,8 @@ impl HostOutlook {
     }
 
     pub(super) fn new(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) -> HostOutlook {
-        let (record, state) = (ctx.ledger.host(host), ctx.state(host));
+        let record = ctx.ledger.host(host);
+        let state = ctx.state(host);
         let is_on = state.serves() || matches!(state, HostState::Waking(_));
         let mut outlook = HostOutlook { is_on, ..HostOutlook::by_policy(settings) };
         let Some(desired) = ctx.desired_state(host) else { return outlook };
@@ -117,16 +118,12 @@ impl HostOutlook {
                 return outlook;
             }
         }
-        let present = ctx.reasons(host).iter().filter_map(|it| ForeseenStay::of(ctx, host, it));
+        let present = ctx
+            .reasons(host)
+            .iter()
+            .filter_map(|reason| ForeseenStay::for_reason(ctx, host, reason));
         let booked = record.bookings.iter().map(ForeseenStay::booked);
-        let later_demand = Wish::demand(Timestamp::MAX);
-        for (times, pause) in [
-            (&mut outlook.pauses, paused(ctx, host)),
-            (&mut outlook.pauses_against_demand, pause_against(ctx, host, later_demand)),
-        ] {
-            times.extend(pause.map(|it| beginning(ctx)..it.end()));
-            times.extend(record.off_bookings.iter().map(|off| off.from..off.until));
-        }
+        outlook.add_pauses(ctx, host);
         let may_be_broken = state == HostState::Lost
             || (!record.member && record.failure(AttemptKind::Wake).is_some());
         let signal_ends = ctx.pausing_signal(host).map(|_| ctx.now + OPEN_FOR);
@@ -146,32 +143,56 @@ impl HostOutlook {
         }
     }
 
-    /// The present lead has the time for guests only while the host sleeps, and only for its next
-    /// window. Later wakes also allow for the startup delays of the guests that stop with it.
+    /// Adds the pause that is in force, and the times off that are booked.
+    fn add_pauses(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
+        if let Some(pause) = paused(ctx, host) {
+            self.pauses.push(beginning(ctx)..pause.end());
+        }
+        let later_demand = Wish::demand(Timestamp::MAX);
+        if let Some(pause) = pause_against(ctx, host, later_demand) {
+            self.pauses_against_demand.push(beginning(ctx)..pause.end());
+        }
+        for booking in &ctx.ledger.host(host).off_bookings {
+            self.pauses.push(booking.from..booking.until);
+            self.pauses_against_demand.push(booking.from..booking.until);
+        }
+    }
+
+    /// Works out the leads of later wakes. The present lead includes time for guests only while the
+    /// host sleeps, and only for its next window. Later wakes must also allow for the startup
+    /// delays of the guests that stop with the host.
     fn allow_for_starts(&mut self, ctx: &PlanContext<'_>, host: &HostName) {
-        let filling = ctx.incoming_guests(host).seconds;
+        let seconds_for_incoming = ctx.incoming_guests(host).seconds;
         let record = ctx.ledger.host(host);
         // A wake that has begun keeps its whole lead until the window opens.
         let has_begun = record.expected.as_ref().is_some_and(|wake| ctx.now < wake.opens);
-        let measured = record.boot_seconds().filter(|_| has_begun).map(Duration::from_secs);
-        let boot = measured.unwrap_or(self.lead.saturating_sub(Duration::from_secs(filling)));
+        let boot = match record.boot_seconds() {
+            Some(measured) if has_begun => Duration::from_secs(measured),
+            Some(_) | None => self.lead.saturating_sub(Duration::from_secs(seconds_for_incoming)),
+        };
         for (policy, jobs) in ctx.policy.backups(host) {
             let starts = backup_needs::time_after_a_sleep(ctx, host, policy);
             self.backup_leads.insert(policy.to_owned(), boot + starts.saturating_sub(jobs.before));
         }
-        if filling == 0 || ctx.next_opening(host).is_some_and(|window| window.for_backups) {
+        if seconds_for_incoming == 0
+            || ctx.next_opening(host).is_some_and(|window| window.for_backups)
+        {
             let restarted = ctx.guests_on(host).filter(|guest| {
                 guest.record.should_run()
                     || (guest.record.runs().is_some() && guest.may_sleep_with_host())
             });
-            let delays = restarted.filter_map(|it| ctx.seen.guest_facts(it.vmid)?.startup_seconds);
+            let delays =
+                restarted.filter_map(|guest| ctx.seen.guest_facts(guest.vmid)?.startup_seconds);
             self.lead = boot + Duration::from_secs(delays.map(u64::from).sum());
         }
     }
 
     /// The times in which its windows do not count, if things end in this way.
     pub fn pauses_if(&self, ending: Ending) -> impl Iterator<Item = Range<Timestamp>> {
-        let possible = self.may_be_off_until.filter(|_| ending == Ending::Late);
+        let possible = match ending {
+            Ending::Early => None,
+            Ending::Late => self.may_be_off_until,
+        };
         self.pauses.iter().cloned().chain(possible.map(|until| Timestamp::MIN..until))
     }
 
@@ -208,15 +229,14 @@ impl HostOutlook {
 impl ForeseenStay {
     /// A stay that may end at once, and has no bearing on the votes.
     pub fn open(from: Timestamp, kind: OnKind, sentence: String) -> ForeseenStay {
-        let (earliest_end, latest_end, trust) = (from, from + OPEN_FOR, Trust::Ignored);
         ForeseenStay {
             from,
-            earliest_end,
-            latest_end,
+            earliest_end: from,
+            latest_end: from + OPEN_FOR,
             kind,
             sentence,
             is_routine: false,
-            trust,
+            trust: Trust::Ignored,
             lead: None,
         }
     }
@@ -234,7 +254,7 @@ impl ForeseenStay {
     }
 
     /// `None` for the reasons that follow from the policy, the votes and the bookings.
-    fn of(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<ForeseenStay> {
+    fn for_reason(ctx: &PlanContext<'_>, host: &HostName, reason: &Reason) -> Option<ForeseenStay> {
         let is_foreseen = matches!(reason.code, ReasonCode::Window | ReasonCode::Ahead)
             || reason.source == ReasonSource::Upkeep
             || reason.kind() == OnKind::Vote;
@@ -293,11 +313,13 @@ fn beginning(ctx: &PlanContext<'_>) -> Timestamp {
 }
 
 fn obstacle(ctx: &PlanContext<'_>, host: &HostName) -> Option<(OnKind, String)> {
-    let later = || stuck_after_its_start(ctx, host).map(LastingObstacle::StuckGuest);
     // The wake that brings an untested host up also counts as its test.
     let will_be_tested = !ctx.proven(host) && !ctx.state(host).serves();
-    let present = lasting_obstacle(ctx, host).filter(|_| !will_be_tested);
-    Some(match present.or_else(later)? {
+    let obstacle = match lasting_obstacle(ctx, host) {
+        Some(present) if !will_be_tested => present,
+        Some(_) | None => LastingObstacle::StuckGuest(stuck_after_its_start(ctx, host)?),
+    };
+    Some(match obstacle {
         LastingObstacle::UnreliableWake => {
             (OnKind::Blocked, wake_card::obstacle(ctx, host)?.sentence)
         }

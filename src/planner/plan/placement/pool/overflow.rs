@@ -20,20 +20,28 @@ pub fn helper_rules<'a>(
     ctx: &PlanContext<'a>,
     host: &HostName,
 ) -> impl Iterator<Item = &'a WhenFull> {
-    let all: Vec<&WhenFull> = ctx.policy.when_full_rules(host).collect();
-    let none = all.is_empty() || kept_off(ctx, host);
-    all.into_iter().filter(move |_| !none)
+    let mut rules: Vec<&WhenFull> = ctx.policy.when_full_rules(host).collect();
+    if !rules.is_empty() && kept_off(ctx, host) {
+        rules.clear();
+    }
+    rules.into_iter()
+}
+
+/// Whether `host` is woken when other hosts are full.
+pub fn is_helper(ctx: &PlanContext<'_>, host: &HostName) -> bool {
+    helper_rules(ctx, host).next().is_some()
 }
 
 /// How far below their limits the other hosts must stay without this one, if it is a helper.
 pub fn margin_without(ctx: &PlanContext<'_>, host: &HostName) -> Option<Margin> {
-    helper_rules(ctx, host)
-        .next()
-        .map(|_| if is_on_for_pool(ctx, host) { Margin::RETURN } else { Margin::NONE })
+    if !is_helper(ctx, host) {
+        return None;
+    }
+    Some(if is_on_for_pool(ctx, host) { Margin::RETURN } else { Margin::NONE })
 }
 
-/// Whether a helper has guests of a full host, and no reason that the journal knows: older versions
-/// wrote none.
+/// Whether a helper has guests of a full host, although the journal has no reason for it to be on.
+/// This happens with the journal of an older version, which lacks the entries of the pool.
 pub fn inherited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     let record = ctx.ledger.host(host);
     // The notice before a sleep is given just because no reason is known.
@@ -50,8 +58,9 @@ fn guests_taken_over<'a, 's>(
     hosts: &'s BTreeSet<&HostName>,
 ) -> impl Iterator<Item = Guest<'a>> + 's {
     ctx.guests_on(helper).filter(|guest| {
-        let came = guest.record.placed.as_ref().is_some_and(|it| hosts.contains(&it.from));
-        came && guest.needs_room()
+        let came_from_there =
+            guest.record.placed.as_ref().is_some_and(|placed| hosts.contains(&placed.from));
+        came_from_there && guest.needs_room()
     })
 }
 
@@ -68,21 +77,24 @@ pub fn need(ctx: &PlanContext<'_>, host: &HostName) -> Option<PoolNeed> {
     if lost && record.on_periods.open().is_some() {
         return Some(PoolNeed::Lost);
     }
-    helper_rules(ctx, host).next().filter(|_| !guests_can_return(ctx, host)).map(|_| PoolNeed::Room)
+    (is_helper(ctx, host) && !guests_can_return(ctx, host)).then_some(PoolNeed::Room)
 }
 
 /// Whether `helper` would be of use: the hosts in `when` are full, a guest there may go to it, and
 /// none of them is about to help first.
 fn would_relieve(ctx: &PlanContext<'_>, helper: &HostName, when: &WhenFull) -> bool {
-    let may_go_to_helper = |guest: Guest<'_>| {
-        let there = || [Candidate::new(guest, vec![(helper.clone(), 0)])];
-        let unplaced = || fit(ctx, &Reservations::default(), &there()).err().unwrap_or_default();
-        may_help(ctx, guest, helper) && !matches!(unplaced()[..], [(_, Blocker::Lasting(_))])
-    };
-    let mut hosts = when.hosts.iter();
+    let may_go_to_helper =
+        |guest: Guest<'_>| may_help(ctx, guest, helper) && !never_fits(ctx, guest, helper);
     full(ctx, when)
-        && hosts.clone().any(|host| ctx.guests_on(host).any(may_go_to_helper))
-        && !hosts.any(|host| comes_first(ctx, host, when))
+        && when.hosts.iter().any(|host| ctx.guests_on(host).any(may_go_to_helper))
+        && !when.hosts.iter().any(|host| comes_first(ctx, host, when))
+}
+
+/// Whether `helper` has no room for a guest even if nothing is promised to others.
+fn never_fits(ctx: &PlanContext<'_>, guest: Guest<'_>, helper: &HostName) -> bool {
+    let candidate = Candidate::new(guest, vec![(helper.clone(), 0)]);
+    let Err(unplaced) = fit(ctx, &Reservations::default(), &[candidate]) else { return false };
+    matches!(unplaced[..], [(_, Blocker::Lasting(_))])
 }
 
 /// Whether `host` is off and will be woken to help others of `when`.

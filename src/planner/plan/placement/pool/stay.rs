@@ -7,7 +7,7 @@ use spot_messages::{BlockCode, ReasonCode};
 use spot_model::{HostName, Question};
 
 use super::choice::is_kept_by_tag;
-use super::overflow::helper_rules;
+use super::overflow::is_helper;
 use crate::plan::context::PlanContext;
 use crate::plan::placement::evacuation::may_stop;
 use crate::plan::placement::staying::{kept_for_others, stuck};
@@ -62,9 +62,11 @@ pub struct Stay {
 impl Stay {
     /// `handover_takes`: how long before its end a voter begins to pass the vote on.
     pub fn foresee(ctx: &PlanContext<'_>, host: &HostName, handover_takes: Duration) -> Stay {
-        let own: Vec<&Reason> = ctx.reasons(host).iter().filter(|reason| is_own(reason)).collect();
+        let own_reasons: Vec<&Reason> =
+            ctx.reasons(host).iter().filter(|reason| is_own(reason)).collect();
         let helping = stay_as_helper(ctx, host);
-        let by_reasons = own.iter().map(|reason| stay_for(ctx, host, reason, handover_takes));
+        let by_reasons =
+            own_reasons.iter().map(|reason| stay_for(ctx, host, reason, handover_takes));
         let longest = by_reasons.chain(helping).max();
         if stays_indefinitely(ctx, host) {
             return Stay { expected: ExpectedStay::Indefinitely, until: None };
@@ -75,18 +77,20 @@ impl Stay {
             (None, true) => ExpectedStay::Inhibited,
             (None, false) => ExpectedStay::NoReason,
         };
-        let ends: Option<Vec<Timestamp>> =
-            own.iter().filter(|reason| !is_manual(reason)).map(|it| fixed_end(it)).collect();
-        let until = ends.filter(|_| helping.is_none()).and_then(|ends| ends.into_iter().max());
-        Stay { expected, until }
+        if helping.is_some() {
+            return Stay { expected, until: None };
+        }
+        let not_manual = own_reasons.into_iter().filter(|reason| !is_manual(reason));
+        let ends: Option<Vec<Timestamp>> = not_manual.map(fixed_end).collect();
+        Stay { expected, until: ends.and_then(|ends| ends.into_iter().max()) }
     }
 }
 
-/// Whether a host can never go off. One that may be switched off soon is not trusted for the guest
-/// that came up with it.
+/// Whether a host can never go off. A host that was switched on manually, or whose reason may end
+/// soon, does not count: a person may switch it off together with the guest that keeps it on.
 pub fn stays_indefinitely(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let mut own = ctx.reasons(host).iter().filter(|reason| is_own(reason));
-    own.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
+    let mut own_reasons = ctx.reasons(host).iter().filter(|reason| is_own(reason));
+    own_reasons.all(|reason| !is_manual(reason) && is_trusted(ctx, reason))
         && lasting_obstacle(ctx, host).is_some()
 }
 
@@ -114,16 +118,21 @@ fn stay_for(
 /// How long a host stays on that relieves full hosts now. Nobody knows the end of that.
 fn stay_as_helper(ctx: &PlanContext<'_>, host: &HostName) -> Option<ExpectedStay> {
     let period = ctx.ledger.host(host).on_periods.open()?;
-    helper_rules(ctx, host).next()?;
-    Some(match ctx.replan_if_future(period.from + TURN_LASTS) {
-        true => ExpectedStay::BeyondHandover,
-        false => ExpectedStay::TwoHoursOrMore,
+    if !is_helper(ctx, host) {
+        return None;
+    }
+    let has_helped_for_long = !ctx.replan_if_future(period.from + TURN_LASTS);
+    Some(if has_helped_for_long {
+        ExpectedStay::TwoHoursOrMore
+    } else {
+        ExpectedStay::BeyondHandover
     })
 }
 
 /// The end of a reason, unless each use moves it further.
 fn fixed_end(reason: &Reason) -> Option<Timestamp> {
-    reason.until.filter(|_| !matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork))
+    let moves_with_use = matches!(reason.code, ReasonCode::Door | ReasonCode::AtWork);
+    if moves_with_use { None } else { reason.until }
 }
 
 /// A reason that may end at any time is trusted once it has held for two hours.
@@ -180,7 +189,8 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
     let settings = ctx.policy.host(host)?;
     if !is_expected_to_wake(ctx, host) {
         return Some(LastingObstacle::UnreliableWake);
-    } else if is_kept_by_tag(ctx, host, settings) {
+    }
+    if is_kept_by_tag(ctx, host, settings) {
         return Some(LastingObstacle::StayTag);
     }
     let guest = ctx.guest(stuck(ctx, host)?)?;
@@ -197,8 +207,8 @@ pub fn lasting_obstacle<'a>(ctx: &PlanContext<'a>, host: &HostName) -> Option<La
 fn is_long_inhibited(ctx: &PlanContext<'_>, host: &HostName) -> bool {
     use BlockCode::{Busy, GuestStays, RestInVain, VotesShort, ZfsScan};
     // A host whose API fails only seems inhibited, and a vote would hide that fault.
-    let own_reads = [Question::Ceph(host.clone()), Question::Pools(host.clone())];
-    if own_reads.iter().all(|question| ctx.seen.gap(question).is_some()) {
+    let host_questions = [Question::Ceph(host.clone()), Question::Pools(host.clone())];
+    if host_questions.iter().all(|question| ctx.seen.gap(question).is_some()) {
         return false;
     }
     ctx.ledger.blocked.iter().any(|(key, block)| {

@@ -88,12 +88,11 @@ fn is_missing_voter(ctx: &PlanContext<'_>, candidates: &Candidates<'_>, host: &H
 
 /// Writes the end of its turn and its successors into the reason of a voter.
 fn announce_handover(ctx: &mut PlanContext<'_>, voter: &HostName, handover: &Handover) {
-    let reasons = ctx.desired.get_mut(voter).into_iter().flat_map(|desired| &mut desired.reasons);
-    for reason in reasons.filter(|reason| reason.source == ReasonSource::Votes) {
+    let Some(desired) = ctx.desired.get_mut(voter) else { return };
+    let successors = &handover.successors;
+    for reason in desired.reasons.iter_mut().filter(|reason| reason.source == ReasonSource::Votes) {
         reason.until = handover.at;
-        reason.sentence = format!(
-            "the cluster needs its votes until it is replaced by {next}",
-            next = handover.successors
-        );
+        reason.sentence =
+            format!("the cluster needs its votes until it is replaced by {successors}");
     }
 }

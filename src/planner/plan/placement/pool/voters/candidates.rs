@@ -91,7 +91,9 @@ impl<'a> Candidates<'a> {
         for (host, stay) in stays {
             match vote_cost(&self.describe(ctx, host, stay), turns_allowed) {
                 VoteCost::Unsuitable => continue,
-                VoteCost::Free => _ = self.free.insert(host),
+                VoteCost::Free => {
+                    self.free.insert(host);
+                }
                 VoteCost::KeepsItOn => {}
             }
             self.ready.insert(host, stay);
@@ -114,7 +116,8 @@ impl<'a> Candidates<'a> {
         // The dearest host that could soon go off is relieved first.
         dearer_voters
             .sort_by_key(|(host, stay)| (stay.expected.is_long(), Reverse(self.costs[host])));
-        let (mut stand_ins, mut votes_given_back) = (Hosts::new(), 0);
+        let mut stand_ins = Hosts::new();
+        let mut votes_given_back = 0;
         for (host, stay) in dearer_voters {
             let replaced = returned.iter().filter(|usual| !rests_for_a_turn(ctx, usual, stay));
             if votes_given_back < replaced.map(|usual| votes_of(ctx, usual)).sum() {
@@ -138,9 +141,10 @@ impl<'a> Candidates<'a> {
         };
         let instruction = if ctx.left_alone(host) {
             Some(Instruction::LeaveAlone)
+        } else if sent_off(ctx, host) || self.would_stay_on_in_its_pause(ctx, host) {
+            Some(Instruction::GoOff)
         } else {
-            (sent_off(ctx, host) || self.would_stay_on_in_its_pause(ctx, host))
-                .then_some(Instruction::GoOff)
+            None
         };
         ReadyHost {
             role,
@@ -178,7 +182,9 @@ fn rests_for_a_turn(ctx: &PlanContext<'_>, usual: &HostName, stay: Stay) -> bool
 /// the cluster its quorum until a stand-in has booted. That must be harmless: no watchdog of the HA
 /// manager runs, a stand-in is woken, and its vote restores the quorum.
 pub fn turns_are_safe(ctx: &PlanContext<'_>) -> bool {
-    if let (None, Some(host)) = (ctx.ledger.plain_majority, &ctx.seen.seen_from) {
+    if ctx.ledger.plain_majority.is_none()
+        && let Some(host) = &ctx.seen.seen_from
+    {
         ctx.ask_every(Question::Evidence(host.clone()), OPTIONS_READ_EVERY);
     }
     ctx.ledger.plain_majority == Some(true)

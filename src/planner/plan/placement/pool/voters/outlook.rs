@@ -67,14 +67,41 @@ struct Stage<'a> {
 
 /// The order in which hosts will get the vote.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Rank {
+enum VoterPriority {
+    /// It stays on anyway.
     Free(Precedence),
+    /// It would be on only for the vote, at this cost.
     Costs(u64),
     /// It is on, and is taken only if no other host can vote.
     Unsuitable,
+    /// It is on, but its owner wants it off.
     SentOff,
     /// It is off, and is not woken only to replace a cheaper voter that was sent off.
     LastResort,
+}
+
+/// A candidate that may get the vote in a stage.
+struct RankedCandidate<'a> {
+    voter: &'a FutureVoter,
+    priority: VoterPriority,
+    stay: ExpectedStay,
+    was_on: bool,
+    was_voter: bool,
+}
+
+impl RankedCandidate<'_> {
+    /// Whether it has the vote and was sent off, but cannot go.
+    fn is_stuck_after_being_sent_off(&self) -> bool {
+        self.was_voter
+            && self.priority == VoterPriority::SentOff
+            && self.stay == ExpectedStay::Indefinitely
+    }
+
+    /// Whether it would have the vote during a window or a lease of its own.
+    fn takes_a_turn(&self) -> bool {
+        let has_end = self.stay.has_own_reason() && self.stay != ExpectedStay::Indefinitely;
+        matches!(self.priority, VoterPriority::Free(_)) && has_end
+    }
 }
 
 impl VoteOutlook {
@@ -102,8 +129,13 @@ impl VoteOutlook {
         if !due.iter().all(|host| ctx.open_to_guests(host) && ctx.wanted(host)) {
             return Vec::new();
         }
-        let voters = self.candidates.iter().filter(|it| it.is_voter_now).map(|it| &it.host);
-        voters.filter(|host| ctx.quorum_hosts.is_usual(host) && !due.contains(host)).collect()
+        self.present_voters()
+            .filter(|host| ctx.quorum_hosts.is_usual(host) && !due.contains(host))
+            .collect()
+    }
+
+    fn present_voters(&self) -> impl Iterator<Item = &HostName> {
+        self.candidates.iter().filter(|voter| voter.is_voter_now).map(|voter| &voter.host)
     }
 
     pub fn new(ctx: &PlanContext<'_>) -> VoteOutlook {
@@ -150,30 +182,36 @@ impl VoteOutlook {
     /// Notes that guests keep `host` on for good, as the `sentence` says.
     pub(crate) fn keep_on(&mut self, host: &HostName, sentence: String) {
         let outlook = self.hosts.entry(host.clone()).or_default();
-        outlook.is_on |= !outlook.is_paused_at(self.now, Ending::Early);
+        if !outlook.is_paused_at(self.now, Ending::Early) {
+            outlook.is_on = true;
+        }
         outlook.obstacle = Some((OnKind::Guests, sentence));
     }
 
     /// The candidates that have the vote only in place of a cheaper one.
     pub(crate) fn stand_ins(&self) -> Vec<HostName> {
-        let mut votes = 0;
-        let dearer = self.candidates.iter().skip_while(|candidate| {
-            let is_usual = votes < self.open_votes;
-            votes += candidate.votes;
-            is_usual
-        });
-        dearer.map(|candidate| candidate.host.clone()).collect()
+        let mut stand_ins = Vec::new();
+        let mut cheaper_votes = 0;
+        for candidate in &self.candidates {
+            if cheaper_votes >= self.open_votes {
+                stand_ins.push(candidate.host.clone());
+            }
+            cheaper_votes += candidate.votes;
+        }
+        stand_ins
     }
 
     /// The hosts that are expected to have the vote `at` that time without a window or a lease.
     pub fn voters_at(&self, policy: &Policy, at: Timestamp) -> Vec<&HostName> {
         // Turns of more than a few hours ago matter only among hosts that cost about the same.
         let has_equals =
-            self.candidates.windows(2).any(|two| !saves_enough(two[0].cost, two[1].cost));
-        let from = match (self.turns_allowed, has_equals) {
-            (true, true) => self.now.min(at),
-            (true, false) => self.now.min(at).max(at - 2 * TURN_LASTS),
-            (false, _) => at,
+            self.candidates.windows(2).any(|pair| !saves_enough(pair[0].cost, pair[1].cost));
+        let from = if !self.turns_allowed {
+            at
+        } else if has_equals {
+            self.now.min(at)
+        } else {
+            self.now.min(at).max(at - 2 * TURN_LASTS)
         };
         let so_far = self.stages(policy, from, Ending::Early).take_while(|stage| stage.from <= at);
         so_far.last().map(|stage| stage.on_for_vote).unwrap_or_default()
@@ -191,8 +229,9 @@ impl VoteOutlook {
         for stage in self.stages(policy, from, ending).take_while(|stage| stage.from < until) {
             let ends = stage.until.map_or(until, |ends| ends.min(until));
             for voter in stage.on_for_vote {
-                match periods.iter_mut().rfind(|(host, _, end)| host == voter && *end == stage.from)
-                {
+                let continued =
+                    periods.iter_mut().rfind(|(host, _, end)| host == voter && *end == stage.from);
+                match continued {
                     Some((_, _, end)) => *end = ends,
                     None => periods.push((voter.clone(), stage.from, ends)),
                 }
@@ -208,9 +247,9 @@ impl VoteOutlook {
         from: Timestamp,
         ending: Ending,
     ) -> impl Iterator<Item = Stage<'a>> {
-        let voters = self.candidates.iter().filter(|it| it.is_voter_now).map(|it| &it.host);
         let on = self.hosts.iter().filter(|(_, outlook)| outlook.is_on).map(|(host, _)| host);
-        let present = Stage { voters: voters.collect(), on: on.collect(), ..Stage::default() };
+        let present =
+            Stage { voters: self.present_voters().collect(), on: on.collect(), ..Stage::default() };
         let first = self.stage(policy, from, ending, &present);
         std::iter::successors(Some(first), move |last| {
             Some(self.stage(policy, last.until?, ending, last))
@@ -228,54 +267,79 @@ impl VoteOutlook {
     ) -> Stage<'_> {
         let on_for_vote = Vec::from_iter(&self.named);
         let mut stage = Stage { from: at, on_for_vote, ..Stage::default() };
-        let (mut ranked, mut edges, mut cheaper_votes) = (Vec::new(), Vec::new(), 0);
-        let (mut returned_votes, mut is_cheaper_voter_sent_off) = (0, false);
-        for candidate in self.candidates.iter().filter(|_| self.open_votes > 0) {
-            let (host, outlook) = (&candidate.host, &self.hosts[&candidate.host]);
-            let (was_on, was_voter) = (before.on.contains(&host), before.voters.contains(&host));
-            let then = HostThen { policy, host, outlook, at, ending, was_on, was_voter };
-            edges.extend(then.edges());
-            if Some(at) < candidate.away_until || outlook.never_returns_if(ending) {
+        if self.open_votes == 0 {
+            return stage;
+        }
+        let mut states = Vec::new();
+        for FutureVoter { host, .. } in &self.candidates {
+            states.push(CandidateState {
+                policy,
+                host,
+                outlook: &self.hosts[host],
+                at,
+                ending,
+                was_on: before.on.contains(&host),
+                was_voter: before.voters.contains(&host),
+            });
+        }
+        stage.until = states.iter().flat_map(|state| state.edges()).filter(|edge| *edge > at).min();
+        let mut ranked = self.rank_candidates(&states);
+        let on_anyway = ranked.iter().filter(|candidate| candidate.stay.has_own_reason());
+        stage.on.extend(on_anyway.map(|candidate| &candidate.voter.host));
+        // No host is woken to replace a voter that was sent off, but cannot go.
+        let stuck = ranked.iter().filter(|candidate| candidate.is_stuck_after_being_sent_off());
+        if stuck.map(|candidate| candidate.voter.votes).sum::<u32>() >= self.open_votes {
+            ranked.retain(|candidate| candidate.stay.has_own_reason() || candidate.was_on);
+        }
+        ranked.sort_by(|left, right| left.priority.cmp(&right.priority));
+        let mut votes = 0;
+        for candidate in ranked {
+            if votes >= self.open_votes {
+                break;
+            }
+            let voter = candidate.voter;
+            votes += voter.votes;
+            stage.voters.push(&voter.host);
+            stage.on.push(&voter.host);
+            if !candidate.takes_a_turn() {
+                stage.on_for_vote.push(&voter.host);
+            }
+        }
+        stage
+    }
+
+    /// The candidates that may get the vote, the cheapest first. `states` has one entry for each
+    /// of `self.candidates`.
+    fn rank_candidates(&self, states: &[CandidateState<'_>]) -> Vec<RankedCandidate<'_>> {
+        let mut ranked = Vec::new();
+        let mut cheaper_votes = 0;
+        // The votes of usual voters that are back, and that no stand-in has given up yet.
+        let mut returned_votes = 0;
+        let mut is_cheaper_voter_sent_off = false;
+        for (voter, state) in self.candidates.iter().zip(states) {
+            let &CandidateState { outlook, at, ending, was_on, was_voter, .. } = state;
+            if Some(at) < voter.away_until || outlook.never_returns_if(ending) {
                 continue;
             }
-            let mut ready = then.describe(cheaper_votes < self.open_votes);
-            if ready.is_usual_voter && was_on && !was_voter && !then.is_paused() {
-                returned_votes += candidate.votes;
+            let mut ready = state.describe(cheaper_votes < self.open_votes);
+            cheaper_votes += voter.votes;
+            if ready.is_usual_voter && was_on && !was_voter && !state.is_paused() {
+                returned_votes += voter.votes;
             } else if !ready.is_usual_voter && was_voter && returned_votes > 0 {
-                returned_votes -= candidate.votes.min(returned_votes);
+                returned_votes -= voter.votes.min(returned_votes);
                 ready.role = Role::StandIn;
             }
-            cheaper_votes += candidate.votes;
-            stage.on.extend(ready.stay.has_own_reason().then_some(host));
-            let mut rank = then.rank(&ready, candidate.cost, self.turns_allowed);
-            let stays_off = || !was_on && !ready.is_usual_voter && then.reasons().is_empty();
+            let Some(mut priority) = state.priority(&ready, voter.cost, self.turns_allowed) else {
+                continue;
+            };
+            let stays_off = || !was_on && !ready.is_usual_voter && state.reasons().is_empty();
             if is_cheaper_voter_sent_off && stays_off() {
-                rank = rank.map(|_| Rank::LastResort);
+                priority = VoterPriority::LastResort;
             }
-            is_cheaper_voter_sent_off |= rank == Some(Rank::SentOff);
-            ranked.extend(rank.map(|rank| (rank, candidate, ready.stay)));
+            is_cheaper_voter_sent_off |= priority == VoterPriority::SentOff;
+            ranked.push(RankedCandidate { voter, priority, stay: ready.stay, was_on, was_voter });
         }
-        // No host is woken to replace a voter that was sent off, but cannot go.
-        let stuck = ranked.iter().filter(|(rank, voter, stay)| {
-            (rank, *stay) == (&Rank::SentOff, ExpectedStay::Indefinitely)
-                && before.voters.contains(&&voter.host)
-        });
-        if stuck.map(|(_, voter, _)| voter.votes).sum::<u32>() >= self.open_votes {
-            ranked.retain(|(_, it, stay)| stay.has_own_reason() || before.on.contains(&&it.host));
-        }
-        ranked.sort_by(|left, right| left.0.cmp(&right.0));
-        let mut votes = 0;
-        for (rank, candidate, stay) in ranked {
-            if votes < self.open_votes {
-                votes += candidate.votes;
-                stage.voters.push(&candidate.host);
-                stage.on.push(&candidate.host);
-                let has_end = stay.has_own_reason() && stay != ExpectedStay::Indefinitely;
-                let has_turn = matches!(rank, Rank::Free(_)) && has_end;
-                stage.on_for_vote.extend((!has_turn).then_some(&candidate.host));
-            }
-        }
-        Stage { until: edges.into_iter().filter(|edge| *edge > at).min(), ..stage }
+        ranked
     }
 }
 
@@ -296,13 +360,15 @@ impl FutureVoter {
 
 /// When a host that was shut down manually can be a voter again.
 fn away_until(ctx: &PlanContext<'_>, host: &HostName) -> Option<Timestamp> {
-    let returns = votes_of(ctx, host) > 0 && ctx.ledger.host(host).mark.is_none();
-    ctx.shut_down_manually(host).filter(|_| returns)?;
+    let may_vote = votes_of(ctx, host) > 0 && ctx.ledger.host(host).mark.is_none();
+    if !may_vote || ctx.shut_down_manually(host).is_none() {
+        return None;
+    }
     paused(ctx, host)?.until
 }
 
 /// A candidate at the beginning of a stage.
-struct HostThen<'a> {
+struct CandidateState<'a> {
     policy: &'a Policy,
     host: &'a HostName,
     outlook: &'a HostOutlook,
@@ -312,7 +378,7 @@ struct HostThen<'a> {
     was_voter: bool,
 }
 
-impl HostThen<'_> {
+impl CandidateState<'_> {
     fn is_paused(&self) -> bool {
         self.outlook.is_paused_at(self.at, self.ending)
     }
@@ -323,7 +389,7 @@ impl HostThen<'_> {
 
     /// The end of each of its own reasons, and how that reason counts.
     fn reasons(&self) -> Vec<(Timestamp, Trust)> {
-        let &HostThen { policy, host, outlook, at, ending, .. } = self;
+        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
         let follows_routine = !self.is_paused() && (self.was_on || self.quiet_until().is_none());
         let window = policy
             .opening(host, at, &[])
@@ -340,61 +406,88 @@ impl HostThen<'_> {
 
     /// The facts by which [`vote_cost`] will decide.
     fn describe(&self, is_usual_voter: bool) -> ReadyHost {
-        let (&HostThen { policy, host, outlook, at, .. }, reasons) = (self, self.reasons());
-        // A turn begins a little before the edge, so two hours are enough to begin one.
-        let turn_ends = at + TURN_LASTS + Duration::from_secs(self.was_voter.into());
-        let stays = reasons.iter().map(|(end, trust)| match *trust {
-            Trust::From(from) if from <= at && turn_ends <= *end => ExpectedStay::TwoHoursOrMore,
-            Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
-            Trust::PowerButton => ExpectedStay::PowerButton,
-            Trust::Ignored => ExpectedStay::NoReason,
-        });
+        let reasons = self.reasons();
+        let stays = reasons.iter().map(|(end, trust)| self.expected_stay(*end, *trust));
         let stay = stays.max().unwrap_or_default();
         let is_distrusted = reasons.iter().any(|(_, trust)| {
-            *trust == Trust::PowerButton || matches!(*trust, Trust::From(from) if at < from)
+            *trust == Trust::PowerButton || matches!(*trust, Trust::From(from) if self.at < from)
         });
-        let is_stuck = outlook.obstacle.is_some() && (self.was_on || !reasons.is_empty());
-        let window = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
-        let own = outlook.stays.iter().filter(|stay| stay.trust != Trust::Ignored);
-        let mut openings = own.map(|stay| stay.from).chain(window);
-        let instruction = if outlook.set_aside.is_some() {
+        let is_stuck = self.outlook.obstacle.is_some() && (self.was_on || !reasons.is_empty());
+        let instruction = if self.outlook.set_aside.is_some() {
             Some(Instruction::LeaveAlone)
+        } else if self.is_paused() && !stay.has_own_reason() {
+            Some(Instruction::GoOff)
         } else {
-            (self.is_paused() && !stay.has_own_reason()).then_some(Instruction::GoOff)
+            None
         };
         ReadyHost {
             role: if self.was_voter { Role::Voter } else { Role::Bystander },
             is_usual_voter,
             stay: if is_stuck && !is_distrusted { ExpectedStay::Indefinitely } else { stay },
             instruction,
-            window_opens_soon: !self.is_paused()
-                && openings.any(|opens| {
-                    at < opens
-                        && opens < at + TURN_LASTS
-                        && !outlook.is_paused_at(opens, self.ending)
-                }),
+            window_opens_soon: self.window_opens_soon(),
         }
     }
 
-    /// `None` if it is off, and is not woken for its vote.
-    fn rank(&self, host: &ReadyHost, cost: u64, turns_allowed: bool) -> Option<Rank> {
-        let is_on = self.was_voter || host.stay.has_own_reason();
-        let is_quiet = || !self.was_on && self.quiet_until().is_some();
-        Some(match vote_cost(host, turns_allowed) {
-            _ if is_on && host.instruction == Some(Instruction::GoOff) => Rank::SentOff,
-            VoteCost::Free => {
-                Rank::Free(Precedence::of(self.was_voter, host.is_usual_voter, host.stay.is_long()))
+    /// How a reason that lasts until `end` counts for the vote.
+    fn expected_stay(&self, end: Timestamp, trust: Trust) -> ExpectedStay {
+        // A turn begins a little before the edge, so exactly two hours are enough to begin one. A
+        // host that has the vote already needs more.
+        let margin = if self.was_voter { Duration::from_secs(1) } else { Duration::ZERO };
+        let turn_ends = self.at + TURN_LASTS + margin;
+        match trust {
+            Trust::From(from) if from <= self.at && turn_ends <= end => {
+                ExpectedStay::TwoHoursOrMore
             }
-            _ if host.instruction == Some(Instruction::LeaveAlone) => Rank::Unsuitable,
-            _ if !is_on && (self.is_paused() || is_quiet()) => return None,
-            VoteCost::KeepsItOn => Rank::Costs(weighted(cost, host.role == Role::Voter)),
-            VoteCost::Unsuitable => Rank::Unsuitable,
+            Trust::From(_) | Trust::KeepsVote => ExpectedStay::BeyondHandover,
+            Trust::PowerButton => ExpectedStay::PowerButton,
+            Trust::Ignored => ExpectedStay::NoReason,
+        }
+    }
+
+    /// Whether a window or a lease of its own begins within two hours, outside of any pause.
+    fn window_opens_soon(&self) -> bool {
+        if self.is_paused() {
+            return false;
+        }
+        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
+        let window = policy.next_opening(host, at, &[]).map(|(_, window)| window.opens);
+        let own_stays = outlook.stays.iter().filter(|stay| stay.trust != Trust::Ignored);
+        let mut openings = own_stays.map(|stay| stay.from).chain(window);
+        openings.any(|opens| {
+            at < opens && opens < at + TURN_LASTS && !outlook.is_paused_at(opens, ending)
         })
     }
 
-    /// The times at which its part may change next, among others.
+    /// `None` if it is off, and is not woken for its vote.
+    fn priority(&self, host: &ReadyHost, cost: u64, turns_allowed: bool) -> Option<VoterPriority> {
+        let is_on = self.was_voter || host.stay.has_own_reason();
+        if is_on && host.instruction == Some(Instruction::GoOff) {
+            return Some(VoterPriority::SentOff);
+        }
+        let vote_cost = vote_cost(host, turns_allowed);
+        if vote_cost == VoteCost::Free {
+            let precedence =
+                Precedence::of(self.was_voter, host.is_usual_voter, host.stay.is_long());
+            return Some(VoterPriority::Free(precedence));
+        }
+        if host.instruction == Some(Instruction::LeaveAlone) {
+            return Some(VoterPriority::Unsuitable);
+        }
+        let is_quiet = || !self.was_on && self.quiet_until().is_some();
+        if !is_on && (self.is_paused() || is_quiet()) {
+            return None;
+        }
+        Some(if vote_cost == VoteCost::KeepsItOn {
+            VoterPriority::Costs(weighted(cost, host.role == Role::Voter))
+        } else {
+            VoterPriority::Unsuitable
+        })
+    }
+
+    /// The times at which its priority may change. Some of them may be in the past.
     fn edges(&self) -> Vec<Timestamp> {
-        let &HostThen { policy, host, outlook, at, ending, .. } = self;
+        let &CandidateState { policy, host, outlook, at, ending, .. } = self;
         let mut edges = Vec::from_iter(outlook.stays.iter().map(|stay| stay.from));
         edges.extend(policy.next_opening(host, at, &[]).map(|(_, window)| window.opens));
         edges.extend(outlook.pauses_if(ending).flat_map(|pause| [pause.start, pause.end]));
@@ -406,7 +499,7 @@ impl HostThen<'_> {
                 edges.push(trusted);
             }
         }
-        // Nothing follows on what lasts for ever.
+        // A reason without an end is stored as ending at `Timestamp::MAX`, which is no edge.
         edges.retain(|edge| *edge < Timestamp::MAX - TURN_LASTS);
         edges
     }

@@ -27,7 +27,7 @@ pub struct VoterChoice<'a> {
     pub next_voters: Hosts<'a>,
 }
 
-/// The choice in which only hosts give up the vote that could go off without it.
+/// The cheapest choice of voters. A host gives up its vote only if it could then go off.
 pub fn best_choice<'a>(ctx: &PlanContext<'a>, candidates: &Candidates<'a>) -> VoterChoice<'a> {
     let mut free = candidates.free.clone();
     // A handover that has begun is finished.
@@ -79,7 +79,7 @@ pub enum Precedence {
 }
 
 impl Precedence {
-    /// `is_usual`: it is a usual voter, and on anyway.
+    /// `is_usual` says that the host is a usual voter, and is on anyway.
     pub fn of(is_voter: bool, is_usual: bool, stays_long: bool) -> Precedence {
         match (is_voter, is_usual) {
             (true, true) if stays_long => Precedence::UsualVoterThatStays,
@@ -115,7 +115,7 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
 
     fn choose(&self) -> VoterChoice<'a> {
         // Until their configurations have been read, it is not known which hosts guests keep on.
-        let is_unread = |guest| !self.ctx.seen.answers.contains_key(&Question::Guest(guest));
+        let is_unread = |vmid| !self.ctx.seen.answers.contains_key(&Question::Guest(vmid));
         if possible_disk_users(self.ctx).into_iter().any(is_unread) {
             return self.unchanged();
         }
@@ -130,8 +130,8 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         choice
     }
 
-    /// The present voters stay on, unless they only stood in, fewer of them are enough, or others
-    /// save a tenth.
+    /// The ready hosts to keep on. These are the present voters, unless they only stood in, fewer
+    /// of them are enough, or other hosts cost a tenth less.
     fn best_of_ready_hosts(&self) -> Hosts<'a> {
         let regular = &self.candidates.voters - &self.candidates.stand_ins;
         let present = self.cheapest_set(Among::Ready, &(&regular - self.free));
@@ -255,9 +255,10 @@ impl<'s, 'a> VoteSearch<'s, 'a> {
         on.sort_by_key(|host| self.precedence(host));
         let mut voters = Hosts::new();
         for host in on {
-            if !have_enough_votes(self.ctx, &voters) {
-                voters.insert(host);
+            if have_enough_votes(self.ctx, &voters) {
+                break;
             }
+            voters.insert(host);
         }
         voters
     }
