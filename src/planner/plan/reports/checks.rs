@@ -36,9 +36,11 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     if ctx.policy.quorum().evidence != EvidencePolicy::Runtime {
         return None;
     }
-    let reported =
+    let standing =
         ctx.ledger.blocked.iter().find(|(key, _)| key.code == BlockCode::VotesInDisorder);
-    if let Some(host) = ctx.seen.seen_from.as_ref().filter(|_| reported.is_some()) {
+    if standing.is_some()
+        && let Some(host) = &ctx.seen.seen_from
+    {
         ctx.ask_every(Question::Evidence(host.clone()), DISORDER_AGAIN);
     }
     let reports = ctx.seen.hosts.keys().filter_map(|host| {
@@ -48,40 +50,48 @@ pub(in crate::plan) fn votes_in_disorder(ctx: &PlanContext<'_>) -> Option<Blocke
     });
     let Some((_, host, evidence)) = reports.clone().max_by_key(|(asked, ..)| *asked) else {
         // Only a report that can be read shows that the votes are in order again.
-        let sentence = reported?.1.sentence.clone();
+        let (_, record) = standing?;
+        let sentence = record.sentence.clone();
         return Some(Blocked { sentence, ..blocked!("votes_in_disorder", why = "") });
     };
     let newest = disorder_in(ctx, host, evidence)?;
-    // Each member words the same fault with its own name, which is no news.
-    let mut all = reports.filter_map(|(_, host, evidence)| disorder_in(ctx, host, evidence));
-    reported
-        .and_then(|(_, known)| all.find(|found| found.sentence == known.sentence))
-        .or(Some(newest))
+    let Some((_, record)) = standing else { return Some(newest) };
+    let wordings = reports.filter_map(|(_, host, evidence)| disorder_in(ctx, host, evidence));
+    Some(worded_as_before(&record.sentence, wordings).unwrap_or(newest))
+}
+
+/// The wording of a fault that the owner has been told, if a member still reports it. Each member
+/// words the same fault with its own name, and another wording would be sent as news. The journal
+/// keeps only the sentence of a block, so it is recognised by that.
+fn worded_as_before(told: &str, mut wordings: impl Iterator<Item = Blocked>) -> Option<Blocked> {
+    wordings.find(|wording| wording.sentence == told)
 }
 
 fn disorder_in(ctx: &PlanContext<'_>, host: &HostName, evidence: &Evidence) -> Option<Blocked> {
     let node = |host: &HostName| {
         ctx.seen.hosts.get(host).map_or_else(|| host.to_string(), |seen| seen.node.clone())
     };
-    let mut found = recognise(&BTreeMap::from([(host.clone(), evidence)]), &node).into_iter();
+    let mut faults = recognise(&BTreeMap::from([(host.clone(), evidence)]), &node).into_iter();
     let why =
-        found.find(|fault| matches!(fault.about(), OpenQuestion::File | OpenQuestion::Return))?;
+        faults.find(|fault| matches!(fault.about(), OpenQuestion::File | OpenQuestion::Return))?;
     Some(blocked!("votes_in_disorder", why).remedy(why.remedy()))
 }
 
-/// Policies that wait for backups that no job makes, each with its name as the part.
+/// Policies that wait for backups that no job makes. The `part` of a block is the policy's name.
 pub fn policies_without_job(policy: &Policy, seen: &Observation) -> Vec<Blocked> {
     let Some(Answer::BackupJobs(jobs)) = seen.last_answer(&Question::BackupJobs) else {
         return Vec::new();
     };
     let enabled = jobs.iter().filter(|job| job.enabled);
     let storages: BTreeSet<&str> = enabled.filter_map(|job| job.storage.as_deref()).collect();
-    let waiting = policy
-        .rules()
-        .iter()
-        .filter_map(|rule| Some((&rule.name, &rule.for_backups.as_ref()?.storage)));
     let mut found = Vec::new();
-    for (policy, storage) in waiting.filter(|(_, storage)| !storages.contains(storage.as_str())) {
+    for rule in policy.rules() {
+        let Some(backups) = &rule.for_backups else { continue };
+        let storage = &backups.storage;
+        if storages.contains(storage.as_str()) {
+            continue;
+        }
+        let policy = &rule.name;
         let finding = if storages.is_empty() {
             blocked!("no_backup_job/none", storage, policy)
         } else {
@@ -98,14 +108,17 @@ pub fn mismatched_needs(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         return Vec::new();
     }
     let orders = startup_changes(&ctx.dependencies, ctx.seen).into_iter().map(|change| {
-        let (guest, host, command) = (change.guest, change.host, change.command);
+        let guest = change.guest;
+        let host = change.host;
+        let command = change.command;
         blocked!("needs_mismatch/startup", guest, host, command)
     });
     ctx.guests().flat_map(|server| mismatched_storages(ctx, server)).chain(orders).collect()
 }
 
 fn mismatched_storages(ctx: &PlanContext<'_>, server: Guest<'_>) -> Vec<Blocked> {
-    let (guest, host) = (server.vmid, &server.host);
+    let guest = server.vmid;
+    let host = &server.host;
     let may_be_stopped = server.has_schedule()
         || (!ctx.is_always_on(host) && server.rule.is_some_and(|rule| rule.otherwise.interrupts()));
     let mut found = Vec::new();
@@ -142,11 +155,13 @@ pub fn undeclared_storages(
         for (storage, config) in configured_at(seen, host, further) {
             let has_other_users = !config.disabled
                 && config.hosts.as_ref().is_none_or(|users| users.iter().any(|user| user != host));
-            let mut served = settings.serves.iter();
             let is_for_backups = config.kind == "pbs";
-            let is_declared = (is_for_backups && policy.is_on_for_backups(host, storage))
-                || served
-                    .any(|item| matches!(item, Serves::Storage { name, .. } if name == storage));
+            let is_served = settings
+                .serves
+                .iter()
+                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage));
+            let is_declared =
+                is_served || (is_for_backups && policy.is_on_for_backups(host, storage));
             if has_other_users && !is_declared {
                 let users = if is_for_backups { "backups" } else { "guests" };
                 found.push(blocked!("storage_undeclared", host, storage, users).part(storage));
@@ -158,7 +173,8 @@ pub fn undeclared_storages(
 
 /// A door that can wake nothing, because its guest or host is unknown or never runs.
 pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -> Option<Blocked> {
-    let (seen, ledger) = (facts.seen, facts.ledger);
+    let seen = facts.seen;
+    let ledger = facts.ledger;
     // Nothing is known of a standalone host that was never seen on.
     let are_listed = seen.is_complete() && !(seen.standalone_is_off() && seen.guests.is_empty());
     match target {
@@ -181,10 +197,11 @@ pub fn door_without_target(facts: &Facts<'_>, door: &str, target: &DoorTarget) -
             // PVE shows no names for the guests of a host that is off.
             let all_are_known =
                 are_listed && names.clone().all(|(guest, known)| known.is_some() || guest.template);
-            let bearers = Vec::from_iter(names.filter(|(_, known)| *known == Some(name.as_str())));
-            if bearers.is_empty() {
+            let namesakes =
+                Vec::from_iter(names.filter(|(_, known)| *known == Some(name.as_str())));
+            if namesakes.is_empty() {
                 all_are_known.then(|| blocked!("door_without_target", door, name))
-            } else if bearers.iter().all(|(guest, _)| guest.template) {
+            } else if namesakes.iter().all(|(guest, _)| guest.template) {
                 Some(blocked!("door_without_target/template", door, name))
             } else {
                 Some(blocked!("door_without_target/ambiguous", door, name))
@@ -198,9 +215,13 @@ pub fn is_judged_by_load(guest: Guest<'_>) -> bool {
     use_settings(guest).is_some_and(|settings| settings.when.is_none())
 }
 
-/// Such a guest, if its last known configuration has only passed-through network cards.
+/// The finding for a guest that is judged by its load, although its last known configuration has
+/// only passed-through network cards, whose traffic PVE does not count.
 pub fn uncounted_traffic(seen: &Observation, guest: Guest<'_>) -> Option<Blocked> {
-    let config = is_judged_by_load(guest).then(|| seen.guest_facts(guest.vmid))??;
+    if !is_judged_by_load(guest) {
+        return None;
+    }
+    let config = seen.guest_facts(guest.vmid)?;
     let is_uncounted = config.macs.is_empty() && !config.cards.is_empty();
     is_uncounted.then(|| blocked!("traffic_uncounted", guest = guest.vmid))
 }

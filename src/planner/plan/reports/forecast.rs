@@ -15,12 +15,12 @@ use crate::plan::constraints::rules::fallback_hosts;
 use crate::plan::context::{Freshness, PlanContext};
 use crate::plan::placement::evacuation::{Departure, intrinsic_obstacle, may_stop, otherwise};
 use crate::plan::placement::staying::lasting_need;
-use crate::reasons::{Blocker, Guest};
+use crate::reasons::{Blocker, Guest, PlanResult};
 
 /// This long before a window opens or closes, the facts of its guests are read …
-const BEFORE_AN_EDGE: Duration = Duration::from_secs(1800);
+const READ_BEFORE_EDGE: Duration = Duration::from_secs(1800);
 /// … unless they are younger than this.
-const YOUNG: Duration = Duration::from_secs(5400);
+const MAX_ANSWER_AGE: Duration = Duration::from_secs(5400);
 
 /// A guest that will not migrate, and what happens to it.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,36 +42,72 @@ impl Forecast {
     }
 }
 
+/// What happens to a guest that will not migrate.
+#[derive(Clone, Copy)]
+enum Fate {
+    /// Its host never sleeps, so it only misses a better host.
+    StaysInPlace,
+    Hibernated,
+    ShutDown,
+    Unknown,
+    /// Its rule lets it shut down, but the HA manager would start it again.
+    KeptRunningByHa,
+    KeepsHostOn,
+}
+
+impl Fate {
+    fn on_sleeping_host(guest: Guest<'_>, departure: &PlanResult<Departure>) -> Fate {
+        match departure {
+            Ok(Departure::Hibernate(_)) => Fate::Hibernated,
+            Ok(_) => Fate::ShutDown,
+            Err(Blocker::AwaitingData | Blocker::Temporary(_)) => Fate::Unknown,
+            Err(_) if guest.ha.is_some() && guest.may_be_shut_down() => Fate::KeptRunningByHa,
+            Err(_) => Fate::KeepsHostOn,
+        }
+    }
+
+    fn stops(self) -> bool {
+        match self {
+            Fate::Hibernated | Fate::ShutDown | Fate::Unknown => true,
+            Fate::StaysInPlace | Fate::KeptRunningByHa | Fate::KeepsHostOn => false,
+        }
+    }
+
+    fn sentence(self, host: &HostName) -> String {
+        match self {
+            Fate::StaysInPlace => format!("it stays on {host}"),
+            Fate::Hibernated => "it will be hibernated, not migrated".to_owned(),
+            Fate::ShutDown => "it will be shut down, not migrated".to_owned(),
+            Fate::Unknown => "what happens to it is not known yet".to_owned(),
+            Fate::KeptRunningByHa => {
+                format!("it keeps {host} on while it runs, because the HA manager would restart it")
+            }
+            Fate::KeepsHostOn => format!("it keeps {host} on while it runs"),
+        }
+    }
+}
+
 /// The forecast for a guest that has a reason to migrate some day and cannot.
 pub fn for_guest(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Forecast> {
     if !may_have_to_move(ctx.policy, guest) {
         return None;
     }
-    let (host, sleeps) = (guest.host.clone(), sleeps(ctx.policy, &guest.host));
-    let (why, fate, need) = ctx.with_freshness(Freshness::CachedOnly, || {
+    let host = guest.host.clone();
+    let host_sleeps = sleeps(ctx.policy, &host);
+    let (why, departure, need) = ctx.with_freshness(Freshness::CachedOnly, || {
         Some((
-            intrinsic_obstacle(ctx, guest, targets(ctx, guest, sleeps))?,
+            intrinsic_obstacle(ctx, guest, targets(ctx, guest, host_sleeps))?,
             otherwise(ctx, guest),
             lasting_need(ctx, guest, &|_| false),
         ))
     })?;
-    let restarted = guest.ha.is_some() && guest.may_be_shut_down();
-    let (then, stops) = match fate {
-        _ if !sleeps => (format!("it stays on {host}"), false),
-        Ok(Departure::Hibernate(_)) => ("it will be hibernated, not migrated".to_owned(), true),
-        Ok(_) => ("it will be shut down, not migrated".to_owned(), true),
-        Err(Blocker::AwaitingData | Blocker::Temporary(_)) => {
-            ("what happens to it is not known yet".to_owned(), true)
-        }
-        Err(_) if restarted => (
-            format!("it keeps {host} on while it runs, because the HA manager would restart it"),
-            false,
-        ),
-        Err(_) => (format!("it keeps {host} on while it runs"), false),
+    let fate =
+        if host_sleeps { Fate::on_sleeping_host(guest, &departure) } else { Fate::StaysInPlace };
+    let stops = fate.stops();
+    let then = match need {
+        Some(need) if stops => format!("it keeps {host} on while it {}", need.sentence),
+        Some(_) | None => fate.sentence(&host),
     };
-    let need = need.filter(|_| stops);
-    let then =
-        need.map_or(then, |need| format!("it keeps {host} on while it {why}", why = need.sentence));
     Some(Forecast { guest: guest.vmid, kind: guest.kind, host, why, then, stops })
 }
 
@@ -84,76 +120,81 @@ pub fn outlasts_lease(ctx: &PlanContext<'_>, guest: Guest<'_>, host: &HostName) 
     {
         return None;
     }
-    let (vmid, has_to_move) = (guest.vmid, guest.host != *host);
-    let obstacle =
-        intrinsic_obstacle(ctx, guest, targets(ctx, guest, true)).filter(|_| !has_to_move);
+    let vmid = guest.vmid;
+    let obstacle = intrinsic_obstacle(ctx, guest, targets(ctx, guest, true));
     let remedy = "With `otherwise: shutdown` in its rule, spot shuts it down for you";
     let is_known_to_migrate = guest.status == RunState::Running && guest.facts(ctx.seen).is_some();
     match obstacle {
-        Some(why) => Some(format!(
+        Some(why) if guest.host == *host => Some(format!(
             "guest {vmid} then keeps {host} on until you stop it, because it {why}. {remedy}"
         )),
-        None if is_known_to_migrate => None,
-        None => Some(format!(
+        Some(_) | None if is_known_to_migrate => None,
+        Some(_) | None => Some(format!(
             "guest {vmid} then keeps {host} on until you stop it, unless it can migrate to another host. {remedy}"
         )),
     }
 }
 
-/// The hosts it may have to migrate to: any refuge if its own host sleeps, else only better ones.
+/// The hosts it may have to migrate to: all that its rule allows if its own host sleeps, else only
+/// those that it prefers to its own.
 fn targets<'a>(
     ctx: &PlanContext<'a>,
     guest: Guest<'a>,
-    sleeps: bool,
+    host_sleeps: bool,
 ) -> impl Iterator<Item = &'a HostName> {
     let preferred = guest.rule.map_or(&[][..], |rule| &rule.prefer);
     let better = preferred.iter().take_while(|host| **host != guest.host).count();
-    let hosts = fallback_hosts(ctx, guest).zip(0..);
-    hosts.filter(move |(_, at)| sleeps || *at < better).map(|((host, _), _)| host)
+    let count = if host_sleeps { usize::MAX } else { better };
+    fallback_hosts(ctx, guest).take(count).map(|(host, _)| host)
 }
 
 /// Every guest that will not migrate. Missing facts are asked for.
 pub(crate) fn look_ahead(ctx: &PlanContext<'_>) -> Vec<Forecast> {
-    let mut forecasts = Vec::new();
-    // Without quorum no guest migrates, and PVE does not list possible targets.
-    let quorum = ctx.seen.quorate != Some(false);
-    let young = |one: &StampedAnswer| ctx.seen.turn_began.since(one.asked) < YOUNG;
-    let manager = ctx.seen.answers.get(&Question::HaStatus);
     let hosts = ctx.policy.hosts().keys();
-    let near: BTreeSet<&HostName> = hosts.filter(|host| edge_is_near(ctx, host)).collect();
+    let hosts_near_edge: BTreeSet<&HostName> =
+        hosts.filter(|host| edge_is_near(ctx, host)).collect();
+    let mut forecasts = Vec::new();
     for guest in ctx.guests() {
-        let up = ctx.seen.is_member(&guest.host);
-        if guest.status == RunState::Stopped || !up || !may_have_to_move(ctx.policy, guest) {
-            continue;
+        let may_run = guest.status != RunState::Stopped && ctx.seen.is_member(&guest.host);
+        if may_run && may_have_to_move(ctx.policy, guest) {
+            ask_about(ctx, guest, &hosts_near_edge);
+            forecasts.extend(for_guest(ctx, guest));
         }
-        let known = guest.facts(ctx.seen);
-        // PVE reports nothing about a locked guest.
-        let matters = quorum
-            && guest.lock.is_none()
-            && (may_sleep(ctx, &guest.host) || prefers_another_host(guest));
-        let first = guest.rule.and_then(|rule| rule.prefer.first());
-        let near = matters
-            && (near.contains(&guest.host) || first.is_some_and(|first| near.contains(first)));
-        // The agenda must know from the start whether such a guest will keep its host on.
-        let may_keep_on =
-            matters && sleeps(ctx.policy, &guest.host) && !guest.may_sleep_with_host();
-        if may_keep_on && !ctx.seen.answers.contains_key(&Question::Guest(guest.vmid)) {
-            ctx.ask_facts(guest.vmid);
-        } else if near {
-            let answered =
-                |one: &&StampedAnswer| young(one) && (known.is_some() || one.answer.is_err());
-            let stamped = ctx.seen.answers.get(&Question::Guest(guest.vmid));
-            if stamped.filter(answered).is_none() {
-                ctx.ask_facts(guest.vmid);
-            }
-        }
-        let due = (matters && manager.is_none()) || (near && !manager.is_some_and(young));
-        if guest.ha.is_some() && due {
-            ctx.ask(Question::HaStatus);
-        }
-        forecasts.extend(for_guest(ctx, guest));
     }
     forecasts
+}
+
+/// Asks for the configuration of a guest and the state of the HA manager, if its forecast needs
+/// them.
+fn ask_about(ctx: &PlanContext<'_>, guest: Guest<'_>, hosts_near_edge: &BTreeSet<&HostName>) {
+    // Without quorum no guest migrates, and PVE does not list possible targets. About a locked
+    // guest it reports nothing.
+    if ctx.seen.quorate == Some(false) || guest.lock.is_some() {
+        return;
+    }
+    if !may_sleep(ctx, &guest.host) && !prefers_another_host(guest) {
+        return;
+    }
+    let is_recent =
+        |stamped: &StampedAnswer| ctx.seen.turn_began.since(stamped.asked) < MAX_ANSWER_AGE;
+    let first_choice = guest.rule.and_then(|rule| rule.prefer.first());
+    let is_near_edge = hosts_near_edge.contains(&guest.host)
+        || first_choice.is_some_and(|host| hosts_near_edge.contains(host));
+    let needs_facts = match ctx.seen.answers.get(&Question::Guest(guest.vmid)) {
+        Some(stamped) => {
+            let is_about_this_host = guest.facts(ctx.seen).is_some() || stamped.answer.is_err();
+            is_near_edge && !(is_recent(stamped) && is_about_this_host)
+        }
+        // The agenda must know from the start whether a guest will keep its host on.
+        None => is_near_edge || (sleeps(ctx.policy, &guest.host) && !guest.may_sleep_with_host()),
+    };
+    if needs_facts {
+        ctx.ask_facts(guest.vmid);
+    }
+    let ha_status = ctx.seen.answers.get(&Question::HaStatus);
+    if guest.ha.is_some() && ha_status.is_none_or(|stamped| is_near_edge && !is_recent(stamped)) {
+        ctx.ask(Question::HaStatus);
+    }
 }
 
 fn may_sleep(ctx: &PlanContext<'_>, host: &HostName) -> bool {
@@ -177,8 +218,8 @@ fn prefers_another_host(guest: Guest<'_>) -> bool {
 
 /// Whether a window opens or closes soon, or a lease ends.
 fn edge_is_near(ctx: &PlanContext<'_>, host: &HostName) -> bool {
-    let near = |at: jiff::Timestamp| at > ctx.now && at <= ctx.now + BEFORE_AN_EDGE;
-    let opens = ctx.next_opening(host).map(|one| one.opening.opens);
+    let near = |at: jiff::Timestamp| at > ctx.now && at <= ctx.now + READ_BEFORE_EDGE;
+    let opens = ctx.next_opening(host).map(|window| window.opening.opens);
     let ends = ctx.desired_state(host).and_then(|desired| desired.until());
     [opens, ends].into_iter().flatten().any(near)
 }

@@ -41,10 +41,12 @@ pub fn guests_in_use(ctx: &PlanContext<'_>) -> BTreeMap<Vmid, GuestUse> {
         };
         let limits = ctx.use_limits.get(&guest.vmid).copied().into_iter();
         let limit = limits.chain(limit_after_lease(ctx, guest)).min();
-        over_at.into_iter().chain(limit).for_each(|at| _ = ctx.replan_if_future(at));
+        for at in [over_at, limit].into_iter().flatten() {
+            ctx.replan_if_future(at);
+        }
         let thresholds = thresholds(ctx, guest);
-        let cpu_percent = thresholds.and_then(|it| it.cpu_percent);
-        let bytes_per_second = thresholds.and_then(|it| it.bytes_per_second);
+        let cpu_percent = thresholds.and_then(|thresholds| thresholds.cpu_percent);
+        let bytes_per_second = thresholds.and_then(|thresholds| thresholds.bytes_per_second);
         let sent_bytes_per_second = sending_threshold(ctx, guest);
         in_use.insert(
             guest.vmid,

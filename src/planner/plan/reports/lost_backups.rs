@@ -25,12 +25,15 @@ const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// The entries for the jobs of which more is known than the ledger has.
 pub fn judge(ctx: &PlanContext<'_>) -> Vec<Entry> {
-    let changed = last_runs(ctx).filter_map(|run| {
+    let mut entries = Vec::new();
+    for run in last_runs(ctx) {
         let known = ctx.ledger.backups.results.get(&run.job.id);
-        let result = Box::new(run.result(known));
-        (known != Some(&*result)).then(|| Entry::BackupJudged { job: run.job.id.clone(), result })
-    });
-    changed.collect()
+        let result = run.result(known);
+        if known != Some(&result) {
+            entries.push(Entry::BackupJudged { job: run.job.id.clone(), result: Box::new(result) });
+        }
+    }
+    entries
 }
 
 /// The problem of each job. While a host that it needed is still off, that host shows it too.
@@ -56,6 +59,7 @@ fn missing_host(loss: &Loss) -> Option<&HostName> {
     }
 }
 
+/// The run of a job that was `due` at that time.
 #[derive(Clone, Copy)]
 struct Run<'a> {
     ctx: &'a PlanContext<'a>,
@@ -79,10 +83,11 @@ impl<'a> Run<'a> {
         for (host, result) in &mut hosts {
             match result {
                 HostResult::Pending => {
-                    *result = self
-                        .result_on(host)
-                        .filter(|result| self.is_final(result))
-                        .unwrap_or(HostResult::Pending)
+                    if let Some(found) = self.result_on(host)
+                        && self.is_final(&found)
+                    {
+                        *result = found;
+                    }
                 }
                 HostResult::Lost(_) | HostResult::Excused if self.was_repeated_on(host) => {
                     *result = HostResult::Succeeded
@@ -95,22 +100,27 @@ impl<'a> Run<'a> {
             HostResult::Pending | HostResult::Succeeded | HostResult::Excused => None,
         });
         let earlier = known.and_then(|known| known.problem.clone());
-        // With `repeat-missed`, another host may stay pending for weeks.
-        let earlier = earlier.filter(|loss| {
-            let mut pending = hosts.iter().filter(|(_, result)| **result == HostResult::Pending);
-            let is_left_out = match hosts.get(&loss.host) {
-                Some(HostResult::Lost(LossKind::Skipped)) => loss.kind != LossKind::Skipped,
-                result => result == Some(&HostResult::Excused),
-            };
-            is_left_out || pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
-        });
-        let problem =
-            earlier.into_iter().chain(losses).min_by(|one, other| one.kind.cmp(&other.kind));
-        JobResult { due, hosts, problem }
+        let earlier = earlier.filter(|loss| self.still_stands(loss, &hosts));
+        let gravest =
+            earlier.into_iter().chain(losses).min_by(|left, right| left.kind.cmp(&right.kind));
+        JobResult { due, hosts, problem: gravest }
     }
 
-    /// A loss waits until all hosts have begun, so that one warning names the gravest. That of a
-    /// host which the owner keeps off follows its forecast without a gap.
+    /// Whether a `loss` that is already known remains a problem: this run has left its host out, or
+    /// is not over. `hosts` are the results of this run so far.
+    fn still_stands(self, loss: &Loss, hosts: &BTreeMap<HostName, HostResult>) -> bool {
+        let is_left_out = match hosts.get(&loss.host) {
+            Some(HostResult::Lost(LossKind::Skipped)) => loss.kind != LossKind::Skipped,
+            result => result == Some(&HostResult::Excused),
+        };
+        let mut pending = hosts.iter().filter(|(_, result)| **result == HostResult::Pending);
+        // With `repeat-missed`, another host may stay pending for weeks, so it is not waited for.
+        is_left_out || pending.any(|(host, _)| *host == loss.host || !self.job.repeats)
+    }
+
+    /// Whether a result may be recorded now. A loss waits until all hosts have begun, so that one
+    /// warning names the gravest. If the owner keeps the host off, it waits only until the warning
+    /// that foretold it ends, so that there is no gap between the two.
     fn is_final(self, result: &HostResult) -> bool {
         let after = match result {
             HostResult::Succeeded => return true,
@@ -128,7 +138,10 @@ impl<'a> Run<'a> {
         let hosts = self.ctx.seen.hosts.keys().filter(|host| self.covers(host));
         let is_watched =
             hosts.clone().any(|host| may_sleep(self.ctx, host)) || !self.servers().is_empty();
-        hosts.filter(|_| is_watched).map(|host| (host.clone(), HostResult::Pending)).collect()
+        if !is_watched {
+            return BTreeMap::new();
+        }
+        hosts.map(|host| (host.clone(), HostResult::Pending)).collect()
     }
 
     fn covers(self, host: &HostName) -> bool {
@@ -156,34 +169,48 @@ impl<'a> Run<'a> {
 
     /// `None` while the task on `host` runs, may still begin, or cannot be looked up.
     fn result_on(self, host: &HostName) -> Option<HostResult> {
-        let Run { ctx, job, due } = self;
-        let record = ctx.ledger.host(host);
-        let mut task = self.task_on(host, &ctx.seen.tasks);
-        if task.is_none() && record.member {
+        let is_member = self.ctx.ledger.host(host).member;
+        let mut task = self.task_on(host, &self.ctx.seen.tasks);
+        if task.is_none() && is_member {
             task = self.task_on(host, self.all_tasks_of(host)?);
         }
         if task.and_then(ObservedTask::succeeded) == Some(true) {
             return Some(HostResult::Succeeded);
         }
         if let Some(status) = task.and_then(|task| task.exit_status.clone()) {
-            let servers = self.servers();
-            let down = servers.iter().filter(|server| match server.guest {
-                Some(guest) => ctx.ledger.guest(guest).runs().is_none(),
-                None => !ctx.seen.is_member(&server.host),
-            });
-            let explained = down.clone().find_map(|server| self.without(&server.host));
-            let server = down.chain(&servers).next().cloned();
-            return explained.or(Some(HostResult::Lost(LossKind::Failed { status, server })));
+            return Some(self.result_of_failure(status));
         }
-        if record.member {
+        if is_member {
             return task.is_none().then_some(HostResult::Lost(LossKind::Unfinished));
         }
+        self.result_while_off(host, task.is_some())
+    }
+
+    /// The result of a task that has failed with this `status`. A storage server that is down may
+    /// explain it.
+    fn result_of_failure(self, status: String) -> HostResult {
+        let servers = self.servers();
+        let down = servers.iter().filter(|server| match server.guest {
+            Some(guest) => self.ctx.ledger.guest(guest).runs().is_none(),
+            None => !self.ctx.seen.is_member(&server.host),
+        });
+        if let Some(explained) = down.clone().find_map(|server| self.result_without(&server.host)) {
+            return explained;
+        }
+        let server = down.chain(&servers).next().cloned();
+        HostResult::Lost(LossKind::Failed { status, server })
+    }
+
+    /// The result on a host that is off now, and has no finished task for this run.
+    fn result_while_off(self, host: &HostName, has_begun: bool) -> Option<HostResult> {
+        let Run { ctx, job, due } = self;
+        let record = ctx.ledger.host(host);
         let was_off = is_off_since(ctx, host, due);
         // If it went to sleep after a run that this service did not watch, only it knows the task.
         let is_unknown = !was_off
             && ctx.ledger.backups.watched > Some(due)
             && record.off.is_some_and(|off| !off.is_unwanted());
-        let is_open = task.is_none() && (job.repeats || is_unknown);
+        let is_open = !has_begun && (job.repeats || is_unknown);
         if is_open || ctx.replan_if_future(record.since? + ALL_BEGUN_WITHIN) {
             return None;
         }
@@ -199,11 +226,11 @@ impl<'a> Run<'a> {
             return Some(HostResult::Lost(LossKind::Skipped));
         }
         let kind = if was_off { LossKind::Asleep } else { LossKind::Unfinished };
-        self.without(host).or(Some(HostResult::Lost(kind)))
+        self.result_without(host).or(Some(HostResult::Lost(kind)))
     }
 
     /// The result if the run had to do without `host` against the policy, or by the owner's choice.
-    fn without(self, host: &HostName) -> Option<HostResult> {
+    fn result_without(self, host: &HostName) -> Option<HostResult> {
         let Run { ctx, job, due } = self;
         if is_off_since(ctx, host, due) && relies_on(ctx, host, job, due) {
             return Some(HostResult::Lost(LossKind::NeededHostOff(host.clone())));
@@ -211,17 +238,17 @@ impl<'a> Run<'a> {
         is_kept_off(ctx, host).then_some(HostResult::Excused)
     }
 
-    /// The host's own list, read after the task should have begun. That of the cluster has only the
-    /// latest tasks.
+    /// The host's own list of tasks, read after the task of this run should have begun. The list of
+    /// the cluster has only the latest tasks.
     fn all_tasks_of(self, host: &HostName) -> Option<&'a [ObservedTask]> {
         let Run { ctx, job, due } = self;
-        let delays = ctx.seen.tasks.iter().filter(|task| {
+        let tasks_in_the_way = ctx.seen.tasks.iter().filter(|task| {
             task.host == *host
                 && (task.kind == TaskKind::Backup
                     || (job.repeats && task.kind == TaskKind::StartAll))
         });
-        let ends =
-            delays.map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
+        let ends = tasks_in_the_way
+            .map(|task| if task.running() { ctx.now } else { task.ended_at.unwrap_or(due) });
         let mut begun_by = ends.fold(due, Timestamp::max) + ALL_BEGUN_WITHIN;
         if job.repeats {
             begun_by = begun_by.max(ctx.ledger.host(host).ready? + CATCH_UP_TIMEOUT);
@@ -237,6 +264,8 @@ impl<'a> Run<'a> {
         Some(tasks)
     }
 
+    /// The task of this run on `host`.
+    ///
     /// A task does not name its job. PVE starts the jobs that are due together in the order of
     /// their IDs; otherwise this run's task is the first one that is not that of a later job.
     fn task_on(self, host: &HostName, tasks: &'a [ObservedTask]) -> Option<&'a ObservedTask> {
@@ -296,7 +325,8 @@ impl<'a> Run<'a> {
         task.kind == TaskKind::Backup && task.host == *host && self.due <= task.started
     }
 
-    /// The backup of a single guest bears its number.
+    /// Whether `task` may cover all guests of this run on its host. PVE names a guest in a task
+    /// only if it backs up no other.
     fn has_all_guests(self, task: &ObservedTask) -> bool {
         task.guest.is_none_or(|only| self.guests_on(&task.host).iter().all(|guest| *guest == only))
     }
@@ -308,11 +338,11 @@ impl<'a> Run<'a> {
         let others = jobs.filter(|job| job.enabled && job.id != self.job.id);
         let mut others = others.map(|job| Run { job, ..self });
         // The task of a job for one guest bears its number, so one without it is for other guests.
-        let is_for_one =
+        let is_for_one_guest =
             matches!(&self.job.whose, BackupSelection::Only(named) if named.len() == 1);
         let is_repetition = |task: &ObservedTask| {
             let may_be_foreign =
-                || is_for_one || others.clone().any(|other| other.may_have_started(task));
+                || is_for_one_guest || others.clone().any(|other| other.may_have_started(task));
             self.has_all_guests(task) && (task.guest.is_some() || !may_be_foreign())
         };
         let mut tasks = self.ctx.seen.tasks.iter().filter(|task| self.is_followed_by(task, host));
@@ -330,11 +360,13 @@ impl<'a> Run<'a> {
     }
 }
 
-fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
-    let (job, time, on) = (&of.id, format!("{:.0}", loss.due), &loss.host);
+fn describe(ctx: &PlanContext<'_>, backup_job: &BackupJob, loss: &Loss) -> Blocked {
+    let job = &backup_job.id;
+    let time = format!("{:.0}", loss.due);
+    let on = &loss.host;
     match &loss.kind {
-        LossKind::NeededHostOff(host) => describe_absence(ctx, of, host, &time),
-        LossKind::Skipped => describe_absence(ctx, of, on, &time),
+        LossKind::NeededHostOff(host) => describe_absence(ctx, backup_job, host, &time),
+        LossKind::Skipped => describe_absence(ctx, backup_job, on, &time),
         LossKind::Failed { status, server } => match server {
             Some(StorageServer { host, guest: Some(guest) }) => {
                 blocked!("backup_lost/guest", job, on, time, status, guest = *guest).host(host)
@@ -343,7 +375,7 @@ fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
                 blocked!("backup_lost/server", job, on, time, status, host)
             }
             None => {
-                let covered = Run { ctx, job: of, due: loss.due }.guests_on(on);
+                let covered = Run { ctx, job: backup_job, due: loss.due }.guests_on(on);
                 let guests = list(covered.iter().map(|guest| format!("guest {guest}")));
                 let guests =
                     if guests.is_empty() { "no guest any more".to_owned() } else { guests };
@@ -360,11 +392,16 @@ fn describe(ctx: &PlanContext<'_>, of: &BackupJob, loss: &Loss) -> Blocked {
 }
 
 /// The loss of a run for which `host` was off.
-fn describe_absence(ctx: &PlanContext<'_>, of: &BackupJob, host: &HostName, time: &str) -> Blocked {
-    let job = &of.id;
+fn describe_absence(
+    ctx: &PlanContext<'_>,
+    backup_job: &BackupJob,
+    host: &HostName,
+    time: &str,
+) -> Blocked {
+    let job = &backup_job.id;
     // The server may still be on, but it sleeps by the time the owner repeats the run.
     let mut others = ctx.policy.hosts().keys().filter(|other| *other != host);
-    let server = others.find(|other| sleeps_with_storage(ctx, other, of));
+    let server = others.find(|other| sleeps_with_storage(ctx, other, backup_job));
     let server = server.map(|host| text!(CAUSES, "remedy/up_server", host)).unwrap_or_default();
     if ctx.ledger.host(host).frozen().is_some() {
         blocked!("backup_failed/frozen", host, job, time, server)

@@ -35,7 +35,7 @@ pub fn missed(
     jobs: &[BackupJob],
     storages: &BTreeMap<String, StorageConfig>,
 ) -> Vec<Blocked> {
-    let (policy, mut missed) = (ctx.policy, Vec::new());
+    let mut missed = Vec::new();
     for job in jobs.iter().filter(|job| job.enabled) {
         let storage = job.storage.as_deref().unwrap_or_default();
         // Owners disable a storage so that its server can sleep, and enable it in the job's hook.
@@ -49,19 +49,32 @@ pub fn missed(
         };
         missed.extend(server_outside_its_hours(ctx, job, at));
         missed.extend(needed_guest_stopped(ctx, job, at));
-        for host in policy.hosts().keys() {
-            let drained = server_drained(ctx, host, job, at);
-            // A host that waits for the next run can only miss the one after it.
-            let following = waits_for_next_run(ctx, host, job)
-                .then(|| BackupJob { next_run: job.run_after(at, policy.zone()), ..job.clone() });
-            let job = following.as_ref().unwrap_or(job);
-            missed.extend(job.next_run.and_then(|at| held_off(ctx, host, job, at)).or(drained));
-            if let Some(at) = job.next_run.filter(|_| sleeps_through(ctx, voters, host, job)) {
-                missed.extend(
-                    server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
-                );
-            }
+        for host in ctx.policy.hosts().keys() {
+            missed.extend(missed_on_host(ctx, voters, host, job, at));
         }
+    }
+    missed
+}
+
+/// What a job whose next run is `at` that time will miss because of `host`.
+fn missed_on_host(
+    ctx: &PlanContext<'_>,
+    voters: &VoteOutlook,
+    host: &HostName,
+    job: &BackupJob,
+    at: Timestamp,
+) -> Vec<Blocked> {
+    let drained = server_drained(ctx, host, job, at);
+    // A host that waits for the next run can only miss the one after it.
+    let following = waits_for_next_run(ctx, host, job)
+        .then(|| BackupJob { next_run: job.run_after(at, ctx.policy.zone()), ..job.clone() });
+    let job = following.as_ref().unwrap_or(job);
+    let Some(at) = job.next_run else { return Vec::from_iter(drained) };
+    let mut missed = Vec::from_iter(held_off(ctx, host, job, at).or(drained));
+    if sleeps_through(ctx, voters, host, job) {
+        missed.extend(
+            server_asleep(ctx, host, job, at).or_else(|| guests_asleep(ctx, host, job, at)),
+        );
     }
     missed
 }
@@ -74,12 +87,14 @@ pub(super) fn relies_on(
     job: &BackupJob,
     at: Timestamp,
 ) -> bool {
-    let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
-    if settings.is_none() || job.storage.is_none() {
+    let may_sleep = ctx.policy.host(host).is_some_and(|settings| settings.tier != Tier::Low);
+    if !may_sleep || job.storage.is_none() {
         return false;
     }
     let covered = |guest: Guest<'_>| {
-        !job.repeats && job.covers(host, guest.vmid, guest.pool.as_deref()) && stays(ctx, guest)
+        !job.repeats
+            && job.covers(host, guest.vmid, guest.pool.as_deref())
+            && sleeps_with_host(ctx, guest)
     };
     (is_on_for(ctx, host, job) || ctx.policy.opening(host, at, &[]).is_some())
         && (sleeps_with_storage(ctx, host, job) || ctx.guests_on(host).any(covered))
@@ -87,12 +102,16 @@ pub(super) fn relies_on(
 
 /// Whether `host` may sleep, and the storage of a job is gone while it does.
 pub(super) fn sleeps_with_storage(ctx: &PlanContext<'_>, host: &HostName, job: &BackupJob) -> bool {
-    let settings = ctx.policy.host(host).filter(|settings| settings.tier != Tier::Low);
-    let (Some(settings), Some(storage)) = (settings, &job.storage) else { return false };
+    let Some(settings) = ctx.policy.host(host) else { return false };
+    let Some(storage) = &job.storage else { return false };
+    if settings.tier == Tier::Low {
+        return false;
+    }
     let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
     (is_on_for(ctx, host, job) && ctx.seen.is_machine(host))
         || settings.serves.contains(&served)
-        || servers_of(ctx, storage).any(|server| server.host == *host && stays(ctx, server))
+        || servers_of(ctx, storage)
+            .any(|server| server.host == *host && sleeps_with_host(ctx, server))
 }
 
 fn servers_of<'a>(ctx: &PlanContext<'a>, storage: &str) -> impl Iterator<Item = Guest<'a>> {
@@ -108,27 +127,27 @@ fn held_off(
     at: Timestamp,
 ) -> Option<Blocked> {
     let record = ctx.ledger.host(host);
-    let lasts = |until: Option<Timestamp>| until.is_none_or(|until| at < until);
-    let booked = record.bookings.iter().any(|one| one.since <= at && lasts(one.until));
-    let on = booked || ctx.reasons(host).iter().any(|one| one.until.is_some_and(|end| at < end));
-    let is_too_late = |off_until| is_not_ready(ctx, host, off_until, at);
-    let (id, time) = (&job.id, format!("{at:.0}"));
+    let is_booked_off = || {
+        let mut bookings = record.off_bookings.iter();
+        bookings.any(|booking| booking.from <= at && is_not_ready(ctx, host, booking.until, at))
+    };
+    let id = &job.id;
+    let time = format!("{at:.0}");
     let blocked = if !record.member && record.frozen().is_some() {
         blocked!("backup_held_off/frozen", host, job = id, time)
     } else if !record.member && record.drained().is_some() {
         blocked!("backup_held_off/drained", host, job = id, time)
-    } else if on || record.frozen().is_some() {
+    } else if has_reason_at(ctx, host, at) || record.frozen().is_some() {
         return None;
-    } else if record.off_bookings.iter().any(|off| off.from <= at && is_too_late(off.until)) {
+    } else if is_booked_off() {
         blocked!("backup_held_off/booked", host, job = id, time)
-    } else if paused(ctx, host).is_some_and(|pause| match pause.until {
-        Some(until) if pause.rank == Rank::TimedDown => is_too_late(until),
-        until => lasts(until),
-    }) {
+    } else if is_still_paused_at(ctx, host, at) {
         blocked!("backup_held_off/paused", host, job = id, time)
     } else {
-        let near = at <= ctx.now + SIGNAL_LASTS && !ctx.wanted(host);
-        let (_, condition, _) = ctx.pausing_signal(host).filter(|_| near)?;
+        let (_, condition, _) = ctx.pausing_signal(host)?;
+        if at > ctx.now + SIGNAL_LASTS || ctx.wanted(host) {
+            return None;
+        }
         if outage::suspends(ctx, host) {
             blocked!("backup_held_off/outage", host, job = id, time)
         } else {
@@ -138,6 +157,23 @@ fn held_off(
     (ctx.now < at + BEGINS_WITHIN && relies_on(ctx, host, job, at)).then_some(blocked)
 }
 
+/// Whether a booking, or a present reason with a known end, has `host` on at this time.
+fn has_reason_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let mut bookings = ctx.ledger.host(host).bookings.iter();
+    bookings.any(|booking| booking.since <= at && booking.until.is_none_or(|until| at < until))
+        || ctx.reasons(host).iter().any(|reason| reason.until.is_some_and(|until| at < until))
+}
+
+/// Whether the present pause of `host` keeps it from being ready at this time.
+fn is_still_paused_at(ctx: &PlanContext<'_>, host: &HostName, at: Timestamp) -> bool {
+    let Some(pause) = paused(ctx, host) else { return false };
+    match pause.until {
+        Some(until) if pause.rank == Rank::TimedDown => is_not_ready(ctx, host, until, at),
+        Some(until) => at < until,
+        None => true,
+    }
+}
+
 /// A job that will fail, because the guest with its storage is stopped on a host that is drained.
 fn server_drained(
     ctx: &PlanContext<'_>,
@@ -145,8 +181,11 @@ fn server_drained(
     job: &BackupJob,
     at: Timestamp,
 ) -> Option<Blocked> {
-    let (record, storage) = (ctx.ledger.host(host), job.storage.as_ref()?);
-    record.drained().filter(|_| record.member && ctx.now < at + BEGINS_WITHIN)?;
+    let storage = job.storage.as_ref()?;
+    let record = ctx.ledger.host(host);
+    if record.drained().is_none() || !record.member || at + BEGINS_WITHIN <= ctx.now {
+        return None;
+    }
     let mut stopped = servers_of(ctx, storage).filter(|guest| guest.status == RunState::Stopped);
     let guest = stopped.find(|server| server.host == *host)?.vmid;
     Some(blocked!("backup_held_off/server", host, guest, job = job.id, time = format!("{at:.0}")))
@@ -171,7 +210,10 @@ fn needed_guest_stopped(ctx: &PlanContext<'_>, job: &BackupJob, at: Timestamp) -
 fn is_left_off_until(ctx: &PlanContext<'_>, guest: Guest<'_>, at: Timestamp) -> bool {
     let Some(stopped) = guest.record.shut_since(Timestamp::MIN) else { return false };
     let may_be_a_restart = ctx.now < stopped + RESTART_WITHIN && ctx.now + RESTART_WITHIN < at;
-    let window = guest.rule.filter(|_| guest.has_schedule()).and_then(|rule| rule.window_at(at).0);
+    let window = match guest.rule {
+        Some(rule) if guest.has_schedule() => rule.window_at(at).0,
+        Some(_) | None => None,
+    };
     !may_be_a_restart && window.is_none_or(|window| window.opens < stopped)
 }
 
@@ -183,7 +225,9 @@ fn server_outside_its_hours(
 ) -> Option<Blocked> {
     let storage = job.storage.as_ref()?;
     let server = servers_of(ctx, storage).find(|server| server.has_schedule())?;
-    let (guest, host, time) = (server.vmid, &server.host, format!("{at:.0}"));
+    let guest = server.vmid;
+    let host = &server.host;
+    let time = format!("{at:.0}");
     let is_needed = active_users(ctx, guest).next().is_some() || serves_other_hosts(ctx, server);
     let runs = is_needed || server.rule?.window_at(at).0.is_some();
     (!runs).then(|| blocked!("backup_missed/hours", host, guest, job = job.id, time, storage))
@@ -247,23 +291,27 @@ fn guests_asleep(
     if is_repeated_on(ctx.policy, host, job) {
         return None;
     }
-    let covered = ctx.guests_on(host).filter(|it| job.covers(host, it.vmid, it.pool.as_deref()));
-    let left: Vec<String> = covered.filter(|guest| stays(ctx, *guest)).map(named).collect();
-    if left.is_empty() {
+    let covered =
+        ctx.guests_on(host).filter(|guest| job.covers(host, guest.vmid, guest.pool.as_deref()));
+    let skipped: Vec<String> =
+        covered.filter(|guest| sleeps_with_host(ctx, *guest)).map(with_name).collect();
+    if skipped.is_empty() {
         return None;
     }
     let storage = job.storage.as_deref().unwrap_or("STORAGE");
-    let (job, at, guests) = (&job.id, format!("{at:.0}"), left.join(", "));
-    Some(blocked!("backup_missed", host, job, at, guests, storage))
+    let at = format!("{at:.0}");
+    let guests = skipped.join(", ");
+    Some(blocked!("backup_missed", host, job = job.id, at, guests, storage))
 }
 
 /// Whether a guest lies on its host while the host is off.
-fn stays(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
-    let lies = !ctx.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
-    lies || for_guest(ctx, guest).is_some_and(|ahead| ahead.stops)
+fn sleeps_with_host(ctx: &PlanContext<'_>, guest: Guest<'_>) -> bool {
+    let is_down_already = !ctx.seen.is_member(&guest.host) || guest.status == RunState::Stopped;
+    is_down_already || for_guest(ctx, guest).is_some_and(|forecast| forecast.stops)
 }
 
-fn named(guest: Guest<'_>) -> String {
+/// `104 (nas)`, or only the number if the name is not known.
+fn with_name(guest: Guest<'_>) -> String {
     let vmid = guest.vmid;
     guest.name.as_ref().map_or_else(|| vmid.to_string(), |name| format!("{vmid} ({name})"))
 }

@@ -22,12 +22,14 @@ pub fn report(ctx: &PlanContext<'_>, known: &[Blocked]) -> Vec<Blocked> {
             findings.push(blocked!("lease_suspended", host, by = list(holders.keys()), condition));
         }
         let Some(Outage { condition, .. }) = outage::affecting(ctx, host, None) else { continue };
-        let holds = |one: &&Blocked| {
-            one.host.as_ref() == Some(host) && (one.code.keeps_on() || one.code.is_lasting())
+        let keeps_host_on = |block: &&Blocked| {
+            block.host.as_ref() == Some(host) && (block.code.keeps_on() || block.code.is_lasting())
         };
-        if let Some(held) = known.iter().find(holds).filter(|_| !ctx.wanted(host)) {
-            let blocked = blocked!("outage_held", host, condition, why = held.sentence);
-            findings.push(blocked.remedy(held.remedy.clone()));
+        if !ctx.wanted(host)
+            && let Some(cause) = known.iter().find(keeps_host_on)
+        {
+            let blocked = blocked!("outage_held", host, condition, why = cause.sentence);
+            findings.push(blocked.remedy(cause.remedy.clone()));
         }
     }
     findings

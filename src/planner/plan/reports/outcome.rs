@@ -31,8 +31,8 @@ pub enum GuestOutcome {
 
 pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutcome)> {
     let departures = departures(ctx, &mut Reservations::in_flight(ctx), host);
-    let moves = |guest: Vmid| {
-        let (_, departure) = departures.iter().find(|(one, _)| one.vmid == guest)?;
+    let migration_of = |vmid: Vmid| {
+        let (_, departure) = departures.iter().find(|(guest, _)| guest.vmid == vmid)?;
         let Ok(Departure::Migrate { to, how, .. }) = departure else { return None };
         Some(match how {
             Migration::Restart => GuestOutcome::Restarts(to.clone()),
@@ -45,24 +45,26 @@ pub fn outcomes(ctx: &PlanContext<'_>, host: &HostName) -> Vec<(Vmid, GuestOutco
         (to == host).then_some((*guest, GuestOutcome::Unknown))
     });
     let mut outcomes: BTreeMap<Vmid, GuestOutcome> = arriving.collect();
-    outcomes.extend(departures.iter().map(|(guest, departure)| {
+    for (guest, departure) in &departures {
         let outcome = match departure {
-            Ok(Departure::Migrate { .. }) => moves(guest.vmid),
-            Ok(Departure::WithPartner) => {
-                kept_together(ctx, *guest).into_iter().find_map(|partner| moves(partner.vmid))
-            }
+            Ok(Departure::Migrate { .. }) => migration_of(guest.vmid),
+            Ok(Departure::WithPartner) => kept_together(ctx, *guest)
+                .into_iter()
+                .find_map(|partner| migration_of(partner.vmid)),
             Ok(Departure::Hibernate(why)) => Some(GuestOutcome::Hibernates(why.clone())),
             Ok(Departure::ShutDown(why)) => Some(GuestOutcome::ShutsDown(why.clone())),
             Ok(Departure::Unassigned { .. }) | Err(Blocker::AwaitingData) => None,
             Err(_) => Some(GuestOutcome::Stays),
         };
-        (guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown))
-    }));
+        outcomes.insert(guest.vmid, outcome.unwrap_or(GuestOutcome::Unknown));
+    }
     // If one guest stays, all do, unless the host is drained.
     if !ctx.drained_by_command(host)
         && outcomes.values().any(|outcome| *outcome == GuestOutcome::Stays)
     {
-        outcomes.values_mut().for_each(|outcome| *outcome = GuestOutcome::Stays);
+        for outcome in outcomes.values_mut() {
+            *outcome = GuestOutcome::Stays;
+        }
     }
     outcomes.into_iter().collect()
 }

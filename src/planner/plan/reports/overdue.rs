@@ -22,7 +22,7 @@ const HOST_READY_TIMEOUT: Duration = Duration::from_secs(900);
 pub fn report(ctx: &PlanContext<'_>, known: &StageOutput) -> Vec<Blocked> {
     let blocked: BTreeSet<Vmid> = known.blocked.iter().filter_map(|block| block.guest).collect();
     let planned = known.moves.iter().filter_map(|planned| planned.purpose.guest());
-    // It may have been started a moment ago, and PVE does not show it running yet.
+    // A guest with an open operation may have started a moment ago, before PVE shows it running.
     let open = ctx.ledger.operations.values().filter(|operation| operation.open());
     let begun = open.filter_map(|operation| operation.purpose.guest());
     let under_way: BTreeSet<Vmid> = planned.chain(begun).chain(ctx.in_flight_guests()).collect();
@@ -101,11 +101,10 @@ fn block_if_overdue(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> 
 
 /// The first host with a reason that brings this guest, even if it cannot take it, and since when.
 fn host_that_wants(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<(HostName, Timestamp)> {
-    let preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
-    let mut reasons = preferred_hosts.filter_map(|host| {
+    let mut preferred_hosts = guest.preferred_hosts().iter().chain([&guest.host]);
+    preferred_hosts.find_map(|host| {
         let desired = ctx.desired_state(host).filter(|desired| desired.left_alone.is_none())?;
-        let brings = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
-        Some((host.clone(), brings.map(|reason| reason.since).min()?))
-    });
-    reasons.next()
+        let reasons = desired.reasons.iter().filter(|reason| reason.brings(guest.vmid));
+        Some((host.clone(), reasons.map(|reason| reason.since).min()?))
+    })
 }

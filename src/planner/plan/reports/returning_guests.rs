@@ -27,14 +27,18 @@ pub fn first_missing(
         let is_placed = moves.contains(&&place) || ctx.ledger.operation(&place).is_some();
         let migrates_live = guest.kind == GuestKind::Vm && guest.record.runs().is_some();
         if is_placed && !migrates_live {
-            return Some(not_started(guest, host));
+            Some(not_started(guest, host))
+        } else if guest.host == *host {
+            why_not_back(ctx, guest, undrained)
+        } else {
+            None
         }
-        (guest.host == *host).then(|| why_not_back(ctx, guest, undrained))?
     })
 }
 
 fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -> Option<String> {
-    let (vmid, host) = (guest.vmid, &guest.host);
+    let vmid = guest.vmid;
+    let host = &guest.host;
     if guest.record.shut_since(undrained).is_some() {
         return Some(format!("guest {vmid} has stopped again on {host}"));
     }
@@ -45,7 +49,7 @@ fn why_not_back(ctx: &PlanContext<'_>, guest: Guest<'_>, undrained: Timestamp) -
         return is_due.then(|| not_started(guest, host));
     };
     // A container is restarted by its migration.
-    let restarted = guest.record.arrived().filter(|_| guest.kind == GuestKind::Ct);
+    let restarted = if guest.kind == GuestKind::Ct { guest.record.arrived() } else { None };
     let started = Some(run.at).max(restarted).filter(|started| *started >= undrained)?;
     if ctx.now < started + GUEST_SETTLING_TIME {
         return Some(format!("guest {vmid} has run on {host} for less than two minutes"));

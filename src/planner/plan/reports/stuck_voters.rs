@@ -1,6 +1,8 @@
-//! A host that cannot go off takes the vote or keeps it, so that another one can sleep. Its vote
-//! must not hide why it stays on. Nor must the pool hide that a host carries a VM only for lack of
-//! an update.
+//! Reports obstacles that a vote or the pool would hide.
+//!
+//! A host that cannot go off takes the vote or keeps it, so that another one can sleep. It then has
+//! a reason to be on, and no drain reports its obstacle. The same goes for a host that the pool
+//! keeps on for a VM that cannot leave until the other hosts are updated.
 
 use spot_model::HostName;
 
@@ -60,7 +62,10 @@ fn only_carries_guests(ctx: &PlanContext<'_>, host: &HostName) -> bool {
 
 /// The block of a VM whose machine version none of the always-on hosts has.
 fn awaits_update(ctx: &PlanContext<'_>, guest: Guest<'_>) -> Option<Blocked> {
-    let facts = guest.facts(ctx.seen).filter(|_| !guest.pinned() && !may_stop(ctx, guest))?;
+    let facts = guest.facts(ctx.seen)?;
+    if guest.pinned() || may_stop(ctx, guest) {
+        return None;
+    }
     let targets = fallback_hosts(ctx, guest).filter(|(target, _)| ctx.is_always_on(target));
     let obstacles: Option<Vec<_>> =
         targets.map(|(target, _)| has_machine_version(ctx, guest, facts, target).err()).collect();

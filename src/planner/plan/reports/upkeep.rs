@@ -30,24 +30,28 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
         if ctx.seen.is_machine(host) {
             continue;
         }
-        ask(ctx, host, settings);
+        read_pools_and_certificates(ctx, host, settings);
         let record = ctx.ledger.host(host);
         // Only a host that sleeps misses its scrubs because of `spot`.
         if !ctx.is_always_on(host) && !record.power_offs.is_empty() {
-            found.extend(of_pools(host, settings, &record.upkeep, ctx.now));
+            found.extend(scrub_warning(host, settings, &record.upkeep, ctx.now));
         }
-        found.extend(of_certificates(host, settings, &record.upkeep, ctx.now));
+        found.extend(certificate_warning(host, settings, &record.upkeep, ctx.now));
     }
     found
 }
 
 /// The next windows of all hosts. The plan is made again when one opens.
 pub fn windows(ctx: &PlanContext<'_>) -> Vec<UpkeepWindow> {
-    let windows = ctx.policy.hosts().keys().flat_map(|host| next_windows(ctx, host));
-    windows.inspect(|window| _ = ctx.replan_if_future(window.opens)).collect()
+    let windows: Vec<UpkeepWindow> =
+        ctx.policy.hosts().keys().flat_map(|host| next_windows(ctx, host)).collect();
+    for window in &windows {
+        ctx.replan_if_future(window.opens);
+    }
+    windows
 }
 
-fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
+fn read_pools_and_certificates(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
     let record = ctx.ledger.host(host);
     let is_settled = record.ready.is_some_and(|ready| ready + READ_AFTER_READY <= ctx.now);
     if !is_settled || !ctx.seen.is_member(host) || ctx.state(host).in_transition() {
@@ -61,7 +65,7 @@ fn ask(ctx: &PlanContext<'_>, host: &HostName, settings: &Host) {
     if !ctx.is_always_on(host) {
         let awaits_scrub = health.running_scans().next().is_some()
             || ctx.reasons(host).iter().any(|reason| reason.source == ReasonSource::Upkeep)
-            || of_pools(host, settings, &record.upkeep, ctx.now).is_some();
+            || scrub_warning(host, settings, &record.upkeep, ctx.now).is_some();
         read(Question::Pools(host.clone()), awaits_scrub);
     }
     let awaits_renewal = health.certificates.iter().any(|certificate| is_due(certificate, ctx.now));
@@ -75,31 +79,35 @@ pub fn warnings(
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Vec<Blocked> {
-    let of_pools = of_pools(host, settings, record, now);
-    of_pools.into_iter().chain(of_certificates(host, settings, record, now)).collect()
+    let scrub = scrub_warning(host, settings, record, now);
+    let certificate = certificate_warning(host, settings, record, now);
+    scrub.into_iter().chain(certificate).collect()
 }
 
-fn of_pools(
+fn scrub_warning(
     host: &HostName,
     settings: &Host,
     record: &UpkeepRecord,
     now: Timestamp,
 ) -> Option<Blocked> {
-    let since = |pool: &PoolRecord| pool.scrubbed.unwrap_or(pool.first_seen);
+    let last_scrub = |pool: &PoolRecord| pool.scrubbed.unwrap_or(pool.first_seen);
     let is_scrubbing = record.health.running_scans().any(|(_, kind, _)| kind == ScanKind::Scrub);
     let in_vain = settings.upkeep && is_given_up(record, Chore::Scrub, now) && !is_scrubbing;
     let pools = record.health.pools.iter();
-    let overdue = pools.filter(|(_, pool)| in_vain || since(pool) + SCRUB_OVERDUE_AFTER <= now);
-    let date = overdue.clone().map(|(_, pool)| since(pool)).max()?.strftime("%F");
+    let overdue =
+        pools.filter(|(_, pool)| in_vain || last_scrub(pool) + SCRUB_OVERDUE_AFTER <= now);
+    let date = overdue.clone().map(|(_, pool)| last_scrub(pool)).max()?.strftime("%F");
     let pools = Vec::from_iter(overdue.map(|(name, _)| name.as_str()));
-    let (names, pools, prevention) = (pools.join(" "), list(pools), prevention(settings));
-    Some(match in_vain {
-        true => blocked!("scrub_overdue/in_vain", host, names),
-        false => blocked!("scrub_overdue", host, pools, date, names, prevention),
-    })
+    let names = pools.join(" ");
+    if in_vain {
+        return Some(blocked!("scrub_overdue/in_vain", host, names));
+    }
+    let pools = list(pools);
+    let prevention = prevention(settings);
+    Some(blocked!("scrub_overdue", host, pools, date, names, prevention))
 }
 
-fn of_certificates(
+fn certificate_warning(
     host: &HostName,
     settings: &Host,
     record: &UpkeepRecord,
@@ -113,11 +121,15 @@ fn of_certificates(
     };
     let certificates = record.health.certificates.iter().filter(needs_owner);
     let certificate = certificates.min_by_key(|certificate| certificate.ends)?;
-    if let Some(renewed) = certificate.renewed_from().filter(|at| certificate.pinned && now < *at) {
+    if certificate.pinned
+        && let Some(renewed) = certificate.renewed_from()
+        && now < renewed
+    {
         let key = key_in_place_of_pins(certificate);
         return Some(blocked!("certificate_ends/pinned", host, date = renewed.strftime("%F"), key));
     }
-    let (date, renewal) = (certificate.ends.strftime("%F"), renewal(host, certificate));
+    let date = certificate.ends.strftime("%F");
+    let renewal = renewal(host, certificate);
     let wake_would_help = settings.tier != Tier::Low
         && certificate.renewed_from().is_some()
         && !certificate.pinned

@@ -21,16 +21,21 @@ pub fn report(ctx: &PlanContext<'_>) -> Vec<Blocked> {
 /// The warning if one failure costs the quorum while hosts sleep, and would not with all hosts on.
 /// It follows from the policy and not from the time of day, so it is sent once, and in advance.
 fn no_spare_vote(ctx: &PlanContext<'_>) -> Option<Blocked> {
-    let (_, device_votes, _) = ctx.ledger.device.filter(|_| has_ha_guests(ctx))?;
+    let (_, device_votes, _) = ctx.ledger.device?;
+    if !has_ha_guests(ctx) {
+        return None;
+    }
     let on = on_when_the_rest_sleeps(ctx);
     let count = ctx.ledger.vote_count(&on, true)?;
     let spare_with_all_on = count.expected.checked_sub(count.needed)?;
-    let fatal_losses = count.present.saturating_sub(count.needed) + 1..=spare_with_all_on;
+    let spare_while_hosts_sleep = count.present.saturating_sub(count.needed);
+    let fatal_losses = (spare_while_hosts_sleep + 1)..=spare_with_all_on;
+    let mut voters = vec![(device_votes, "the QDevice")];
     // The failure of the only running host leaves none to be reset.
-    let hosts = on.iter().filter(|_| on.len() > 1);
-    let hosts = hosts.map(|host| (votes_of(ctx, host), "another host".to_owned()));
-    let voters = [(device_votes, "the QDevice".to_owned())].into_iter().chain(hosts);
-    let (spare, voter) =
-        voters.filter(|(votes, _)| fatal_losses.contains(votes)).max_by_key(|(votes, _)| *votes)?;
+    if on.len() > 1 {
+        voters.extend(on.iter().map(|host| (votes_of(ctx, host), "another host")));
+    }
+    voters.retain(|(votes, _)| fatal_losses.contains(votes));
+    let (spare, voter) = voters.into_iter().max_by_key(|(votes, _)| *votes)?;
     Some(blocked!("ha_no_spare_vote", voter, spare))
 }
