@@ -41,7 +41,8 @@ impl Circles {
     pub fn powered_off(&mut self, now: Timestamp, host: &HostName) -> Option<String> {
         let before = self.power_offs.insert(host.clone(), now)?;
         (now < before + LONGEST_CIRCLE && self.is_unexplained(before)).then(|| {
-            let (before, again) = (time(before), time(now));
+            let before = time(before);
+            let again = time(now);
             format!("{host} was powered off at {before} and at {again} for no new reason")
         })
     }
@@ -50,7 +51,8 @@ impl Circles {
     pub fn joined(&self, now: Timestamp, host: &HostName) -> Option<String> {
         let off = *self.power_offs.get(host)?;
         (now < off + SHORTEST_SLEEP && self.is_unexplained(off)).then(|| {
-            let (off, back) = (time(off), time(now));
+            let off = time(off);
+            let back = time(now);
             format!("{host} was powered off at {off} and was back at {back} for no new reason")
         })
     }

@@ -182,7 +182,7 @@ impl LeapClock {
     /// Jumps to the earliest deadline and wakes exactly one sleeper, so that the order never
     /// depends on the runtime's scheduling.
     fn leap(&self) {
-        let (target, hook) = {
+        let (start, target, hook) = {
             let mut inner = self.lock();
             if !inner.idle() {
                 return;
@@ -192,10 +192,11 @@ impl LeapClock {
             };
             inner.leaping = true;
             let target = deadline.max(inner.now);
-            (target, inner.hook.clone().filter(|_| target > inner.now).map(|h| (h, inner.start)))
+            let hook = if target > inner.now { inner.hook.clone() } else { None };
+            (inner.start, target, hook)
         };
         // The hook may take long, so it runs without the clock's lock.
-        let wall = hook.map(|(hook, start)| hook(start + target));
+        let wall = hook.map(|hook| hook(start + target));
         let waker = {
             let mut inner = self.lock();
             inner.leaping = false;

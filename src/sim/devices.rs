@@ -45,7 +45,7 @@ pub struct DeviceRequest<'a> {
 type DeviceReply = (u16, Value);
 
 pub(crate) fn location((status, body): &DeviceReply) -> Option<&str> {
-    body.as_str().filter(|_| *status == 308)
+    if *status == 308 { body.as_str() } else { None }
 }
 
 impl World {
@@ -60,7 +60,9 @@ impl World {
             Some(WayFile::Redfish(host)) => self.has_power(host),
             Some(WayFile::Plug(host)) => !self.devices.powerless.contains(host),
             Some(WayFile::Assistant(_) | WayFile::Button(_)) => true,
-            None => self.machines().any(|it| it.name.as_str() == device && it.answers(self.now)),
+            None => self
+                .machines()
+                .any(|machine| machine.name.as_str() == device && machine.answers(self.now)),
         }
     }
 
@@ -76,9 +78,10 @@ impl World {
         let secret = self.first_token().map(|(_, secret)| secret).unwrap_or_default();
         let basic = format!("Basic {}", STANDARD.encode(format!("{BMC_USER}:{secret}")));
         let token = format!("PBSAPIToken {PBS_TOKEN}:{secret}");
-        let (name, by) = (HostName::from(device), request.authorization.unwrap_or_default());
-        let said = match self.ways().get(device).cloned() {
-            Some(WayFile::Redfish(host)) if by == basic => self.redfish(&host, request),
+        let name = HostName::from(device);
+        let authorization = request.authorization.unwrap_or_default();
+        let reply = match self.ways().get(device).cloned() {
+            Some(WayFile::Redfish(host)) if authorization == basic => self.redfish(&host, request),
             Some(WayFile::Plug(_)) if request.referer.is_none() => return None,
             Some(WayFile::Plug(host)) => self.tasmota(&host, request),
             Some(WayFile::Assistant(host)) => self.assistant(&host, request),
@@ -89,10 +92,10 @@ impl World {
                 Some((403, json!({ "message": "permission check failed" })))
             }
             None if !self.devices.machines[&name].is_pbs() => self.plain(&name, request),
-            None if by == token => self.pbs(&name, request),
+            None if authorization == token => self.pbs(&name, request),
             Some(WayFile::Redfish(_)) | None => Some((401, Value::Null)),
         };
-        Some(said.unwrap_or((404, Value::Null)))
+        Some(reply.unwrap_or((404, Value::Null)))
     }
 
     fn plain(&mut self, name: &HostName, request: &DeviceRequest<'_>) -> Option<DeviceReply> {
@@ -121,7 +124,8 @@ impl World {
                 let earliest = query.split('&').find_map(|field| field.strip_prefix("since="));
                 let earliest = earliest.and_then(|text| text.parse().ok()).unwrap_or(i64::MIN);
                 let listed = |(kind, since, until): &(String, Timestamp, Timestamp)| {
-                    let (began, ended) = (since.as_second(), *until <= self.now);
+                    let began = since.as_second();
+                    let ended = *until <= self.now;
                     let mut task =
                         json!({ "worker_type": kind, "worker_id": "store", "starttime": began });
                     if ended {
@@ -232,16 +236,17 @@ impl MachineLink for MemoryLink {
 
     async fn fetch(&self, call: WebCall) -> Result<WebReply, TransportError> {
         let path = call.url.match_indices('/').nth(2).map_or("/", |(at, _)| &call.url[at..]);
-        let (method, authorization) = (call.method.as_str(), call.authorization.as_deref());
+        let method = call.method.as_str();
+        let authorization = call.authorization.as_deref();
         let body = call.body.as_deref().unwrap_or_default();
         let mut world = self.0.lock().expect("no code panics while it holds the world");
         let request =
             DeviceRequest { method, path, authorization, referer: call.referer.as_deref(), body };
-        let said = world.answer_device(&call.to, &request);
-        let said =
-            said.ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
-        let location = location(&said).map(str::to_owned);
-        Ok(WebReply { status: said.0, location, body: said.1.to_string() })
+        let reply = world.answer_device(&call.to, &request);
+        let reply = reply
+            .ok_or_else(|| TransportError::Unreached(format!("{} does not answer", call.to)))?;
+        let location = location(&reply).map(str::to_owned);
+        Ok(WebReply { status: reply.0, location, body: reply.1.to_string() })
     }
 
     async fn run(&self, _program: Program) -> Result<ProgramOutput, TransportError> {

@@ -87,17 +87,24 @@ impl World {
             }
             Event::Answers(fault) => self.answer_faults.push(fault.clone()),
             Event::ForgetTasks(host) => {
-                let tasks = self.tasks.values_mut().filter(|task| task.host == *host);
-                tasks.for_each(|task| task.forgotten = true);
+                for task in self.tasks.values_mut().filter(|task| task.host == *host) {
+                    task.forgotten = true;
+                }
                 self.tell(host.as_str(), "its list of tasks is lost");
             }
             Event::TaskVanishes { kind, guest } => {
-                let (kind, guest, failure) = (kind.clone(), *guest, InjectedFailure::Vanishes);
-                self.task_faults.push(TaskFault { kind, guest, failure });
+                self.task_faults.push(TaskFault {
+                    kind: kind.clone(),
+                    guest: *guest,
+                    failure: InjectedFailure::Vanishes,
+                });
             }
             Event::TaskIdle { kind, guest } => {
-                let (kind, guest, failure) = (kind.clone(), *guest, InjectedFailure::Idle);
-                self.task_faults.push(TaskFault { kind, guest, failure });
+                self.task_faults.push(TaskFault {
+                    kind: kind.clone(),
+                    guest: *guest,
+                    failure: InjectedFailure::Idle,
+                });
             }
             Event::MigrationAborted(guest) => {
                 self.fail_migrations(*guest, InjectedFailure::Aborted)
@@ -109,9 +116,11 @@ impl World {
             Event::PausedOnArrival(guest) => self.fail_migrations(*guest, InjectedFailure::Pauses),
             Event::StorageFull(guest) => self.fail_migrations(*guest, InjectedFailure::Full),
             Event::HibernationFails(guest) => {
-                let (kind, guest, failure) =
-                    ("qmsuspend".into(), Some(*guest), InjectedFailure::Aborted);
-                self.task_faults.push(TaskFault { kind, guest, failure });
+                self.task_faults.push(TaskFault {
+                    kind: "qmsuspend".into(),
+                    guest: Some(*guest),
+                    failure: InjectedFailure::Aborted,
+                });
             }
             Event::Replicate { guest, to, lasting } => {
                 self.replicating.insert(*guest, to.clone());
@@ -369,18 +378,20 @@ impl World {
                 };
                 if self.hosts[&host].phase.api_answers() && self.quorate(&host) {
                     self.tell("owner", format!("starts guest {guest} on {host}"));
-                    self.guests
-                        .get_mut(guest)
-                        .into_iter()
-                        .for_each(|there| there.tell_ha("started"));
+                    if let Some(there) = self.guests.get_mut(guest) {
+                        there.tell_ha("started");
+                    }
                     self.start_for(&host, *guest, &Caller::root());
                 }
             }
             Event::TokenStartsGuest(guest) => {
                 let caller = self.tokens.values().next().map(|token| token.caller());
                 // Another `spot` also starts no guest without one that it needs.
-                let there = self.guests.get(guest).filter(|it| self.missing_for(it).is_none());
-                if let (Some(caller), Some(host)) = (caller, there.map(|it| it.host.clone())) {
+                if let Some(caller) = caller
+                    && let Some(there) = self.guests.get(guest)
+                    && self.missing_for(there).is_none()
+                {
+                    let host = there.host.clone();
                     self.tell("another spot", format!("starts guest {guest} on {host}"));
                     // Its requests are not compared with those of `spot`.
                     self.flapping.new_reason();
@@ -422,10 +433,12 @@ impl World {
         let Some(there) = self.guests.get(&guest) else {
             return;
         };
-        let (from, kind, free) = (there.host.clone(), there.kind, there.lock.is_none());
+        let from = there.host.clone();
+        let kind = there.kind;
+        let is_unlocked = there.lock.is_none();
         let restart = kind == GuestKind::Ct && there.run != GuestRunState::Stopped;
-        let fits = self.hosts[&from].phase.api_answers() && self.quorate(&from) && from != *to;
-        if !fits || !free || there.ha.is_some() || !self.can_take(guest, to) {
+        let can_leave = self.hosts[&from].phase.api_answers() && self.quorate(&from) && from != *to;
+        if !can_leave || !is_unlocked || there.ha.is_some() || !self.can_take(guest, to) {
             return;
         }
         self.tell("owner", format!("migrates guest {guest} to {to}"));

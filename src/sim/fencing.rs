@@ -40,7 +40,7 @@ impl World {
     pub(crate) fn ha_armed(&self, host: &Host) -> bool {
         let has_work = self.ha_guests_on(&host.name).any(|(_, ha)| ha.requested == "started");
         let has_service = self.ha_guests_on(&host.name).next().is_some();
-        let had_work = host.ha_busy_at.filter(|_| host.phase.in_cluster());
+        let had_work = if host.phase.in_cluster() { host.ha_busy_at } else { None };
         has_work || had_work.is_some_and(|at| has_service || self.now < at + WATCHDOG_IDLE_DELAY)
     }
 
@@ -68,18 +68,18 @@ impl World {
     }
 
     fn stopped_ha_guests(&self, host: &HostName) -> Vec<Vmid> {
+        if self.ha_disarmed || self.standalone {
+            return Vec::new();
+        }
         let stopped = self.ha_guests_on(host).filter(|(_, ha)| ha.requested == "stopped");
-        stopped
-            .map(|(guest, _)| guest.vmid)
-            .filter(|_| !self.ha_disarmed && !self.standalone)
-            .collect()
+        stopped.map(|(guest, _)| guest.vmid).collect()
     }
 
     /// Counts a power-off over the API for which the HA manager fences the host, at once or when
     /// somebody starts the guest.
     pub(crate) fn count_fence(&mut self, host: &HostName) {
         let freezes = self.shutdown_policy.as_deref() == Some("freeze");
-        if let Some(guest) = self.stopped_ha_guests(host).first().filter(|_| !freezes) {
+        if !freezes && let Some(guest) = self.stopped_ha_guests(host).first() {
             let what = format!("{host} was powered off with the stopped HA guest {guest}");
             self.broken(SafetyRule::Guests, what);
         }
@@ -108,7 +108,10 @@ impl World {
     pub(crate) fn ha_fence(&mut self, host: &HostName) {
         let mut others = self.hosts.values().filter(|other| other.phase.api_answers());
         let to = others.find(|other| self.quorate(&other.name)).map(|other| other.name.clone());
-        let Some(to) = to.filter(|_| !self.hosts[host].phase.in_cluster()) else { return };
+        let Some(to) = to else { return };
+        if self.hosts[host].phase.in_cluster() {
+            return;
+        }
         for vmid in self.stopped_ha_guests(host) {
             self.guests.get_mut(&vmid).expect("just listed").host = to.clone();
             self.tell(

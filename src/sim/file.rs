@@ -252,8 +252,7 @@ pub struct ProcessorFile {
 
 impl Default for ProcessorFile {
     fn default() -> ProcessorFile {
-        let (model, vendor, flags) = (default_model(), default_vendor(), default_flags());
-        ProcessorFile { model, vendor, flags }
+        ProcessorFile { model: default_model(), vendor: default_vendor(), flags: default_flags() }
     }
 }
 
@@ -569,12 +568,19 @@ impl WorldFile {
 
     /// Every BMC and plug.
     pub fn switches(&self) -> Vec<WayFile> {
-        let hosts = self.hosts.iter().map(|it| (&it.name, it.bmc, it.plug));
-        let all = hosts.chain(self.machines.iter().map(|it| (&it.name, it.bmc, it.plug)));
-        let its = |(name, bmc, plug): (&HostName, bool, bool)| {
-            [bmc.then(|| WayFile::Redfish(name.clone())), plug.then(|| WayFile::Plug(name.clone()))]
-        };
-        all.flat_map(its).flatten().collect()
+        let hosts = self.hosts.iter().map(|host| (&host.name, host.bmc, host.plug));
+        let machines =
+            self.machines.iter().map(|machine| (&machine.name, machine.bmc, machine.plug));
+        let mut switches = Vec::new();
+        for (name, has_bmc, has_plug) in hosts.chain(machines) {
+            if has_bmc {
+                switches.push(WayFile::Redfish(name.clone()));
+            }
+            if has_plug {
+                switches.push(WayFile::Plug(name.clone()));
+            }
+        }
+        switches
     }
 
     /// Checks that every name refers to something that exists, and that names are unique.

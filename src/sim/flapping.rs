@@ -99,7 +99,10 @@ impl Flapping {
     /// last time, nothing keeps its host on any more, which is a reason to stop the others again.
     pub fn ended(&mut self, kind: &str, guest: Option<Vmid>, worked: bool) {
         let stops = kind.ends_with("shutdown") || kind.ends_with("suspend");
-        let Some(guest) = guest.filter(|_| stops) else { return };
+        if !stops {
+            return;
+        }
+        let Some(guest) = guest else { return };
         if !worked {
             self.unstopped.insert(guest);
         } else if self.unstopped.remove(&guest) {
@@ -116,9 +119,10 @@ impl Flapping {
         if retried && matches!(act, GuestAction::Move { .. }) {
             acts.pop_if(|(_, last)| *last == act);
         }
-        let before = acts.iter().rfind(|(_, one)| *one == act).map(|(at, _)| *at);
+        let before = acts.iter().rfind(|(_, earlier)| *earlier == act).map(|(at, _)| *at);
         acts.push((now, act.clone()));
-        let (before, again) = (before?.strftime("%H:%M:%S"), now.strftime("%H:%M:%S"));
+        let before = before?.strftime("%H:%M:%S");
+        let again = now.strftime("%H:%M:%S");
         self.reported.insert(guest).then(|| {
             format!("guest {guest} was asked {act} at {before} and at {again} for no new reason")
         })

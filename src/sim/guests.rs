@@ -157,7 +157,8 @@ impl Guest {
     /// PVE passes a start or stop of one of its resources to the HA manager.
     pub(crate) fn tell_ha(&mut self, state: &str) {
         if let Some(ha) = &mut self.ha {
-            (ha.requested, ha.state) = (state.into(), state.into());
+            ha.requested = state.into();
+            ha.state = state.into();
         }
     }
 
@@ -242,7 +243,7 @@ impl Guest {
 
     /// The cores that PVE shows: a container with `cpulimit` may have a fraction of one.
     pub(crate) fn shown_cores(&self) -> serde_json::Number {
-        let limit = self.config.get("cpulimit").filter(|_| self.kind == GuestKind::Ct);
+        let limit = if self.kind == GuestKind::Ct { self.config.get("cpulimit") } else { None };
         limit.and_then(|limit| limit.parse().ok()).unwrap_or_else(|| self.cores.into())
     }
 
@@ -357,20 +358,22 @@ impl World {
 
     /// How much of the local disks of a guest a migration `to` that host copies.
     pub(crate) fn bytes_to_copy(&self, guest: &Guest, to: &HostName) -> u64 {
-        let local: u64 = guest
-            .disks
-            .iter()
-            .filter(|disk| !self.is_shared(&disk.storage))
-            .map(|disk| disk.gib << 30)
-            .sum();
-        let local = local + if self.has_local_efi_disk(guest) { 4 << 20 } else { 0 };
-        // PVE copies a container's volume on a local storage even if it is marked as shared.
-        let lines = self.local_lines(guest).into_iter().filter(|_| guest.kind == GuestKind::Ct);
-        let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
-        let local =
-            local + sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
         // A replica needs only the changes of the last minutes.
-        if guest.replicated_to.contains(to) { 1 } else { local }
+        if guest.replicated_to.contains(to) {
+            return 1;
+        }
+        let local_disks = guest.disks.iter().filter(|disk| !self.is_shared(&disk.storage));
+        let mut bytes: u64 = local_disks.map(|disk| disk.gib << 30).sum();
+        if self.has_local_efi_disk(guest) {
+            bytes += 4 << 20;
+        }
+        // PVE copies a container's volume on a local storage even if it is marked as shared.
+        if guest.kind == GuestKind::Ct {
+            let lines = self.local_lines(guest).into_iter();
+            let sizes = lines.filter_map(|(.., line)| line.split_once("size=")?.1.split_once('G'));
+            bytes += sizes.filter_map(|(gib, _)| gib.parse::<u64>().ok()).sum::<u64>() * (1 << 30);
+        }
+        bytes
     }
 
     pub(crate) fn is_shared(&self, storage: &str) -> bool {
@@ -390,7 +393,8 @@ impl World {
         let others = self.guests.values().filter(|other| other.host == there.host);
         others.filter(|other| other.vmid != guest).filter(up).find_map(|other| {
             let device = there.hostpci.iter().find(|device| other.hostpci.contains(device))?;
-            let (device, holder) = (device.split(',').next()?, other.vmid);
+            let device = device.split(',').next()?;
+            let holder = other.vmid;
             Some(format!("PCI device '{device}' already in use by VMID '{holder}'"))
         })
     }
@@ -535,7 +539,8 @@ impl World {
         let Some(guest) = self.guests.get_mut(&vmid) else {
             return;
         };
-        let (host, run) = (guest.host.clone(), guest.run);
+        let host = guest.host.clone();
+        let run = guest.run;
         let Some(ha) = &mut guest.ha else {
             return;
         };
@@ -557,8 +562,8 @@ impl World {
         };
         match requested {
             Some(HaRequested::Migrate(to)) if self.ha_sees(&to) => {
-                for one in self.kept_together(vmid) {
-                    self.ha_migrate(one, &to);
+                for moving in self.kept_together(vmid) {
+                    self.ha_migrate(moving, &to);
                 }
             }
             // The HA manager silently drops a migration to a host that it considers offline.
@@ -587,7 +592,7 @@ impl World {
     /// The HA manager checks all its guests in the next round.
     pub(crate) fn ha_check_all(&mut self) {
         let placed = |guest: &&Guest| guest.ha.is_some() && !guest.ha_likes.is_empty();
-        let all: Vec<Vmid> = self.guests.values().filter(placed).map(|one| one.vmid).collect();
+        let all: Vec<Vmid> = self.guests.values().filter(placed).map(|guest| guest.vmid).collect();
         for guest in all {
             self.after(HA_ROUND, QueuedEvent::HaRound(guest));
         }
@@ -617,16 +622,18 @@ impl World {
 
     /// A guest, and the guests that the HA manager migrates with it.
     fn kept_together(&self, vmid: Vmid) -> Vec<Vmid> {
-        let with = self.guests[&vmid].ha_with.iter().copied();
-        let managed = |one: &Vmid| self.guests.get(one).is_some_and(|guest| guest.ha.is_some());
-        [vmid].into_iter().chain(with.filter(managed)).collect()
+        let partners = self.guests[&vmid].ha_with.iter().copied();
+        let managed =
+            |partner: &Vmid| self.guests.get(partner).is_some_and(|guest| guest.ha.is_some());
+        [vmid].into_iter().chain(partners.filter(managed)).collect()
     }
 
     fn ha_migrate(&mut self, vmid: Vmid, to: &HostName) {
         let Some(guest) = self.guests.get_mut(&vmid).filter(|guest| guest.host != *to) else {
             return;
         };
-        let (from, is_container) = (guest.host.clone(), guest.kind == GuestKind::Ct);
+        let from = guest.host.clone();
+        let is_container = guest.kind == GuestKind::Ct;
         let restart = is_container && guest.run != GuestRunState::Stopped;
         if let Some(ha) = &mut guest.ha {
             ha.state = "migrate".into();

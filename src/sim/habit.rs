@@ -65,7 +65,9 @@ impl Habit {
         if let Some(fault) = self.bursts.as_ref().and_then(Bursts::fault) {
             return Some(fault);
         }
-        self.varies.is_some_and(|it| it.0 > VARIES_AT_MOST).then_some("`varies` is at most 12h")
+        self.varies
+            .is_some_and(|varies| varies.0 > VARIES_AT_MOST)
+            .then_some("`varies` is at most 12h")
     }
 
     pub(crate) fn bytes_per_second(&self) -> u64 {
@@ -81,7 +83,7 @@ impl Habit {
         let mut up_to = |most: Duration| {
             SignedDuration::from_secs(((random.f64() * 2.0 - 1.0) * most.as_secs_f64()) as i64)
         };
-        let varies = self.varies.map_or(Duration::ZERO, |it| it.0);
+        let varies = self.varies.map_or(Duration::ZERO, |varies| varies.0);
         let from = zone.to_timestamp(date.to_datetime(self.from)).ok()? + up_to(varies);
         Some((from, from + self.lasting.0 + up_to(varies.min(self.lasting.0 / 4))))
     }
@@ -128,8 +130,15 @@ pub(crate) struct Habits {
 
 impl Habits {
     pub fn new(zone: TimeZone, seed: u64, history_since: Timestamp) -> Habits {
-        let (routines, in_use, missed) = (BTreeMap::new(), BTreeSet::new(), Vec::new());
-        Habits { routines, in_use, time_in_use: Duration::ZERO, missed, history_since, zone, seed }
+        Habits {
+            routines: BTreeMap::new(),
+            in_use: BTreeSet::new(),
+            time_in_use: Duration::ZERO,
+            missed: Vec::new(),
+            history_since,
+            zone,
+            seed,
+        }
     }
 
     /// A generator that is always the same for the same guest and numbers.
@@ -153,7 +162,7 @@ impl Habits {
                 found.extend(times.map(|(from, until)| Occurrence { from, until, habit }));
             }
         }
-        found.retain(|one| one.until > from && one.from < until);
+        found.retain(|occurrence| occurrence.until > from && occurrence.from < until);
         found
     }
 }

@@ -201,8 +201,14 @@ impl ComputedQuorum {
         let hosts = hosts.iter().map(|(name, number, votes)| {
             (name.clone(), Node::new(*number, *votes, config_version))
         });
-        let (hosts, file_version) = (hosts.collect(), config_version);
-        ComputedQuorum { hosts, device, wait_for_all, two_node: false, file_version, sequence: 4 }
+        ComputedQuorum {
+            hosts: hosts.collect(),
+            device,
+            wait_for_all,
+            two_node: false,
+            file_version: config_version,
+            sequence: 4,
+        }
     }
 
     /// Sets `two_node`, which also turns `wait_for_all` on.
@@ -309,20 +315,23 @@ impl ComputedQuorum {
         let met_quorate: BTreeSet<HostName> = running
             .iter()
             .filter(|host| {
-                let of = |name: &&HostName| self.hosts[*name].seen_all && self.hosts[*name].quorate;
-                self.hosts[*host].members.iter().find(of).is_some()
+                let is_quorate =
+                    |name: &HostName| self.hosts[name].seen_all && self.hosts[name].quorate;
+                self.hosts[*host].members.iter().any(is_quorate)
             })
             .cloned()
             .collect();
         for host in &running {
-            let (total, quorum) = (self.total(host), self.quorum(host));
-            let (all, wait) = (total == self.hosts[host].expected, self.wait_for_all);
+            let total = self.total(host);
+            let quorum = self.quorum(host);
+            let sees_all = total == self.hosts[host].expected;
+            let waits_for_all = self.wait_for_all;
             let met = met_quorate.contains(host);
             let node = self.node(host);
-            node.seen_all |= all || met || !wait;
+            node.seen_all |= sees_all || met || !waits_for_all;
             node.quorate = total >= quorum && node.seen_all;
             // With wait_for_all, the wait begins anew whenever quorum is lost.
-            node.seen_all &= node.quorate || !wait;
+            node.seen_all &= node.quorate || !waits_for_all;
         }
     }
 
@@ -373,7 +382,8 @@ impl ComputedQuorum {
     /// Every running host gets a new version of the file.
     fn new_file(&mut self) -> Vec<HostName> {
         self.file_version += 1;
-        let (version, running) = (self.file_version, self.names(|node| node.running));
+        let version = self.file_version;
+        let running = self.names(|node| node.running);
         for host in &running {
             self.node(host).file_version = version;
         }

@@ -100,7 +100,7 @@ impl Job {
             Some(Value::Number(number)) => number.to_string(),
             _ => return BTreeSet::new(),
         };
-        text.split([',', ';', ' ']).filter_map(|one| one.parse().ok()).collect()
+        text.split([',', ';', ' ']).filter_map(|number| number.parse().ok()).collect()
     }
 }
 
@@ -156,7 +156,7 @@ impl World {
     /// The owner gives a job another schedule.
     pub(crate) fn reschedule_backup(&mut self, id: &str, schedule: &str) {
         let index = self.backups.iter().position(|job| job.text("id") == Some(id));
-        let (Some(index), Some(event)) = (index, CalendarEvent::parse(schedule)) else {
+        let Some((index, event)) = index.zip(CalendarEvent::parse(schedule)) else {
             return self.tell(id, format!("is no backup job, or `{schedule}` is no schedule"));
         };
         self.backups[index].entry.insert("schedule".into(), schedule.into());
@@ -169,7 +169,7 @@ impl World {
         self.host_mut(host).scheduler_since = Some(self.now);
         let missed = std::mem::take(&mut self.host_mut(host).missed_jobs);
         let mut jobs = Vec::from_iter(missed.into_iter().map(|index| self.backups[index].clone()));
-        jobs.sort_by(|one, other| one.text("id").cmp(&other.text("id")));
+        jobs.sort_by(|left, right| left.text("id").cmp(&right.text("id")));
         for job in jobs {
             self.run_backup_on(&job, host);
         }
@@ -185,9 +185,11 @@ impl World {
                 continue;
             }
             let repeats = job.flag("repeat-missed") == Some(true);
-            match host.scheduler_since.filter(|_| host.phase.api_answers()) {
-                Some(since) if since <= due || repeats => self.run_backup_on(&job, &name),
-                Some(_) | None => host.missed_jobs.extend(repeats.then_some(index)),
+            let is_scheduled = host.scheduler_since.is_some_and(|since| since <= due || repeats);
+            if is_scheduled && host.phase.api_answers() {
+                self.run_backup_on(&job, &name);
+            } else {
+                host.missed_jobs.extend(repeats.then_some(index));
             }
         }
         self.schedule_backup(index);
@@ -221,14 +223,15 @@ impl World {
 
     /// The guests on `host` that a job backs up.
     fn backed_up(&self, job: &Job, host: &HostName) -> Vec<Vmid> {
-        let (listed, without) = (job.numbers("vmid"), job.numbers("exclude"));
+        let listed = job.numbers("vmid");
+        let excluded = job.numbers("exclude");
         let all = job.is_for_all();
         let pool = job.text("pool");
         let here = self.guests().filter(|guest| guest.host == *host);
         let ours = here.filter(|guest| {
             let number = guest.vmid.0;
             let pooled = pool.is_some() && guest.pool.as_deref() == pool;
-            (all && !without.contains(&number)) || listed.contains(&number) || pooled
+            (all && !excluded.contains(&number)) || listed.contains(&number) || pooled
         });
         ours.map(|guest| guest.vmid).collect()
     }

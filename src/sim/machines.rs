@@ -89,8 +89,10 @@ impl Machine {
 impl ExternalDevices {
     pub fn read(file: &WorldFile, zone: &TimeZone) -> Result<ExternalDevices, String> {
         let mut devices = ExternalDevices { ways: file.ways.clone(), ..ExternalDevices::default() };
-        for way in file.switches().into_iter().filter(|way| !file.ways.values().any(|it| it == way))
-        {
+        for way in file.switches() {
+            if file.ways.values().any(|named| *named == way) {
+                continue;
+            }
             let name = match &way {
                 WayFile::Redfish(host) | WayFile::Button(host) => format!("bmc-{host}"),
                 WayFile::Plug(host) | WayFile::Assistant(host) => format!("plug-{host}"),
@@ -179,7 +181,8 @@ impl World {
         let machine = self.machine(name);
         let takes = Duration::from_secs(machine.file.boot_seconds.into());
         let takes = takes + std::mem::take(&mut machine.slower_by);
-        (machine.phase, machine.booted_at) = (Phase::Firmware, now + firmware_takes(takes));
+        machine.phase = Phase::Firmware;
+        machine.booted_at = now + firmware_takes(takes);
         machine.boot += 1;
         if !std::mem::take(&mut machine.no_boot) {
             self.stage_after(name, takes, MachineStage::Serves);
@@ -303,7 +306,8 @@ impl World {
 
     fn machine_stops(&mut self, name: &HostName, into: Phase) {
         let machine = self.machine(name);
-        (machine.phase, machine.boot) = (into, machine.boot + 1);
+        machine.phase = into;
+        machine.boot += 1;
         machine.tasks.clear();
     }
 
@@ -319,19 +323,23 @@ impl World {
 
     /// A shutdown that was requested over the network.
     pub(crate) fn ask_machine_off(&mut self, name: &HostName) {
-        let (now, machine) = (self.now, &self.devices.machines[name]);
-        let long = |since: Timestamp| since + TOO_RECENT_TO_SEE < now;
+        let now = self.now;
+        let machine = &self.devices.machines[name];
+        let is_old_enough_to_see = |since: Timestamp| since + TOO_RECENT_TO_SEE < now;
         // Only a backup server shows its tasks; PVE shows the backups to any machine.
         let shown = |kind: &str| machine.is_pbs() || kind == "backup";
-        let task = machine.running(now).find(|(kind, since)| shown(kind) && long(*since));
-        let its = |storage: &String| {
-            self.storages.get(storage).is_some_and(|it| it.file.served_by.as_ref() == Some(name))
+        let task =
+            machine.running(now).find(|(kind, since)| shown(kind) && is_old_enough_to_see(*since));
+        let is_served_by_machine = |storage: &String| {
+            self.storages
+                .get(storage)
+                .is_some_and(|served| served.file.served_by.as_ref() == Some(name))
         };
-        let mut guests = self
-            .guests
-            .values()
-            .filter(|guest| guest.run != GuestRunState::Stopped && long(guest.since));
-        let guest = guests.find(|guest| guest.disks.iter().any(|disk| its(&disk.storage)));
+        let mut guests = self.guests.values().filter(|guest| {
+            guest.run != GuestRunState::Stopped && is_old_enough_to_see(guest.since)
+        });
+        let guest =
+            guests.find(|guest| guest.disks.iter().any(|disk| is_served_by_machine(&disk.storage)));
         let harm = task.map(|(kind, _)| format!("its task {kind} ran"));
         let harm = harm.or(guest.map(|guest| format!("guest {} used its storage", guest.vmid)));
         if let Some(harm) = harm {
@@ -350,7 +358,7 @@ impl World {
             magic.is_some_and(|magic| frame.windows(magic.len()).any(|window| window == magic))
         };
         let mut woken: Vec<HostName> =
-            self.machines().filter(meant).map(|it| it.name.clone()).collect();
+            self.machines().filter(meant).map(|machine| machine.name.clone()).collect();
         woken.retain(|name| {
             let machine = self.machine(name);
             let lost = machine.packets_to_lose > 0;
@@ -368,9 +376,10 @@ impl World {
     /// Follows the power at the wall, and carries out an event of a machine. Returns whether the
     /// event is done with.
     pub(crate) fn apply_beside(&mut self, event: &Event) -> bool {
-        let Some(name) = event.hosts().first().copied().filter(|_| event.takes_machines()) else {
+        if !event.takes_machines() {
             return false;
-        };
+        }
+        let Some(name) = event.hosts().first().copied() else { return false };
         match event {
             Event::Cut(_) => _ = self.devices.powerless.insert(name.clone()),
             Event::MainsBack(_) => _ = self.devices.powerless.remove(name),

@@ -11,8 +11,10 @@ use super::world::{QueuedEvent, World};
 impl World {
     /// `pvecm add` on a running host, which has the software and the bridges of the first member.
     pub(crate) fn add_node(&mut self, name: &HostName, mac: Mac) {
-        let member = self.hosts().find(|host| self.quorate(&host.name));
-        let Some(member) = member.filter(|_| !self.standalone && self.phase(name).is_none()) else {
+        let may_join = !self.standalone && self.phase(name).is_none();
+        let member =
+            if may_join { self.hosts().find(|host| self.quorate(&host.name)) } else { None };
+        let Some(member) = member else {
             self.tell("owner", format!("could not add {name} to the cluster"));
             return;
         };

@@ -192,7 +192,8 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
         let (takes, met) = self.meet(&call);
         self.clock.pass_until(began + takes.min(call.limit)).await;
         if takes > call.limit {
-            let (to, limit) = (&call.to, call.limit.as_secs_f64());
+            let to = &call.to;
+            let limit = call.limit.as_secs_f64();
             return Err(match met {
                 Err(TransportError::Unreached(_)) => {
                     TransportError::Unreached(format!("{to} took no connection within {limit} s"))
@@ -206,8 +207,12 @@ impl<C: SimClock> Transport for MemoryTransport<C> {
         if self.boot_of(&call.to) != before {
             return Err(TransportError::Lost(format!("{} went away before it answered", call.to)));
         }
-        let (status, reason, body) = (response.status, response.reason, response.body);
-        Ok(Reply { status, reason, date: Some(self.time()), body })
+        Ok(Reply {
+            status: response.status,
+            reason: response.reason,
+            date: Some(self.time()),
+            body: response.body,
+        })
     }
 }
 

@@ -77,7 +77,8 @@ impl World {
     pub(crate) fn missing_for(&self, user: &Guest) -> Option<Vmid> {
         let needed = user.needs.iter().filter_map(|vmid| self.guests.get(vmid));
         let stopped = needed.filter(|needed| needed.run != GuestRunState::Running);
-        let not_serving = self.storage_servers(user).into_iter().filter(|it| !self.is_serving(*it));
+        let not_serving =
+            self.storage_servers(user).into_iter().filter(|server| !self.is_serving(*server));
         stopped.map(|needed| needed.vmid).chain(not_serving).next()
     }
 

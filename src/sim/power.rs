@@ -378,7 +378,8 @@ impl World {
         host.had_quorum = false;
         host.missed_quorum = false;
         host.next_pid = 1_000;
-        let (boot, takes) = (host.boot, host.boot_takes + host.boot_slower_by);
+        let boot = host.boot;
+        let takes = host.boot_takes + host.boot_slower_by;
         let kernel_starts = firmware_takes(host.boot_takes) + host.boot_slower_by / 3;
         host.boot_slower_by = Duration::ZERO;
         if std::mem::take(&mut host.no_boot) {
@@ -407,7 +408,8 @@ impl World {
             return;
         }
         host.asked_off = Some(PowerOffOrigin { at: now, over_api, reboot: false });
-        let (boot, always_on) = (host.boot, host.always_on);
+        let boot = host.boot;
+        let always_on = host.always_on;
         self.after(POWEROFF_DELAY, QueuedEvent::Host(name.clone(), boot, PowerStep::StopGuests));
         if !over_api {
             return;

@@ -135,7 +135,8 @@ fn power(random: &mut Rng, host: HostName) -> Vec<Event> {
 fn answers(random: &mut Rng, scope: &FaultScope, host: HostName) -> Vec<Event> {
     let lasting = Span(Duration::from_secs(random.u64(5..120)));
     let fault = |host: Option<HostName>, path: Option<&str>, method: Option<&str>, times, how| {
-        let (path, method) = (path.map(str::to_owned), method.map(str::to_owned));
+        let path = path.map(str::to_owned);
+        let method = method.map(str::to_owned);
         vec![Event::Answers(AnswerFault { host, path, method, times, how })]
     };
     match random.u8(0..12) {

@@ -173,7 +173,8 @@ pub async fn serve<C: SimClock>(
             devices::DevicePort { name, rooms: rooms.clone(), tls: own_papers.acceptor(&key)? };
         serving.tasks.push(tokio::task::spawn_local(device.listen(listener)));
     }
-    let (fingerprints, authority) = (papers.fingerprints, papers.ca_pem);
+    let fingerprints = papers.fingerprints;
+    let authority = papers.ca_pem;
     rooms.with_world(move |world| {
         world.set_certificates(&fingerprints, &authority);
         world.watch(move |world| {

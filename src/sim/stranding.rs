@@ -78,7 +78,8 @@ impl World {
             return Some(format!("MAX {} vcpus allowed per VM on this node", there.cores));
         }
         if guest.qemu > there.qemu {
-            let (version, machine) = (there.qemu, guest.qemu.machine());
+            let version = there.qemu;
+            let machine = guest.qemu.machine();
             return Some(format!(
                 "Installed QEMU version '{version}' is too old to run machine type '{machine}'"
             ));
@@ -96,7 +97,7 @@ impl World {
     /// Counts the restart of a container on a host where PVE shows that it cannot start.
     pub(crate) fn count_restart_on(&mut self, guest: &Guest, target: &HostName) {
         let informed = self.stranding.last_fault.is_none_or(|at| at + FAULT_GRACE < self.now);
-        if let Some(error) = self.visible_lack(guest, target).filter(|_| informed) {
+        if informed && let Some(error) = self.visible_lack(guest, target) {
             let what = format!("guest {} was asked to restart on {target}: {error}", guest.vmid);
             self.broken(SafetyRule::Guests, what);
         }
@@ -113,7 +114,10 @@ impl World {
         let Stranding { untried, last_fault, last_news } = &self.stranding;
         let is_excused =
             untried.get(&vmid) != Some(&began) || *last_fault.max(last_news) > Some(began);
-        let Some(guest) = self.guests.get(&vmid).filter(|_| !is_excused) else { return };
+        if is_excused {
+            return;
+        }
+        let Some(guest) = self.guests.get(&vmid) else { return };
         let host = &guest.host;
         let could_try = self.hosts[host].phase.api_answers() && self.quorate(host);
         if guest.run == GuestRunState::Stopped && guest.lock.is_none() && could_try {

@@ -208,11 +208,15 @@ impl Task {
 impl Task {
     /// The progress line of a migration. PVE writes one each second; only the newest is computed.
     pub(crate) fn progress(&self, now: Timestamp) -> Option<String> {
-        let MigrationCopy { since, bytes, bytes_per_second } =
-            self.copies.filter(|_| self.running())?;
+        if !self.running() {
+            return None;
+        }
+        let MigrationCopy { since, bytes, bytes_per_second } = self.copies?;
         let millis = u64::try_from(now.duration_since(since).as_millis()).ok()?;
         let carried = (bytes_per_second * millis / 1_000).min(bytes);
-        let (carried, bytes, speed) = (binary(carried), binary(bytes), binary(bytes_per_second));
+        let carried = binary(carried);
+        let bytes = binary(bytes);
+        let speed = binary(bytes_per_second);
         let at = now.strftime("%Y-%m-%d %H:%M:%S");
         Some(format!("{at} migration active, transferred {carried} of {bytes} VM-state, {speed}/s"))
     }
@@ -237,21 +241,27 @@ impl World {
         aim: TaskAction,
     ) -> TaskId {
         let now = self.now;
-        let at_it = |task: &Task| {
+        let is_same_running_task = |task: &Task| {
             task.running() && task.kind == kind && task.guest == guest && task.caller == *caller
         };
-        if guest.is_some() && caller.token.is_some() && self.tasks.values().any(at_it) {
-            self.tally
-                .asked_twice
-                .push(format!("{now}: {kind} {subject}", subject = guest_text(guest)));
+        if guest.is_some()
+            && caller.token.is_some()
+            && self.tasks.values().any(is_same_running_task)
+        {
+            self.tally.asked_twice.push(format!("{now}: {kind} {}", guest_text(guest)));
         }
-        if let (Some(guest), Some(_), Some(act)) = (guest, &caller.token, aim.act(host)) {
+        if caller.token.is_some()
+            && let Some(guest) = guest
+            && let Some(act) = aim.act(host)
+        {
             self.count_act(guest, act);
             self.check_needs(guest, &aim);
         }
         let there = self.host_mut(host);
         there.next_pid += 1;
-        let (pid, boot, node) = (there.next_pid, there.boot, there.node.clone());
+        let pid = there.next_pid;
+        let boot = there.boot;
+        let node = there.node.clone();
         let ticks = now.duration_since(there.booted_at).as_millis() / 10;
         let pstart = u64::try_from(ticks).unwrap_or(0);
         let subject = guest_text(guest);
@@ -358,7 +368,8 @@ impl World {
                 task.log.push(last);
             }
             task.ended = Some((now, text.to_owned()));
-            let (kind, guest) = (task.kind.clone(), task.guest);
+            let kind = task.kind.clone();
+            let guest = task.guest;
             let of_others = guest.is_none() && task.caller.token.is_none();
             let worked = text == "OK" && task.failure != Some(InjectedFailure::Idle);
             self.flapping.ended(&kind, guest, worked);
@@ -384,7 +395,9 @@ impl World {
     /// Queues the first step of the task, or its failure.
     fn set_to_work(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let (aim, kind, host) = (task.aim.clone(), task.kind.clone(), task.host.clone());
+        let aim = task.aim.clone();
+        let kind = task.kind.clone();
+        let host = task.host.clone();
         let Some(guest) = task.guest else {
             return;
         };
@@ -395,14 +408,15 @@ impl World {
                 format!("Configuration file 'nodes/{node}/{folder}/{guest}.conf' does not exist");
             return self.then(id, SHORT, Step::Fail(text));
         };
-        let (run, lock, hibernated) = (there.run, there.lock.clone(), there.hibernated);
+        let run = there.run;
+        let lock = there.lock.clone();
+        let hibernated = there.hibernated;
         let what = there.kind_in_capitals();
         let error = if aim == TaskAction::Start { self.start_error(there) } else { None };
         let offline = there.disks.iter().map(|disk| disk.storage.clone()).find(|name| {
-            let served = self
-                .storages
-                .get(name)
-                .filter(|it| it.file.served_by.is_some() || it.file.served_by_guest.is_some());
+            let served = self.storages.get(name).filter(|storage| {
+                storage.file.served_by.is_some() || storage.file.served_by_guest.is_some()
+            });
             served.is_some_and(|storage| !self.storage_active(storage, &host))
         });
         let busy = self.is_migrating(guest);
@@ -495,7 +509,8 @@ impl World {
     fn begin_migration(&mut self, id: TaskId, guest: Vmid, to: &HostName, restart: bool) {
         let there = &self.guests[&guest];
         let running = there.run != GuestRunState::Stopped;
-        let (node, address) = (self.hosts[to].node.clone(), self.hosts[to].address.clone());
+        let node = self.hosts[to].node.clone();
+        let address = self.hosts[to].address.clone();
         let what = there.kind_in_capitals();
         let devices: Vec<String> =
             (0..there.hostpci.len()).map(|index| format!("hostpci{index}")).collect();
@@ -523,14 +538,16 @@ impl World {
             let image = line.split(',').any(|option| option == "media=cdrom");
             (image && !volume.contains("cloudinit")).then(|| volume.to_owned())
         });
-        if let Some(volume) = image.filter(|_| there.kind == GuestKind::Vm) {
+        if there.kind == GuestKind::Vm
+            && let Some(volume) = image
+        {
             let error = format!("can't migrate local disk '{volume}': local cdrom image");
             self.stamped(id, &format!("ERROR: Problem found while scanning volumes - {error}"));
             return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
         }
         let there = &self.guests[&guest];
         let is_live = running && there.kind == GuestKind::Vm;
-        if let Some(error) = self.lack_for_live_migration(there, to).filter(|_| is_live) {
+        if is_live && let Some(error) = self.lack_for_live_migration(there, to) {
             self.stamped(id, &format!("ERROR: online migrate failure - {error}"));
             return self.then(id, OTHER_SIDE_STARTS, Step::Fail("migration aborted".into()));
         }
@@ -542,27 +559,30 @@ impl World {
             return self.then(id, LOCK_DELAY, Step::Fail("migration aborted".into()));
         }
         if running && restart {
-            let heeds = Duration::from_secs(u64::from(there.shutdown_seconds));
+            let shutdown_takes = Duration::from_secs(u64::from(there.shutdown_seconds));
             let TaskAction::Migrate { patience, .. } = self.tasks[&id].aim else {
                 return;
             };
             if there.ha.is_some() {
-                let is_cut_off = !there.responds_to_shutdown() || heeds > HA_PATIENCE;
+                let is_cut_off = !there.responds_to_shutdown() || shutdown_takes > HA_PATIENCE;
                 if is_cut_off {
                     self.count_fault(format!("the HA manager stops container {guest} hard"));
                 }
-                return self.then(id, if is_cut_off { HA_PATIENCE } else { heeds }, Step::Lock);
+                return self.then(
+                    id,
+                    if is_cut_off { HA_PATIENCE } else { shutdown_takes },
+                    Step::Lock,
+                );
             }
             // After `lxc-stop` gives up, PVE waits as long again and five seconds more.
             let waits = patience * 2 + Duration::from_secs(5);
-            let (stops, late) =
-                (there.responds_to_shutdown() && heeds <= waits, there.responds_to_shutdown());
-            if stops {
-                return self.then(id, heeds, Step::Lock);
+            let responds = there.responds_to_shutdown();
+            if responds && shutdown_takes <= waits {
+                return self.then(id, shutdown_takes, Step::Lock);
             }
             self.then(id, waits, Step::Runs);
-            if late {
-                self.then(id, heeds, Step::LateOff);
+            if responds {
+                self.then(id, shutdown_takes, Step::LateOff);
             }
             return;
         }
@@ -656,7 +676,9 @@ impl World {
 
     fn late_off(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let (guest, host, asked) = (task.guest, task.host.clone(), task.started);
+        let guest = task.guest;
+        let host = task.host.clone();
+        let asked = task.started;
         // A guest that was restarted since then has not received the request.
         if let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid))
             && there.host == host
@@ -673,9 +695,8 @@ impl World {
     /// Locks the guest and begins the long part of the work.
     fn lock_step(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let (Some(guest), aim) = (task.guest, task.aim.clone()) else {
-            return;
-        };
+        let Some(guest) = task.guest else { return };
+        let aim = task.aim.clone();
         let link = self.link_bytes_per_second;
         let Some(there) = self.guests.get_mut(&guest) else {
             return self.end(id, "migration aborted");
@@ -692,7 +713,8 @@ impl World {
                 let memory = if live { there.memory_mib << 20 } else { 0 };
                 let copying = Duration::from_millis((memory + local_bytes) * 1_000 / link);
                 let before = if live { OTHER_SIDE_STARTS } else { SHORT * 3 };
-                let (since, bytes) = (self.now + before, memory + local_bytes);
+                let since = self.now + before;
+                let bytes = memory + local_bytes;
                 if let Some(task) = self.tasks.get_mut(&id) {
                     task.copies = Some(MigrationCopy { since, bytes, bytes_per_second: link });
                 }
@@ -717,11 +739,9 @@ impl World {
     /// Moves the config to the target's folder, and with it the guest to that host.
     fn switch(&mut self, id: TaskId) {
         let task = &self.tasks[&id];
-        let (Some(guest), TaskAction::Migrate { to, .. }, from) =
-            (task.guest, task.aim.clone(), task.host.clone())
-        else {
-            return;
-        };
+        let Some(guest) = task.guest else { return };
+        let TaskAction::Migrate { to, .. } = task.aim.clone() else { return };
+        let from = task.host.clone();
         // A host that is shutting down accepts no guests, because its daemons stop first.
         let target = &self.hosts[&to];
         let reachable = target.phase.in_cluster() && target.asked_off.is_none();
@@ -766,14 +786,17 @@ impl World {
     /// Ends a failed task and releases its locks.
     pub(crate) fn abort(&mut self, id: TaskId, text: &str) {
         let task = &self.tasks[&id];
-        let (guest, kind, aim) = (task.guest, task.kind.clone(), task.aim.clone());
+        let guest = task.guest;
+        let kind = task.kind.clone();
+        let aim = task.aim.clone();
         let migrating = matches!(aim, TaskAction::Migrate { .. });
         if migrating && let Some(there) = guest.and_then(|vmid| self.guests.get_mut(&vmid)) {
             if there.lock.as_deref() == Some("migrate") {
                 there.lock = None;
             }
             if std::mem::take(&mut there.to_start_again) {
-                (there.run, there.since) = (GuestRunState::Running, self.now);
+                there.run = GuestRunState::Running;
+                there.since = self.now;
             } else {
                 self.flapping.may_retry(self.now, there.vmid);
             }
@@ -781,11 +804,12 @@ impl World {
                 ha.settle();
             }
         }
-        if matches!(aim, TaskAction::Backup { .. }) {
-            guest.into_iter().for_each(|vmid| self.unlock(vmid, "backup"));
-        }
-        if aim == TaskAction::Hibernate {
-            guest.into_iter().for_each(|vmid| self.unlock(vmid, "suspending"));
+        if let Some(vmid) = guest {
+            if matches!(aim, TaskAction::Backup { .. }) {
+                self.unlock(vmid, "backup");
+            } else if aim == TaskAction::Hibernate {
+                self.unlock(vmid, "suspending");
+            }
         }
         self.end(id, text);
         if let Some(vmid) = guest {
@@ -814,7 +838,9 @@ impl World {
     fn done(&mut self, id: TaskId) {
         let now = self.now;
         let task = &self.tasks[&id];
-        let (aim, from, started) = (task.aim.clone(), task.host.clone(), task.started);
+        let aim = task.aim.clone();
+        let from = task.host.clone();
+        let started = task.started;
         let over_api = task.caller.token.is_some();
         let guest = task.guest.filter(|vmid| self.guests.contains_key(vmid));
         // A container that does not start on its new host stays there, stopped.
@@ -830,7 +856,7 @@ impl World {
         let pauses = task.failure == Some(InjectedFailure::Pauses)
             && matches!(aim, TaskAction::Migrate { .. });
         let problems = task.failure == Some(InjectedFailure::Problems) || dies || pauses || !starts;
-        let error = there.filter(|_| !starts).and_then(|there| self.start_error(there));
+        let error = if starts { None } else { there.and_then(|there| self.start_error(there)) };
         let error =
             error.or((dies || pauses).then(|| "tunnel replied 'ERR: resume failed'".into()));
         if let Some(error) = error {
@@ -850,7 +876,7 @@ impl World {
                 if let Some(ha) = &mut there.ha {
                     ha.settle();
                     for agent in
-                        self.hosts.values_mut().filter(|it| [&from, &to].contains(&&it.name))
+                        self.hosts.values_mut().filter(|host| [&from, &to].contains(&&host.name))
                     {
                         agent.ha_busy_at = Some(now);
                     }
@@ -872,7 +898,8 @@ impl World {
                     self.tally.restarts += 1;
                 } else {
                     // PVE counts the uptime of the new process.
-                    (there.since, there.migrated_live) = (now, Some(now));
+                    there.since = now;
+                    there.migrated_live = Some(now);
                     self.tally.migrations += 1;
                 }
                 let died = dies && there.run != GuestRunState::Stopped;
@@ -882,7 +909,8 @@ impl World {
                     self.tally.bad_luck += 1;
                 }
                 if died {
-                    (there.run, there.died) = (GuestRunState::Stopped, true);
+                    there.run = GuestRunState::Stopped;
+                    there.died = true;
                     self.tally.bad_luck += 1;
                 }
                 if over_api && ran && there.run == GuestRunState::Stopped {
@@ -988,8 +1016,8 @@ impl World {
         let id = self.begin(host, "vzdump", None, &Caller::root(), TaskAction::Nothing);
         let task = self.tasks.get_mut(&id).expect("just begun");
         task.aim = TaskAction::Backup { mode, each, left: guests };
-        if let [one] = task_subject(&task.aim) {
-            task.subject = one.to_string();
+        if let [only_guest] = task_subject(&task.aim) {
+            task.subject = only_guest.to_string();
         }
         self.tell(host.as_str(), "a backup began");
         self.then(id, SHORT, Step::Next);

@@ -157,7 +157,8 @@ impl Upkeep {
             timers.scrub = next_scrub(now, zone);
         }
         if timers.update <= now {
-            (timers.update, timers.last_update) = (next_update(now, now, zone), now);
+            timers.update = next_update(now, now, zone);
+            timers.last_update = now;
             log.extend(self.renews(now).then(|| "renewed its certificate".to_owned()));
         }
         self.timers = Some(timers);

@@ -33,30 +33,42 @@ impl World {
         from: Timestamp,
         until: Timestamp,
     ) -> Vec<std::ops::Range<Timestamp>> {
-        self.habits.between(guest, from, until).iter().map(|one| one.from..one.until).collect()
+        self.habits
+            .between(guest, from, until)
+            .iter()
+            .map(|occurrence| occurrence.from..occurrence.until)
+            .collect()
     }
 
     /// Begins or ends the use of a guest, and queues the next change.
     pub(crate) fn follow_habits(&mut self, vmid: Vmid) {
         let now = self.now;
-        let (Some(guest), Some(routine)) =
-            (self.guests.get_mut(&vmid), self.habits.routines.get(&vmid))
-        else {
+        let routine = self.habits.routines.get(&vmid);
+        let Some((guest, routine)) = self.guests.get_mut(&vmid).zip(routine) else {
             self.habits.in_use.remove(&vmid);
             return;
         };
         let near = self.habits.between(vmid, now, now + AHEAD);
-        let edges = near.iter().flat_map(|one| [one.from, one.until]).filter(|at| *at > now);
+        let edges = near
+            .iter()
+            .flat_map(|occurrence| [occurrence.from, occurrence.until])
+            .filter(|at| *at > now);
         let mut next = edges.fold(now + AHEAD, Timestamp::min);
-        let present = || near.iter().filter(|one| one.from <= now).map(|one| one.habit);
-        let (wanted, was_wanted) = (present().next().is_some(), self.habits.in_use.contains(&vmid));
+        let present = || {
+            near.iter()
+                .filter(|occurrence| occurrence.from <= now)
+                .map(|occurrence| occurrence.habit)
+        };
+        let wanted = present().next().is_some();
+        let was_wanted = self.habits.in_use.contains(&vmid);
         if wanted || was_wanted {
             guest.cpu = present().map(|habit| habit.cpu.0).fold(IDLE_CPU, f64::max);
             guest.network_rate = present().map(|habit| habit.bytes_per_second()).sum();
             // Beside a steady use, bursts make no difference.
-            let begun = near.iter().filter(|one| one.from <= now);
-            let bursts: Option<Vec<_>> =
-                begun.map(|one| Some(one.habit.bursts?.starting(one.from))).collect();
+            let begun = near.iter().filter(|occurrence| occurrence.from <= now);
+            let bursts: Option<Vec<_>> = begun
+                .map(|occurrence| Some(occurrence.habit.bursts?.starting(occurrence.from)))
+                .collect();
             guest.rhythm.bursts = bursts.and_then(|all| all.first().copied());
         }
         let stopped = guest.run == GuestRunState::Stopped;
@@ -83,7 +95,8 @@ impl World {
 
     /// Counts the time from now until `until`, in which nothing changes.
     pub(crate) fn count_use(&mut self, until: Timestamp, passed: Duration) {
-        let (from, habits) = (self.now, &mut self.habits);
+        let from = self.now;
+        let habits = &mut self.habits;
         for guest in &habits.in_use {
             habits.time_in_use += passed;
             if self.guests.get(guest).is_none_or(|there| there.run == GuestRunState::Running) {

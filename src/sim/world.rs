@@ -458,7 +458,8 @@ impl World {
         for host in self.hosts.values().filter(|host| host.phase.draws_power()) {
             *self.tally.awake.entry(host.name.clone()).or_default() += passed;
         }
-        for machine in self.devices.machines.values().filter(|it| it.phase.draws_power()) {
+        for machine in self.devices.machines.values().filter(|machine| machine.phase.draws_power())
+        {
             *self.tally.awake.entry(machine.name.clone()).or_default() += passed;
         }
         if self.quorum_is_missed() {
@@ -471,8 +472,9 @@ impl World {
     /// Whether a running host has lost the quorum that it had.
     fn quorum_is_missed(&self) -> bool {
         let missed = |host: &Host| {
-            let (hardware, name) = (&self.hardware, &host.name);
-            host.had_quorum && !hardware.quorate(name) && hardware.view(name).is_some()
+            host.had_quorum
+                && !self.hardware.quorate(&host.name)
+                && self.hardware.view(&host.name).is_some()
         };
         self.hosts.values().any(missed)
     }
@@ -572,7 +574,9 @@ impl World {
 
     /// A circle can be told from a schedule only if a caller reports commands and windows.
     pub(crate) fn count_circle(&mut self, circle: Option<String>) {
-        if let Some(circle) = circle.filter(|_| self.flapping.informed) {
+        if self.flapping.informed
+            && let Some(circle) = circle
+        {
             self.broken(SafetyRule::Flapping, circle);
         }
     }

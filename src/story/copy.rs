@@ -43,9 +43,10 @@ pub struct Original<'a> {
 
 /// What a copy needs beyond the first observation. Hosts that are off answer none of it.
 pub fn questions(seen: &Observation) -> Vec<Question> {
-    let readable = seen.guests.iter().filter(|(_, it)| !it.template && seen.is_member(&it.host));
+    let readable =
+        seen.guests.iter().filter(|(_, guest)| !guest.template && seen.is_member(&guest.host));
     let guests = readable.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid));
-    let ha = seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus);
+    let ha = seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus);
     seen.members().into_iter().map(Question::Readiness).chain(guests).chain(ha).collect()
 }
 
@@ -69,10 +70,12 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         }
         // Its boot and shutdown take as long as the longest measured ones.
         let record = ledger.host(name);
-        if let Some(seconds) = record.boot_seconds().and_then(|it| u32::try_from(it).ok()) {
+        if let Some(seconds) = record.boot_seconds().and_then(|seconds| u32::try_from(seconds).ok())
+        {
             host["boot_seconds"] = seconds.max(LEAST_BOOT_SECONDS).into();
         }
-        let slowest = record.shutdowns.iter().max().and_then(|it| u32::try_from(*it).ok());
+        let slowest =
+            record.shutdowns.iter().max().and_then(|seconds| u32::try_from(*seconds).ok());
         if let Some(seconds) = slowest {
             host["shutdown_seconds"] = seconds.max(LEAST_SHUTDOWN_SECONDS).into();
         }
@@ -85,7 +88,8 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         if let Some(cpu) = look.cpu {
             host["cores"] = cpu.cores.max(1).into();
         }
-        let reported = seen.readiness(name, None).and_then(|(_, it)| it.processor.as_ref());
+        let reported =
+            seen.readiness(name, None).and_then(|(_, readiness)| readiness.processor.as_ref());
         if let Some(model) = reported.or(record.processor.as_ref()) {
             host["processor"] = processor(model, names);
         }
@@ -98,17 +102,17 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
         let host = names(NameKind::Host, storage.host.as_str());
         let name = names(NameKind::Storage, &storage.name);
         let kind = storage.kind.clone().filter(|kind| is_word(kind));
-        let one = storages.entry(&storage.name).or_insert_with(|| {
-            let mut one = json!({ "name": name, "shared": storage.shared, "hosts": [] });
-            if let Some(server) = policy.and_then(|it| server_of(it, seen, &storage.name)) {
-                one["served_by"] = names(NameKind::Host, server.as_str()).into();
+        let entry = storages.entry(&storage.name).or_insert_with(|| {
+            let mut entry = json!({ "name": name, "shared": storage.shared, "hosts": [] });
+            if let Some(server) = policy.and_then(|policy| server_of(policy, seen, &storage.name)) {
+                entry["served_by"] = names(NameKind::Host, server.as_str()).into();
             }
             if let Some(kind) = kind {
-                one["kind"] = kind.into();
+                entry["kind"] = kind.into();
             }
-            one
+            entry
         });
-        if let Some(hosts) = one["hosts"].as_array_mut() {
+        if let Some(hosts) = entry["hosts"].as_array_mut() {
             hosts.push(host.into());
         }
     }
@@ -147,7 +151,7 @@ pub fn world(found: &Original<'_>, names: &mut Names<'_>) -> Value {
 /// against no move.
 fn add_equipment(host: &mut Value, found: &Original<'_>, name: &HostName, names: &mut Names<'_>) {
     let Original { seen, ledger, .. } = *found;
-    let observed = seen.equipment.get(name).map(|it| it.equipment.clone()).unwrap_or_default();
+    let observed = seen.equipment.get(name).map(|read| read.equipment.clone()).unwrap_or_default();
     let mut equipment = ledger.host(name).equipment.updated_by(&observed);
     if equipment.bridges.is_empty() {
         let facts = seen.guests.keys().filter_map(|vmid| seen.guest_facts(*vmid));
@@ -183,14 +187,17 @@ fn add_beside(world: &mut Value, found: &Original<'_>, policy: &Policy, names: &
         let list = if seen.is_machine(host) { "machines" } else { "hosts" };
         let host = names(NameKind::Host, host.as_str());
         for name in settings.wake.by.iter().chain(&settings.watts.from) {
-            let (has, is) = match seen.ways.get(name).map(|way| way.kind) {
+            let (flag, way_kind) = match seen.ways.get(name).map(|way| way.kind) {
                 Some(PowerDeviceKind::Bmc | PowerDeviceKind::Button) => ("bmc", "redfish"),
                 Some(PowerDeviceKind::Plug | PowerDeviceKind::Meter) => ("plug", "plug"),
                 None => continue,
             };
-            world["ways"][names(NameKind::Way, name)] = json!({ is: host });
-            let all = world[list].as_array_mut().into_iter().flatten();
-            all.filter(|one| one["name"] == host).for_each(|one| one[has] = true.into());
+            world["ways"][names(NameKind::Way, name)] = json!({ way_kind: host });
+            for entry in world[list].as_array_mut().into_iter().flatten() {
+                if entry["name"] == host {
+                    entry[flag] = true.into();
+                }
+            }
         }
     }
 }
@@ -227,7 +234,8 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
     };
     match &job.whose {
         BackupSelection::AllBut(guests) => {
-            (entry["all"], entry["exclude"]) = (1.into(), list(guests).into());
+            entry["all"] = 1.into();
+            entry["exclude"] = list(guests).into();
         }
         BackupSelection::Only(guests) => entry["vmid"] = list(guests).into(),
         BackupSelection::Pool(pool) => entry["pool"] = names(NameKind::Pool, pool).into(),
@@ -237,8 +245,10 @@ fn backup(found: &Original<'_>, job: &BackupJob, names: &mut Names<'_>) -> Value
 
 /// The host or machine that serves a storage, by the policy.
 fn server_of<'a>(policy: &'a Policy, seen: &Observation, storage: &str) -> Option<&'a HostName> {
-    let is_it = |one: &Serves| matches!(one, Serves::Storage { name, .. } if name == storage);
-    let mut servers = policy.hosts().iter().filter(|(_, it)| it.serves.iter().any(is_it));
+    let is_this_storage =
+        |served: &Serves| matches!(served, Serves::Storage { name, .. } if name == storage);
+    let mut servers =
+        policy.hosts().iter().filter(|(_, settings)| settings.serves.iter().any(is_this_storage));
     servers.find(|(host, _)| seen.knows(host)).map(|(host, _)| host)
 }
 

@@ -108,11 +108,8 @@ impl Story {
         let name = file.name.rsplit('/').next().unwrap_or_default();
         let head = file.text.lines().take_while(|line| line.starts_with('#'));
         let head = head.map(|line| line.trim_start_matches(['#', ' ']).to_owned()).collect();
-        let story = story.filter(|_| !refused).map(|story| Story {
-            name: name.trim_end_matches(".yaml").to_owned(),
-            head,
-            ..story
-        });
+        let name = name.trim_end_matches(".yaml").to_owned();
+        let story = if refused { None } else { story.map(|story| Story { name, head, ..story }) };
         ParsedStory { story, faults: reader.faults }
     }
 
@@ -233,10 +230,9 @@ impl StoryDraft {
         let expects =
             expects.iter().filter_map(|at| self.expectation(reader, at, &times, lasts)).collect();
         let StoryDraft { world, doors, signals, home_event, happens, .. } = self;
-        let (name, head) = (String::new(), Vec::new());
         let story = Story {
-            name,
-            head,
+            name: String::new(),
+            head: Vec::new(),
             times,
             lasts,
             expects,
@@ -362,9 +358,12 @@ fn merge(base: &mut Value, over: Value, name: &str) {
         return;
     };
     for change in changes {
-        let same = |one: &&mut Value| !change[name].is_null() && one[name] == change[name];
+        let same =
+            |existing: &&mut Value| !change[name].is_null() && existing[name] == change[name];
         match (base.iter_mut().find(same), change) {
-            (Some(Value::Object(one)), Value::Object(change)) => one.extend(change.clone()),
+            (Some(Value::Object(existing)), Value::Object(change)) => {
+                existing.extend(change.clone())
+            }
             (_, change) => base.push(change.clone()),
         }
     }
@@ -373,10 +372,15 @@ fn merge(base: &mut Value, over: Value, name: &str) {
 /// The network cards of guests: `spot` has read the addresses that wake-up packets may be for.
 fn guest_nics(world: &World, policy: &Policy) -> Vec<Entry> {
     let knocked = |guest: &&spot_sim::guests::Guest| {
-        let (vmid, kind, tags) = (guest.vmid, guest.kind, &guest.tags());
-        let (name, pool) = (Some(guest.name.as_str()), guest.pool());
-        let rule = policy.guest_rule(&GuestTraits { vmid, kind, name, tags, pool });
-        rule.is_some_and(|rule| rule.knock)
+        let tags = guest.tags();
+        let traits = GuestTraits {
+            vmid: guest.vmid,
+            kind: guest.kind,
+            name: Some(guest.name.as_str()),
+            tags: &tags,
+            pool: guest.pool(),
+        };
+        policy.guest_rule(&traits).is_some_and(|rule| rule.knock)
     };
     let card = |guest: &spot_sim::guests::Guest| {
         let macs = world.mac_of(guest.vmid).into_iter().collect();

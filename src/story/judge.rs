@@ -45,7 +45,7 @@ pub fn judge(story: &Story, record: &Recording) -> Vec<Verdict> {
 impl Recording {
     fn against(&self, expects: &Expectation, story: &Story) -> Vec<String> {
         let Expectation { from, until, states, told, or_told, hooks, at_most, of, .. } = expects;
-        let mut but = Vec::new();
+        let mut differences = Vec::new();
         for state in states {
             if *or_told && self.is_told(&state.subject(), *from) {
                 continue;
@@ -53,44 +53,46 @@ impl Recording {
             let rows = self.truth.during(*from, *until);
             if let Some(row) = rows.iter().find(|row| !holds(state, row)) {
                 let when = story.times.shown(row.at.max(*from));
-                but.push(format!("{when} {}", then(&state.subject(), row)));
+                differences.push(format!("{when} {}", then(&state.subject(), row)));
             }
         }
         for subject in told.iter().filter(|subject| !self.is_told(subject, *from)) {
-            but.push(format!("nothing is told of {subject}"));
+            differences.push(format!("nothing is told of {subject}"));
         }
         for subject in of {
             let shown = self.codes_shown(subject, *from);
             if expects.shown_codes.iter().any(|code| !shown.contains(code)) {
-                but.push(format!("the status shows [{}] of {subject}", shown.join(", ")));
+                differences.push(format!("the status shows [{}] of {subject}", shown.join(", ")));
             }
         }
         let begun = self.hooks.iter().filter(|(at, _)| from <= at && at <= until);
         let begun: Vec<String> = begun.map(|(_, hook)| hook.clone()).collect();
         if hooks.as_ref().is_some_and(|hooks| *hooks != begun) {
-            but.push(format!("the hooks [{}] began", begun.join(", ")));
+            differences.push(format!("the hooks [{}] began", begun.join(", ")));
         }
         for (count, most) in at_most {
             let counted = self.count(*count, of, *from, *until);
             if counted > *most {
-                but.push(format!("{counted} {count}"));
+                differences.push(format!("{counted} {count}"));
             }
         }
-        let (period, begins) = (expects.period(), story.times.begins);
+        let period = expects.period();
+        let begins = story.times.begins;
         for guest in &expects.backed_up {
             let within = begins + *period.start()..=begins + *period.end();
-            if !self.backups.iter().any(|(at, one)| one == guest && within.contains(at)) {
-                but.push(format!("no backup of {guest} was completed"));
+            if !self.backups.iter().any(|(at, backed_up)| backed_up == guest && within.contains(at))
+            {
+                differences.push(format!("no backup of {guest} was completed"));
             }
         }
         for TimeOn { host, at_least, at_most } in &expects.on_for {
             let on = self.truth.time_on(host, *period.start(), *period.end());
             if at_least.is_some_and(|least| on < least) || at_most.is_some_and(|most| on > most) {
-                but.push(format!("{host} was on for {}", exactly(on)));
+                differences.push(format!("{host} was on for {}", exactly(on)));
             }
         }
-        but.extend(warnings::missing(expects, self));
-        but
+        differences.extend(warnings::missing(expects, self));
+        differences
     }
 
     /// Whether the status, or a notice sent by then, showed the owner that something about it is

@@ -42,10 +42,11 @@ fn setup(world: &World) -> MachinesConfig {
             WayFile::Redfish(_) => {
                 PowerDevice::Redfish(url(name, HttpAuth::Basic(BMC_USER.into(), secret.clone())))
             }
-            WayFile::Plug(_) => {
-                let (firmware, url) = (PlugFirmware::Tasmota, url(name, HttpAuth::None));
-                plug(SwitchControl::Plug(SmartPlug { firmware, url, outlet: None }))
-            }
+            WayFile::Plug(_) => plug(SwitchControl::Plug(SmartPlug {
+                firmware: PlugFirmware::Tasmota,
+                url: url(name, HttpAuth::None),
+                outlet: None,
+            })),
             WayFile::Button(_) => {
                 let press = HttpEndpoint { method: Method::Post, ..url(name, HttpAuth::None) };
                 let on = Some(PowerAction::Url(press));
@@ -63,7 +64,8 @@ fn setup(world: &World) -> MachinesConfig {
                 };
                 let json = Some("/state".into());
                 let meter = Some(HttpValue { url: api("states/sensor.plug_power"), json });
-                let (on, off) = (Some(PowerAction::Url(turn("on"))), Some(turn("off")));
+                let on = Some(PowerAction::Url(turn("on")));
+                let off = Some(turn("off"));
                 plug(SwitchControl::Urls(Box::new(SwitchUrls { on, off, state: None, meter })))
             }
         };

@@ -225,15 +225,14 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         doors,
         signals,
         lasts,
+        mut events,
+        truth,
         ..
     } = home;
-    let (mut events, truth) = (home.events, home.truth);
     let standing = [standing, cards_behind(&doors, &world)].concat();
     let stage = Simulation::new(world, truth);
     let settings = ServiceSettings { cluster: "home".into(), mode, here, price: None };
     events.reverse();
-    let (stirred, changes) = (Duration::ZERO, 0);
-    let (in_force, open, edges) = (None, BTreeSet::new(), Vec::new());
     let mut played = ScenarioRun {
         name,
         settings,
@@ -241,13 +240,13 @@ pub async fn play<K: Hooks>(home: Scenario, hooks: &Rc<K>) -> Simulation {
         mounts: Vec::new(),
         signals,
         policy,
-        in_force,
-        open,
-        edges,
+        in_force: None,
+        open: BTreeSet::new(),
+        edges: Vec::new(),
         lasts,
         events,
-        stirred,
-        changes,
+        stirred: Duration::ZERO,
+        changes: 0,
         use_watch: UseWatch::default(),
     };
     stage.world().has_news();
@@ -366,13 +365,13 @@ impl ScenarioRun {
                 has_news |= !matches!(event, ScenarioEvent::Down { .. });
                 match event {
                     ScenarioEvent::Command { ask, by, confirmed } => {
-                        let (said, answer) = oneshot::channel();
+                        let (reply_to, answer) = oneshot::channel();
                         waiting.push(PendingCommand { by: by.clone(), ask: ask.clone(), answer });
                         inbox.commands.push(Submission {
                             command: ask,
                             by,
                             confirmed,
-                            reply_to: Some(said),
+                            reply_to: Some(reply_to),
                         });
                     }
                     ScenarioEvent::Signal(name, value) => drop(self.signals.insert(name, value)),
@@ -442,9 +441,9 @@ impl ScenarioRun {
             if explains_circles(&report) {
                 stage.world().explains_circles();
             }
-            waiting.retain_mut(|one| match one.answer.try_recv() {
-                Ok(said) => {
-                    hooks.says(stage, &one.by, &one.ask, &said);
+            waiting.retain_mut(|pending| match pending.answer.try_recv() {
+                Ok(reply) => {
+                    hooks.says(stage, &pending.by, &pending.ask, &reply);
                     false
                 }
                 Err(oneshot::error::TryRecvError::Empty) => true,
@@ -515,16 +514,19 @@ impl ScenarioRun {
         report: &TurnReport,
         hooks: &impl Hooks,
     ) {
-        let (began, plan) = (stage.clock.now(), &report.published.plan);
+        let began = stage.clock.now();
+        let plan = &report.published.plan;
         if !report.entries.is_empty() {
             self.stirred = began.monotonic;
         }
         let asked = report.revisit.monotonic.saturating_sub(began.monotonic);
         let calm = began.monotonic - self.stirred;
-        let (step, pause) = match asked < QUIET {
-            true if report.requests_sent > 0 => (BUSY_STEP, BUSY_PAUSE),
-            true => (BUSY_STEP, (calm * 8).min(BUSY_PAUSE).max(calm / 8)),
-            false => (QUIET, calm * 5),
+        let (step, pause) = if asked >= QUIET {
+            (QUIET, calm * 5)
+        } else if report.requests_sent > 0 {
+            (BUSY_STEP, BUSY_PAUSE)
+        } else {
+            (BUSY_STEP, (calm * 8).min(BUSY_PAUSE).max(calm / 8))
         };
         let edge = plan.revisit_at.map(|edge| edge.duration_since(began.civil));
         let edge = edge.map_or(pause, |left| Duration::try_from(left).unwrap_or_default());
@@ -534,7 +536,8 @@ impl ScenarioRun {
         let mut waited = asked.min(pause);
         loop {
             backend.wait_until(began.plus(waited)).await;
-            let (now, changes) = (stage.clock.now().monotonic, stage.world().changes());
+            let now = stage.clock.now().monotonic;
+            let changes = stage.world().changes();
             // What falls due may take a further turn before it leaves a trace in the journal.
             let is_due = plan.revisit_at.is_some_and(|edge| edge <= stage.clock.now().civil);
             if std::mem::replace(&mut self.changes, changes) != changes || is_due {
@@ -573,13 +576,17 @@ impl ScenarioRun {
             self.stirred = began.monotonic;
         }
         wait(until).await;
-        let Some(stride) = hooks.turn_interval().filter(|_| !is_busy) else { return };
+        let Some(stride) = hooks.turn_interval() else { return };
+        if is_busy {
+            return;
+        }
         let calm = if hooks.pace() == Pace::InHaste { CALM_IN_HASTE } else { CALM };
         let edge = report.published.plan.revisit_at.map(|edge| edge.duration_since(began.civil));
         let edge = edge.map_or(stride, |left| Duration::try_from(left).unwrap_or_default());
         let latest = (began.monotonic + edge.min(stride)).min(next);
         loop {
-            let (now, changes) = (stage.clock.now().monotonic, stage.world().changes());
+            let now = stage.clock.now().monotonic;
+            let changes = stage.world().changes();
             if std::mem::replace(&mut self.changes, changes) != changes {
                 self.stirred = now;
             }
@@ -702,7 +709,8 @@ impl<K: Hooks> Backend for ObservedSite<K> {
     }
 
     async fn observe(&mut self, questions: &[Question]) -> Observation {
-        let (mut ends, mut others) = (Vec::new(), Vec::new());
+        let mut ends = Vec::new();
+        let mut others = Vec::new();
         for question in questions {
             let Question::Hook(run) = question else {
                 others.push(question.clone());

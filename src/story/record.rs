@@ -86,13 +86,13 @@ pub async fn record_beside<K: Hooks>(story: &Story, other: &Rc<K>) -> (Recording
     let truth = Arc::new(Mutex::new(GroundTruth::default()));
     let home = Scenario { truth: Some(truth.clone()), ..story.home() };
     let stage = play::play(home, &notes).await;
-    let events = |one: &LoggedEvent| LogLine {
-        at: Duration::try_from(one.at.duration_since(stage.start)).unwrap_or_default(),
+    let to_line = |event: &LoggedEvent| LogLine {
+        at: Duration::try_from(event.at.duration_since(stage.start)).unwrap_or_default(),
         entry: None,
-        who: one.who.clone(),
-        what: one.what.clone(),
+        who: event.who.clone(),
+        what: event.what.clone(),
     };
-    let mut lines: Vec<LogLine> = stage.world().story().iter().map(events).collect();
+    let mut lines: Vec<LogLine> = stage.world().story().iter().map(to_line).collect();
     lines.extend(notes.lines.take());
     lines.sort_by_key(|line| line.at);
     let truth = std::mem::take(&mut *truth.lock().expect("nothing is played any more"));
@@ -229,7 +229,8 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
     fn turned(&self, stage: &Simulation, turn: &CompletedTurn<'_>, lasts: Duration) -> Duration {
         let line = |kept: &StoredEntry| {
             let entry = entry_view(kept);
-            let (who, what) = (entry.who.to_string(), entry.sentence.clone());
+            let who = entry.who.to_string();
+            let what = entry.sentence.clone();
             LogLine { at: kept.monotonic, entry: Some(entry), who, what }
         };
         self.lines.borrow_mut().extend(turn.report.entries.iter().map(line));
@@ -252,7 +253,9 @@ impl<K: Hooks> Hooks for RecordingHooks<K> {
             }
             let about = notice.alerts.iter().flat_map(|alert| [&alert.key.host, &alert.key.guest]);
             self.notices.borrow_mut().push((turn.at, about.flatten().cloned().collect()));
-            self.warnings.borrow_mut().extend(notice.alerts.into_iter().map(|one| (turn.at, one)));
+            self.warnings
+                .borrow_mut()
+                .extend(notice.alerts.into_iter().map(|alert| (turn.at, alert)));
         }
         self.other.turned(stage, turn, lasts)
     }

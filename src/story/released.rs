@@ -151,7 +151,8 @@ fn what_version_0_2_0_left_in_force_is_in_force_again() {
         "host14 is awake: by_hand",
     ];
     let replaced = ["ledger: host2 has", "host8 awake for", "host14 is"];
-    let same = IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|it| line.starts_with(it)));
+    let same =
+        IN_FORCE.into_iter().filter(|line| !replaced.iter().any(|prefix| line.starts_with(prefix)));
     assert_in_force(same.chain(ALSO_IN_FORCE).chain(own), &status, &ledger);
 
     let host = |name: &str| ledger.host(&name.into());
@@ -299,8 +300,11 @@ fn word(value: &impl Serialize) -> String {
 fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
     let mut lines = BTreeSet::new();
     for host in &status.hosts {
-        let (name, state) = (&host.name, &host.state);
-        lines.extend(host.reasons.iter().map(|one| format!("{name} is {state}: {}", one.code)));
+        let name = &host.name;
+        let state = &host.state;
+        lines.extend(
+            host.reasons.iter().map(|reason| format!("{name} is {state}: {}", reason.code)),
+        );
         lines.extend(host.frozen.then(|| format!("{name} is frozen")));
         lines.extend(host.draining.then(|| format!("{name} is drained")));
         for lease in host.leases.iter().chain(&host.lease) {
@@ -313,12 +317,9 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         let record = ledger.host(name);
         let leases = record.leases.len();
         lines.insert(format!("ledger: {name} has {leases} leases"));
-        lines.extend(
-            record
-                .pauses
-                .iter()
-                .map(|one| format!("ledger: {name} pauses for {}", String::from(one.by.clone()))),
-        );
+        for pause in &record.pauses {
+            lines.insert(format!("ledger: {name} pauses for {}", String::from(pause.by.clone())));
+        }
         lines.extend(record.drained().map(|_| format!("ledger: {name} is drained")));
         lines.extend(record.frozen().map(|_| format!("ledger: {name} is frozen")));
     }
@@ -328,9 +329,9 @@ fn in_force(status: &Status, ledger: &Ledger) -> BTreeSet<String> {
         lines.extend(again.map(|how| format!("guest {vmid} will be started again: {how}")));
     }
     for door in &status.doors {
-        let (guest, host) = (door.guest.map(|it| it.to_string()), door.host.as_ref());
-        let to =
-            format!("guest {} on {}", guest.unwrap_or_default(), host.map_or("", |it| it.as_str()));
+        let guest = door.guest.map(|vmid| vmid.to_string()).unwrap_or_default();
+        let host = door.host.as_ref().map_or("", |host| host.as_str());
+        let to = format!("guest {guest} on {host}");
         lines.insert(format!("door {} is {}: {to}", door.name, word(&door.state)));
     }
     let waiting = ledger.guests.iter().filter(|(_, record)| record.should_run());

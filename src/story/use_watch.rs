@@ -67,8 +67,11 @@ impl UseWatch {
             self.due_not_before.insert(host.clone(), now);
         }
         for guest in world.guests().filter(|guest| guest.run == GuestRunState::Running) {
-            let (vmid, tags, host) = (guest.vmid, guest.tags(), &guest.host);
-            let (name, pool) = (Some(guest.name.as_str()), guest.pool());
+            let vmid = guest.vmid;
+            let tags = guest.tags();
+            let host = &guest.host;
+            let name = Some(guest.name.as_str());
+            let pool = guest.pool();
             let traits = GuestTraits { vmid, kind: guest.kind, name, tags: &tags, pool };
             let Some(rule) = policy.guest_rule(&traits) else { continue };
             let is_implied = self.behind_doors.contains(&vmid) && !rule.ignores_load();
@@ -165,7 +168,8 @@ fn is_overridden(
         || record.drained().is_some()
         || ledger.guest(traits.vmid).stop_request.is_some()
         || ledger.test_wakes.contains_key(host);
-    let is_fetched = ledger.leases().any(|(on, it)| on != host && it.guest == Some(traits.vmid));
+    let is_fetched =
+        ledger.leases().any(|(on, lease)| on != host && lease.guest == Some(traits.vmid));
     let mut own_rests = policy.guest_rest_conditions(traits);
     let guest_rests = own_rests.any(|(_, rest)| ledger.conditions.counting(&rest.is).is_some());
     is_sent_off || is_fetched || guest_rests || rests(policy, ledger, host) || !rule.run.is_empty()
@@ -188,7 +192,7 @@ fn interrupts(entry: &Entry) -> Option<Vmid> {
         return None;
     };
     let restarts = matches!(request, Request::Migrate { how: Migration::Restart, .. });
-    request.guest().filter(|_| restarts || request.stops_guest())
+    if restarts || request.stops_guest() { request.guest() } else { None }
 }
 
 #[cfg(test)]

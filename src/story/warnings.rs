@@ -24,7 +24,8 @@ pub(super) fn missing(expects: &Expectation, record: &Recording) -> Vec<String> 
             missing.push(format!("no warning {code} was sent"));
             continue;
         }
-        let untold = expects.of.iter().filter(|one| !sent().any(|alert| is_about(&alert.key, one)));
+        let untold =
+            expects.of.iter().filter(|subject| !sent().any(|alert| is_about(&alert.key, subject)));
         missing.extend(untold.map(|subject| format!("no warning {code} was about {subject}")));
     }
     let counts = |at: &Duration, key: &AlertKey, subject: &Subject| {
@@ -107,7 +108,8 @@ fn allows(expects: &Expectation, at: Duration, alert: &Alert) -> bool {
     let named = expects.warned.iter().any(|code| code == alert.key.topic.code());
     let mut limits = expects.at_most.iter();
     let counted = limits.any(|(count, most)| *count == CountedEvent::Notices && *most > 0);
-    let meant = expects.of.is_empty() || expects.of.iter().any(|one| is_about(&alert.key, one));
+    let meant =
+        expects.of.is_empty() || expects.of.iter().any(|subject| is_about(&alert.key, subject));
     let is_awaited = expects.warned_of.iter().any(|subject| is_about(&alert.key, subject));
     ((named || counted) && meant || is_awaited) && expects.period().contains(&at)
         || expects.told.iter().any(|subject| is_about(&alert.key, subject))

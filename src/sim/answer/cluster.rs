@@ -137,7 +137,8 @@ fn announced(asking: &RequestContext, host: &Host) -> bool {
 
 /// Whether the asked host still keeps a figure that was broadcast at a time.
 fn fresh(asking: &RequestContext) -> impl Fn(Timestamp) -> bool + use<> {
-    let (now, joined_at) = (asking.world.now(), asking.world.hosts[&asking.at].joined_at);
+    let now = asking.world.now();
+    let joined_at = asking.world.hosts[&asking.at].joined_at;
     let kept = FIGURES_KEPT.try_into().expect("minutes");
     move |at| at >= joined_at && now.duration_since(at) < kept
 }
@@ -241,11 +242,12 @@ impl<'a> GuestEntry<'a> {
         asking: &'a RequestContext,
         guests: impl Iterator<Item = &'a Guest>,
     ) -> Vec<GuestEntry<'a>> {
-        let (fresh, nine) = (fresh(asking), asking.nine());
-        guests.map(|guest| GuestEntry::one(asking, guest, &fresh, nine)).collect()
+        let fresh = fresh(asking);
+        let nine = asking.nine();
+        guests.map(|guest| GuestEntry::new(asking, guest, &fresh, nine)).collect()
     }
 
-    fn one(
+    fn new(
         asking: &'a RequestContext,
         guest: &'a Guest,
         fresh: &impl Fn(Timestamp) -> bool,
@@ -258,7 +260,8 @@ impl<'a> GuestEntry<'a> {
         };
         let known = guest.figures.filter(|figures| fresh(figures.at));
         let figures = known.map(|known| {
-            let (runs, memory) = (known.status != "stopped", guest.memory_mib << 20);
+            let runs = known.status != "stopped";
+            let memory = guest.memory_mib << 20;
             let used = if runs { (memory as f64 * guest.memory) as u64 } else { 0 };
             GuestFigures {
                 name: &guest.name,
@@ -343,7 +346,8 @@ pub(super) fn nodes(asking: &RequestContext) -> Value {
 }
 
 fn storage_resources(asking: &RequestContext) -> Vec<Value> {
-    let (world, fresh) = (&asking.world, fresh(asking));
+    let world = &asking.world;
+    let fresh = fresh(asking);
     let mut entries = Vec::new();
     for storage in world.storages.values() {
         let file = &storage.file;
@@ -560,7 +564,8 @@ fn ha_current(asking: &RequestContext) -> Value {
         "quorate": u8::from(quorate), "status": quorum,
     })];
     let services = ha_services(asking);
-    let (second, date) = (world.now().as_second(), ha_date(world.now()));
+    let second = world.now().as_second();
+    let date = ha_date(world.now());
     if let Some(master) = master(asking) {
         let node = &world.hosts[&master].node;
         entries.push(json!({
@@ -575,7 +580,8 @@ fn ha_current(asking: &RequestContext) -> Value {
         }));
     }
     for host in world.hosts() {
-        let (node, busy) = (&host.node, services.iter().any(|guest| guest.host == host.name));
+        let node = &host.node;
+        let busy = services.iter().any(|guest| guest.host == host.name);
         let mode = match (world.sees(&asking.at, &host.name), busy) {
             (false, _) => "old timestamp - dead?",
             (true, true) => "active",
@@ -592,7 +598,8 @@ fn ha_current(asking: &RequestContext) -> Value {
         }));
     }
     entries.extend(services.iter().map(|guest| {
-        let (sid, node) = (sid(guest), &world.hosts[&guest.host].node);
+        let sid = sid(guest);
+        let node = &world.hosts[&guest.host].node;
         let ha = guest.ha.as_ref().expect("filtered");
         json!({
             "id": format!("service:{sid}"), "type": "service", "sid": sid, "node": node,

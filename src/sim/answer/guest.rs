@@ -291,12 +291,13 @@ fn lacking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Vec<Strin
 
 /// HA resources on a host that must not run beside the guest.
 fn blocking(asking: &RequestContext, guest: &Guest, host: &HostName) -> Option<Value> {
-    let there = |vmid: &&Vmid| asking.world.guest(**vmid).is_some_and(|one| one.host == *host);
+    let is_on_host =
+        |vmid: &&Vmid| asking.world.guest(**vmid).is_some_and(|other| other.host == *host);
     let known = asking.nine() && guest.ha.is_some();
     let sids: Vec<Value> = guest
         .ha_apart
         .iter()
-        .filter(there)
+        .filter(is_on_host)
         .map(|vmid| json!({ "sid": sid(asking, *vmid), "cause": "resource-affinity" }))
         .collect();
     (known && !sids.is_empty()).then(|| json!({ "blocking-ha-resources": sids }))
@@ -320,7 +321,8 @@ fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Ans
     asking.need_quorum()?;
     let running = u8::from(guest.run != GuestRunState::Stopped);
     if kind == GuestKind::Ct {
-        let (mut allowed, mut not_allowed) = (Vec::new(), Map::new());
+        let mut allowed = Vec::new();
+        let mut not_allowed = Map::new();
         for (host, node) in others(asking) {
             match blocking(asking, guest, &host) {
                 None => allowed.push(node),
@@ -375,7 +377,9 @@ fn precondition(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Ans
             "is_unused": u8::from(key.starts_with("unused")),
             "replicate": u8::from(!line.contains("replicate=0")), "shared": 0, "volid": volume,
         });
-        if let Some(snapshot) = guest.config.get("parent").filter(|_| image == 0) {
+        if image == 0
+            && let Some(snapshot) = guest.config.get("parent")
+        {
             entry["referenced_in_snapshot"] = json!({ snapshot: 1 });
         }
         entry
@@ -457,7 +461,8 @@ fn migrate(asking: &mut RequestContext, kind: GuestKind, vmid: Vmid) -> Answer {
     if kind == GuestKind::Ct && running {
         asking.world.count_restart_on(&guest, &to);
     }
-    let (at, caller) = (asking.at.clone(), asking.token.caller());
+    let at = asking.at.clone();
+    let caller = asking.token.caller();
     if guest.ha.is_some() {
         let text = format!(
             "Requesting HA migration for {} {vmid} to node {node}",
@@ -490,7 +495,8 @@ fn ha_request(
     text: &str,
     requested: HaRequested,
 ) -> Answer {
-    let (at, caller) = (asking.at.clone(), asking.token.caller());
+    let at = asking.at.clone();
+    let caller = asking.token.caller();
     let act = match &requested {
         HaRequested::Start => GuestAction::Start,
         HaRequested::Stop => GuestAction::Stop,
@@ -512,7 +518,8 @@ fn ha_request(
 }
 
 fn begin(asking: &mut RequestContext, kind: &str, vmid: Vmid, aim: TaskAction) -> Answer {
-    let (at, caller) = (asking.at.clone(), asking.token.caller());
+    let at = asking.at.clone();
+    let caller = asking.token.caller();
     let id = asking.world.begin(&at, kind, Some(vmid), &caller, aim);
     Ok(Value::String(asking.world.upid(id)).into())
 }

@@ -43,7 +43,8 @@ pub(super) fn storages(asking: &RequestContext) -> Answer {
 /// `GET /pools`: the pools that the token may see.
 pub(super) fn pools(asking: &RequestContext) -> Answer {
     asking.takes_only(&["poolid", "type"], &[])?;
-    let all: BTreeSet<String> = asking.world.guests().filter_map(|one| one.pool.clone()).collect();
+    let all: BTreeSet<String> =
+        asking.world.guests().filter_map(|guest| guest.pool.clone()).collect();
     let seen = all.into_iter().filter(|pool| asking.may(&format!("/pool/{pool}"), "Pool.Audit"));
     Ok(seen.map(|pool| json!({ "poolid": pool })).collect::<Value>().into())
 }
@@ -74,7 +75,8 @@ pub(super) fn replications(
         let running = world.replicating.get(&guest.vmid);
         let also = running.filter(|to| !guest.replicated_to.contains(*to));
         for (number, target) in guest.replicated_to.iter().chain(also).enumerate() {
-            let (vmid, target_node) = (guest.vmid, &world.hosts[target].node);
+            let vmid = guest.vmid;
+            let target_node = &world.hosts[target].node;
             let mut job = json!({
                 "id": format!("{vmid}-{number}"), "guest": vmid.0, "jobnum": number,
                 "type": "local", "target": target_node, "source": world.hosts[&guest.host].node,
@@ -120,9 +122,10 @@ pub(super) fn monitors(asking: &RequestContext) -> Answer {
 /// `GET /nodes/{n}/ceph/mgr` and `/mds`: every daemon of this `kind` in the cluster.
 pub(super) fn daemons(asking: &RequestContext, kind: &str) -> Answer {
     with_ceph(asking)?;
-    let with = asking.world.hosts.values().filter(|host| host.ceph.iter().any(|it| it == kind));
+    let hosts =
+        asking.world.hosts.values().filter(|host| host.ceph.iter().any(|daemon| daemon == kind));
     let running = if kind == "mgr" { "standby" } else { "up:standby" };
-    let entries = with.map(|host| {
+    let entries = hosts.map(|host| {
         let state = if host.phase.in_cluster() { running } else { "stopped" };
         json!({ "name": host.node, "host": host.node, "state": state })
     });

@@ -166,9 +166,12 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
         }
         ("GET", ["capabilities", "qemu", "migration"]) => {
             asking.need(&own, "Sys.Audit")?;
-            forwarded(asking, node, &[], |asking| match asking.nine() {
-                true => Ok(json!({ "has-dbus-vmstate": true }).into()),
-                false => Err(ApiRefusal::NotThere),
+            forwarded(asking, node, &[], |asking| {
+                if asking.nine() {
+                    Ok(json!({ "has-dbus-vmstate": true }).into())
+                } else {
+                    Err(ApiRefusal::NotThere)
+                }
             })
         }
         ("GET", ["capabilities", "qemu", "machines"]) => forwarded(asking, node, &[], |asking| {
@@ -180,8 +183,8 @@ pub(super) fn route(mut asking: RequestContext, method: &str, node: &str, rest: 
         ("GET", ["replication"]) => forwarded(asking, node, &["guest"], |asking| {
             let wanted = asking.number("guest")?;
             let here = |guest: &Guest| {
-                let one = wanted.is_none_or(|vmid| vmid == u64::from(guest.vmid.0));
-                guest.host == asking.at && one
+                let is_wanted = wanted.is_none_or(|vmid| vmid == u64::from(guest.vmid.0));
+                guest.host == asking.at && is_wanted
             };
             Ok(Value::Array(host_services::replications(asking, true, here)).into())
         }),
@@ -316,7 +319,8 @@ fn wake(asking: &mut RequestContext, node: &str) -> Answer {
 }
 
 fn status(asking: &RequestContext) -> Value {
-    let (world, nine) = (&asking.world, asking.nine());
+    let world = &asking.world;
+    let nine = asking.nine();
     let host = &world.hosts[&asking.at];
     let (share, used) = world.used()[&asking.at];
     let free = host.memory_bytes.saturating_sub(used);
@@ -434,7 +438,8 @@ fn services() -> Value {
 }
 
 fn storages(asking: &RequestContext) -> Value {
-    let (world, at) = (&asking.world, &asking.at);
+    let world = &asking.world;
+    let at = &asking.at;
     let wanted = asking.params.get("storage");
     let content = asking.params.get("content");
     let entry = |storage: &Storage| {
@@ -458,7 +463,7 @@ fn storages(asking: &RequestContext) -> Value {
         let path = format!("/storage/{}", file.name);
         let here = file.hosts.as_ref().is_none_or(|hosts| hosts.contains(at));
         let holds = |wanted: &String| {
-            wanted.split(',').any(|wanted| file.content.split(',').any(|one| one == wanted))
+            wanted.split(',').any(|wanted| file.content.split(',').any(|kind| kind == wanted))
         };
         here && wanted.is_none_or(|name| *name == file.name)
             && content.is_none_or(holds)
@@ -506,7 +511,8 @@ pub(super) struct TaskEntry<'a> {
 
 impl<'a> TaskEntry<'a> {
     pub fn of(node: &'a str, task: &'a Task) -> TaskEntry<'a> {
-        let (ended, caller) = (task.ended.as_ref(), &task.caller);
+        let ended = task.ended.as_ref();
+        let caller = &task.caller;
         TaskEntry {
             id: &task.subject,
             node,
@@ -516,7 +522,7 @@ impl<'a> TaskEntry<'a> {
             kind: &task.kind,
             upid: &task.upid,
             user: if ended.is_some() { Cow::from(&caller.user) } else { Cow::from(caller.id()) },
-            tokenid: caller.token.as_deref().filter(|_| ended.is_some()),
+            tokenid: if ended.is_some() { caller.token.as_deref() } else { None },
             endtime: ended.map(|(at, _)| at.as_second()),
             status: Some(ended.map_or("RUNNING", |(_, text)| text)),
             saved: Some(if ended.is_some() { "1" } else { "0" }),
@@ -527,8 +533,10 @@ impl<'a> TaskEntry<'a> {
 fn tasks(asking: &mut RequestContext) -> Answer {
     let source = asking.word("source", &["archive", "active", "all"])?;
     let source = source.as_deref().unwrap_or("archive");
-    let (limit, start) = (asking.number("limit")?, asking.number("start")?.unwrap_or(0));
-    let (since, until) = (asking.number("since")?, asking.number("until")?);
+    let limit = asking.number("limit")?;
+    let start = asking.number("start")?.unwrap_or(0);
+    let since = asking.number("since")?;
+    let until = asking.number("until")?;
     let errors_only = asking.flag("errors")?;
     let world = &asking.world;
     let node = world.hosts[&asking.at].node.clone();
@@ -558,7 +566,7 @@ fn tasks(asking: &mut RequestContext) -> Answer {
         .take(usize::try_from(limit.unwrap_or(TASK_LIMIT)).unwrap_or(usize::MAX));
     let entry = |task| {
         let entry = TaskEntry::of(&node, task);
-        TaskEntry { saved: entry.saved.filter(|_| task.running()), ..entry }
+        TaskEntry { saved: if task.running() { entry.saved } else { None }, ..entry }
     };
     let data: Vec<TaskEntry<'_>> = page.map(entry).collect();
     // PVE omits the total if the list is empty.
@@ -597,7 +605,8 @@ fn task_status(asking: &mut RequestContext, upid: &str) -> Answer {
 }
 
 fn task_log(asking: &mut RequestContext, upid: &str) -> Answer {
-    let (start, limit) = (asking.number("start")?.unwrap_or(0), asking.number("limit")?);
+    let start = asking.number("start")?.unwrap_or(0);
+    let limit = asking.number("limit")?;
     let now = asking.world.now;
     let task = match own_task(asking, upid) {
         Ok(task) => task,
@@ -623,7 +632,9 @@ fn task_log(asking: &mut RequestContext, upid: &str) -> Answer {
 
 fn stop_task(asking: &mut RequestContext, upid: &str) -> Answer {
     let task = own_task(asking, upid)?;
-    let (id, running, nine) = (task.id, task.running(), asking.nine());
+    let id = task.id;
+    let running = task.running();
+    let nine = asking.nine();
     let mine = is_own(asking, &task.caller);
     if !mine {
         let node = &asking.world.hosts[&asking.at].node;

@@ -70,8 +70,10 @@ pub(super) fn of_host(asking: &RequestContext, node: &str) -> Answer {
             "time": time, "cpu": share, "maxcpu": host.cores,
             "memused": memory, "memtotal": host.memory_bytes,
         });
-        for what in ["cpu", "io", "memory"].into_iter().filter(|_| asking.nine()) {
-            row[format!("pressure{what}some")] = json!(0);
+        if asking.nine() {
+            for resource in ["cpu", "io", "memory"] {
+                row[format!("pressure{resource}some")] = json!(0);
+            }
         }
         row
     };
@@ -114,7 +116,8 @@ struct Pressure {
 }
 
 pub(super) fn of_guest(asking: &RequestContext, vmid: Vmid) -> Answer {
-    let (frame, world) = (Frame::of(asking)?, &*asking.world);
+    let frame = Frame::of(asking)?;
+    let world = &*asking.world;
     let guest = world.guest(vmid).ok_or_else(|| no_file(&vmid.to_string()))?;
     let routine = world.habits.routines.get(&vmid);
     let uses = world.habits.between(vmid, world.habits.history_since, world.now());
@@ -152,25 +155,29 @@ fn habitual(
     spikes: bool,
 ) -> Option<(f64, f64)> {
     let within = |at: Timestamp| at.as_second().clamp(time - frame.step, time);
-    let share =
-        |one: &Occurrence<'_>| (within(one.until) - within(one.from)) as f64 / frame.step as f64;
-    let (mut cpu, mut rate, mut used) = (IDLE_CPU, IDLE_RATE, 0.0);
-    for one in uses.iter().filter(|one| share(one) > 0.0) {
-        let weight = match (one.habit.bursts, frame.maximum) {
+    let share = |occurrence: &Occurrence<'_>| {
+        (within(occurrence.until) - within(occurrence.from)) as f64 / frame.step as f64
+    };
+    let mut cpu = IDLE_CPU;
+    let mut rate = IDLE_RATE;
+    let mut used = 0.0;
+    for occurrence in uses.iter().filter(|occurrence| share(occurrence) > 0.0) {
+        let weight = match (occurrence.habit.bursts, frame.maximum) {
             (None, true) => PEAK,
-            (None, false) => share(one),
+            (None, false) => share(occurrence),
             // PVE's finest rows are averages of a minute.
             (Some(bursts), true) if frame.step > 60 => {
                 (bursts.lasting.0.as_secs_f64() / 60.0).min(1.0).max(bursts.duty())
             }
             (Some(bursts), _) => {
-                let cycle = bursts.starting(one.from);
-                cycle.loaded_seconds(within(one.from), within(one.until)) as f64 / frame.step as f64
+                let cycle = bursts.starting(occurrence.from);
+                cycle.loaded_seconds(within(occurrence.from), within(occurrence.until)) as f64
+                    / frame.step as f64
             }
         };
-        cpu += one.habit.cpu.0 * weight;
-        rate += one.habit.bytes_per_second() as f64 * weight;
-        used += share(one);
+        cpu += occurrence.habit.cpu.0 * weight;
+        rate += occurrence.habit.bytes_per_second() as f64 * weight;
+        used += share(occurrence);
     }
     if spikes && frame.maximum {
         cpu = cpu.max(SPIKE_CPU);

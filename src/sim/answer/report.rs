@@ -151,7 +151,8 @@ fn pvesm_status(world: &World, at: &HostName) -> String {
         .to_owned();
     for storage in world.storages.values() {
         let state = if world.storage_active(storage, at) { "active" } else { "inactive" };
-        let (name, kind) = (&storage.file.name, &storage.file.kind);
+        let name = &storage.file.name;
+        let kind = &storage.file.kind;
         let _ = writeln!(out, "{name:<12} {kind:>8} {state:>10} 264212084 20198283 75087604 7.64%");
     }
     out
@@ -208,7 +209,8 @@ fn cluster(out: &mut String, world: &World, at: &HostName) {
         command(out, "cat /etc/pve/corosync.conf 2>/dev/null", "");
         return command(out, "ha-manager status", "quorum OK");
     }
-    let Some(view) = world.view(at).filter(|_| !world.standalone) else {
+    let view = if world.standalone { None } else { world.view(at) };
+    let Some(view) = view else {
         // Without a running corosync, pvecm prints only this error.
         let error = "Error: Corosync is not running";
         command(out, "pvecm nodes", error);
@@ -282,8 +284,8 @@ fn membership(
     name: impl Fn(&Member) -> String,
 ) -> String {
     let mut out = "Membership information\n----------------------\n".to_owned();
-    let column = view.device.is_some();
-    out += if column {
+    let has_device_column = view.device.is_some();
+    out += if has_device_column {
         "    Nodeid      Votes    Qdevice Name\n"
     } else {
         "    Nodeid      Votes Name\n"
@@ -292,13 +294,10 @@ fn membership(
         let id = number(member.number);
         let votes = member.votes;
         let name = name(member);
-        match member.device.filter(|_| column) {
-            Some(device) => {
-                let _ = writeln!(out, "{id} {votes:>10} {device:>10} {name}");
-            }
-            None => {
-                let _ = writeln!(out, "{id} {votes:>10} {name}");
-            }
+        if has_device_column && let Some(device) = member.device {
+            let _ = writeln!(out, "{id} {votes:>10} {device:>10} {name}");
+        } else {
+            let _ = writeln!(out, "{id} {votes:>10} {name}");
         }
     }
     if let Some((cast, configured)) = view.device {

@@ -74,8 +74,9 @@ fn add_volumes(
     facts: &GuestFacts,
     names: &mut Names<'_>,
 ) {
-    let listed =
-        |name: &str| seen.storages.iter().find(|it| it.name == name && seen.knows(&it.host));
+    let listed = |name: &str| {
+        seen.storages.iter().find(|storage| storage.name == name && seen.knows(&storage.host))
+    };
     let mut disks = Vec::new();
     let further = if kind == GuestKind::Vm { "scsi" } else { "mp" };
     for (volume, number) in facts.local.iter().zip(FURTHER..) {
@@ -105,7 +106,8 @@ fn add_volumes(
         };
         guest["config"][key] = format!("{storage}:{name}").into();
     }
-    let shared = facts.needed.iter().filter(|name| listed(name).is_some_and(|it| it.shared));
+    let shared =
+        facts.needed.iter().filter(|name| listed(name).is_some_and(|storage| storage.shared));
     disks.extend(shared.map(|name| json!({ "storage": names(NameKind::Storage, name) })));
     guest["disks"] = disks.into();
     if facts.snapshots {
@@ -116,8 +118,11 @@ fn add_volumes(
 fn add_devices(guest: &mut Value, kind: GuestKind, facts: &GuestFacts, names: &mut Names<'_>) {
     let holding = || facts.devices.iter().filter(|device| device.holds);
     let has_card = holding().any(|device| device.key.starts_with("hostpci"));
-    let cards = facts.cards.iter().filter(|_| has_card);
-    let cards: Vec<String> = cards.map(|card| names(NameKind::Card, card)).collect();
+    let cards: Vec<String> = if has_card {
+        facts.cards.iter().map(|card| names(NameKind::Card, card)).collect()
+    } else {
+        Vec::new()
+    };
     if cards.is_empty() && holding().next().is_some() {
         match kind {
             GuestKind::Vm => guest["config"]["usb0"] = "host=0:0".into(),

@@ -61,7 +61,8 @@ impl StoryDraft {
         let name = fields.need(reader, "name", help)?;
         let name = self.door_name(reader, &name)?;
         let from = fields.need(reader, "from", help)?;
-        let client: IpAddr = parsed(reader, &from, "write an IP address", |it| it.parse().ok())?;
+        let client: IpAddr =
+            parsed(reader, &from, "write an IP address", |text| text.parse().ok())?;
         let mut caller = self.doors[&name].caller(client);
         if let Some(at) = fields.get(reader, "port") {
             let ports = parsed(reader, &at, "write a port such as 27015/udp", PortRange::parse)?;
@@ -70,10 +71,11 @@ impl StoryDraft {
         let Some(mounted) = fields.get(reader, "mounted") else {
             return Some(ScenarioEvent::Call(name, caller));
         };
-        Some(match reader.yes_or_no(&mounted)? {
-            true => ScenarioEvent::Mount(name, caller),
-            false => ScenarioEvent::Unmount(name, client),
-        })
+        if reader.yes_or_no(&mounted)? {
+            Some(ScenarioEvent::Mount(name, caller))
+        } else {
+            Some(ScenarioEvent::Unmount(name, client))
+        }
     }
 
     fn door_name(&self, reader: &mut Reader<'_>, at: &Located<'_>) -> Option<String> {

@@ -190,19 +190,20 @@ impl StoryDraft {
             }
             None => Some(None),
         };
-        let (from, until) = (instant("from")?, instant("until")?);
+        let from = instant("from")?;
+        let until = instant("until")?;
         let because = match fields.get(reader, "because") {
             Some(at) => Some(reader.word(&at, "write what for")?.to_owned()),
             None => None,
         };
         let mut hosts = Vec::new();
         let mut guest = None;
-        for one in reader.list_or_one(at, "write a host or a list of hosts")? {
-            let word = reader.word(&one, "write a host")?;
+        for subject in reader.list_or_one(at, "write a host or a list of hosts")? {
+            let word = reader.word(&subject, "write a host")?;
             if matches!(want, "up" | "down") && word.bytes().all(|byte| byte.is_ascii_digit()) {
-                guest = Some(self.guest(reader, &one, word)?.into());
+                guest = Some(self.guest(reader, &subject, word)?.into());
             } else {
-                hosts.push(self.host(reader, &one, true)?);
+                hosts.push(self.host(reader, &subject, true)?);
             }
         }
         let asks = match want {
@@ -223,7 +224,7 @@ impl StoryDraft {
                 None => Command::Down { hosts, until, for_seconds, leave_others: false },
             }],
             _ => {
-                let one = |host| match want {
+                let command_for = |host| match want {
                     "undo" | "release" if from.is_some() => {
                         Command::CancelBooking { host, from, key: None }
                     }
@@ -235,7 +236,7 @@ impl StoryDraft {
                     "unfreeze" | "thaw" => Command::Unfreeze { host },
                     _ => Command::TestWake { host },
                 };
-                hosts.into_iter().map(one).collect()
+                hosts.into_iter().map(command_for).collect()
             }
         };
         let asked =

@@ -96,7 +96,8 @@ fn played_hook(reader: &mut Reader<'_>, at: &Located<'_>) -> Option<PlayedHook> 
         Some(at) => reader.positive_duration(&at),
         None => Some(usual),
     };
-    let (takes, within) = (length("takes", USUALLY_TAKES)?, length("within", USUAL_LIMIT)?);
+    let takes = length("takes", USUALLY_TAKES)?;
+    let within = length("within", USUAL_LIMIT)?;
     let Some(at) = fields.get(reader, "does") else {
         return Some(PlayedHook { takes, within, does: None });
     };

@@ -25,9 +25,11 @@ impl StoryDraft {
         times: &StoryCalendar,
     ) -> (Mode, Here) {
         let mut mode = Mode::Act;
-        let first = self.hosts.first().filter(|_| self.world["standalone"] != true);
-        let first = first.map_or(Here::Outside, |host| Here::Host(HostName::new(host)));
-        let mut here = bundled.map_or(first, |bundled| bundled.here.clone());
+        let default_place = match self.hosts.first() {
+            Some(host) if self.world["standalone"] != true => Here::Host(HostName::new(host)),
+            Some(_) | None => Here::Outside,
+        };
+        let mut here = bundled.map_or(default_place, |bundled| bundled.here.clone());
         if let Some(bundled) = bundled {
             self.doors.clone_from(&bundled.doors);
             for asked in self.doors.values_mut().filter_map(|door| door.asked.as_mut()) {
@@ -93,11 +95,12 @@ impl StoryDraft {
                 return None;
             }
             // The new values replace all later ones.
-            let its = |event: &_| matches!(event, ScenarioEvent::Signal(it, _) if it == name);
-            self.happens.retain(|(at, event)| *at < after || !its(event));
+            let is_for_this_signal =
+                |event: &_| matches!(event, ScenarioEvent::Signal(signal, _) if signal == name);
+            self.happens.retain(|(at, event)| *at < after || !is_for_this_signal(event));
             let values: Vec<Option<SignalValues>> = match plain(at.node) {
                 Value::Array(all) => {
-                    all.iter().map(|one| answer(one).map(SignalValues::One)).collect()
+                    all.iter().map(|value| answer(value).map(SignalValues::One)).collect()
                 }
                 _ => vec![values(reader, &at, times)],
             };

@@ -38,7 +38,8 @@ impl StoryDraft {
             reader.error(&at.place(), "this expects nothing", help);
         }
         let mut limit = |key| limits.get(reader, key).and_then(|at| reader.duration(&at));
-        let (at_least, at_most) = (limit("at_least"), limit("at_most"));
+        let at_least = limit("at_least");
+        let at_most = limit("at_most");
         Some(TimeOn { host: HostName::new(host), at_least, at_most })
     }
 }
