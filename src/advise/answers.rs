@@ -152,7 +152,7 @@ impl FromStr for HostHours {
 /// A time in whole minutes, which may be an hour alone.
 fn clock_time(text: &str) -> Option<Time> {
     let time = scalars::time_of_day(text).or(scalars::time_of_day(&format!("{}:00", text.trim())));
-    time.filter(|it| it.second() == 0)
+    time.filter(|time| time.second() == 0)
 }
 
 /// A door at a guest's own address.

@@ -89,7 +89,8 @@ pub(super) fn stuck(home: &Home, hosts: &[HostName], servers: &BTreeSet<Vmid>) -
 }
 
 fn as_it_is(home: &Home, vmid: Vmid, care: Option<Care>) -> StuckGuest {
-    let (rule, present) = (home.rule(vmid), present_choice(home, vmid));
+    let rule = home.rule(vmid);
+    let present = present_choice(home, vmid);
     let obstacle = home.obstacles.get(&vmid).or(home.immobile.get(&vmid));
     let why = obstacle.map(|forecast| match home.findings.seen.guest_facts(vmid) {
         Some(_) => forecast.why.to_string(),
@@ -159,25 +160,29 @@ pub(super) fn is_delicate(
 }
 
 /// Whether a choice makes sense for a guest, before the planner is asked.
-pub(super) fn applies(home: &Home, one: &StuckGuest) -> bool {
+pub(super) fn applies(home: &Home, guest: &StuckGuest) -> bool {
     let seen = &home.findings.seen;
-    let (look, facts) = (&seen.guests[&one.vmid], seen.guest_facts(one.vmid));
+    let look = &seen.guests[&guest.vmid];
+    let facts = seen.guest_facts(guest.vmid);
     let on_target = |name: &str| {
-        seen.storages.iter().find(|it| it.name == name && Some(&it.host) == target(home))
+        seen.storages
+            .iter()
+            .find(|storage| storage.name == name && Some(&storage.host) == target(home))
     };
-    let volumes = facts.map(|it| it.copied_volumes(target(home))).unwrap_or_default();
+    let volumes = facts.map(|facts| facts.copied_volumes(target(home))).unwrap_or_default();
     let has_space = volumes.iter().all(|(name, bytes)| {
-        on_target(name).is_some_and(|it| it.free_bytes.is_none_or(|free| free >= *bytes))
+        on_target(name).is_some_and(|storage| storage.free_bytes.is_none_or(|free| free >= *bytes))
     });
-    let is_zfs =
-        |name: &String| on_target(name).is_some_and(|it| it.kind.as_deref() == Some("zfspool"));
+    let is_zfs = |name: &String| {
+        on_target(name).is_some_and(|storage| storage.kind.as_deref() == Some("zfspool"))
+    };
     let memory = target(home).and_then(|host| seen.hosts[host].memory);
-    let has_memory =
-        memory.is_some_and(|it| it.used_bytes + home.memory_of(one.vmid) <= it.total_bytes);
-    match one.chosen {
+    let has_memory = memory
+        .is_some_and(|memory| memory.used_bytes + home.memory_of(guest.vmid) <= memory.total_bytes);
+    match guest.chosen {
         ChoiceKind::Keep => true,
-        ChoiceKind::Stop => home.setting.here != Here::Guest(one.vmid),
-        _ if home.is_usually_stopped(one.vmid) => false,
+        ChoiceKind::Stop => home.setting.here != Here::Guest(guest.vmid),
+        _ if home.is_usually_stopped(guest.vmid) => false,
         ChoiceKind::Move => look.kind == GuestKind::Vm && has_space,
         ChoiceKind::Restart => look.kind == GuestKind::Ct && has_space,
         ChoiceKind::Replicate => !volumes.is_empty() && volumes.keys().all(is_zfs) && has_space,
@@ -187,13 +192,14 @@ pub(super) fn applies(home: &Home, one: &StuckGuest) -> bool {
 
 /// A warning if the guests that are moved for good do not fit their new host together.
 pub(super) fn overfull(home: &Home, all: &[StuckGuest]) -> Option<String> {
-    let (target, needed) = (target(home)?, moved(all).into_iter().map(|it| home.memory_of(it)));
+    let target = target(home)?;
     let memory = home.findings.seen.hosts[target].memory?;
-    let lacking = (memory.used_bytes + needed.sum::<u64>()).saturating_sub(memory.total_bytes);
+    let needed: u64 = moved(all).into_iter().map(|vmid| home.memory_of(vmid)).sum();
+    let lacking = (memory.used_bytes + needed).saturating_sub(memory.total_bytes);
     (lacking > 0).then(|| {
         format!(
-            "{target} lacks {gib} GiB of memory for all the guests that move there for good.",
-            gib = lacking.div_ceil(GIB)
+            "{target} lacks {} GiB of memory for all the guests that move there for good.",
+            lacking.div_ceil(GIB)
         )
     })
 }
@@ -205,11 +211,11 @@ pub(super) fn target(home: &Home) -> Option<&HostName> {
 
 /// Gives the guests that are to be replicated their replica.
 pub(super) fn replicate(home: &Home, all: &[StuckGuest], seen: &mut Observation) {
-    for one in all.iter().filter(|one| one.chosen == ChoiceKind::Replicate) {
-        let Some(mut facts) = seen.guest_facts(one.vmid).cloned() else { continue };
+    for guest in all.iter().filter(|guest| guest.chosen == ChoiceKind::Replicate) {
+        let Some(mut facts) = seen.guest_facts(guest.vmid).cloned() else { continue };
         facts.replicated_to.extend(target(home).cloned());
         facts.replication_targets.extend(target(home).cloned());
-        set_facts(seen, one.vmid, facts);
+        set_facts(seen, guest.vmid, facts);
     }
 }
 
@@ -225,5 +231,8 @@ pub(super) fn carry_out(home: &Home, all: &[StuckGuest], seen: &mut Observation)
 
 /// The guests that leave their host for good.
 pub fn moved(all: &[StuckGuest]) -> BTreeSet<Vmid> {
-    all.iter().filter(|one| one.chosen == ChoiceKind::MoveOnce).map(|one| one.vmid).collect()
+    all.iter()
+        .filter(|guest| guest.chosen == ChoiceKind::MoveOnce)
+        .map(|guest| guest.vmid)
+        .collect()
 }

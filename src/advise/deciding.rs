@@ -40,13 +40,15 @@ pub(super) fn find_possible(home: &Home, all: &mut [StuckGuest]) {
         let after = draft.policy().ok().map(|policy| forecasts(&policy, &seen));
         for guest in all.iter_mut() {
             let is_batch_work = home.rule(guest.vmid).is_some_and(|rule| rule.preemptible);
-            let was_tried = !is_batch_work && tried.iter().any(|it| it.vmid == guest.vmid);
+            let was_tried = !is_batch_work && tried.iter().any(|other| other.vmid == guest.vmid);
             let works = after.as_ref().is_some_and(|after| match (kind, after.get(&guest.vmid)) {
                 (ChoiceKind::Keep, _) => true,
-                (ChoiceKind::Stop, forecast) => forecast.is_some_and(|it| it.stops),
+                (ChoiceKind::Stop, forecast) => forecast.is_some_and(|forecast| forecast.stops),
                 (_, forecast) => forecast.is_none(),
             });
-            guest.possible.extend((kind == guest.present || (was_tried && works)).then_some(kind));
+            if kind == guest.present || (was_tried && works) {
+                guest.possible.push(kind);
+            }
         }
     }
 }
@@ -72,7 +74,9 @@ impl Deciding<'_> {
         if !self.answers.takes_proposal {
             return Ok(());
         }
-        for guest in stopped.iter_mut().filter(|it| it.is_open && !answered.contains(&it.vmid)) {
+        for guest in
+            stopped.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
+        {
             if guest.care.is_none() && guest.possible.contains(&ChoiceKind::Stop) {
                 guest.chosen = ChoiceKind::Stop;
             } else {
@@ -80,14 +84,16 @@ impl Deciding<'_> {
             }
         }
         let mut room = RoomOnTarget::of(self.home);
-        choices::moved(running).into_iter().for_each(|vmid| _ = room.take(self.home, vmid));
+        for vmid in choices::moved(running) {
+            room.take(self.home, vmid);
+        }
         // A host that is on for its vote comes last, because it sleeps only in place of another.
         let voters = votes::usual_voters(self.home);
         let mut hosts = Vec::from_iter(&self.votes.may_sleep);
         hosts.sort_by_key(|host| voters.contains(host));
         let mut freed = 0;
         for host in hosts {
-            let mut guests = Vec::from_iter(running.iter_mut().filter(|it| it.host == *host));
+            let mut guests = Vec::from_iter(running.iter_mut().filter(|guest| guest.host == *host));
             let may_move_for_good = freed < self.votes.off_together;
             freed +=
                 usize::from(self.free_host(&mut guests, &answered, &mut room, may_move_for_good));
@@ -100,7 +106,7 @@ impl Deciding<'_> {
         let mut answered = BTreeSet::new();
         for (vmid, choice) in &self.answers.choices {
             let guest = self.home.label(*vmid);
-            let Some(found) = all.iter().find(|it| it.vmid == *vmid) else {
+            let Some(found) = all.iter().find(|guest| guest.vmid == *vmid) else {
                 let why = format!("--choose: {guest} is not a guest that keeps a host on");
                 let remedy = "`spot advise` without --choose lists those guests".to_owned();
                 return Err(format!("{why}; {remedy}"));
@@ -124,14 +130,16 @@ impl Deciding<'_> {
     }
 
     fn choice_for_all(&self, guest: &StuckGuest) -> Option<ChoiceKind> {
+        if guest.present != ChoiceKind::Keep && !guest.is_open {
+            return None;
+        }
         let has_hours = self.needs_of(&guest.host).is_some_and(HostNeeds::has_hours);
         // A guest that its owner starts needs no window to run in.
         let runs_again = has_hours || self.home.is_usually_stopped(guest.vmid);
-        let mut harmless = self.answers.choices_for_all.iter().copied().filter(|kind| {
+        self.answers.choices_for_all.iter().copied().find(|kind| {
             guest.possible.contains(kind)
                 && !choices::is_delicate(self.home, guest, *kind, runs_again)
-        });
-        harmless.next().filter(|_| guest.present == ChoiceKind::Keep || guest.is_open)
+        })
     }
 
     fn needs_of(&self, host: &HostName) -> Option<&HostNeeds> {
@@ -147,8 +155,11 @@ impl Deciding<'_> {
         room: &mut RoomOnTarget,
         may_move_for_good: bool,
     ) -> bool {
-        let (mut room_after, mut open) = (room.clone(), BTreeSet::new());
-        for guest in guests.iter_mut().filter(|it| it.is_open && !answered.contains(&it.vmid)) {
+        let mut room_after = room.clone();
+        let mut open = BTreeSet::new();
+        for guest in
+            guests.iter_mut().filter(|guest| guest.is_open && !answered.contains(&guest.vmid))
+        {
             open.insert(guest.vmid);
             guest.chosen = self.proposed(guest, may_move_for_good);
             if guest.chosen == ChoiceKind::MoveOnce && !room_after.take(self.home, guest.vmid) {
@@ -159,7 +170,7 @@ impl Deciding<'_> {
             *room = room_after;
             return true;
         }
-        for guest in guests.iter_mut().filter(|it| open.contains(&it.vmid)) {
+        for guest in guests.iter_mut().filter(|guest| open.contains(&guest.vmid)) {
             guest.is_left_alone = guest.chosen != ChoiceKind::Keep;
             guest.is_confirmed = !guest.is_left_alone;
             guest.chosen = ChoiceKind::Keep;
@@ -208,13 +219,15 @@ struct RoomOnTarget {
 
 impl RoomOnTarget {
     fn of(home: &Home) -> RoomOnTarget {
-        let (seen, target) = (&home.findings.seen, choices::target(home));
+        let seen = &home.findings.seen;
+        let target = choices::target(home);
         let memory = target.and_then(|host| seen.hosts[host].memory);
         let storages = seen.storages.iter().filter(|storage| Some(&storage.host) == target);
         RoomOnTarget {
-            memory: memory.map_or(0, |it| usable(it.total_bytes).saturating_sub(it.used_bytes)),
+            memory: memory
+                .map_or(0, |memory| usable(memory.total_bytes).saturating_sub(memory.used_bytes)),
             storages: storages
-                .filter_map(|it| Some((it.name.clone(), usable(it.free_bytes?))))
+                .filter_map(|storage| Some((storage.name.clone(), usable(storage.free_bytes?))))
                 .collect(),
         }
     }
@@ -222,7 +235,8 @@ impl RoomOnTarget {
     /// Takes the room of a guest, if it fits.
     fn take(&mut self, home: &Home, vmid: Vmid) -> bool {
         let facts = home.findings.seen.guest_facts(vmid);
-        let volumes = facts.map(|it| it.copied_volumes(choices::target(home))).unwrap_or_default();
+        let volumes =
+            facts.map(|facts| facts.copied_volumes(choices::target(home))).unwrap_or_default();
         let has_space = volumes
             .iter()
             .all(|(name, bytes)| self.storages.get(name).is_none_or(|free| free >= bytes));

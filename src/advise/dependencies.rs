@@ -27,7 +27,9 @@ pub struct DeclaredNeeds {
 pub fn storages(home: &Home) -> Vec<&RemoteStorage> {
     let served = Vec::from_iter(home.policy.hosts().values().flat_map(|host| &host.serves));
     let all = home.findings.remote_storages.iter().filter(|storage| {
-        !served.iter().any(|it| matches!(it, Serves::Storage { name, .. } if *name == storage.name))
+        !served
+            .iter()
+            .any(|served| matches!(served, Serves::Storage { name, .. } if *name == storage.name))
     });
     all.collect()
 }
@@ -37,7 +39,10 @@ pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let address = storage.server.parse().ok()?;
     let mut guests = home.uses.keys().copied();
     guests.find(|vmid| {
-        home.findings.seen.guest_facts(*vmid).is_some_and(|it| it.addresses.contains_key(&address))
+        home.findings
+            .seen
+            .guest_facts(*vmid)
+            .is_some_and(|facts| facts.addresses.contains_key(&address))
     })
 }
 
@@ -45,14 +50,15 @@ pub fn certain_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
 fn likely_server(home: &Home, storage: &RemoteStorage) -> Option<Vmid> {
     let role = if storage.kind == "pbs" { EssentialRole::BackupServer } else { EssentialRole::Nas };
     let seen = &home.findings.seen;
-    let like = Vec::from_iter(home.uses.keys().copied().filter(|vmid| {
+    let candidates = Vec::from_iter(home.uses.keys().copied().filter(|vmid| {
         // One with another fixed address, or with its own disk there, is not the server.
         let may_serve = seen.guest_facts(*vmid).is_none_or(|facts| {
             facts.addresses.is_empty() && !facts.needed.contains(&storage.name)
         });
         may_serve && EssentialRole::of(&seen.guests[vmid]) == Some(role)
     }));
-    certain_server(home, storage).or(like.first().copied().filter(|_| like.len() == 1))
+    let only_candidate = if candidates.len() == 1 { Some(candidates[0]) } else { None };
+    certain_server(home, storage).or(only_candidate)
 }
 
 impl DeclaredNeeds {
@@ -61,8 +67,8 @@ impl DeclaredNeeds {
         let mut found = DeclaredNeeds::default();
         for (vmid, rule) in home.uses.keys().filter_map(|vmid| Some((*vmid, home.rule(*vmid)?))) {
             found.servers.extend(rule.serves.iter().map(|storage| (storage.clone(), vmid)));
-            let needed = rule.needs.iter().flat_map(|it| home.guests_called(&it.to_string()));
-            found.needs.insert(vmid, needed.filter(|it| *it != vmid).collect());
+            let needed = rule.needs.iter().flat_map(|need| home.guests_called(&need.to_string()));
+            found.needs.insert(vmid, needed.filter(|other| *other != vmid).collect());
         }
         // After the first advice, a storage without a server in the policy has none.
         let may_guess = answers.takes_proposal && !home.was_advised;
@@ -72,7 +78,8 @@ impl DeclaredNeeds {
                 (Some(answer), _) => *answer,
                 (None, Some(present)) => Some(present),
                 (None, None) if may_guess => likely_server(home, storage),
-                (None, None) => certain_server(home, storage).filter(|_| answers.takes_proposal),
+                (None, None) if answers.takes_proposal => certain_server(home, storage),
+                (None, None) => None,
             };
             found.set_server(&storage.name, server);
         }
@@ -91,13 +98,16 @@ impl DeclaredNeeds {
         guests: &[StuckGuest],
     ) {
         let stopped = || guests.iter().filter(|guest| guest.chosen == ChoiceKind::Stop);
-        for nas in stopped().filter(|it| it.care.and_then(Care::role) == Some(EssentialRole::Nas)) {
+        for nas in
+            stopped().filter(|guest| guest.care.and_then(Care::role) == Some(EssentialRole::Nas))
+        {
             let is_known =
                 answers.users.contains_key(&nas.vmid) || !self.named_users(nas.vmid).is_empty();
             if !is_known && (nas.present != ChoiceKind::Stop || nas.is_open) {
-                let beside = stopped()
-                    .filter(|it| it.host == nas.host && it.care.and_then(Care::role).is_none());
-                self.set_users(home, nas.vmid, &beside.map(|it| it.vmid).collect());
+                let beside = stopped().filter(|guest| {
+                    guest.host == nas.host && guest.care.and_then(Care::role).is_none()
+                });
+                self.set_users(home, nas.vmid, &beside.map(|guest| guest.vmid).collect());
             }
         }
     }
@@ -107,7 +117,10 @@ impl DeclaredNeeds {
             Some(server) => self.servers.insert(storage.into(), server),
             None => self.servers.remove(storage),
         };
-        for vmid in before.into_iter().chain(server).filter(|_| before != server) {
+        if before == server {
+            return;
+        }
+        for vmid in before.into_iter().chain(server) {
             self.changed_serves.insert(vmid, self.served_by(vmid));
         }
     }
@@ -128,7 +141,11 @@ impl DeclaredNeeds {
     }
 
     fn served_by(&self, vmid: Vmid) -> Vec<String> {
-        self.servers.iter().filter(|(_, it)| **it == vmid).map(|(name, _)| name.clone()).collect()
+        self.servers
+            .iter()
+            .filter(|(_, server)| **server == vmid)
+            .map(|(name, _)| name.clone())
+            .collect()
     }
 
     /// The guests that serve a storage, or that another one needs.
@@ -138,7 +155,11 @@ impl DeclaredNeeds {
 
     /// The guests that name `server` under `needs`.
     pub fn named_users(&self, server: Vmid) -> BTreeSet<Vmid> {
-        self.needs.iter().filter(|(_, it)| it.contains(&server)).map(|(vmid, _)| *vmid).collect()
+        self.needs
+            .iter()
+            .filter(|(_, needed)| needed.contains(&server))
+            .map(|(vmid, _)| *vmid)
+            .collect()
     }
 
     /// Sets `needs_guest_that_stops` by the choices that have been made so far.
@@ -161,10 +182,12 @@ impl DeclaredNeeds {
         let mounted = home.findings.remote_storages.iter().filter(|storage| storage.kind != "pbs");
         let found = mounted.filter_map(|storage| {
             let server = self.server_of(&storage.name)?;
-            let server =
-                guests.iter().find(|it| it.vmid == server && it.chosen == ChoiceKind::Stop)?;
+            let server = guests
+                .iter()
+                .find(|guest| guest.vmid == server && guest.chosen == ChoiceKind::Stop)?;
             let mut listed = home.findings.seen.storages.iter();
-            let is_elsewhere = listed.any(|it| it.name == storage.name && it.host != server.host);
+            let is_elsewhere =
+                listed.any(|other| other.name == storage.name && other.host != server.host);
             is_elsewhere.then_some((storage.name.as_str(), &server.host))
         });
         found.collect()

@@ -56,7 +56,7 @@ pub fn has_door_or_knock(home: &Home, vmid: Vmid) -> bool {
 /// The address in a guest's configuration, if it has exactly one.
 fn known_address(home: &Home, vmid: Vmid) -> Option<Ipv4Addr> {
     let addresses = &home.findings.seen.guest_facts(vmid)?.addresses;
-    addresses.keys().next().copied().filter(|_| addresses.len() == 1)
+    if addresses.len() == 1 { addresses.keys().next().copied() } else { None }
 }
 
 /// The door of a guest, if its address and its ports are known and the owner has not declined it.
@@ -83,19 +83,24 @@ pub(super) fn proposed(
     needs: &[HostNeeds],
     guests: &[StuckGuest],
 ) -> Result<Vec<ProposedDoor>, String> {
-    let mut wanted =
-        Vec::from_iter(answers.doors.iter().filter(|(_, it)| it.is_some()).map(|it| *it.0));
+    let asked_for = answers.doors.iter().filter(|(_, door)| door.is_some());
+    let mut wanted = Vec::from_iter(asked_for.map(|(vmid, _)| *vmid));
     if let Some(vmid) = wanted.iter().find(|vmid| possible(home, answers, **vmid).is_none()) {
         return Err(format!(
-            "PVE does not know the address of {guest}; write `--door {vmid}=ADDRESS:PORTS`",
-            guest = home.label(*vmid)
+            "PVE does not know the address of {}; write `--door {vmid}=ADDRESS:PORTS`",
+            home.label(*vmid)
         ));
     }
-    let stopped =
-        guests.iter().filter(|it| answers.takes_proposal && it.chosen == ChoiceKind::Stop);
-    let stopped = stopped.filter(|guest| !home.leaves_alone(&guest.host));
-    let unasked = stopped.map(|it| it.vmid).filter(|vmid| !answers.doors.contains_key(vmid));
-    wanted.extend(unasked.filter(|vmid| needs.iter().any(|it| it.worth_a_door.contains(vmid))));
+    if answers.takes_proposal {
+        for guest in guests {
+            let stops = guest.chosen == ChoiceKind::Stop && !home.leaves_alone(&guest.host);
+            let is_answered = answers.doors.contains_key(&guest.vmid);
+            let is_worth_a_door = needs.iter().any(|host| host.worth_a_door.contains(&guest.vmid));
+            if stops && !is_answered && is_worth_a_door {
+                wanted.push(guest.vmid);
+            }
+        }
+    }
     wanted.retain(|vmid| !has_door_or_knock(home, *vmid));
     Ok(wanted.into_iter().filter_map(|vmid| possible(home, answers, vmid)).collect())
 }

@@ -67,7 +67,7 @@ impl DraftEntry {
         });
         let mut key_comments: BTreeMap<String, Comments> = key_comments.collect();
         let assumed_keys = key_comments.iter_mut().filter_map(|(key, comments)| {
-            comments.beside.take_if(|it| *it == assumed_comment()).map(|_| key.clone())
+            comments.beside.take_if(|comment| *comment == assumed_comment()).map(|_| key.clone())
         });
         let assumed_keys = assumed_keys.collect();
         key_comments.retain(|_, comments| comments.lines().next().is_some());
@@ -114,25 +114,17 @@ impl Draft {
                 end.above.extend(lines.map(str::to_owned));
                 continue;
             };
-            let (top, mut comments) = (values::as_written(&root), comments::by_part(text, &root));
+            let top = values::as_written(&root);
+            let mut comments = comments::by_part(text, &root);
             let mut list = |section: &str| {
                 let items = top[section].as_sequence().into_iter().flatten().zip(0..);
                 Vec::from_iter(
-                    items.map(|(it, at)| DraftEntry::of((section, at), it, &mut comments)),
+                    items.map(|(value, at)| DraftEntry::of((section, at), value, &mut comments)),
                 )
             };
-            let (guests, policies) = (list("guests"), list("policies"));
-            let own = ["timezone", "quorum", "migrations"].into_iter();
-            for key in own.chain((files.len() == 1).then_some("except")) {
-                if !top[key].is_null() && !draft.settings.contains_key(key) {
-                    draft.settings.insert(key.into(), top[key].clone());
-                }
-            }
-            if let Some(added) = top["accept"].as_sequence() {
-                let known = draft.settings.get("accept").and_then(|list| list.as_sequence());
-                let all = known.into_iter().flatten().chain(added).cloned().collect();
-                draft.settings.insert("accept".into(), all);
-            }
+            let guests = list("guests");
+            let policies = list("policies");
+            draft.add_settings(&top, files.len() == 1);
             for ((host, keys), at) in top["hosts"].as_mapping().into_iter().flatten().zip(0..) {
                 draft.hosts.push((name(host), DraftEntry::of(("hosts", at), keys, &mut comments)));
             }
@@ -143,20 +135,37 @@ impl Draft {
             }
             draft.guests.extend(guests);
             for mut policy in policies {
-                if top.get("timezone").is_some_and(|it| Some(it) != draft.settings.get("timezone"))
+                if top
+                    .get("timezone")
+                    .is_some_and(|zone| Some(zone) != draft.settings.get("timezone"))
                 {
                     policy.keys.entry("timezone".into()).or_insert(top["timezone"].clone());
                 }
                 if files.len() > 1 && policy.keys.contains_key("run") && !top["except"].is_null() {
-                    let own = policy.keys.get("except").map(items).unwrap_or_default();
+                    let excepted = policy.keys.get("except").map(items).unwrap_or_default();
                     policy
                         .keys
-                        .insert("except".into(), [own, items(&top["except"])].concat().into());
+                        .insert("except".into(), [excepted, items(&top["except"])].concat().into());
                 }
                 draft.policies.push(policy);
             }
         }
         draft
+    }
+
+    /// Takes over the settings of a file. The first file that has one counts, but `accept` adds up.
+    fn add_settings(&mut self, top: &Value, is_only_file: bool) {
+        let keys = ["timezone", "quorum", "migrations"].into_iter();
+        for key in keys.chain(is_only_file.then_some("except")) {
+            if !top[key].is_null() && !self.settings.contains_key(key) {
+                self.settings.insert(key.into(), top[key].clone());
+            }
+        }
+        if let Some(added) = top["accept"].as_sequence() {
+            let known = self.settings.get("accept").and_then(|list| list.as_sequence());
+            let all = known.into_iter().flatten().chain(added).cloned().collect();
+            self.settings.insert("accept".into(), all);
+        }
     }
 
     pub fn host(&mut self, host: &HostName) -> Option<&mut DraftEntry> {
@@ -170,8 +179,12 @@ impl Draft {
             let mut hosts = entry.keys.get("hosts").map(items).unwrap_or_default();
             let only_windows =
                 entry.keys.keys().all(|key| ONLY_WINDOWS.contains(&name(key).as_str()));
-            let at = hosts.iter().position(|one| name(one) == host.as_str());
-            let Some(at) = at.filter(|_| only_windows) else { return true };
+            if !only_windows {
+                return true;
+            }
+            let Some(at) = hosts.iter().position(|listed| name(listed) == host.as_str()) else {
+                return true;
+            };
             hosts.remove(at);
             changed.push(entry.clone());
             entry.keys.insert("hosts".into(), hosts.clone().into());
@@ -191,17 +204,17 @@ impl Draft {
 
     /// `wanted`, with a number after it if a policy has that name.
     pub fn free_name(&self, wanted: &str) -> String {
-        let is_taken = |it: &str| self.policies.iter().any(|one| one.name() == it);
-        let names =
+        let is_taken = |name: &str| self.policies.iter().any(|policy| policy.name() == name);
+        let mut names =
             std::iter::once(wanted.to_owned()).chain((2..).map(|at| format!("{wanted}-{at}")));
-        names.into_iter().find(|one| !is_taken(one)).expect("some number is free")
+        names.find(|name| !is_taken(name)).expect("some number is free")
     }
 
     pub fn text(&self) -> String {
         let mut out = String::new();
         for section in ["timezone", "except", "quorum", "migrations", "accept"] {
             let value = self.settings.get(section);
-            self.write_section(&mut out, section, value.map(|it| format!(" {}", flow(it))));
+            self.write_section(&mut out, section, value.map(|value| format!(" {}", flow(value))));
         }
         out.push('\n');
         self.write_section(&mut out, "hosts", Some(String::new()));

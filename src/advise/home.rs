@@ -87,30 +87,8 @@ impl Home {
         draft.settings.entry("timezone".into()).or_insert(zone.into());
         let policy = present.map_or_else(|| draft.policy(), Ok)?;
         let zone = policy.zone().cloned().unwrap_or_else(|| setting.zone.clone());
-        let guests = findings.seen.guests.iter().filter(|(_, look)| !look.template);
-        let uses = guests.map(|(vmid, look)| {
-            let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
-            // "Start at boot" starts a stopped guest with the first wake of its host.
-            let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|it| it.onboot)
-                && policy.host(&look.host).is_some_and(|host| host.tier != Tier::Low);
-            let runs =
-                starts_at_boot || (findings.seen.is_member(&look.host) && look.status.may_run());
-            let known =
-                history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
-            let jobs = known.map(|known| jobs::times_of_load(&findings, *vmid, &known, &zone));
-            let rule = policy.guest_rule(&GuestTraits::of(*vmid, look, || None));
-            (
-                *vmid,
-                GuestUse::of(
-                    history,
-                    runs,
-                    rule.and_then(stated_thresholds),
-                    &jobs.unwrap_or_default(),
-                ),
-            )
-        });
-        let (uses, was_advised) = (uses.collect(), has_rule_for_tag(&policy, STOP_TAG));
-        let (immobile, obstacles) = Default::default();
+        let uses = guest_uses(&findings, &policy, &zone);
+        let was_advised = has_rule_for_tag(&policy, STOP_TAG);
         let mut home = Home {
             findings,
             policy,
@@ -118,8 +96,8 @@ impl Home {
             setting,
             draft,
             uses,
-            immobile,
-            obstacles,
+            immobile: BTreeMap::new(),
+            obstacles: BTreeMap::new(),
             was_advised,
             settled_hosts: BTreeSet::new(),
             only_new_hosts: false,
@@ -131,10 +109,10 @@ impl Home {
     }
 
     fn forecast(&mut self) {
-        let (seen, without_rules) =
-            (self.awake(), Policy { guests: Vec::new(), ..self.policy.clone() });
-        (self.immobile, self.obstacles) =
-            (forecasts(&self.policy, &seen), forecasts(&without_rules, &seen));
+        let seen = self.awake();
+        let without_rules = Policy { guests: Vec::new(), ..self.policy.clone() };
+        self.immobile = forecasts(&self.policy, &seen);
+        self.obstacles = forecasts(&without_rules, &seen);
     }
 
     /// Keeps the hours of every host that the present policy has.
@@ -212,8 +190,8 @@ impl Home {
         missing.extend(self.findings.seen.standalone.is_none().then_some((MOVE_TAG, moves)));
         missing.retain(|(tag, _)| !has_rule_for_tag(&self.policy, tag));
         let for_single_guests = self.policy.guests.iter().take_while(|rule| {
-            let (vmids, name) = (&rule.matches.vmids, rule.matches.name.as_ref());
-            vmids.is_some() || name.is_some_and(|name| !name.contains('*'))
+            rule.matches.vmids.is_some()
+                || rule.matches.name.as_ref().is_some_and(|name| !name.contains('*'))
         });
         let at = for_single_guests.count();
         self.draft.guests.splice(at..at, missing.into_iter().map(|(_, rule)| rule));
@@ -244,7 +222,7 @@ impl Home {
     }
 
     pub fn has_qdevice(&self) -> bool {
-        self.findings.evidence().is_some_and(|it| it.conf.device.is_some())
+        self.findings.evidence().is_some_and(|evidence| evidence.conf.device.is_some())
     }
 
     /// The hosts of the cluster that the policy lets sleep, without the one that `spot` runs on.
@@ -260,9 +238,12 @@ impl Home {
 
     fn hosts_where(&self, fits: impl Fn(Tier) -> bool) -> Vec<&HostName> {
         let listed =
-            |host: &HostName| self.findings.seen.hosts.get(host).is_some_and(|it| it.listed);
+            |host: &HostName| self.findings.seen.hosts.get(host).is_some_and(|look| look.listed);
         let hosts = self.policy.hosts().iter();
-        hosts.filter(|(host, it)| fits(it.tier) && listed(host)).map(|(host, _)| host).collect()
+        hosts
+            .filter(|(host, settings)| fits(settings.tier) && listed(host))
+            .map(|(host, _)| host)
+            .collect()
     }
 
     pub(super) fn rule(&self, vmid: Vmid) -> Option<&GuestRule> {
@@ -298,12 +279,13 @@ impl Home {
 
     pub(super) fn memory_of(&self, vmid: Vmid) -> u64 {
         let look = &self.findings.seen.guests[&vmid];
-        look.used_bytes.filter(|it| *it > 0).or(look.memory_bytes).unwrap_or_default()
+        look.used_bytes.filter(|bytes| *bytes > 0).or(look.memory_bytes).unwrap_or_default()
     }
 
     /// The size of a guest's local disks.
     pub(super) fn disk_bytes(&self, vmid: Vmid) -> u64 {
-        let volumes = self.findings.seen.guest_facts(vmid).into_iter().flat_map(|it| &it.local);
+        let volumes =
+            self.findings.seen.guest_facts(vmid).into_iter().flat_map(|facts| &facts.local);
         volumes.filter_map(|volume| volume.bytes).sum()
     }
 
@@ -314,8 +296,8 @@ impl Home {
         let devices = list(devices.chain(facts.optional_mounts.iter().cloned()));
         (!devices.is_empty()).then(|| {
             format!(
-                "{guest} loses {devices} when it moves, unless the other host has the same.",
-                guest = self.label(vmid)
+                "{} loses {devices} when it moves, unless the other host has the same.",
+                self.label(vmid)
             )
         })
     }
@@ -338,14 +320,19 @@ impl Home {
     /// The host that a guest is meant to be used on: the first that it prefers, or the one that a
     /// person last put it on. A guest that cannot migrate is used where it is.
     pub(super) fn host_of(&self, vmid: Vmid) -> Option<&HostName> {
-        let (rule, record) = (self.rule(vmid), self.setting.ledger.guests.get(&vmid));
+        let rule = self.rule(vmid);
+        let record = self.setting.ledger.guests.get(&vmid);
         let preferred = rule.and_then(|rule| rule.prefer.first());
-        let meant = preferred.or(record.and_then(|it| it.home.as_ref()).map(|home| &home.host));
+        let meant =
+            preferred.or(record.and_then(|record| record.home.as_ref()).map(|home| &home.host));
         // It is still to be moved once, which the owner may take back.
         let leaves = self.is_bound_for_always_on(vmid);
         let stays =
             leaves || rule.is_some_and(|rule| rule.pinned) || self.immobile.contains_key(&vmid);
-        meant.filter(|_| !stays).or(self.findings.seen.guests.get(&vmid).map(|look| &look.host))
+        if !stays && meant.is_some() {
+            return meant;
+        }
+        self.findings.seen.guests.get(&vmid).map(|look| &look.host)
     }
 
     /// `desktop (101)`
@@ -369,11 +356,15 @@ impl Home {
             let runs = usage.runs == RunPattern::WithItsHost;
             look.status = if runs { RunState::Running } else { RunState::Stopped };
             look.lock = None;
-            look.memory_bytes = look.memory_bytes.filter(|it| *it > 0).or(usage.memory_bytes);
+            look.memory_bytes = look.memory_bytes.filter(|bytes| *bytes > 0).or(usage.memory_bytes);
             if seen.guest_facts(*vmid).is_none() {
-                let (name, kind) = (String::new(), VolumeKind::Mount);
-                let unknown =
-                    LocalVolume { name, kind, replicated: false, linked: false, bytes: None };
+                let unknown = LocalVolume {
+                    name: String::new(),
+                    kind: VolumeKind::Mount,
+                    replicated: false,
+                    linked: false,
+                    bytes: None,
+                };
                 set_facts(
                     &mut seen,
                     *vmid,
@@ -385,9 +376,28 @@ impl Home {
     }
 }
 
+/// The use of every guest that is no template.
+fn guest_uses(findings: &Findings, policy: &Policy, zone: &TimeZone) -> BTreeMap<Vmid, GuestUse> {
+    let mut uses = BTreeMap::new();
+    for (vmid, look) in findings.seen.guests.iter().filter(|(_, look)| !look.template) {
+        let history = findings.histories.get(vmid).map_or(&[][..], Vec::as_slice);
+        // "Start at boot" starts a stopped guest with the first wake of its host.
+        let starts_at_boot = findings.seen.guest_facts(*vmid).is_some_and(|facts| facts.onboot)
+            && policy.host(&look.host).is_some_and(|host| host.tier != Tier::Low);
+        let runs = starts_at_boot || (findings.seen.is_member(&look.host) && look.status.may_run());
+        let known = history.first().zip(history.last()).map(|(first, last)| first.from..last.until);
+        let jobs = known.map(|known| jobs::times_of_load(findings, *vmid, &known, zone));
+        let rule = policy.guest_rule(&GuestTraits::of(*vmid, look, || None));
+        let thresholds = rule.and_then(stated_thresholds);
+        uses.insert(*vmid, GuestUse::of(history, runs, thresholds, &jobs.unwrap_or_default()));
+    }
+    uses
+}
+
 fn stated_thresholds(rule: &GuestRule) -> Option<Thresholds> {
     let settings = rule.in_use.as_ref()?.settings()?;
-    let (cpu_percent, bytes_per_second) = (settings.cpu_percent, settings.traffic.map(|it| it.0));
+    let cpu_percent = settings.cpu_percent;
+    let bytes_per_second = settings.traffic.map(|traffic| traffic.0);
     (cpu_percent.is_some() || bytes_per_second.is_some())
         .then_some(Thresholds { cpu_percent, bytes_per_second })
 }
@@ -425,24 +435,29 @@ fn first_hosts(findings: &Findings, here: &Here) -> Vec<(String, DraftEntry)> {
     let is_standalone = seen.standalone.is_some() && lives_on.is_none();
     let mut hosts = Vec::new();
     for node in &findings.cluster.nodes {
-        let Some((host, _)) = seen.hosts.iter().find(|(_, it)| it.node == node.node) else {
+        let Some((host, _)) = seen.hosts.iter().find(|(_, look)| look.node == node.node) else {
             continue;
         };
         let (tier, _) = proposed_tier(&findings.cluster, node, lives_on, is_standalone);
         let mut entry = DraftEntry::new(String::new(), [("tier", tier.to_string().into())]);
-        let macs = macs_of(findings, host).filter(|_| tier != Tier::Low);
-        entry.keys.extend(macs.map(|macs| ("mac".into(), macs)));
-        if let Some(served) = findings.served.get(&node.node).filter(|_| tier != Tier::Low) {
-            let one = |it: &ServedStorage| {
-                let keys =
-                    [("storage", it.storage.as_str().into()), ("busy_when", it.busy_when.into())];
-                Value::from(DraftEntry::new(String::new(), keys).keys)
-            };
-            entry.keys.insert("serves".into(), served.iter().map(one).collect());
+        if tier != Tier::Low {
+            if let Some(macs) = macs_of(findings, host) {
+                entry.keys.insert("mac".into(), macs);
+            }
+            if let Some(served) = findings.served.get(&node.node) {
+                entry.keys.insert("serves".into(), served.iter().map(serves_entry).collect());
+            }
         }
         hosts.push((host.to_string(), entry));
     }
     hosts
+}
+
+/// One entry of a host's `serves`.
+fn serves_entry(served: &ServedStorage) -> Value {
+    let keys =
+        [("storage", served.storage.as_str().into()), ("busy_when", served.busy_when.into())];
+    Value::from(DraftEntry::new(String::new(), keys).keys)
 }
 
 /// The value of a host's `mac`, if its addresses could be read.

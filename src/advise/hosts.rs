@@ -15,8 +15,8 @@ pub fn proposed_tier(
     lives_on: Option<&str>,
     is_standalone: bool,
 ) -> (Tier, String) {
-    let votes: u64 = cluster.nodes.iter().filter_map(|node| node.votes).sum();
-    let alone = |node: &SurveyedNode| node.votes.is_some_and(|own| own * 2 > votes);
+    let total_votes: u64 = cluster.nodes.iter().filter_map(|node| node.votes).sum();
+    let alone = |node: &SurveyedNode| node.votes.is_some_and(|votes| votes * 2 > total_votes);
     if is_standalone {
         return (Tier::Medium, "it is the only one, and spot runs elsewhere".into());
     }
@@ -77,8 +77,8 @@ pub(super) async fn wake_addresses_with_report(
         Some(report) => report,
         None => {
             progress(&format!(
-                "Asking {host} for its network cards; that takes up to 11 seconds.",
-                host = node.node
+                "Asking {} for its network cards; that takes up to 11 seconds.",
+                node.node
             ));
             survey.report(to, &node.node, |node| HostName::from(node)).await
         }

@@ -55,14 +55,10 @@ pub fn described(
         [] if is_open => "never off".to_owned(),
         [] => "off unless something wakes it".to_owned(),
         [daily] if daily.days.len() == DAYS.len() => {
-            format!(
-                "off from {from} to {until}",
-                from = clock(daily.closes),
-                until = clock(daily.opens)
-            )
+            format!("off from {} to {}", clock(daily.closes), clock(daily.opens))
         }
         many if many.len() > LISTED_AT_MOST => "off outside its many windows".to_owned(),
-        some => format!("off except {windows}", windows = list(some.iter().map(window_text))),
+        some => format!("off except {}", list(some.iter().map(window_text))),
     }
 }
 
@@ -84,7 +80,7 @@ fn sleeps_text(sleeps: &[LikeWindows]) -> String {
         many if many.len() > LISTED_AT_MOST => {
             "off only during the long windows of other hosts".to_owned()
         }
-        some => format!("off only {times}", times = list(some.iter().map(window_text))),
+        some => format!("off only {}", list(some.iter().map(window_text))),
     }
 }
 
@@ -98,11 +94,14 @@ fn like_windows(
         |at| usize::from(zone.to_datetime(at).weekday().to_monday_zero_offset().unsigned_abs());
     let mut found = Vec::<LikeWindows>::new();
     for (from, end) in periods.filter(|(from, _)| after < *from && *from <= after + WEEK) {
-        let (opens, closes) = (zone.to_datetime(from).time(), zone.to_datetime(end).time());
+        let opens = zone.to_datetime(from).time();
+        let closes = zone.to_datetime(end).time();
         let last_day = (end > from + DAY).then(|| weekday(end));
         let day = weekday(from);
         let mut known = found.iter_mut();
-        match known.find(|it| (it.opens, it.closes, it.last_day) == (opens, closes, last_day)) {
+        match known
+            .find(|like| (like.opens, like.closes, like.last_day) == (opens, closes, last_day))
+        {
             Some(like) => like.days.push(day),
             None => found.push(LikeWindows { days: vec![day], opens, closes, last_day }),
         }
@@ -117,7 +116,8 @@ fn like_windows(
 
 fn window_text(windows: &LikeWindows) -> String {
     let last_day = windows.last_day.map(|day| format!("{} ", DAYS[day])).unwrap_or_default();
-    let (opens, closes) = (clock(windows.opens), clock(windows.closes));
+    let opens = clock(windows.opens);
+    let closes = clock(windows.closes);
     format!("{} {opens} to {last_day}{closes}", day_names(&windows.days))
 }
 

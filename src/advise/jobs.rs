@@ -28,13 +28,14 @@ pub(super) fn weekly_runs(
 
 /// The longest of the backups that PVE still lists.
 pub(super) fn longest_backup(seen: &Observation) -> Option<Duration> {
-    let backups = listed_backups(seen).filter(|it| it.succeeded() == Some(true));
-    let lengths = backups.filter_map(|it| it.ended_at?.duration_since(it.started).try_into().ok());
+    let backups = listed_backups(seen).filter(|task| task.succeeded() == Some(true));
+    let lengths =
+        backups.filter_map(|task| task.ended_at?.duration_since(task.started).try_into().ok());
     lengths.max().map(|longest: Duration| longest.max(Duration::from_mins(1)))
 }
 
 fn listed_backups(seen: &Observation) -> impl Iterator<Item = &ObservedTask> {
-    seen.tasks.iter().filter(|it| it.kind == TaskKind::Backup)
+    seen.tasks.iter().filter(|task| task.kind == TaskKind::Backup)
 }
 
 /// The times within `history` in which a guest may have been backed up or replicated.

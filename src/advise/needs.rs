@@ -101,124 +101,125 @@ fn present_windows(home: &Home, host: &HostName) -> HalfHours {
     open.map(|at| half_hour(at, &home.zone)).collect()
 }
 
-fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
-    let its = |(vmid, _): &(&Vmid, &GuestUse)| {
-        home.host_of(**vmid) == Some(host) && !moved.contains(vmid)
-    };
-    let all: Vec<(&Vmid, &GuestUse)> = home.uses.iter().filter(its).collect();
-    let guests: Vec<_> =
-        all.iter().copied().filter(|(_, it)| it.runs != RunPattern::Never).collect();
-    // A host without guests is known as well as the cluster.
-    let witnesses = if all.is_empty() { Vec::from_iter(&home.uses) } else { all.clone() };
-    let witnesses = if guests.is_empty() { &witnesses } else { &guests };
-    let known = witnesses.iter().map(|(_, it)| it.known_for()).max().unwrap_or_default();
-    let unread = all.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
-    let enough_history = known >= ENOUGH_HISTORY && !unread;
-    let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
+/// The guests of a host, and how well their use is known.
+struct HostGuests<'a> {
+    all: Vec<(&'a Vmid, &'a GuestUse)>,
+    /// Of the guests that ever run, those that are in use nearly all the time.
+    always_busy: Vec<(&'a Vmid, &'a GuestUse)>,
+    /// The other guests that ever run.
+    timed: Vec<(&'a Vmid, &'a GuestUse)>,
+    history_days: u64,
+    enough_history: bool,
+    /// Whether the history of one of them could not be read.
+    has_unread_history: bool,
+}
 
-    let (always, timed): (Vec<_>, Vec<_>) =
-        guests.into_iter().partition(|(_, it)| it.is_always_busy());
-    let [mut regular, mut ever, mut needed] = [const { HalfHours::new() }; 3];
-    for (vmid, usage) in &timed {
-        let week = WeeklyUse::of(&usage.half_hours, &home.zone, is_waited_for(home, **vmid));
-        needed.extend(week.needed());
-        regular.extend(week.regular().into_iter().filter(|_| enough_history));
-        ever.extend(week.ever());
+impl<'a> HostGuests<'a> {
+    fn of(home: &'a Home, host: &HostName, moved: &BTreeSet<Vmid>) -> HostGuests<'a> {
+        let stays_here = |vmid: Vmid| home.host_of(vmid) == Some(host) && !moved.contains(&vmid);
+        let all = Vec::from_iter(home.uses.iter().filter(|(vmid, _)| stays_here(**vmid)));
+        let guests: Vec<_> =
+            all.iter().copied().filter(|(_, usage)| usage.runs != RunPattern::Never).collect();
+        // A host without guests is known as well as the cluster.
+        let witnesses = if all.is_empty() { Vec::from_iter(&home.uses) } else { all.clone() };
+        let witnesses = if guests.is_empty() { &witnesses } else { &guests };
+        let known = witnesses.iter().map(|(_, usage)| usage.known_for()).max().unwrap_or_default();
+        let has_unread_history =
+            all.iter().any(|(vmid, _)| !home.findings.histories.contains_key(vmid));
+        let enough_history = known >= ENOUGH_HISTORY && !has_unread_history;
+        let history_days = (known + HALF_HOUR * 12).as_secs() / 86_400;
+        let (always_busy, timed) =
+            guests.into_iter().partition(|(_, usage)| usage.is_always_busy());
+        HostGuests { all, always_busy, timed, history_days, enough_history, has_unread_history }
     }
-    let mut notes = Vec::new();
-    let (backups, mut jobs_by_hours) = backup_runs(home, host, &all);
-    jobs_by_hours.extend(replication_runs(home, host));
-    let jobs = &backups | &jobs_by_hours;
-    needed.extend(week::with_margins(&jobs_by_hours));
-    let hours = hours_of(home, answers, host, enough_history);
-    let (windows, open) = match hours {
-        HostHours::History if enough_history => {
-            let windows = week::windows(&needed);
-            let texts =
-                windows.iter().map(|it| WindowText { from: it.from(), length: it.length() });
-            (texts.collect(), windows.iter().flat_map(WeeklyWindow::half_hours).collect())
-        }
-        HostHours::History => (Vec::new(), HalfHours::new()),
-        HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
-        HostHours::Off { days, from, until } => days.windows_around(from, until),
-    };
-    notes.extend(replication_notes(home, host, !open.is_empty()));
+}
 
-    let (mut irregular, mut unconfirmed) = (BTreeSet::new(), BTreeSet::new());
+/// The half hours of the week in which a host is used, by the kind of use.
+#[derive(Default)]
+struct HostWeek {
+    regular: HalfHours,
+    ever: HalfHours,
+    jobs: HalfHours,
+    /// What the windows must cover.
+    needed: HalfHours,
+}
+
+impl HostWeek {
+    fn of(home: &Home, host: &HostName, guests: &HostGuests<'_>) -> HostWeek {
+        let mut host_week = HostWeek::default();
+        for (vmid, usage) in &guests.timed {
+            let weekly = WeeklyUse::of(&usage.half_hours, &home.zone, is_waited_for(home, **vmid));
+            host_week.needed.extend(weekly.needed());
+            if guests.enough_history {
+                host_week.regular.extend(weekly.regular());
+            }
+            host_week.ever.extend(weekly.ever());
+        }
+        let (backups, mut jobs_by_hours) = backup_runs(home, host, &guests.all);
+        jobs_by_hours.extend(replication_runs(home, host));
+        host_week.jobs = &backups | &jobs_by_hours;
+        host_week.needed.extend(week::with_margins(&jobs_by_hours));
+        host_week
+    }
+
+    fn picture(&self) -> Vec<DayPicture> {
+        let sign = |at: usize| {
+            let signs = [(&self.regular, '#'), (&self.jobs, 'j'), (&self.ever, '+')];
+            signs.into_iter().find(|(set, _)| set.contains(&at)).map_or('.', |(_, sign)| sign)
+        };
+        let picture = |(day, first): (&'static str, usize)| DayPicture {
+            day,
+            half_hours: (first..first + DAY).map(sign).collect(),
+        };
+        DAYS.into_iter().zip((0..WEEK).step_by(DAY)).map(picture).collect()
+    }
+}
+
+fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmid>) -> HostNeeds {
+    let guests = HostGuests::of(home, host, moved);
+    let enough_history = guests.enough_history;
+    let host_week = HostWeek::of(home, host, &guests);
+    let hours = hours_of(home, answers, host, enough_history);
+    let (windows, open) = windows_for(home, host, hours, enough_history, &host_week.needed);
+
+    let mut notes = replication_notes(home, host, !open.is_empty());
+    let mut irregular = BTreeSet::new();
+    let mut unconfirmed = BTreeSet::new();
     if enough_history {
-        for (vmid, usage) in &timed {
+        for (vmid, usage) in &guests.timed {
             if usage.known_for() < HABITS_SHOW_AFTER && usage.periods().next().is_some() {
                 unconfirmed.insert(**vmid);
             }
-            let (guest, times) = (home.label(**vmid), uses_outside(home, **vmid, &open));
+            let times = uses_outside(home, **vmid, &open);
             if times >= OFTEN {
                 irregular.insert(**vmid);
-                notes.push(format!(
-                    "{guest} was used {times} times outside the regular hours. A door at its \
-                     address starts it when somebody connects. With `knock: true` in its rule, a \
-                     magic packet starts it."
-                ));
+                notes.push(irregular_use_note(&home.label(**vmid), times));
             }
         }
-        if timed.iter().any(|(_, it)| it.step > HALF_HOUR) {
-            notes.push(
-                "This version of PVE keeps one week in steps of three hours, so the hours are \
-                 rough. A guest that ran for less than 90 minutes does not show."
-                    .to_owned(),
-            );
-        }
-    } else if hours != HostHours::History {
-        notes.push(
-            "PVE has less than a week of history for its guests, so the hours are not based on \
-             usage."
-                .to_owned(),
-        );
-    } else if unread {
-        notes.push(
-            "The history of some of its guests could not be read, so no hours are proposed."
-                .to_owned(),
-        );
-    } else {
-        notes.push(format!(
-            "PVE has {history_days} days of history for its guests, which is less than a week. No \
-             hours are proposed, and its schedule stays as it is. To choose when it is off, use \
-             for example `--off 01:00-07:00`."
-        ));
     }
-    if !always.is_empty() {
-        let guests = list(always.iter().map(|(vmid, _)| home.label(**vmid)));
-        notes.push(format!("In use nearly all the time, and so not shown in the chart: {guests}."));
+    notes.extend(history_note(&guests, hours));
+    if !guests.always_busy.is_empty() {
+        let busy = list(guests.always_busy.iter().map(|(vmid, _)| home.label(**vmid)));
+        notes.push(format!("In use nearly all the time, and so not shown in the chart: {busy}."));
     }
-    // The owner's rules stop these guests with the host, and their use does not show in windows.
-    let stops = |it: &&Forecast| it.stops && it.host == *host && !moved.contains(&it.guest);
-    let suffers = |it: &Forecast| windows.is_empty() || home.uses[&it.guest].is_always_busy();
-    let running = home.immobile.values().filter(|it| !home.is_usually_stopped(it.guest));
-    let exposed = running.filter(stops).filter(|it| suffers(it));
-    let exposed = Vec::from_iter(exposed.map(|it| home.label(it.guest)));
+
+    let exposed = exposed_guests(home, host, moved, !windows.is_empty());
     let follows_history = enough_history && hours == HostHours::History;
     let gains_windows = !windows.is_empty() && present_windows(home, host).is_empty();
     let harms_nobody = exposed.is_empty() || gains_windows;
     let renewed = (follows_history && harms_nobody) || matches!(hours, HostHours::Off { .. });
     if follows_history && !renewed {
         notes.push(format!(
-            "Its present windows stay, because your rules stop {guests} whenever it sleeps.",
-            guests = list(exposed)
+            "Its present windows stay, because your rules stop {} whenever it sleeps.",
+            list(exposed)
         ));
     }
-    let sign = |at: usize| {
-        let signs = [(&regular, '#'), (&jobs, 'j'), (&ever, '+')];
-        signs.into_iter().find(|(set, _)| set.contains(&at)).map_or('.', |(_, sign)| sign)
-    };
-    let picture = |(day, first): (&'static str, usize)| DayPicture {
-        day,
-        half_hours: (first..first + DAY).map(sign).collect(),
-    };
     HostNeeds {
         name: host.clone(),
-        history_days,
+        history_days: guests.history_days,
         enough_history,
         renewed,
-        week: DAYS.into_iter().zip((0..WEEK).step_by(DAY)).map(picture).collect(),
+        week: host_week.picture(),
         windows,
         hours_a_week: open.len() as f64 / 2.0,
         notes,
@@ -226,6 +227,79 @@ fn of_host(home: &Home, answers: &Answers, host: &HostName, moved: &BTreeSet<Vmi
         worth_a_door: &irregular | &unconfirmed,
         irregular,
     }
+}
+
+/// The windows that give a host its `hours`, and the half hours in which one of them is open.
+fn windows_for(
+    home: &Home,
+    host: &HostName,
+    hours: HostHours,
+    enough_history: bool,
+    needed: &HalfHours,
+) -> (Vec<WindowText>, HalfHours) {
+    match hours {
+        HostHours::History if enough_history => {
+            let windows = week::windows(needed);
+            let texts = windows
+                .iter()
+                .map(|window| WindowText { from: window.from(), length: window.length() });
+            (texts.collect(), windows.iter().flat_map(WeeklyWindow::half_hours).collect())
+        }
+        HostHours::History => (Vec::new(), HalfHours::new()),
+        HostHours::Unchanged => (Vec::new(), present_windows(home, host)),
+        HostHours::Off { days, from, until } => days.windows_around(from, until),
+    }
+}
+
+fn irregular_use_note(guest: &str, times: usize) -> String {
+    format!(
+        "{guest} was used {times} times outside the regular hours. A door at its address starts it \
+         when somebody connects. With `knock: true` in its rule, a magic packet starts it."
+    )
+}
+
+/// A note if the history is too short or too coarse to give exact hours.
+fn history_note(guests: &HostGuests<'_>, hours: HostHours) -> Option<String> {
+    if guests.enough_history {
+        let is_coarse = guests.timed.iter().any(|(_, usage)| usage.step > HALF_HOUR);
+        return is_coarse.then(|| {
+            "This version of PVE keeps one week in steps of three hours, so the hours are rough. A \
+             guest that ran for less than 90 minutes does not show."
+                .to_owned()
+        });
+    }
+    let note = if hours != HostHours::History {
+        "PVE has less than a week of history for its guests, so the hours are not based on usage."
+            .to_owned()
+    } else if guests.has_unread_history {
+        "The history of some of its guests could not be read, so no hours are proposed.".to_owned()
+    } else {
+        let history_days = guests.history_days;
+        format!(
+            "PVE has {history_days} days of history for its guests, which is less than a week. No \
+             hours are proposed, and its schedule stays as it is. To choose when it is off, use \
+             for example `--off 01:00-07:00`."
+        )
+    };
+    Some(note)
+}
+
+/// The labels of the guests that the owner's rules stop with `host`, and whose use does not show in
+/// its windows.
+fn exposed_guests(
+    home: &Home,
+    host: &HostName,
+    moved: &BTreeSet<Vmid>,
+    has_windows: bool,
+) -> Vec<String> {
+    let is_exposed = |forecast: &&Forecast| {
+        let guest = forecast.guest;
+        let stops = forecast.stops && forecast.host == *host && !moved.contains(&guest);
+        !home.is_usually_stopped(guest)
+            && stops
+            && (!has_windows || home.uses[&guest].is_always_busy())
+    };
+    home.immobile.values().filter(is_exposed).map(|forecast| home.label(forecast.guest)).collect()
 }
 
 /// Whether the end of a window cannot cut a use of this guest off: the proposal gives it `in_use`
@@ -259,7 +333,8 @@ fn backup_runs(
     host: &HostName,
     guests: &[(&Vmid, &GuestUse)],
 ) -> (HalfHours, HalfHours) {
-    let (mut all, mut by_hours) = (HalfHours::new(), HalfHours::new());
+    let mut all = HalfHours::new();
+    let mut by_hours = HalfHours::new();
     let pool = |vmid: &Vmid| home.findings.seen.guests.get(vmid)?.pool.as_deref();
     for job in home.findings.backups() {
         let here = job.node.as_ref().is_none_or(|node| node == host);
@@ -293,7 +368,7 @@ fn replication_notes(home: &Home, host: &HostName, has_windows: bool) -> Vec<Str
     let mut notes = Vec::new();
     let jobs = home.findings.replications.iter();
     for job in jobs.filter(|job| job.enabled && is_target(home, host, job)) {
-        if let Some(guest) = job.ha_guest(&home.findings.seen).filter(|_| !has_windows) {
+        if !has_windows && let Some(guest) = job.ha_guest(&home.findings.seen) {
             let risk = phrase!(ADVISE, "old_replica", guest, host);
             let remedy = phrase!(ADVISE, "old_replica/remedy", host);
             notes.push(format!("{risk}. To avoid that, {remedy}."));

@@ -51,14 +51,17 @@ pub struct Choice {
 
 fn grouped<K: Ord>(all: &[StuckGuest], key: impl Fn(&StuckGuest) -> K) -> Vec<Vec<&StuckGuest>> {
     let mut groups: BTreeMap<K, Vec<&StuckGuest>> = BTreeMap::new();
-    all.iter().for_each(|one| groups.entry(key(one)).or_default().push(one));
+    for guest in all {
+        groups.entry(key(guest)).or_default().push(guest);
+    }
     groups.into_values().collect()
 }
 
 /// A guest's rule and kind, and whether it was ever and always in use.
-fn likeness(home: &Home, one: &StuckGuest) -> (Option<usize>, GuestKind, bool, bool) {
-    let (usage, look) = (&home.uses[&one.vmid], &home.findings.seen.guests[&one.vmid]);
-    let rule = home.rule(one.vmid).map(|rule| home.policy.rule_number(rule));
+fn likeness(home: &Home, guest: &StuckGuest) -> (Option<usize>, GuestKind, bool, bool) {
+    let usage = &home.uses[&guest.vmid];
+    let look = &home.findings.seen.guests[&guest.vmid];
+    let rule = home.rule(guest.vmid).map(|rule| home.policy.rule_number(rule));
     (rule, look.kind, usage.share() > 0.0, usage.is_always_busy())
 }
 
@@ -69,19 +72,25 @@ pub fn groups(
     tariff: &Tariff,
     all: &[StuckGuest],
 ) -> Vec<GuestGroup> {
-    let key = |one: &StuckGuest| {
-        (one.host.clone(), likeness(home, one), one.possible.clone(), one.chosen, one.care)
+    let key = |guest: &StuckGuest| {
+        (
+            guest.host.clone(),
+            likeness(home, guest),
+            guest.possible.clone(),
+            guest.chosen,
+            guest.care,
+        )
     };
     let holders = all.iter().filter(|guest| guest.chosen == ChoiceKind::Keep);
     let kept_on = Vec::from_iter(holders.map(|guest| &guest.host));
     let group = |guests: Vec<&StuckGuest>| {
         let first = guests[0];
-        let member = |one: &&StuckGuest| GroupMember {
-            vmid: one.vmid,
-            label: home.label(one.vmid),
-            why: one.why.clone().unwrap_or_else(|| "can migrate as it is".to_owned()),
+        let member = |guest: &&StuckGuest| GroupMember {
+            vmid: guest.vmid,
+            label: home.label(guest.vmid),
+            why: guest.why.clone().unwrap_or_else(|| "can migrate as it is".to_owned()),
         };
-        let its = needs.iter().find(|it| it.name == first.host);
+        let host_needs = needs.iter().find(|host| host.name == first.host);
         let usage = match likeness(home, first) {
             _ if !home.has_history(first.vmid) => {
                 "There is too little history to tell the hours of use.".to_owned()
@@ -95,9 +104,9 @@ pub fn groups(
         let care = first
             .care
             .and_then(Care::role)
-            .map(|role| format!("It looks like {role}.", role = role.described()));
+            .map(|role| format!("It looks like {}.", role.described()));
         let usage = Vec::from_iter([usage].into_iter().chain(care)).join(" ");
-        let hours_off = 168.0 - its.map_or(0.0, |it| it.hours_a_week);
+        let hours_off = 168.0 - host_needs.map_or(0.0, |host| host.hours_a_week);
         let priced = |kind: &ChoiceKind| priced(home, tariff, &guests, *kind, hours_off, &kept_on);
         GuestGroup {
             host: first.host.clone(),
@@ -115,7 +124,7 @@ pub(super) fn link_speed(policy: &Policy) -> u64 {
     policy
         .migrations()
         .bandwidth
-        .map_or(LINK_BYTES_PER_SECOND, |it| it.clamp(1, LINK_BYTES_PER_SECOND))
+        .map_or(LINK_BYTES_PER_SECOND, |limit| limit.clamp(1, LINK_BYTES_PER_SECOND))
 }
 
 fn priced(
@@ -126,94 +135,138 @@ fn priced(
     hours: f64,
     kept_on: &[&HostName],
 ) -> Choice {
-    let (seen, host) = (&home.findings.seen, &guests[0].host);
-    let is_vm = seen.guests[&guests[0].vmid].kind == GuestKind::Vm;
-    let disks = guests.iter().map(|one| home.disk_bytes(one.vmid)).sum::<u64>();
-    let memory: u64 = guests.iter().map(|one| home.memory_of(one.vmid)).sum();
-    let minutes_for = |disks: u64| {
-        let seconds = (disks + if is_vm { memory } else { 0 }) / link_speed(&home.policy);
-        (seconds + if is_vm { 0 } else { RESTART_SECONDS * guests.len() as u64 })
-            .div_ceil(60)
-            .max(1)
-    };
-    let (gib, minutes) = (disks.div_ceil(GIB), minutes_for(disks));
-    let target = target(home).unwrap_or(host);
-    let node = &seen.hosts[target].node;
-    let each =
-        |command: &dyn Fn(Vmid) -> String| Vec::from_iter(guests.iter().map(|it| command(it.vmid)));
-    let copies = |sentence, minutes, commands| Choice {
-        kind,
-        sentence,
-        gib: Some(gib),
-        minutes: Some(minutes),
-        commands,
-    };
+    let host = &guests[0].host;
     let free = |sentence| Choice { kind, sentence, gib: None, minutes: None, commands: Vec::new() };
     let mut choice = match kind {
-        ChoiceKind::Move => copies(
-            format!("Move it with its disks: {gib} GiB and about {minutes} min each way."),
-            minutes,
-            Vec::new(),
-        ),
-        ChoiceKind::Restart if disks == 0 => copies(
-            format!("Restart it on another host: it is down for about {minutes} min each way."),
-            minutes,
-            Vec::new(),
-        ),
-        ChoiceKind::Restart => copies(
-            format!(
-                "Restart it on another host with its disks: {gib} GiB, and down for about \
-                 {minutes} min. That happens on the way there and back."
-            ),
-            minutes,
-            Vec::new(),
-        ),
-        ChoiceKind::Replicate => {
-            let minutes = minutes_for(0);
-            let jobs =
-                |vmid: Vmid| seen.guest_facts(vmid).map_or(0, |it| it.replication_targets.len());
-            let commands =
-                each(&|vmid| format!("pvesr create-local-job {vmid}-{} {node}", jobs(vmid)));
-            copies(
-                format!(
-                    "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each \
-                     way. While it runs there, PVE reports that the replication job fails."
-                ),
-                minutes,
-                commands,
-            )
-        }
-        ChoiceKind::MoveOnce => {
-            let commands = each(&|vmid| match is_vm {
-                true => format!("qm migrate {vmid} {node} --online --with-local-disks"),
-                false => format!("pct migrate {vmid} {node} --restart"),
-            });
-            let memory = format!("{:.1}", memory as f64 / GIB as f64);
-            copies(
-                format!(
-                    "Move it to {target} once: {gib} GiB of disk and {memory} GiB of memory there."
-                ),
-                minutes,
-                commands,
-            )
-        }
+        ChoiceKind::Move => Transfer::of(home, guests).by_migration(),
+        ChoiceKind::Restart => Transfer::of(home, guests).by_restart(),
+        ChoiceKind::Replicate => Transfer::of(home, guests).by_replication(),
+        ChoiceKind::MoveOnce => Transfer::of(home, guests).once(),
         ChoiceKind::Stop => free(format!(
-            "Shut it down with {host}, and start it again afterwards. It is off for up to {hours} \
-             h a week.",
-            hours = hours.round()
+            "Shut it down with {host}, and start it again afterwards. It is off for up to {} h a \
+             week.",
+            hours.round()
         )),
         ChoiceKind::Keep => {
             let cost = tariff.yearly(hours * tariff.saved_watts(&home.policy, host));
-            let less = match votes::is_on_for_vote(home, host, kept_on) {
-                true => format!(" It costs less if {host} is often on anyway for the quorum."),
-                false => String::new(),
+            let less = if votes::is_on_for_vote(home, host, kept_on) {
+                format!(" It costs less if {host} is often on anyway for the quorum.")
+            } else {
+                String::new()
             };
             free(format!("Keep {host} on for it: up to {cost} a year.{less}"))
         }
     };
     if !matches!(kind, ChoiceKind::Stop | ChoiceKind::Keep) {
-        let devices = guests.iter().filter_map(|one| home.devices_left_behind(one.vmid));
+        let devices = guests.iter().filter_map(|guest| home.devices_left_behind(guest.vmid));
         choice.sentence.extend(devices.map(|sentence| format!(" {sentence}")));
     }
     choice
+}
+
+/// Like guests that leave their host together. Each way to do so has a method that prices it.
+struct Transfer<'a> {
+    home: &'a Home,
+    vmids: Vec<Vmid>,
+    target: &'a HostName,
+    is_vm: bool,
+    disk_bytes: u64,
+    memory_bytes: u64,
+}
+
+impl<'a> Transfer<'a> {
+    fn of(home: &'a Home, guests: &[&'a StuckGuest]) -> Transfer<'a> {
+        let first = guests[0];
+        Transfer {
+            home,
+            vmids: guests.iter().map(|guest| guest.vmid).collect(),
+            target: target(home).unwrap_or(&first.host),
+            is_vm: home.findings.seen.guests[&first.vmid].kind == GuestKind::Vm,
+            disk_bytes: guests.iter().map(|guest| home.disk_bytes(guest.vmid)).sum(),
+            memory_bytes: guests.iter().map(|guest| home.memory_of(guest.vmid)).sum(),
+        }
+    }
+
+    fn gib(&self) -> u64 {
+        self.disk_bytes.div_ceil(GIB)
+    }
+
+    /// How long one way takes if `disk_bytes` are copied.
+    fn minutes(&self, disk_bytes: u64) -> u64 {
+        let speed = link_speed(&self.home.policy);
+        let seconds = if self.is_vm {
+            (disk_bytes + self.memory_bytes) / speed
+        } else {
+            disk_bytes / speed + RESTART_SECONDS * self.vmids.len() as u64
+        };
+        seconds.div_ceil(60).max(1)
+    }
+
+    fn choice(
+        &self,
+        kind: ChoiceKind,
+        sentence: String,
+        minutes: u64,
+        commands: Vec<String>,
+    ) -> Choice {
+        Choice { kind, sentence, gib: Some(self.gib()), minutes: Some(minutes), commands }
+    }
+
+    fn by_migration(&self) -> Choice {
+        let gib = self.gib();
+        let minutes = self.minutes(self.disk_bytes);
+        let sentence =
+            format!("Move it with its disks: {gib} GiB and about {minutes} min each way.");
+        self.choice(ChoiceKind::Move, sentence, minutes, Vec::new())
+    }
+
+    fn by_restart(&self) -> Choice {
+        let gib = self.gib();
+        let minutes = self.minutes(self.disk_bytes);
+        let sentence = if self.disk_bytes == 0 {
+            format!("Restart it on another host: it is down for about {minutes} min each way.")
+        } else {
+            format!(
+                "Restart it on another host with its disks: {gib} GiB, and down for about \
+                 {minutes} min. That happens on the way there and back."
+            )
+        };
+        self.choice(ChoiceKind::Restart, sentence, minutes, Vec::new())
+    }
+
+    fn by_replication(&self) -> Choice {
+        let seen = &self.home.findings.seen;
+        let target = self.target;
+        let node = &seen.hosts[target].node;
+        let commands = self.vmids.iter().map(|vmid| {
+            let jobs = seen.guest_facts(*vmid).map_or(0, |facts| facts.replication_targets.len());
+            format!("pvesr create-local-job {vmid}-{jobs} {node}")
+        });
+        let gib = self.gib();
+        let minutes = self.minutes(0);
+        let sentence = format!(
+            "Replicate it to {target}: {gib} GiB there, and then about {minutes} min each way. \
+             While it runs there, PVE reports that the replication job fails."
+        );
+        self.choice(ChoiceKind::Replicate, sentence, minutes, commands.collect())
+    }
+
+    fn once(&self) -> Choice {
+        let target = self.target;
+        let node = &self.home.findings.seen.hosts[target].node;
+        let commands = self.vmids.iter().map(|vmid| {
+            if self.is_vm {
+                format!("qm migrate {vmid} {node} --online --with-local-disks")
+            } else {
+                format!("pct migrate {vmid} {node} --restart")
+            }
+        });
+        let gib = self.gib();
+        let memory = format!("{:.1}", self.memory_bytes as f64 / GIB as f64);
+        let sentence = format!(
+            "Move it to {target} once: {gib} GiB of disk and {memory} GiB of memory there."
+        );
+        let minutes = self.minutes(self.disk_bytes);
+        self.choice(ChoiceKind::MoveOnce, sentence, minutes, commands.collect())
+    }
 }

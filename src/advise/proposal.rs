@@ -34,7 +34,8 @@ pub(super) fn of(
     stuck: &[StuckGuest],
     dependencies: &DeclaredNeeds,
 ) -> Result<Proposal, String> {
-    let (mut draft, mut notes) = (home.draft.clone(), Vec::new());
+    let mut draft = home.draft.clone();
+    let mut notes = Vec::new();
     for (host, settings) in home.policy.hosts() {
         let Some(entry) = draft.host(host) else { continue };
         if !home.settled_hosts.contains(host) && remove_proof(&mut entry.keys) {
@@ -54,8 +55,8 @@ pub(super) fn of(
     let (guests, lost_values) = rules::proposed(home, stuck, dependencies, answers.mover);
     draft.guests = guests;
     notes.extend(lost_values);
-    let renewed = needs.iter().filter(|it| it.renewed);
-    let renewed = Vec::from_iter(renewed.map(|it| (it, draft.remove_windows(&it.name))));
+    let renewed = needs.iter().filter(|host| host.renewed);
+    let renewed = Vec::from_iter(renewed.map(|host| (host, draft.remove_windows(&host.name))));
     let backups = backups(home, &draft.policy()?, &after_choices(home, stuck));
     for (needs, replaced) in renewed {
         add_windows(&mut draft, needs, &replaced, &mut notes);
@@ -74,9 +75,9 @@ pub(super) fn of(
         ];
         draft.policies.push(DraftEntry::new(phrase!(ADVISE, "policy/backups"), keys));
     }
-    notes.extend((home.policy_files > 1).then(|| {
-        format!("Your {count} policy files are merged into one.", count = home.policy_files)
-    }));
+    if home.policy_files > 1 {
+        notes.push(format!("Your {} policy files are merged into one.", home.policy_files));
+    }
     let date = home.now().to_zoned(home.zone.clone()).date();
     let text = format!("# {}\n\n{}", phrase!(ADVISE, "policy/title", date), draft.text());
     let lost = home.draft.comments_missing_in(&text).into_iter();
@@ -115,7 +116,7 @@ fn write_watts(entry: &mut DraftEntry, home: &Home, tariff: &Tariff, host: &Host
 /// Only a test wake, or the owner's own hand, may say that a host wakes.
 fn remove_proof(host: &mut Mapping) -> bool {
     let Some(wake) = host.get_mut("wake").and_then(Value::as_mapping_mut) else { return false };
-    let was_proven = wake.shift_remove("proven").is_some_and(|it| it != false);
+    let was_proven = wake.shift_remove("proven").is_some_and(|proven| proven != false);
     if wake.is_empty() {
         host.shift_remove("wake");
     }
@@ -137,13 +138,16 @@ fn add_windows(
         .filter(|old| old.keys.get("run") != run || old.keys.contains_key("timezone"))
     {
         notes.push(format!(
-            "This replaces the hours that your present policy `{policy}` gives {host}.",
-            policy = old.name()
+            "This replaces the hours that your present policy `{}` gives {host}.",
+            old.name()
         ));
     }
     let Some(entry) = entry.as_mut() else {
-        let entry = draft.host(host).filter(|entry| entry.comment.is_empty());
-        entry.into_iter().for_each(|it| it.comment = phrase!(ADVISE, "host/on_demand", host));
+        if let Some(entry) = draft.host(host)
+            && entry.comment.is_empty()
+        {
+            entry.comment = phrase!(ADVISE, "host/on_demand", host);
+        }
         return;
     };
     let mut holidays = Vec::from_iter(replaced.iter().map(|old| old.keys.get("except")));
@@ -167,12 +171,14 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
     let run = needs.windows.iter().map(|WindowText { from, length }| window(from, ("for", length)));
     let (name, comment, run) = match needs.hours {
         HostHours::Off { days, from, until } if days != Weekdays::ALL => {
-            let (from, until) = (days.prefix() + &clock(from), clock(until));
+            let from = days.prefix() + &clock(from);
+            let until = clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (own_hours_name(host), comment, run.collect())
         }
         HostHours::Off { from, until, .. } => {
-            let (from, until) = (clock(from), clock(until));
+            let from = clock(from);
+            let until = clock(until);
             let comment = phrase!(ADVISE, "policy/own_hours", host, from, until);
             (own_hours_name(host), comment, vec![window(&until, ("to", &from))])
         }
@@ -181,7 +187,8 @@ fn windows_entry(draft: &Draft, needs: &HostNeeds) -> Option<DraftEntry> {
             (format!("{host}-in-use"), comment, run.collect())
         }
     };
-    let (name, hosts) = (draft.free_name(&name), vec![host.as_str()]);
+    let name = draft.free_name(&name);
+    let hosts = vec![host.as_str()];
     let keys = [("name", name.into()), ("hosts", hosts.into()), ("run", run.into())];
     (!needs.windows.is_empty()).then(|| DraftEntry::new(comment, keys))
 }
@@ -204,10 +211,12 @@ fn backups(
             missed(ctx, &VoteOutlook::new(ctx), jobs, &BTreeMap::new())
         });
         let served = Serves::Storage { name: storage.clone(), busy_when: BusyWhen::Backups };
-        for (host, settings) in policy.hosts().iter().filter(|(_, it)| it.tier != Tier::Low) {
+        for (host, settings) in
+            policy.hosts().iter().filter(|(_, settings)| settings.tier != Tier::Low)
+        {
             let serves = settings.serves.contains(&served);
-            let waits = policy.backups(host).any(|(_, it)| it.storage == *storage);
-            if !waits && (serves || skipped.iter().any(|it| it.host.as_ref() == Some(host))) {
+            let waits = policy.backups(host).any(|(_, backups)| backups.storage == *storage);
+            if !waits && (serves || skipped.iter().any(|miss| miss.host.as_ref() == Some(host))) {
                 found.entry(storage.clone()).or_default().insert(host.clone());
             }
         }

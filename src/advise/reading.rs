@@ -66,7 +66,7 @@ impl Findings {
     pub(super) fn backups(&self) -> Vec<BackupJob> {
         match self.seen.last_answer(&Question::BackupJobs) {
             Some(Answer::BackupJobs(jobs)) => {
-                jobs.iter().filter(|it| it.enabled).cloned().collect()
+                jobs.iter().filter(|job| job.enabled).cloned().collect()
             }
             _ => Vec::new(),
         }
@@ -84,14 +84,8 @@ pub async fn read(
     tell("Reading the cluster. That takes some seconds, and changes nothing.");
     let first = backend.observe_once(&[], MEMBERSHIP_TIMEOUT).await;
     let Some(asked) = longest_on(&first, policy) else { return Err(Box::new(first)) };
-    let mut questions = copy::questions(&first);
-    questions.extend([Question::BackupJobs, Question::Permissions]);
-    // These only decide whether `upkeep` is proposed, so a missing answer is no gap.
-    let of_upkeep = first
-        .members()
-        .into_iter()
-        .flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]);
-    let all = Vec::from_iter(questions.iter().cloned().chain(of_upkeep));
+    let questions = required_questions(&first);
+    let all = Vec::from_iter(questions.iter().cloned().chain(upkeep_questions(&first)));
     let mut seen = backend.observe_once(&all, ANSWER_TIMEOUT).await;
     if seen.members().is_empty() {
         return Err(Box::new(seen));
@@ -106,38 +100,25 @@ pub async fn read(
     let replications = or_gap(survey.replications(&asked).await, &mut gaps);
 
     let mut reports = read_reports(survey, &seen, &asked).await;
-    let mut evidence = None;
-    for (host, report) in &reports {
-        if let Ok(report) = report {
-            let known = &mut seen.equipment.entry(host.clone()).or_default().equipment;
-            *known = known.updated_by(&report.equipment);
-        }
-        match report.as_ref().and_then(|report| report.evidence.as_ref()) {
-            Ok(found) => evidence = evidence.or_else(|| Some(found.clone())),
-            Err(why) => gaps.push(format!("the report of {host} could not be read: {why}")),
-        }
-    }
+    let evidence = evidence_from(&reports, &mut gaps);
+    add_equipment(&mut seen, &reports);
 
-    let (mut versions, mut macs) = (BTreeMap::new(), BTreeMap::new());
+    let mut versions = BTreeMap::new();
+    let mut macs = BTreeMap::new();
     for (host, look) in seen.hosts.iter().filter(|(host, _)| seen.is_member(host)) {
         let to = if look.has_url { host } else { &asked };
         versions.extend(survey.version(to).await.map(|version| (host.clone(), version)));
         let node = cluster.nodes.iter().find(|node| node.node == look.node);
         let known = policy.and_then(|policy| policy.host(host));
         let lacks_mac = known.is_none_or(|known| known.tier != Tier::Low && !known.can_wake());
-        if let Some(node) = node.filter(|_| lacks_mac) {
+        if lacks_mac && let Some(node) = node {
             let found = wake_addresses_with_report(survey, to, node, reports.remove(host), &tell);
             macs.insert(host.clone(), found.await.0);
         }
     }
 
-    let mut histories = BTreeMap::new();
-    for (vmid, history) in read_histories(survey, &seen, &asked, progress).await {
-        match history {
-            Ok(samples) => drop(histories.insert(vmid, samples)),
-            Err(why) => gaps.push(format!("the history of guest {vmid} could not be read: {why}")),
-        }
-    }
+    let histories = read_histories(survey, &seen, &asked, progress).await;
+    let histories = readable_histories(histories, &mut gaps);
     Ok(Findings {
         seen,
         cluster,
@@ -151,6 +132,62 @@ pub async fn read(
         remote_storages,
         gaps,
     })
+}
+
+/// The questions that leave a gap if they get no answer.
+fn required_questions(seen: &Observation) -> Vec<Question> {
+    let mut questions = copy::questions(seen);
+    questions.extend([Question::BackupJobs, Question::Permissions]);
+    questions
+}
+
+/// These only decide whether `upkeep` is proposed, so a missing answer is no gap.
+fn upkeep_questions(seen: &Observation) -> Vec<Question> {
+    let members = seen.members().into_iter();
+    members.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]).collect()
+}
+
+/// Adds what the reports show of the equipment of their hosts.
+fn add_equipment(
+    seen: &mut Observation,
+    reports: &BTreeMap<HostName, Result<ReportFacts, String>>,
+) {
+    for (host, report) in reports {
+        if let Ok(report) = report {
+            let known = &mut seen.equipment.entry(host.clone()).or_default().equipment;
+            *known = known.updated_by(&report.equipment);
+        }
+    }
+}
+
+/// The evidence of the first report that has one. Each report without one is a gap.
+fn evidence_from(
+    reports: &BTreeMap<HostName, Result<ReportFacts, String>>,
+    gaps: &mut Vec<String>,
+) -> Option<Evidence> {
+    let mut evidence = None;
+    for (host, report) in reports {
+        match report.as_ref().and_then(|report| report.evidence.as_ref()) {
+            Ok(found) => evidence = evidence.or_else(|| Some(found.clone())),
+            Err(why) => gaps.push(format!("the report of {host} could not be read: {why}")),
+        }
+    }
+    evidence
+}
+
+/// The histories that could be read. Each of the others is a gap.
+fn readable_histories(
+    answers: BTreeMap<Vmid, Result<Vec<LoadSample>, String>>,
+    gaps: &mut Vec<String>,
+) -> BTreeMap<Vmid, Vec<LoadSample>> {
+    let mut histories = BTreeMap::new();
+    for (vmid, history) in answers {
+        match history {
+            Ok(samples) => drop(histories.insert(vmid, samples)),
+            Err(why) => gaps.push(format!("the history of guest {vmid} could not be read: {why}")),
+        }
+    }
+    histories
 }
 
 /// The report of each member of a cluster, which alone shows a QDevice and the host's bridges. One
@@ -181,7 +218,8 @@ async fn read_histories(
     progress: &dyn Fn(ReadingStep<'_>),
 ) -> BTreeMap<Vmid, Result<Vec<LoadSample>, String>> {
     let guests = Vec::from_iter(seen.guests.iter().filter(|(_, look)| !look.template));
-    let (taken, found) = (Cell::new(0), RefCell::new(BTreeMap::new()));
+    let taken = Cell::new(0);
+    let found = RefCell::new(BTreeMap::new());
     let reader = async || {
         while let Some((vmid, look)) = guests.get(taken.replace(taken.get() + 1)) {
             let history = survey.history(asked, &seen.hosts[asked].node, (look.kind, **vmid)).await;
@@ -201,7 +239,10 @@ async fn remote_storages(
 ) -> Vec<RemoteStorage> {
     let mut servers = survey.servers(asked).await.unwrap_or_default();
     servers.retain(|server, _| {
-        !cluster.nodes.iter().any(|it| it.address.as_ref() == Some(server) || it.node == *server)
+        !cluster
+            .nodes
+            .iter()
+            .any(|node| node.address.as_ref() == Some(server) || node.node == *server)
     });
     let all = servers.into_iter().flat_map(|(server, storages)| {
         storages.into_iter().map(move |(name, kind)| RemoteStorage {
@@ -210,7 +251,7 @@ async fn remote_storages(
             server: server.clone(),
         })
     });
-    all.filter(|it| ["nfs", "cifs", "pbs"].contains(&it.kind.as_str())).collect()
+    all.filter(|storage| ["nfs", "cifs", "pbs"].contains(&storage.kind.as_str())).collect()
 }
 
 /// Reads a simulated cluster in memory, with its first token.
@@ -221,7 +262,8 @@ pub async fn read_simulated(
 ) -> Result<Findings, Box<Observation>> {
     let standalone = world.is_standalone();
     let stage = Simulation::new(world, None);
-    let (endpoints, clock) = (stage.endpoints(), stage.clock.clone());
+    let endpoints = stage.endpoints();
+    let clock = stage.clock.clone();
     let survey = Survey::new(stage.transport(), endpoints.token.clone());
     let mut backend = PveBackend::new(stage.transport(), stage.waker(), clock, endpoints)
         .standalone(standalone)
@@ -233,7 +275,9 @@ pub async fn read_simulated(
 /// been on the longest.
 fn longest_on(seen: &Observation, policy: Option<&Policy>) -> Option<HostName> {
     let always_on = |host: &HostName| {
-        policy.and_then(|policy| policy.host(host)).is_some_and(|it| it.tier == Tier::Low)
+        policy
+            .and_then(|policy| policy.host(host))
+            .is_some_and(|settings| settings.tier == Tier::Low)
     };
     let members = seen.hosts.iter().filter(|(host, look)| look.has_url && seen.is_member(host));
     let best = members.max_by_key(|(host, look)| (always_on(host), look.uptime_seconds));

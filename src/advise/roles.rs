@@ -49,7 +49,9 @@ const SHORTEST_PART_OF_A_WORD: usize = 6;
 impl EssentialRole {
     pub fn of(guest: &ObservedGuest) -> Option<EssentialRole> {
         let mut roles = ROLES.iter();
-        roles.find(|(_, words)| words.split(' ').any(|word| is_called(guest, word))).map(|it| it.0)
+        roles
+            .find(|(_, words)| words.split(' ').any(|word| is_called(guest, word)))
+            .map(|(role, _)| *role)
     }
 
     /// `a DNS server`

@@ -31,22 +31,27 @@ pub(super) fn proposed(
     dependencies: &DeclaredNeeds,
     mover: Mover,
 ) -> (Vec<DraftEntry>, Vec<String>) {
-    let (mut rules, mut notes) = (home.draft.guests.clone(), Vec::new());
+    let mut rules = home.draft.guests.clone();
+    let mut notes = Vec::new();
     let mut added: Vec<(Vec<Vmid>, ChangedRule)> = Vec::new();
     for vmid in home.uses.keys().copied() {
-        let guest = stuck.iter().find(|it| it.vmid == vmid);
+        let guest = stuck.iter().find(|guest| guest.vmid == vmid);
         let present = home.rule_keys(vmid);
-        let mut keys = guest.map_or_else(|| present.clone(), |it| keys_for(home, it, mover));
+        let mut keys = guest.map_or_else(|| present.clone(), |guest| keys_for(home, guest, mover));
         add_dependencies(&mut keys, vmid, dependencies);
         if keys == present {
             continue;
         }
         notes.extend(lost_values(home, vmid, &present, &keys));
-        let adds_only = guest.is_none_or(|it| it.chosen == it.present);
+        let adds_only = guest.is_none_or(|guest| guest.chosen == guest.present);
         // What a guest serves or needs is true without its tag too.
         let is_by_tag = adds_only && !keys.contains_key("serves") && !keys.contains_key("needs");
-        let tag = home.rule(vmid).and_then(|rule| rule.matches.tag.clone()).filter(|_| is_by_tag);
-        let changed = ChangedRule { vmid, keys, choice: guest.map(|it| it.chosen), tag };
+        let tag = if is_by_tag {
+            home.rule(vmid).and_then(|rule| rule.matches.tag.clone())
+        } else {
+            None
+        };
+        let changed = ChangedRule { vmid, keys, choice: guest.map(|guest| guest.chosen), tag };
         match home.rule(vmid).map(|rule| (home.policy.rule_number(rule), &rule.matches)) {
             Some((number, matches))
                 if is_its_own(matches, adds_only) && matches.tag == changed.tag =>
@@ -59,8 +64,8 @@ pub(super) fn proposed(
             }
             Some(_) | None => {}
         }
-        let like = added.iter_mut().find(|(_, it)| {
-            (&it.keys, it.choice, &it.tag) == (&changed.keys, changed.choice, &changed.tag)
+        let like = added.iter_mut().find(|(_, other)| {
+            (&other.keys, other.choice, &other.tag) == (&changed.keys, changed.choice, &changed.tag)
         });
         match like {
             Some((guests, _)) => guests.push(vmid),
@@ -112,9 +117,10 @@ fn rewrite(home: &Home, rule: &mut DraftEntry, changed: ChangedRule) {
 
 /// Takes a guest out of a rule for several. A rule that is left without guests loses its `match`.
 fn leave(home: &Home, rule: &mut DraftEntry, vmid: Vmid) {
-    let listed = rule.keys.get("match").map(|it| draft::items(&it["vmid"])).unwrap_or_default();
-    let listed = listed.iter().filter_map(|it| draft::name(it).parse().ok().map(Vmid));
-    let others = Vec::from_iter(listed.filter(|it| *it != vmid));
+    let listed =
+        rule.keys.get("match").map(|matches| draft::items(&matches["vmid"])).unwrap_or_default();
+    let listed = listed.iter().filter_map(|value| draft::name(value).parse().ok().map(Vmid));
+    let others = Vec::from_iter(listed.filter(|other| *other != vmid));
     if others.is_empty() {
         rule.keys.shift_remove("match");
     } else {
@@ -213,12 +219,11 @@ fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
     } else if usage.is_always_busy() {
         Some("ignore".into())
     } else if usage.is_used_at_times() {
-        let (cpu, traffic) = (format!("{percent}%"), format!("{kilobytes_per_second} kB/s"));
-        Some(
-            DraftEntry::new(String::new(), [("cpu", cpu.into()), ("traffic", traffic.into())])
-                .keys
-                .into(),
-        )
+        let keys = [
+            ("cpu", format!("{percent}%").into()),
+            ("traffic", format!("{kilobytes_per_second} kB/s").into()),
+        ];
+        Some(DraftEntry::new(String::new(), keys).keys.into())
     } else {
         None
     }
@@ -227,7 +232,7 @@ fn in_use(home: &Home, vmid: Vmid) -> Option<Value> {
 /// Writes `serves` and `needs`, where they differ from what the present rule says.
 fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds) {
     let serves = dependencies.changed_serves.get(&vmid).map(|storages| match storages.as_slice() {
-        [one] => one.as_str().into(),
+        [storage] => storage.as_str().into(),
         many => many.iter().map(String::as_str).collect(),
     });
     let needs = dependencies.changed_needs.get(&vmid).map(numbers);
@@ -243,6 +248,9 @@ fn add_dependencies(keys: &mut Mapping, vmid: Vmid, dependencies: &DeclaredNeeds
 fn lost_values(home: &Home, vmid: Vmid, before: &Mapping, after: &Mapping) -> Option<String> {
     let lost = before.iter().filter(|(key, value)| after.get(key) != Some(value));
     let lost = lost.map(|(key, value)| format!("`{}: {}`", draft::name(key), draft::flow(value)));
-    let values = Some(list(lost)).filter(|it| !it.is_empty())?;
-    Some(format!("The rule of {guest} no longer has {values}.", guest = home.label(vmid)))
+    let values = list(lost);
+    if values.is_empty() {
+        return None;
+    }
+    Some(format!("The rule of {} no longer has {values}.", home.label(vmid)))
 }

@@ -42,7 +42,7 @@ impl Tariff {
     /// The watts that a host saves while it is off, if an answer or the policy has them.
     fn known_watts(&self, policy: &Policy, host: &HostName) -> Option<f64> {
         let figures = policy.host(host).and_then(|settings| settings.watts.figures);
-        self.watts.get(host).copied().or(figures.map(|it| it.idle - it.off))
+        self.watts.get(host).copied().or(figures.map(|figures| figures.idle - figures.off))
     }
 
     pub fn saved_watts(&self, policy: &Policy, host: &HostName) -> f64 {
@@ -66,7 +66,8 @@ impl Tariff {
             return self.watts.get(host).copied();
         }
         let tier = |host: &HostName| home.policy.host(host).map(|settings| settings.tier);
-        let (guess, sleepers) = (self.saved_watts(&home.policy, host), home.sleepers());
+        let guess = self.saved_watts(&home.policy, host);
+        let sleepers = home.sleepers();
         let fits = |other: &&HostName| match (tier(other), tier(host)) {
             (Some(Tier::Medium), Some(Tier::High)) => self.saved_watts(&home.policy, other) < guess,
             (Some(Tier::High), Some(Tier::Medium)) => self.saved_watts(&home.policy, other) > guess,
@@ -82,7 +83,9 @@ impl Tariff {
 
     /// A price without a currency is in that of the price that it replaces.
     pub fn set_price(&mut self, mut price: Price) {
-        if let Some(before) = self.price.take().filter(|_| price.currency.is_empty()) {
+        if price.currency.is_empty()
+            && let Some(before) = self.price.take()
+        {
             price.currency = before.currency;
         }
         self.price = Some(price);
@@ -109,13 +112,13 @@ impl Tariff {
         let unknown = hosts.iter().filter(|host| self.assumes_watts(home, host));
         let watts = |host: &&HostName| {
             format!(
-                "{host} draws {watts} W when it is idle (`--watts {host}=N` changes that).",
-                watts = self.saved_watts(&home.policy, host)
+                "{host} draws {} W when it is idle (`--watts {host}=N` changes that).",
+                self.saved_watts(&home.policy, host)
             )
         };
         let price = format!(
-            "A kWh costs {price} (`--price`, or `price:` in spot.yaml, changes that).",
-            price = self.price_text()
+            "A kWh costs {} (`--price`, or `price:` in spot.yaml, changes that).",
+            self.price_text()
         );
         unknown.map(watts).chain(self.price.is_none().then_some(price)).collect()
     }

@@ -108,7 +108,7 @@ impl AdviceSummary {
         telling.hours =
             hours_of_sleepers(home, advice, &Vec::from_iter(holders.map(|guest| &guest.host)));
         let mut guests = Vec::from_iter(listed.map(|(vmid, _)| telling.guest(*vmid)));
-        guests.sort_by(|one, other| one.host.cmp(&other.host));
+        guests.sort_by(|left, right| left.host.cmp(&right.host));
         let hosts = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
         let storages = dependencies::storages(home).into_iter().map(|storage| StorageSummary {
             name: storage.name.clone(),
@@ -133,14 +133,18 @@ fn hours_of_sleepers<'a>(
     advice: &'a WholeAdvice,
     kept_on: &[&HostName],
 ) -> BTreeMap<&'a HostName, SleeperHours> {
-    let (policy, no_voters) = (without_holidays(home, advice), VoteOutlook::default());
+    let policy = without_holidays(home, advice);
+    let no_voters = VoteOutlook::default();
     let voters = home.findings.evidence().map(|evidence| {
         voters_of_proposal(&policy, &home.findings.seen, votes::counted(home).hosts, evidence)
             .with_hosts_kept_on(kept_on)
     });
     let mut all = BTreeMap::new();
     for host in &advice.votes.may_sleep {
-        let voters = voters.as_ref().filter(|_| !kept_on.contains(&host)).unwrap_or(&no_voters);
+        let voters = match &voters {
+            Some(voters) if !kept_on.contains(&host) => voters,
+            Some(_) | None => &no_voters,
+        };
         let text = hours::described(&policy, voters, host, home.now(), &home.zone);
         let is_on_for_vote = hours::is_on_for_vote(&policy, voters, host, home.now());
         all.insert(host, SleeperHours { text, is_on_for_vote });
@@ -150,7 +154,8 @@ fn hours_of_sleepers<'a>(
 
 /// The advised policy as it is in a week without holidays.
 fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
-    let mut draft = advice.proposal.as_ref().map_or(&home.draft, |it| &it.draft).clone();
+    let mut draft =
+        advice.proposal.as_ref().map_or(&home.draft, |proposal| &proposal.draft).clone();
     draft.settings.shift_remove("except");
     draft.policies.iter_mut().for_each(|policy| drop(policy.keys.shift_remove("except")));
     draft.policy().unwrap_or_else(|_| advice.policy.clone())
@@ -158,9 +163,9 @@ fn without_holidays(home: &Home, advice: &WholeAdvice) -> Policy {
 
 impl Telling<'_> {
     fn host(&self, host: &HostName, guests: &[GuestSummary]) -> HostSummary {
-        let holders = guests.iter().filter(|it| it.fate == GuestFate::KeepsHostOn);
-        let kept_on = Vec::from_iter(holders.clone().map(|it| &it.host));
-        let holders = list(holders.filter(|it| it.host == *host).map(|it| &it.label));
+        let holders = guests.iter().filter(|guest| guest.fate == GuestFate::KeepsHostOn);
+        let kept_on = Vec::from_iter(holders.clone().map(|guest| &guest.host));
+        let holders = list(holders.filter(|guest| guest.host == *host).map(|guest| &guest.label));
         let can_sleep = self.hours.contains_key(host) && holders.is_empty();
         let hours = match self.hours.get(host).map(|hours| &hours.text) {
             None if self.home.sleepers().contains(&host) => {
@@ -201,13 +206,15 @@ impl Telling<'_> {
         if matches!(fate, GuestFate::Off | GuestFate::Migrates) {
             sentences.extend(self.use_of(vmid));
         }
-        sentences.extend(self.door_of(vmid).filter(|_| fate == GuestFate::Off));
-        let users = list(self.needs.users_of(vmid).map(|it| self.home.label(it)));
-        sentences.extend(
-            (!users.is_empty())
-                .then(|| format!("It keeps running as long as it is needed by {users}.")),
-        );
-        let (label, sentence) = (self.home.label(vmid), sentences.join(" "));
+        if fate == GuestFate::Off {
+            sentences.extend(self.door_of(vmid));
+        }
+        let users = list(self.needs.users_of(vmid).map(|user| self.home.label(user)));
+        if !users.is_empty() {
+            sentences.push(format!("It keeps running as long as it is needed by {users}."));
+        }
+        let label = self.home.label(vmid);
+        let sentence = sentences.join(" ");
         GuestSummary { vmid, label, host: host.clone(), fate, sentence }
     }
 
@@ -245,10 +252,9 @@ impl Telling<'_> {
             Some(forecast) if forecast.stops && self.hours[host].is_on_for_vote => {
                 (GuestFate::Off, format!("It is shut down whenever {host} sleeps."))
             }
-            Some(forecast) if forecast.stops => (
-                GuestFate::Off,
-                format!("It is shut down with {host}: {hours}.", hours = self.hours[host].text),
-            ),
+            Some(forecast) if forecast.stops => {
+                (GuestFate::Off, format!("It is shut down with {host}: {}.", self.hours[host].text))
+            }
             Some(_) => (GuestFate::KeepsHostOn, format!("It keeps running, and keeps {host} on.")),
             None if is_container => {
                 return (
@@ -264,7 +270,7 @@ impl Telling<'_> {
             }
         };
         let care = guest.care.map(|care| match care {
-            Care::Essential(role) => format!("It looks like {role}.", role = role.described()),
+            Care::Essential(role) => format!("It looks like {}.", role.described()),
             Care::TooLittleHistory => "Its use is not known yet.".to_owned(),
             Care::AlwaysBusy => "It is always busy.".to_owned(),
             Care::Quiet => "It shows no load, so its use is unknown.".to_owned(),
@@ -283,8 +289,8 @@ impl Telling<'_> {
         let is_irregular = self.advice.needs.iter().any(|host| host.irregular.contains(&vmid));
         match self.advice.doors.iter().find(|door| door.guest == vmid) {
             Some(ProposedDoor { address, ports, .. }) => Some(format!(
-                "A door starts it when somebody connects to {address} at port {ports}.",
-                ports = list(ports)
+                "A door starts it when somebody connects to {address} at port {}.",
+                list(ports)
             )),
             None if doors::has_door_or_knock(self.home, vmid) => Some(
                 "It starts on demand, by a request at its door or by a magic packet.".to_owned(),
@@ -301,24 +307,28 @@ impl Telling<'_> {
     fn obstacles(&self, guests: &[GuestSummary]) -> Vec<String> {
         let mut found = Vec::from_iter(self.overruled_hours());
         for host in &self.advice.votes.may_sleep {
-            let holders =
-                guests.iter().filter(|it| it.host == *host && it.fate == GuestFate::KeepsHostOn);
-            let holders = Vec::from_iter(holders.filter_map(|it| self.advice.guest(it.vmid)));
-            found.extend((!holders.is_empty()).then(|| self.held_by(host, &holders)));
+            let holders = guests
+                .iter()
+                .filter(|guest| guest.host == *host && guest.fate == GuestFate::KeepsHostOn);
+            let holders = Vec::from_iter(holders.filter_map(|guest| self.advice.guest(guest.vmid)));
+            if !holders.is_empty() {
+                found.push(self.held_by(host, &holders));
+            }
         }
-        for server in guests.iter().filter(|it| it.fate == GuestFate::Off) {
+        for server in guests.iter().filter(|guest| guest.fate == GuestFate::Off) {
             let users = Vec::from_iter(self.needs.users_of(server.vmid));
-            let running = guests.iter().filter(|it| {
-                users.contains(&it.vmid)
-                    && ![GuestFate::Off, GuestFate::OnDemand].contains(&it.fate)
+            let running = guests.iter().filter(|guest| {
+                users.contains(&guest.vmid)
+                    && ![GuestFate::Off, GuestFate::OnDemand].contains(&guest.fate)
             });
-            let (users, guest) = (list(running.map(|it| &it.label)), &server.label);
-            found.extend((!users.is_empty()).then(|| {
-                format!(
+            let users = list(running.map(|user| &user.label));
+            if !users.is_empty() {
+                let guest = &server.label;
+                found.push(format!(
                     "{guest} keeps running for {users}. It stops only when no running guest needs \
                      it."
-                )
-            }));
+                ));
+            }
         }
         let mounted = self.advice.mounts_to_end(self.home).into_iter();
         found.extend(mounted.map(|(storage, _, command)| {
@@ -337,7 +347,8 @@ impl Telling<'_> {
             matches!(host.hours, HostHours::Off { .. })
                 && self.hours.get(&host.name).is_none_or(|hours| hours.is_on_for_vote)
         });
-        let overruled = list(overruled.map(|it| format!("{} on during {}", it.name, it.hours)));
+        let overruled =
+            list(overruled.map(|host| format!("{} on during {}", host.name, host.hours)));
         // If no host may sleep at all, the screen has the whole advice on the votes.
         if overruled.is_empty() || votes.may_sleep.is_empty() {
             return None;
@@ -350,8 +361,9 @@ impl Telling<'_> {
                 list(&votes.may_sleep)
             ));
         }
-        sentences
-            .extend(votes.change.iter().map(|it| format!("These hours would work with {it}.")));
+        sentences.extend(
+            votes.change.iter().map(|change| format!("These hours would work with {change}.")),
+        );
         sentences
             .push("`spot quorum --advise` shows how to change the votes, and the risks.".into());
         Some(sentences.join(" "))
@@ -367,9 +379,9 @@ impl Telling<'_> {
                 Some(kind) => changes.entry(kind).or_default().push(guest.vmid.to_string()),
                 None => {
                     return format!(
-                        "{host} stays on for {guest}, which can neither stop nor move. Run that \
-                         guest on another machine.",
-                        guest = self.home.label(guest.vmid)
+                        "{host} stays on for {}, which can neither stop nor move. Run that guest \
+                         on another machine.",
+                        self.home.label(guest.vmid)
                     );
                 }
             }
@@ -378,8 +390,8 @@ impl Telling<'_> {
             changes.iter().map(|(kind, guests)| format!("--choose {}={kind}", guests.join(",")));
         let guests = list(holders.iter().map(|guest| self.home.label(guest.vmid)));
         format!(
-            "{host} stays on for {guests}. It could sleep with `{options}`.",
-            options = Vec::from_iter(options).join(" ")
+            "{host} stays on for {guests}. It could sleep with `{}`.",
+            Vec::from_iter(options).join(" ")
         )
     }
 }

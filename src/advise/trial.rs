@@ -98,11 +98,14 @@ pub struct Trial {
 impl Trial {
     /// The last seven days of a home under the advice, and what is assumed for that.
     pub fn of(home: &Home, advice: &WholeAdvice) -> Result<(Trial, Vec<String>), String> {
-        let (policy, stuck) = (&advice.policy, &advice.guests);
-        let (from, mut assumed) = (home.history_end() - WEEK, Vec::new());
+        let policy = &advice.policy;
+        let stuck = &advice.guests;
+        let from = home.history_end() - WEEK;
+        let mut assumed = Vec::new();
         let Votes { hosts: votes, device: device_votes } = votes::counted(home);
         let policy = armed(policy, device_votes > 0, &mut assumed);
-        let (seen, backups) = (after_choices(home, stuck), home.findings.backups());
+        let seen = after_choices(home, stuck);
+        let backups = home.findings.backups();
         let original = Original {
             seen: &seen,
             ledger: &home.setting.ledger,
@@ -116,15 +119,11 @@ impl Trial {
         let mut world = copy::world(&original, &mut |_, name| name.to_owned());
         world["timezone"] = json!(home.zone.iana_name());
         world["link_megabytes_per_second"] = (link_speed(&policy) / 1_000_000).into();
-        assumed.push(format!(
-            "Migrations copy {speed} MB/s.",
-            speed = link_speed(&policy) / 1_000_000
-        ));
+        assumed.push(format!("Migrations copy {} MB/s.", link_speed(&policy) / 1_000_000));
         let lasts = longest_backup(&seen);
-        assumed.extend(
-            (lasts.is_none() && !backups.is_empty())
-                .then(|| "A backup takes 20 minutes on each host.".to_owned()),
-        );
+        if lasts.is_none() && !backups.is_empty() {
+            assumed.push("A backup takes 20 minutes on each host.".to_owned());
+        }
         for (job, lasts) in entries(&mut world, "backups").zip(lasts.into_iter().cycle()) {
             job["lasts"] = format!("{}s", lasts.as_secs()).into();
         }
@@ -133,7 +132,8 @@ impl Trial {
         }
         let mounts_to_end = advice.mounts_to_end(home);
         for storage in entries(&mut world, "storages") {
-            let server = storage["name"].as_str().and_then(|it| advice.dependencies.server_of(it));
+            let server =
+                storage["name"].as_str().and_then(|name| advice.dependencies.server_of(name));
             // The owner has run the command that leaves it to the host of its server.
             if let Some((_, host, _)) =
                 mounts_to_end.iter().find(|(name, ..)| storage["name"] == **name)
@@ -147,7 +147,7 @@ impl Trial {
         world["script"] = memory_in_use(home, &seen).into();
         let world = World::read(&world.to_string())?;
         let mut doors = home.setting.doors.clone();
-        doors.extend(advice.doors.iter().map(|it| (it.name.clone(), it.door())));
+        doors.extend(advice.doors.iter().map(|door| (door.name.clone(), door.door())));
         let events = doors.iter().flat_map(|(name, door)| visits(home, name, door, from)).collect();
         let here = Some(home.setting.here.clone()).filter(|here| *here != Here::Unknown);
         Ok((Trial { world, policy, here: here.unwrap_or(Here::Outside), doors, events }, assumed))
@@ -163,7 +163,10 @@ impl Trial {
             name: "the trial".into(),
             world,
             initial_entries,
-            signals: policy.conditions().map(|it| (it.signal.clone(), None)).collect(),
+            signals: policy
+                .conditions()
+                .map(|condition| (condition.signal.clone(), None))
+                .collect(),
             policy: PolicyUpdate::Valid { policy: Box::new(policy), commit: "trial".into() },
             mode: Mode::Act,
             here,
@@ -177,10 +180,11 @@ impl Trial {
     /// Plays the warm-up and a week. `progress` gets the number of each day that has passed.
     pub async fn play(mut self, progress: impl Fn(u64) + 'static) -> PlayedWeek {
         let start = self.world.now();
-        let sleeps =
-            |host: &HostName| self.policy.host(host).is_some_and(|it| it.tier != Tier::Low);
+        let sleeps = |host: &HostName| {
+            self.policy.host(host).is_some_and(|settings| settings.tier != Tier::Low)
+        };
         let hosts: Vec<HostName> =
-            self.world.hosts().map(|it| it.name.clone()).filter(sleeps).collect();
+            self.world.hosts().map(|host| host.name.clone()).filter(sleeps).collect();
         let before = Rc::new(RefCell::new((Tally::default(), Duration::ZERO)));
         let noted = before.clone();
         let note = move |stage: &Simulation| {
@@ -191,24 +195,30 @@ impl Trial {
         let scenario = self.scenario(WEEK);
         let watch = Rc::new(CauseCounter::new(Box::new(progress)));
         let stage = play(scenario, &watch).await;
-        let (world, (before, used_before)) = (stage.world(), before.take());
-        let (from, after) = (start + WARM_UP, world.tally());
+        let world = stage.world();
+        let (before, used_before) = before.take();
+        let from = start + WARM_UP;
+        let after = world.tally();
         let a_day =
             |count: fn(&Tally) -> u32| tenths(f64::from(count(&after) - count(&before)) / 7.0);
         let host = |name: HostName| {
             let on = Duration::from_secs(after.awake_seconds(&name) - before.awake_seconds(&name));
             watch.host(name, WEEK.saturating_sub(on))
         };
-        let missed =
-            world.missed_use().iter().map(|it| MissedUse { from: it.from.max(from), ..*it });
+        let missed = world
+            .missed_use()
+            .iter()
+            .map(|missed| MissedUse { from: missed.from.max(from), ..*missed });
         PlayedWeek {
             from,
             until: from + WEEK,
             hosts: hosts.into_iter().map(host).collect(),
-            moves_a_day: a_day(|it| it.migrations + it.restarts),
-            interruptions_a_day: a_day(|it| it.shutdowns + it.hibernations + it.restarts),
+            moves_a_day: a_day(|tally| tally.migrations + tally.restarts),
+            interruptions_a_day: a_day(|tally| {
+                tally.shutdowns + tally.hibernations + tally.restarts
+            }),
             hours_in_use: hours(world.time_in_use() - used_before),
-            missed: missed.filter(|it| it.from + A_START < it.until).collect(),
+            missed: missed.filter(|missed| missed.from + A_START < missed.until).collect(),
             failed_backups: after.backups_failed - before.backups_failed,
         }
     }
@@ -219,11 +229,15 @@ impl PlayedWeek {
     /// look for in vain. So a block that quotes one is told as it is in the real cluster.
     pub fn name_real_obstacles(&mut self, home: &Home, advice: &WholeAdvice) {
         for host in &mut self.hosts {
-            let guest = advice.guests.iter().find(|it| Some(it.vmid) == host.blocking_guest);
-            if let Some((guest, why)) = guest.and_then(|it| Some((it.vmid, it.why.as_ref()?))) {
+            let guest = advice.guests.iter().find(|guest| Some(guest.vmid) == host.blocking_guest);
+            if let Some((guest, why)) =
+                guest.and_then(|guest| Some((guest.vmid, guest.why.as_ref()?)))
+            {
                 // The rules of a policy that is judged may have removed the first obstacle.
-                let remaining = home.immobile.get(&guest).filter(|_| advice.proposal.is_none());
-                let why = remaining.map_or(why.clone(), |forecast| forecast.why.to_string());
+                let why = match home.immobile.get(&guest) {
+                    Some(remaining) if advice.proposal.is_none() => remaining.why.to_string(),
+                    Some(_) | None => why.clone(),
+                };
                 host.blocked_by = Some(format!("{} {why}", home.label(guest)));
             }
         }
@@ -288,13 +302,11 @@ fn uses(home: &Home, vmid: Vmid, from: Timestamp) -> impl Iterator<Item = (Times
 /// Gives a guest of the copy each recorded use as a weekly habit.
 fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) {
     let Ok(vmid) = serde_json::from_value::<Vmid>(guest["vmid"].clone()) else { return };
-    let (Some(usage), Some(look)) = (home.uses.get(&vmid), home.findings.seen.guests.get(&vmid))
-    else {
-        return;
-    };
+    let Some(usage) = home.uses.get(&vmid) else { return };
+    let Some(look) = home.findings.seen.guests.get(&vmid) else { return };
     let knocks = policy
         .guest_rule(&spot_policy::GuestTraits::of(vmid, look, || None))
-        .is_some_and(|it| it.knock);
+        .is_some_and(|rule| rule.knock);
     let habit = |(begins, ends): (Timestamp, Timestamp)| {
         let local = begins.to_zoned(home.zone.clone());
         json!({
@@ -311,10 +323,12 @@ fn add_habits(guest: &mut Value, home: &Home, policy: &Policy, from: Timestamp) 
 
 /// Events that give each guest the memory that it really uses.
 fn memory_in_use(home: &Home, seen: &Observation) -> Vec<Value> {
-    let share =
-        |used: u64, of: u64| format!("{:.1}%", (used as f64 * 100.0 / of.max(1) as f64).min(100.0));
+    let share = |used: u64, total: u64| {
+        format!("{:.1}%", (used as f64 * 100.0 / total.max(1) as f64).min(100.0))
+    };
     let guest = |(vmid, look): (&Vmid, &spot_model::ObservedGuest)| {
-        let used = look.used_bytes.filter(|it| *it > 0).or(home.uses.get(vmid)?.memory_bytes)?;
+        let used =
+            look.used_bytes.filter(|bytes| *bytes > 0).or(home.uses.get(vmid)?.memory_bytes)?;
         let load = json!({ "guest": vmid, "memory": share(used, look.memory_bytes?) });
         Some(json!({ "after": "0s", "load": load }))
     };
@@ -374,11 +388,12 @@ impl CauseCounter {
     }
 
     fn host(&self, name: HostName, off: Duration) -> PlayedHost {
-        let (causes, blocks) = (self.causes.borrow(), self.blocks.borrow());
+        let causes = self.causes.borrow();
+        let blocks = self.blocks.borrow();
         let causes = causes.iter().filter(|((host, _), _)| *host == name);
         let hours_on_for = causes.map(|((_, cause), length)| (*cause, hours(*length))).collect();
         let longest =
-            blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, it)| **it);
+            blocks.iter().filter(|((host, _), _)| *host == name).max_by_key(|(_, length)| **length);
         let longest = longest.filter(|(_, length)| **length >= Duration::from_hours(2));
         let (blocked_by, guest) = longest.map(|((_, block), _)| block.clone()).unzip();
         PlayedHost {
@@ -403,7 +418,7 @@ fn cause(host: &HostView) -> (HostName, OnFor, Option<SeenBlock>) {
     let (cause, block) = match (causes.min(), host.holds.first()) {
         (Some(cause), _) => (cause, None),
         (None, Some(block)) => {
-            let guest = block.guest.filter(|_| block.code == BlockCode::GuestStays);
+            let guest = if block.code == BlockCode::GuestStays { block.guest } else { None };
             (OnFor::Blocked, Some((block.sentence.clone(), guest)))
         }
         (None, None) => (OnFor::Changes, None),
@@ -424,7 +439,8 @@ impl Hooks for CauseCounter {
         let now = turn.at.max(WARM_UP);
         let last = self.last.replace(now);
         let world = stage.world();
-        let is_on = |it: &&HostView| world.host(&it.name).is_some_and(|it| it.phase.draws_power());
+        let is_on =
+            |view: &&HostView| world.host(&view.name).is_some_and(|host| host.phase.draws_power());
         let present = turn.report.status().hosts.iter().filter(is_on).map(cause).collect();
         for (host, cause, block) in self.present.replace(present) {
             *self.causes.borrow_mut().entry((host.clone(), cause)).or_default() += now - last;

@@ -20,7 +20,10 @@ pub(super) fn write(draft: &mut Draft, home: &Home, answers: &Answers) {
     for (host, settings) in home.policy.hosts() {
         let sleeps = settings.tier != Tier::Low
             && home.findings.seen.hosts.get(host).is_some_and(|seen| seen.listed);
-        let Some(entry) = draft.host(host).filter(|_| sleeps) else { continue };
+        if !sleeps {
+            continue;
+        }
+        let Some(entry) = draft.host(host) else { continue };
         if let Some(answer) = answers.upkeep {
             entry.keys.insert("upkeep".into(), answer.into());
         } else if is_proposed && !home.settled_hosts.contains(host) {

@@ -72,11 +72,12 @@ impl GuestUse {
         stated: Option<Thresholds>,
         jobs: &[Range<Timestamp>],
     ) -> GuestUse {
-        let first = samples.iter().position(|one| one.state != SampleState::Unknown);
+        let first = samples.iter().position(|sample| sample.state != SampleState::Unknown);
         let samples = &samples[first.unwrap_or(samples.len())..];
         let (mut started_for_use, mut last_was_short) = short_runs(samples);
-        let known = samples.iter().filter(|one| one.state != SampleState::Unknown);
-        let stopped = mean(known.map(|one| f64::from(u8::from(one.state == SampleState::Stopped))));
+        let known = samples.iter().filter(|sample| sample.state != SampleState::Unknown);
+        let stopped =
+            mean(known.map(|sample| f64::from(u8::from(sample.state == SampleState::Stopped))));
         if stopped.is_some_and(|share| share < SELDOM_STOPPED) {
             started_for_use.fill(false);
             last_was_short = Some(false);
@@ -84,7 +85,9 @@ impl GuestUse {
         let idle = idle_load(samples);
         let limits = OwnLimits::above(idle);
         let loaded = used_steps(samples, idle, stated.unwrap_or(limits.thresholds()), jobs);
-        let (mut half_hours, mut loads, mut memory) = (Vec::new(), Vec::new(), Vec::new());
+        let mut half_hours = Vec::new();
+        let mut loads = Vec::new();
+        let mut memory = Vec::new();
         for ((sample, started), loaded) in samples.iter().zip(started_for_use).zip(loaded) {
             let mut used = false;
             if let SampleState::Running { average, memory_bytes, .. } = sample.state {
@@ -95,7 +98,7 @@ impl GuestUse {
             let starts = std::iter::successors(Some(sample.from), |at| Some(*at + HALF_HOUR));
             half_hours.extend(starts.take_while(|at| *at < sample.until).map(|at| (at, used)));
         }
-        let last = samples.iter().rfind(|one| one.state != SampleState::Unknown);
+        let last = samples.iter().rfind(|sample| sample.state != SampleState::Unknown);
         let is_stopped = !runs_now && last.is_none_or(|last| last.state == SampleState::Stopped);
         let runs = match last_was_short {
             None if !runs_now => RunPattern::Never,
@@ -104,8 +107,8 @@ impl GuestUse {
             None | Some(false) => RunPattern::WithItsHost,
         };
         let load = GuestLoad {
-            cpu: mean(loads.iter().map(|one| one.cpu)).unwrap_or_default(),
-            bytes_per_second: mean(loads.iter().map(|one| one.bytes_per_second))
+            cpu: mean(loads.iter().map(|load| load.cpu)).unwrap_or_default(),
+            bytes_per_second: mean(loads.iter().map(|load| load.bytes_per_second))
                 .unwrap_or_default(),
         };
         let memory_bytes = mean(memory.into_iter()).map(|bytes| bytes as u64);
@@ -134,7 +137,7 @@ impl GuestUse {
 
     /// The start and end of each use.
     pub fn periods(&self) -> impl Iterator<Item = (Timestamp, Timestamp)> {
-        let runs = self.half_hours.chunk_by(|(_, one), (_, next)| one == next);
+        let runs = self.half_hours.chunk_by(|(_, used), (_, next)| used == next);
         runs.filter(|run| run[0].1).map(|run| (run[0].0, run[run.len() - 1].0 + HALF_HOUR))
     }
 }
@@ -144,17 +147,19 @@ fn length(sample: &LoadSample) -> Duration {
 }
 
 fn mean(values: impl Iterator<Item = f64>) -> Option<f64> {
-    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), one| (sum + one, count + 1.0));
+    let (sum, count) = values.fold((0.0, 0.0), |(sum, count), value| (sum + value, count + 1.0));
     (count > 0.0).then(|| sum / count)
 }
 
 /// For each sample whether it belongs to a short run that a person began or ended, and whether the
 /// last run was one. A guest that comes and goes with its host is never seen as stopped.
 fn short_runs(samples: &[LoadSample]) -> (Vec<bool>, Option<bool>) {
-    let runs = |one: &LoadSample| matches!(one.state, SampleState::Running { .. });
-    let stopped = |at: usize| samples.get(at).is_some_and(|one| one.state == SampleState::Stopped);
-    let (mut marks, mut last) = (Vec::new(), None);
-    for run in samples.chunk_by(|one, next| runs(one) == runs(next)) {
+    let runs = |sample: &LoadSample| matches!(sample.state, SampleState::Running { .. });
+    let stopped =
+        |at: usize| samples.get(at).is_some_and(|sample| sample.state == SampleState::Stopped);
+    let mut marks = Vec::new();
+    let mut last = None;
+    for run in samples.chunk_by(|sample, next| runs(sample) == runs(next)) {
         let at = marks.len();
         let by_person = at.checked_sub(1).is_some_and(stopped) || stopped(at + run.len());
         let short =
@@ -179,7 +184,7 @@ fn idle_load(samples: &[LoadSample]) -> [f64; 2] {
             SampleState::Running { average, .. } => Some(figures(average)[figure]),
             SampleState::Unknown | SampleState::Stopped => None,
         });
-        let mut low = Vec::from_iter(all.filter(|it| *it < USUAL_LIMITS[figure]));
+        let mut low = Vec::from_iter(all.filter(|value| *value < USUAL_LIMITS[figure]));
         low.sort_by(f64::total_cmp);
         low.get(low.len() / 4).copied().unwrap_or_default()
     })
@@ -226,7 +231,7 @@ fn used_steps(
         Some(_) => StepLoad::Use,
     });
     let steps = Vec::from_iter(steps);
-    let runs = steps.chunk_by(|one, next| *one != StepLoad::Idle && *next != StepLoad::Idle);
+    let runs = steps.chunk_by(|step, next| *step != StepLoad::Idle && *next != StepLoad::Idle);
     runs.flat_map(|run| std::iter::repeat_n(run.contains(&StepLoad::Use), run.len())).collect()
 }
 
@@ -234,14 +239,16 @@ fn used_steps(
 /// average shows how long the load of its busiest minute has lasted.
 fn busy_share(sample: &LoadSample, idle: [f64; 2], thresholds: Thresholds) -> Option<f64> {
     let SampleState::Running { average, peak, .. } = sample.state else { return None };
-    let (step, average, peak) = (length(sample), figures(average), figures(peak));
+    let step = length(sample);
+    let average = figures(average);
+    let peak = figures(peak);
     let shortest = SHORTEST_USE.max(step / 12).div_duration_f64(step);
     let shares = [0, 1].into_iter().filter_map(|figure| {
         let share = (average[figure] - idle[figure]) / (peak[figure] - idle[figure]);
         let lasts = is_load(thresholds, peak, figure) && share >= shortest;
         // One very busy minute hides how long the rest of a high load has lasted.
         let is_high =
-            [thresholds, Thresholds::USUAL].iter().all(|it| is_load(*it, average, figure));
+            [thresholds, Thresholds::USUAL].iter().all(|limits| is_load(*limits, average, figure));
         (lasts || is_high).then_some(share.min(1.0))
     });
     shares.max_by(f64::total_cmp)

@@ -30,10 +30,11 @@ pub struct VoteAdvice {
 /// The votes of each host, and those of the QDevice.
 pub(super) fn counted(home: &Home) -> Votes {
     let nodes = &home.findings.cluster.nodes;
-    let votes = |node: &str| nodes.iter().find(|it| it.node == node)?.votes?.try_into().ok();
+    let votes = |node: &str| nodes.iter().find(|known| known.node == node)?.votes?.try_into().ok();
     let listed = home.findings.seen.hosts.iter().filter(|(_, look)| look.listed);
     let hosts = listed.map(|(host, look)| (host.clone(), votes(&look.node).unwrap_or(1)));
-    let device = home.findings.evidence().map_or(0, |it| written_device_votes(&it.conf));
+    let device =
+        home.findings.evidence().map_or(0, |evidence| written_device_votes(&evidence.conf));
     Votes { hosts: hosts.collect(), device }
 }
 
@@ -49,11 +50,11 @@ pub(super) fn is_on_for_vote(home: &Home, host: &HostName, kept_on: &[&HostName]
     let mut sleepers = sleepers(home);
     sleepers.retain(|other| other == host || !kept_on.contains(&other));
     let (hosts, voters) = by_cost(home, &sleepers);
-    let own = hosts.iter().find(|(other, _)| other == host);
+    let of_host = hosts.iter().find(|(other, _)| other == host);
     hosts[..voters]
         .last()
-        .zip(own)
-        .is_some_and(|((_, usual), (_, own))| !cost::saves_enough(*usual, *own))
+        .zip(of_host)
+        .is_some_and(|((_, usual), (_, host_cost))| !cost::saves_enough(*usual, *host_cost))
 }
 
 /// Those of `sleepers` whose votes can be missed, with their costs and the cheapest first, and how
@@ -63,8 +64,8 @@ fn by_cost(home: &Home, sleepers: &[HostName]) -> (Vec<(HostName, u64)>, usize) 
     let mut hosts = Vec::from_iter(&may_sleep);
     let costs = cost::by_watts_or_tier(&hosts, |host| {
         let settings = home.policy.host(host);
-        let watts = settings.and_then(|it| watts::while_on(it, &HostRecord::default()));
-        (watts, settings.map(|it| it.tier))
+        let watts = settings.and_then(|settings| watts::while_on(settings, &HostRecord::default()));
+        (watts, settings.map(|settings| settings.tier))
     });
     hosts.sort_by_key(|host| costs[host]);
     let hosts = hosts.into_iter().map(|host| (host.clone(), costs[host]));
@@ -110,7 +111,6 @@ pub fn spare_for_ha(home: &Home) -> Option<u32> {
 }
 
 pub fn of(home: &Home) -> VoteAdvice {
-    let (seen, quorum) = (&home.findings.seen, home.policy.quorum());
     let sleepers = sleepers(home);
     let (may_sleep, off_together) = allowed_by_votes(home, &sleepers);
     if sleepers.is_empty() {
@@ -121,74 +121,78 @@ pub fn of(home: &Home) -> VoteAdvice {
             ..VoteAdvice::default()
         };
     }
-    if seen.standalone.is_some() {
+    if home.findings.seen.standalone.is_some() {
         let sentences = vec![format!(
-            "{host} is in no cluster, so it has no votes to keep and may sleep.",
-            host = list(&sleepers)
+            "{} is in no cluster, so it has no votes to keep and may sleep.",
+            list(&sleepers)
         )];
         return VoteAdvice { may_sleep, off_together, sentences, change: None };
     }
     let counted = counted(home);
-    let (votes, all, needed) = (&counted.hosts, counted.all(), counted.needed(&home.policy));
+    let all = counted.all();
+    let needed = counted.needed(&home.policy);
     let hosts = list(&may_sleep);
     let verdict = match off_together {
         0 => "So no host may sleep.".to_owned(),
         count if count == may_sleep.len() => format!("So {hosts} may sleep at any time."),
         count => format!("So {hosts} may sleep, but only {count} at a time."),
     };
-    let mut sentences = vec![format!("The cluster needs {needed} of its {all} votes. {verdict}")];
-    let mut change = None;
-    if let Some(conf) = home.findings.evidence().and_then(|it| foresight::conf(&it.conf)) {
-        // corosync.conf contains PVE's names.
-        let staying = votes.keys().filter(|host| !sleepers.contains(host));
-        let awake = staying.map(|host| HostName::new(&seen.hosts[host].node)).collect();
-        let (spare, shared_storage) = (quorum.spare, seen.shares_disks());
-        let awake = BTreeSet::from([awake]);
-        let advice = advise(&AdviceInput {
-            conf,
-            awake,
-            spare,
-            shared_storage,
-            server_inside: None,
-            server: None,
-        });
-        if let Remedy::Change(found) = advice.with_spare
-            && off_together < sleepers.len()
-        {
-            let (hosts, sentence) = (list(&sleepers), &found.sentence);
-            let uneven = || {
-                "When the host with the most votes fails, the whole cluster stops. Never use \
-                 uneven votes with shared storage or HA."
-                    .to_owned()
-            };
-            let first = format!("{hosts} could sleep at any time with {sentence}.");
-            sentences.push(format!("{first} {}", found.cost.unwrap_or_else(uneven)));
-            if let Some(other) = advice.other {
-                let second = format!(
-                    "Another way to let more hosts sleep is {change}.",
-                    change = other.sentence
-                );
-                sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
-            }
-            let count = votes.len() - off_together;
-            sentences.push(format!(
-                "With the present votes, {count} of the hosts must be on. `spot quorum --advise` \
-                 shows how to change the votes."
-            ));
-            change = Some(found.sentence);
+    let sentences = vec![format!("The cluster needs {needed} of its {all} votes. {verdict}")];
+    let mut advice = VoteAdvice { may_sleep, off_together, sentences, change: None };
+    add_changes_and_risks(&mut advice, home, &sleepers, &counted);
+    advice
+}
+
+/// Adds the changes of the votes that would let more hosts sleep, and the risk of uneven votes.
+fn add_changes_and_risks(
+    advice: &mut VoteAdvice,
+    home: &Home,
+    sleepers: &[HostName],
+    votes: &Votes,
+) {
+    let Some(evidence) = home.findings.evidence() else { return };
+    let Some(conf) = foresight::conf(&evidence.conf) else { return };
+    let seen = &home.findings.seen;
+    // corosync.conf contains PVE's names.
+    let staying = votes.hosts.keys().filter(|host| !sleepers.contains(host));
+    let awake = staying.map(|host| HostName::new(&seen.hosts[host].node)).collect();
+    let shared_storage = seen.shares_disks();
+    let remedies = advise(&AdviceInput {
+        conf,
+        awake: BTreeSet::from([awake]),
+        spare: home.policy.quorum().spare,
+        shared_storage,
+        server_inside: None,
+        server: None,
+    });
+    if let Remedy::Change(found) = remedies.with_spare
+        && advice.off_together < sleepers.len()
+    {
+        let uneven = || {
+            "When the host with the most votes fails, the whole cluster stops. Never use uneven \
+             votes with shared storage or HA."
+                .to_owned()
+        };
+        let first = format!("{} could sleep at any time with {}.", list(sleepers), found.sentence);
+        advice.sentences.push(format!("{first} {}", found.cost.unwrap_or_else(uneven)));
+        if let Some(other) = remedies.other {
+            let second = format!("Another way to let more hosts sleep is {}.", other.sentence);
+            advice.sentences.push(format!("{second} {}", other.cost.unwrap_or_else(uneven)));
         }
-        let risks = advice.warnings.into_iter().filter(|_| shared_storage);
-        let risks = risks.filter(|_| votes.values().any(|votes| *votes > 1));
-        sentences.extend(
-            risks
-                .map(|it| {
-                    format!(
-                        "Your votes are uneven, and that is a risk: {risk}.",
-                        risk = it.sentence
-                    )
-                })
-                .take(1),
-        );
+        let count = votes.hosts.len() - advice.off_together;
+        advice.sentences.push(format!(
+            "With the present votes, {count} of the hosts must be on. `spot quorum --advise` shows \
+             how to change the votes."
+        ));
+        advice.change = Some(found.sentence);
     }
-    VoteAdvice { may_sleep, off_together, sentences, change }
+    let are_uneven = votes.hosts.values().any(|votes| *votes > 1);
+    if shared_storage
+        && are_uneven
+        && let Some(risk) = remedies.warnings.first()
+    {
+        advice
+            .sentences
+            .push(format!("Your votes are uneven, and that is a risk: {}.", risk.sentence));
+    }
 }

@@ -116,7 +116,8 @@ impl WeeklyUse {
         let (days, least) = if at / DAY < 5 { (0..5, 4) } else { (5..7, 2) };
         let all = days.map(|day| day * DAY + at % DAY);
         let sum = |counts: &[u32]| f64::from(all.clone().map(|at| counts[at]).sum::<u32>());
-        let (used, known) = (sum(&self.used), sum(&self.known));
+        let used = sum(&self.used);
+        let known = sum(&self.known);
         let on_other_days = (used + 1.0) / (known - f64::from(self.known[at]) + 2.0);
         let could_be_chance = (1.0 - on_other_days).powf(f64::from(self.known[at])) >= BY_CHANCE;
         all.clone().filter(|at| self.used[*at] > 0).count() >= least
@@ -172,18 +173,22 @@ pub(super) fn windows(needed: &HalfHours) -> Vec<WeeklyWindow> {
     let mut windows: Vec<(WeeklyWindow, [usize; 2])> = Vec::new();
     for first in open.iter().filter(|at| !open.contains(&((*at + WEEK - 1) % WEEK))) {
         let length = (0..).take_while(|step| open.contains(&((first + step) % WEEK))).count();
-        let (day, opens, closes) = (first / DAY, first % DAY, first % DAY + length);
+        let day = first / DAY;
+        let opens = first % DAY;
+        let closes = first % DAY + length;
         // Beside each window stand its latest opening and its earliest end.
-        let is_alike = |(one, [latest, earliest]): &&mut (WeeklyWindow, [usize; 2])| {
-            opens.max(*latest) - opens.min(one.opens) <= ALIKE
-                && closes.max(one.closes) - closes.min(*earliest) <= ALIKE
-                && !one.days.contains(&day)
+        let is_alike = |(window, [latest, earliest]): &&mut (WeeklyWindow, [usize; 2])| {
+            opens.max(*latest) - opens.min(window.opens) <= ALIKE
+                && closes.max(window.closes) - closes.min(*earliest) <= ALIKE
+                && !window.days.contains(&day)
         };
         match windows.iter_mut().find(is_alike) {
-            Some((one, [latest, earliest])) => {
-                one.days.push(day);
-                (one.opens, one.closes) = (one.opens.min(opens), one.closes.max(closes));
-                (*latest, *earliest) = (opens.max(*latest), closes.min(*earliest));
+            Some((window, [latest, earliest])) => {
+                window.days.push(day);
+                window.opens = window.opens.min(opens);
+                window.closes = window.closes.max(closes);
+                *latest = opens.max(*latest);
+                *earliest = closes.min(*earliest);
             }
             None => {
                 windows.push((WeeklyWindow { days: vec![day], opens, closes }, [opens, closes]))

@@ -34,7 +34,8 @@ impl Weekdays {
         let mut days = [false; 7];
         for range in text.replace("..", "-").split(',') {
             let (first, last) = range.split_once(['-', '–']).unwrap_or((range, range));
-            let (first, last) = (day_number(first)?, day_number(last)?);
+            let first = day_number(first)?;
+            let last = day_number(last)?;
             (0..=(last + 7 - first) % 7).for_each(|step| days[(first + step) % 7] = true);
         }
         Some(Weekdays(days))
@@ -53,10 +54,12 @@ impl Weekdays {
     pub(super) fn windows_around(self, from: Time, until: Time) -> (Vec<WindowText>, HalfHours) {
         let days = self.numbers();
         let next_days = days.iter().skip(1).copied().chain([days[0] + 7]);
-        let (mut by_length, mut open) = (BTreeMap::<usize, [bool; 7]>::new(), HalfHours::new());
+        let mut by_length = BTreeMap::<usize, [bool; 7]>::new();
+        let mut open = HalfHours::new();
         for (day, next_day) in days.iter().zip(next_days) {
             let wake_day = day + usize::from(until < from);
-            let (opens, closes) = (minute_of_week(wake_day, until), minute_of_week(next_day, from));
+            let opens = minute_of_week(wake_day, until);
+            let closes = minute_of_week(next_day, from);
             by_length.entry(closes - opens).or_default()[wake_day % 7] = true;
             open.extend((0..(closes - opens).div_ceil(30)).map(|step| (opens / 30 + step) % WEEK));
         }

@@ -34,7 +34,8 @@ pub struct WholeAdvice {
 impl WholeAdvice {
     /// The present policy of the home, as it is.
     pub fn judging(home: &Home) -> WholeAdvice {
-        let (answers, votes) = (Answers::default(), votes::of(home));
+        let answers = Answers::default();
+        let votes = votes::of(home);
         let dependencies = DeclaredNeeds::of(home, &answers);
         let (mut guests, stopped_guests) = running_and_stopped(home, &votes, &dependencies);
         dependencies.mark_users_of_stopped_guests(&mut guests);
@@ -54,7 +55,8 @@ impl WholeAdvice {
 
     /// An error names an answer that cannot be carried out.
     pub fn proposing(home: &Home, answers: &Answers) -> Result<WholeAdvice, String> {
-        let (votes, mut dependencies) = (votes::of(home), DeclaredNeeds::of(home, answers));
+        let votes = votes::of(home);
+        let mut dependencies = DeclaredNeeds::of(home, answers);
         let (mut guests, mut stopped_guests) = running_and_stopped(home, &votes, &dependencies);
         let needs = needs::of(home, answers, &Default::default());
         Deciding { home, answers, needs: &needs, dependencies: &dependencies, votes: &votes }
@@ -64,7 +66,7 @@ impl WholeAdvice {
         let doors = doors::proposed(home, answers, &needs, &guests)?;
         let all = [guests.as_slice(), &stopped_guests].concat();
         let proposal = proposal::of(home, answers, &needs, &all, &dependencies)?;
-        let (policy, proposal) = (proposal.draft.policy()?, Some(proposal));
+        let policy = proposal.draft.policy()?;
         Ok(WholeAdvice {
             votes,
             needs,
@@ -72,7 +74,7 @@ impl WholeAdvice {
             stopped_guests,
             dependencies,
             doors,
-            proposal,
+            proposal: Some(proposal),
             policy,
         })
     }
@@ -84,7 +86,9 @@ impl WholeAdvice {
 
     /// Whether a guest keeps its host on although nobody has decided that.
     pub fn has_open_guests(&self) -> bool {
-        self.guests.iter().any(|it| it.is_open && it.chosen == it.present && !it.is_confirmed)
+        self.guests
+            .iter()
+            .any(|guest| guest.is_open && guest.chosen == guest.present && !guest.is_confirmed)
     }
 
     /// Which guest needs which under the advised policy, as the service judges it.

@@ -67,8 +67,10 @@ fn joined(lines: &[String]) -> String {
 
 /// Whether the text is a comment of the advice, without a further sentence of the owner.
 fn is_generated(text: &str) -> bool {
-    let rows = ADVISE.iter().filter(|row| WRITTEN_BY_ADVICE.iter().any(|it| row.0.starts_with(it)));
-    rows.into_iter().any(|(_, sentence, _)| {
+    let mut rows = ADVISE
+        .iter()
+        .filter(|(name, ..)| WRITTEN_BY_ADVICE.iter().any(|prefix| name.starts_with(prefix)));
+    rows.any(|(_, sentence, _)| {
         let fixed = Vec::from_iter(sentence.split(['{', '}']).step_by(2));
         // A name at the beginning is one word.
         let rest =
@@ -81,24 +83,26 @@ fn is_generated(text: &str) -> bool {
 
 /// All comments of the text that `root` was read from.
 pub fn by_part(text: &str, root: &Node) -> BTreeMap<CommentedPart, Comments> {
-    let (anchors, mut values) = (anchors(text, root), Vec::new());
+    let anchors = anchors(text, root);
+    let mut values = Vec::new();
     collect_values(text, root, &mut values);
     let mut found: BTreeMap<CommentedPart, Comments> = BTreeMap::new();
     let mut start = 0;
     for line in text.split_inclusive('\n') {
         if let Some(column) = comment_column(line, start, &values) {
-            let (at, comment) = (start + column, line[column..].trim_end().to_owned());
+            let at = start + column;
+            let comment = line[column..].trim_end().to_owned();
             let is_alone = line[..column].trim().is_empty();
             let (before, after) =
-                anchors.split_at(anchors.partition_point(|it| it.bytes.start < at));
+                anchors.split_at(anchors.partition_point(|anchor| anchor.bytes.start < at));
             let is_deeper = |next: &Anchor| column > indent(text, next.bytes.start);
             let goes_on = |last: &&Anchor| {
                 !is_alone || at < last.bytes.end || after.first().is_some_and(is_deeper)
             };
             let anchor = before.last().filter(goes_on).or(after.first());
-            let part = anchor.map_or(CommentedPart::EndOfFile, |it| it.part.clone());
+            let part = anchor.map_or(CommentedPart::EndOfFile, |anchor| anchor.part.clone());
             let comments = found.entry(part).or_default();
-            if anchor.is_some_and(|it| (start..at).contains(&it.bytes.start)) {
+            if anchor.is_some_and(|anchor| (start..at).contains(&anchor.bytes.start)) {
                 comments.beside = Some(comment);
             } else {
                 comments.above.push(comment);
@@ -131,7 +135,9 @@ fn anchors(text: &str, root: &Node) -> Vec<Anchor> {
     let mut all = Vec::new();
     for Entry { key: section, key_span, node } in entries(root) {
         let items: Vec<(usize, &Node)> = match (section.as_str(), &node.value) {
-            ("hosts", _) => entries(node).iter().map(|it| (it.key_span.start, &it.node)).collect(),
+            ("hosts", _) => {
+                entries(node).iter().map(|host| (host.key_span.start, &host.node)).collect()
+            }
             ("guests" | "policies", Value::List(items)) => {
                 items.iter().map(|item| (item.span.start, item)).collect()
             }
@@ -145,10 +151,10 @@ fn anchors(text: &str, root: &Node) -> Vec<Anchor> {
         for (number, (start, item)) in items.into_iter().enumerate() {
             let keys = entries(item)
                 .iter()
-                .filter(|it| line_before(text, it.key_span.start).trim().is_empty());
-            let keys = Vec::from_iter(keys.map(|it| Anchor {
-                part: CommentedPart::Key(section.clone(), number, it.key.clone()),
-                bytes: it.key_span.start..last_byte(text, &it.node),
+                .filter(|entry| line_before(text, entry.key_span.start).trim().is_empty());
+            let keys = Vec::from_iter(keys.map(|entry| Anchor {
+                part: CommentedPart::Key(section.clone(), number, entry.key.clone()),
+                bytes: entry.key_span.start..last_byte(text, &entry.node),
             }));
             let end = if keys.is_empty() { last_byte(text, item) } else { start };
             all.push(Anchor {

@@ -12,15 +12,16 @@ pub fn as_written(node: &Node) -> Value {
         yaml::Value::Scalar { text, plain: true } => match serde_yaml::from_str(text) {
             Ok(typed @ (Value::Bool(_) | Value::Number(_))) if flow(&typed) == *text => typed,
             Ok(Value::Bool(_) | Value::Number(_)) => {
-                let (tag, value) = (Tag::new("plain"), text.as_str().into());
-                Value::Tagged(Box::new(TaggedValue { tag, value }))
+                let tagged = TaggedValue { tag: Tag::new("plain"), value: text.as_str().into() };
+                Value::Tagged(Box::new(tagged))
             }
             _ => text.as_str().into(),
         },
         yaml::Value::Scalar { text, plain: false } => text.as_str().into(),
         yaml::Value::List(items) => items.iter().map(as_written).collect(),
         yaml::Value::Map(entries) => {
-            let pairs = entries.iter().map(|it| (it.key.as_str().into(), as_written(&it.node)));
+            let pairs =
+                entries.iter().map(|entry| (entry.key.as_str().into(), as_written(&entry.node)));
             Value::Mapping(pairs.collect())
         }
         yaml::Value::Refused => Value::Null,
@@ -46,7 +47,7 @@ pub fn flow(value: &Value) -> String {
         Value::String(text) => {
             let is_word = text.bytes().all(|b| b.is_ascii_alphanumeric() || b"_-/% ".contains(&b));
             let stays_text =
-                is_word && serde_yaml::from_str(text).is_ok_and(|it: Value| it == *value);
+                is_word && serde_yaml::from_str(text).is_ok_and(|parsed: Value| parsed == *value);
             if stays_text {
                 text.clone()
             } else {
