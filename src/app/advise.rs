@@ -146,9 +146,10 @@ pub async fn agree(
     if answers.takes_proposal && !review.lets_a_host_sleep() {
         return Ok(Agreement::NoHostCanSleep);
     }
-    let Some(file) = occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(yes)) else {
+    if !is_accepted.unwrap_or(yes) {
         return Ok(Agreement::Declined);
-    };
+    }
+    let Some(file) = &occasion.file else { return Ok(Agreement::Declined) };
     if scope == AdviceScope::Everything {
         // The assumed price was accepted with the screen, and the service counts the saving by it.
         answers.tariff.price = Some(answers.tariff.price());
@@ -206,14 +207,18 @@ async fn read_home(
     let setting = Setting {
         here: config.here.clone(),
         ledger: journal.and_then(|journal| journal.replay()).unwrap_or_default(),
-        doors: config.doors.iter().map(|(name, it)| (name.clone(), it.door.clone())).collect(),
+        doors: config
+            .doors
+            .iter()
+            .map(|(name, settings)| (name.clone(), settings.door.clone()))
+            .collect(),
         zone: findings.zone.clone().unwrap_or_else(time_zone::of_this_machine),
     };
     let home = Home::new(findings, &revision.files, setting).map_err(anyhow::Error::msg)?;
     let is_in_force = file == usual_file(&config.policies, &revision).ok();
     let occasion = Occasion {
         // A price that follows a signal has no figure here.
-        price: config.price.clone().filter(|_| config.price_signal.is_none()),
+        price: if config.price_signal.is_none() { config.price.clone() } else { None },
         price_follows_signal: config.price_signal.is_some(),
         mode: config.mode,
         file,
@@ -253,11 +258,11 @@ fn named_file(file: &Path, revision: &PolicyRevision) -> anyhow::Result<PathBuf>
             && folder(other).is_some()
             && folder(other) == folder(file)
     };
-    if let Some(other) = revision.files.iter().find(|it| is_beside(Path::new(&it.name))) {
+    if let Some(other) = revision.files.iter().find(|other| is_beside(Path::new(&other.name))) {
         let why = format!(
-            "{file} would be in the same folder as {other}, and both would define the same hosts",
-            file = file.display(),
-            other = other.name
+            "{} would be in the same folder as {}, and both would define the same hosts",
+            file.display(),
+            other.name
         );
         let remedy = "give --write no file name, or one in another folder".to_owned();
         anyhow::bail!("{why}; {remedy}");
@@ -272,15 +277,15 @@ fn usual_file(origin: &PolicyOrigin, revision: &PolicyRevision) -> anyhow::Resul
             "the policies come from git, so --write needs a file name".to_owned(),
             "give one in your clone, such as `--write home.yaml`, and commit it".to_owned(),
         ),
-        (PolicyOrigin::Folder(_), [one]) => return Ok(one.name.clone().into()),
+        (PolicyOrigin::Folder(_), [only]) => return Ok(only.name.clone().into()),
         (PolicyOrigin::Folder(path), []) => {
             let is_file = path.extension().is_some_and(|end| end == "yaml" || end == "yml");
             return Ok(if is_file { path.clone() } else { path.join(files::FIRST_POLICY) });
         }
         (PolicyOrigin::Folder(_), many) => (
             format!(
-                "the policy has {count} files, and the proposal is one that replaces them all",
-                count = many.len()
+                "the policy has {} files, and the proposal is one that replaces them all",
+                many.len()
             ),
             "give --write a file name outside that folder, and move it there yourself".to_owned(),
         ),
@@ -307,25 +312,26 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         show(drawing::details(&console, &home, &review))?;
         show(AdviceScreen::of(&console, &home, &review, &answers.tariff).drawn(&console, false))?;
     }
-    let (mut policy, mut next_steps) = (None, Vec::new());
+    let mut policy = None;
+    let mut next_steps = Vec::new();
     if let Some(proposal) = &review.advice.proposal {
-        let (text, notes) = (proposal.text.clone(), proposal.notes.clone());
+        let text = proposal.text.clone();
+        let notes = proposal.notes.clone();
         let part = policy.insert(PolicyPart { text, notes, written: None, kept: None });
-        match occasion.file.as_ref().filter(|_| is_accepted.unwrap_or(args.write.is_some())) {
-            Some(file) => {
+        let saves = is_accepted.unwrap_or(args.write.is_some());
+        match &occasion.file {
+            Some(file) if saves => {
                 let saved = save(&home, &review, &answers, &occasion, file)?;
                 show(drawing::written(&console, file, &saved, &occasion))?;
-                (part.written, part.kept) = (Some(file.clone()), saved.kept);
+                part.written = Some(file.clone());
+                part.kept = saved.kept;
                 next_steps.extend(saved.left_to_do);
             }
-            None if review.advice.votes.may_sleep.is_empty() => {}
-            None => next_steps.push(step_that_saves(&answers, &occasion)),
+            _ if review.advice.votes.may_sleep.is_empty() => {}
+            _ => next_steps.push(step_that_saves(&answers, &occasion)),
         }
         if !answers.takes_proposal && review.advice.has_open_guests() {
-            let sentence = "No guest is stopped or moved unless you accept that. To be asked, run \
-                            `spot advise` at a terminal. This command shows what spot proposes:"
-                .to_owned();
-            next_steps.insert(0, NextStep { sentence, commands: vec!["spot advise --yes".into()] });
+            next_steps.insert(0, step_that_proposes());
         }
         if is_accepted != Some(false) {
             next_steps.extend(report::next_steps(&home, &review, answers.mover, occasion.mode));
@@ -351,6 +357,13 @@ pub async fn give(mut home: Home, args: &AdviseArgs, occasion: Occasion) -> anyh
         })?;
     }
     Ok(Exit::Success)
+}
+
+fn step_that_proposes() -> NextStep {
+    let sentence = "No guest is stopped or moved unless you accept that. To be asked, run `spot \
+                    advise` at a terminal. This command shows what spot proposes:"
+        .to_owned();
+    NextStep { sentence, commands: vec!["spot advise --yes".into()] }
 }
 
 fn step_that_saves(answers: &Answers, occasion: &Occasion) -> NextStep {
@@ -384,14 +397,14 @@ async fn consult(
         let screen = AdviceScreen::of(console, home, &review, &answers.tariff);
         show(screen.drawn(console, true))?;
         let may_save = review.lets_a_host_sleep() && home.may_save().is_ok();
-        let question = match occasion.file.as_ref().filter(|_| may_save) {
-            Some(file) => format!(
-                "Enter saves this as {file}. Or type the number of a line to change it, d for \
-                 details, or q to quit",
-                file = file.display()
+        let question = match &occasion.file {
+            Some(file) if may_save => format!(
+                "Enter saves this as {}. Or type the number of a line to change it, d for details, \
+                 or q to quit",
+                file.display()
             ),
-            None => "Type the number of a line to change it, or d for details. Enter ends without \
-                     saving"
+            _ => "Type the number of a line to change it, or d for details. Enter ends without \
+                  saving"
                 .to_owned(),
         };
         let mut changed = answers.clone();
@@ -408,7 +421,8 @@ async fn consult(
                 interview.change(&line, &review)?;
                 match WholeAdvice::proposing(home, &changed) {
                     Ok(advice) => {
-                        (review, answers) = (Review::of(home, &changed, advice).await?, changed)
+                        review = Review::of(home, &changed, advice).await?;
+                        answers = changed;
                     }
                     Err(why) => output::remark(&format!("That cannot be changed: {why}")),
                 }

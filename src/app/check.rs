@@ -21,7 +21,7 @@ use serde::Serialize;
 use spot_io::policy_source::{self, PolicyOrigin, PolicyRevision};
 use spot_messages::phrase;
 use spot_policy::Policy;
-use spot_policy::text::{self, Diagnostic, PolicyFile, Severity};
+use spot_policy::text::{self, Diagnostic, PolicyFile, Severity, SourceMarks};
 
 use crate::config::Config;
 use crate::config_path::ConfigPath;
@@ -89,25 +89,17 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     let (origin, state) = place(config, args.path.as_deref(), "spot check PATH")?;
     if let PolicyOrigin::Folder(path) = &origin {
         let shown = plain(&path.display().to_string());
-        anyhow::ensure!(path.exists(), format!("there is no {shown}"));
+        anyhow::ensure!(path.exists(), "there is no {shown}");
     }
     let folder = origin.newest(&state).await;
     let reading = folder.read_from(crate::now());
     let mut faults = reading.faults;
     faults.extend(zones::differences(&reading.marks, crate::now()));
-    // Without a spot.yaml, as in CI, the signals are unknown.
-    if let (Some(policy), Ok(config)) =
-        (&reading.policy, Config::read_without_secrets(&config.path))
-    {
-        faults.extend(signals::warnings_of(policy, &reading.marks, &config.signals));
-        faults.extend(hooks::warnings_of(policy, &reading.marks, &config));
-        // The comparison with the cluster has them too.
-        if !args.live {
-            faults.extend(ways::warnings_of(policy, &reading.marks, &config.machines));
-        }
+    if let Some(policy) = &reading.policy {
+        faults.extend(mismatches_with_config(config, policy, &reading.marks, args.live));
     }
-    let survey = match (&reading.policy, args.live) {
-        (Some(policy), true) => {
+    let survey = match &reading.policy {
+        Some(policy) if args.live => {
             let config = connect::read_config(&config.path)
                 .context("--live asks the cluster of spot.yaml")?;
             let survey = cluster::compare(&config, policy).await?;
@@ -115,7 +107,7 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
             Some(survey)
         }
         // An invalid policy cannot be compared with the cluster.
-        (None, true | false) | (Some(_), false) => None,
+        Some(_) | None => None,
     };
     let compared = args.against.as_ref().zip(reading.policy.as_ref());
     let changes = match compared {
@@ -124,8 +116,8 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     };
     faults.extend(config_file::warnings(&config.path));
     // Later findings are sorted in by their place, too.
-    faults.sort_by(|one, other| {
-        (&one.file, one.line, one.column).cmp(&(&other.file, other.line, other.column))
+    faults.sort_by(|left, right| {
+        (&left.file, left.line, left.column).cmp(&(&right.file, right.line, right.column))
     });
     let errors = faults.iter().filter(|fault| fault.severity == Severity::Error).count();
     match args.format {
@@ -150,15 +142,30 @@ pub async fn check(config: &ConfigPath, args: &CheckArgs) -> anyhow::Result<Exit
     Ok(if errors == 0 { Exit::Success } else { Exit::Failure })
 }
 
+/// Where the policy does not fit `spot.yaml`. Without that file, as in CI, nothing can be said.
+fn mismatches_with_config(
+    config: &ConfigPath,
+    policy: &Policy,
+    marks: &SourceMarks,
+    live: bool,
+) -> Vec<Diagnostic> {
+    let Ok(config) = Config::read_without_secrets(&config.path) else { return Vec::new() };
+    let mut faults = signals::warnings_of(policy, marks, &config.signals);
+    faults.extend(hooks::warnings_of(policy, marks, &config));
+    // The comparison with the cluster has them too.
+    if !live {
+        faults.extend(ways::warnings_of(policy, marks, &config.machines));
+    }
+    faults
+}
+
 /// Checks a `spot.yaml`. Its lines are never shown, because a secret may have been pasted there.
 fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
     let name = path.display().to_string();
     anyhow::ensure!(
         !args.live,
-        format!(
-            "--live is for policies; `spot doctor` compares {path} with the cluster",
-            path = plain(&name)
-        )
+        "--live is for policies; `spot doctor` compares {} with the cluster",
+        plain(&name)
     );
     anyhow::ensure!(args.against.is_none(), phrase!(CHECK, "against/no_folder"));
     let faults = Config::check(path).map_err(anyhow::Error::msg)?;
@@ -175,10 +182,7 @@ fn check_config(path: &Path, args: &CheckArgs) -> anyhow::Result<Exit> {
         CheckFormat::Human => {
             output::raw(drawn(&faults, &[]).as_bytes())?;
             if valid {
-                output::line(&format!(
-                    "{path}: valid (its secrets were not read)",
-                    path = plain(&name)
-                ))?;
+                output::line(&format!("{}: valid (its secrets were not read)", plain(&name)))?;
             }
         }
     }
@@ -221,7 +225,7 @@ fn whole(origin: &PolicyOrigin, files: PolicyRevision) -> anyhow::Result<Policy>
             PolicyOrigin::Branch(_) => (plain(&origin.to_string()), "spot check".to_owned()),
         };
         let Some(Diagnostic { file, line, message, .. }) = errors.next() else {
-            anyhow::bail!(format!("the policies in {place} are not valid; see {show}"));
+            anyhow::bail!("the policies in {place} are not valid; see {show}");
         };
         let more = match errors.count() {
             0 => String::new(),

@@ -458,10 +458,9 @@ fn block_on<T>(work: impl Future<Output = anyhow::Result<T>>) -> anyhow::Result<
     tokio::task::LocalSet::new().block_on(&runtime, work)
 }
 
-async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
-    let place = &cli.place.path;
-    let only_asks = match command {
-        // These commands ask the service, so they need no secret of the cluster.
+/// Whether a command only asks the service, and so needs no secret of the cluster.
+fn only_asks_service(command: &ClusterCommand) -> bool {
+    match command {
         ClusterCommand::Status(_)
         | ClusterCommand::Plan(_)
         | ClusterCommand::Why(_)
@@ -482,7 +481,12 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         | ClusterCommand::Doctor(_)
         | ClusterCommand::Advise(_)
         | ClusterCommand::Notify => false,
-    };
+    }
+}
+
+async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Result<Exit> {
+    let place = &cli.place.path;
+    let only_asks = only_asks_service(command);
     let (remote, config);
     let named = Remote::is_named(&cli.place) && !matches!(command, ClusterCommand::Reload(_));
     let service = if named && only_asks {
@@ -501,7 +505,9 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
         };
         Target::Local(&config)
     };
-    service.zone().into_iter().for_each(output::set_time_zone);
+    if let Some(zone) = service.zone() {
+        output::set_time_zone(zone);
+    }
     if matches!(
         command,
         ClusterCommand::Up(_)
@@ -513,6 +519,15 @@ async fn dispatch_with_config(cli: &Cli, command: &ClusterCommand) -> anyhow::Re
     ) {
         service_view::adopt(service).await;
     }
+    run_cluster_command(cli, service, command).await
+}
+
+async fn run_cluster_command(
+    cli: &Cli,
+    service: Target<'_>,
+    command: &ClusterCommand,
+) -> anyhow::Result<Exit> {
+    let place = &cli.place.path;
     let config = || service.config().ok_or_else(local_only);
     let ask = |ask, wait| change::execute(cli, service, ask, wait);
     match command {

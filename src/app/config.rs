@@ -282,8 +282,8 @@ fn credential_file(name: &str, folder: &Path) -> Result<PathBuf, String> {
                 "there is no credential `{name}` among those that the service got at its start"
             );
             let remedy = format!(
-                "write it to {path} (mode 0600), and then: systemctl restart spot",
-                path = path.display()
+                "write it to {} (mode 0600), and then: systemctl restart spot",
+                path.display()
             );
             Err(format!("{why}; {remedy}"))
         }

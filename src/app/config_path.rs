@@ -37,7 +37,7 @@ impl ConfigPath {
         let usual = Path::new(DEFAULT_FILE);
         let may_write = |folder| access(folder, AccessFlags::W_OK).is_ok();
         let for_all = geteuid().is_root() || usual.parent().is_some_and(may_write);
-        let new = || own().filter(|_| !for_all).unwrap_or_else(|| usual.into());
+        let new = || if for_all { usual.into() } else { own().unwrap_or_else(|| usual.into()) };
         ConfigPath { named: named.is_some(), path: named.unwrap_or_else(new) }
     }
 

@@ -44,9 +44,9 @@ pub fn read_config_redacted(path: &Path, secretless: bool) -> anyhow::Result<Con
     ensure_exists(path)?;
     Config::read_redacted(path, secretless).map_err(|faults| {
         let quoted = format!(
-            "This message does not quote the file, which may hold secrets. `spot check {place}` \
-             shows the full error.",
-            place = path.display()
+            "This message does not quote the file, which may hold secrets. `spot check {}` shows \
+             the full error.",
+            path.display()
         );
         anyhow::anyhow!("{}\n{quoted}", describe(faults))
     })
@@ -57,10 +57,10 @@ pub fn read_config_for_service(path: &Path) -> anyhow::Result<Config> {
     read_config_redacted(path, true).or_else(|faults| {
         let answers = |config: &Config| UnixStream::connect(&config.socket).is_ok();
         let config = Config::salvage(path).filter(answers).ok_or(faults)?;
+        let place = path.display();
         output::remark(&format!(
             "{place} has faults (see `spot check {place}`); the command still goes to the running \
-             service.",
-            place = path.display()
+             service."
         ));
         Ok(config)
     })
@@ -79,7 +79,7 @@ fn ensure_exists(path: &Path) -> anyhow::Result<()> {
 
 fn describe(faults: Vec<String>) -> anyhow::Error {
     match faults.as_slice() {
-        [one] => anyhow::anyhow!("{one}"),
+        [fault] => anyhow::anyhow!("{fault}"),
         many => anyhow::anyhow!("spot.yaml has {} faults:\n  {}", many.len(), many.join("\n  ")),
     }
 }
@@ -91,7 +91,10 @@ pub fn journal_path(config: &Config) -> PathBuf {
 /// Completes the observation of a standalone host that the journal knows as shut down. Without
 /// that knowledge its silence stays a gap, because its address may be wrong.
 pub fn complete_standalone(config: &Config, seen: &mut Observation) {
-    let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) else { return };
+    let Some(only) = seen.standalone.as_ref().filter(|standalone| standalone.silent_for.is_some())
+    else {
+        return;
+    };
     let ledger = Journal::read_only(&journal_path(config)).and_then(|journal| journal.replay());
     let Ok(ledger) = ledger else { return };
     let record = ledger.host(&only.host);

@@ -33,13 +33,14 @@ use spot_io::address::Address;
 use spot_io::checks::WithChecks;
 use spot_io::hooks::WithHooks;
 use spot_io::machines::{RealLink, WithMachines};
-use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability};
-use spot_model::{HostName, Mode};
+use spot_io::policy_source::{PolicyOrigin, PolicySource, Reachability, SourceUpdate};
+use spot_model::{HostName, Knock, Mode};
 use spot_pve::resolver::Resolver;
-use spot_remote::control::{self, ControlServer};
+use spot_pve::{CallCounts, PveBackend};
+use spot_remote::control::{self, AdminRequest, ControlServer};
 use spot_remote::{notify, web};
 use spot_service::journal::{Journal, JournalStore};
-use spot_service::{InboxReceivers, Service, ServiceSettings};
+use spot_service::{InboxReceivers, Service, ServiceSettings, Submission};
 use spot_sim::ScaledClock;
 use tokio::sync::{Notify, mpsc, watch};
 
@@ -117,7 +118,8 @@ pub fn build_service<S: Backend>(
     backend: S,
 ) -> anyhow::Result<Service<Equipped<S>>> {
     let store = open_journal(config, &cluster)?;
-    let (here, price) = (local_machine::here(config), config.price.clone());
+    let here = local_machine::here(config);
+    let price = config.price.clone();
     let link = RealLink::new(&config.machines).map_err(anyhow::Error::msg)?;
     let backend = WithMachines::new(backend, config.machines.clone(), link);
     let backend = WithHooks::new(backend, config.host_hooks.clone(), config.host_names());
@@ -143,6 +145,58 @@ async fn serve(
     for (sentence, remedy) in &config.warnings {
         tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
     }
+    let Started { listener, calls, cluster, mut service } = start(config, clock.clone()).await?;
+    let running = RunningConfig::new(place, config, calls);
+    let visits = spot_service::DoorVisits::default();
+
+    let (mailbox, asks) = mpsc::channel(MAILBOX);
+    let (news, policies) = mpsc::channel(1);
+    let (admin, admin_requests) = mpsc::channel(1);
+    let control = control_server(config, &service, &running, mailbox.clone(), admin);
+    let notice_counts = notify::NoticeCounts::default();
+    let counting = counters(running.clone(), notice_counts.clone(), log.clone());
+    let reload = Arc::new(Notify::new());
+    tokio::task::spawn_local(control.clone().serve(listener));
+    let mut source = PolicySource::new(&config.policies, &config.state);
+    let (reach, reached) = watch::channel(Reachability::default());
+    service.watch_policy_source(reached);
+    let (first, looked) = policies_on_disk(&mut source, &config.policies).await;
+    if let Some(first) = first {
+        news.send(policies::policy_news(first)).await?;
+    }
+    tokio::task::spawn_local(spot_service::hangups(reload.clone()));
+    let links = Links {
+        cluster,
+        clock: clock.clone(),
+        control,
+        counting,
+        notice_counts,
+        visits: visits.clone(),
+        task_faults: service.task_faults(),
+        signals: service.signals(),
+        policies: policies::PolicyFeed { news, reach, reload },
+        page_url: watch::Sender::default(),
+    };
+    let parts = Parts::start(config, links, source, looked);
+    let reloader = Reloader { running, parts, service: service.reloads(), allowed };
+    tokio::task::spawn_local(reloader.follow(admin_requests));
+    let knocks = spawn_listeners(&service, clock, visits.clone());
+    service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop_signal()).await;
+    // Later clients are told at once that no service runs.
+    let _ = std::fs::remove_file(&config.socket);
+    restore_state_ownership(&config.state);
+    Ok(Exit::Success)
+}
+
+/// The service before its first turn, and the socket for its clients.
+struct Started {
+    listener: tokio::net::UnixListener,
+    calls: CallCounts,
+    cluster: String,
+    service: Service<Equipped<PveBackend>>,
+}
+
+async fn start(config: &Config, clock: AnyClock) -> anyhow::Result<Started> {
     // Errors in the first policy are reported, and the service waits for a valid one.
     let policy = check::current_policy(config).ok();
     if let Some(held) = spot_service::journal::held(&connect::journal_path(config)) {
@@ -151,33 +205,36 @@ async fn serve(
     // A folder that cannot be made is reported with the journal.
     let _ = std::fs::create_dir_all(&config.state);
     Resolver::shared().remember_in(config.state.join("addresses.json"));
-    let listener_clock = clock.clone();
-    let start = async {
+    let opening = async {
         // The socket opens before the first observation, which may take a while. So early clients
         // wait for a reply and do not get an error.
         let listener = listen(config)?;
         let (mut backend, calls) = connect::counted_backend(config, policy.as_ref(), clock)?;
         let cluster = cluster_name(config, &mut backend).await;
         let service = self::build_service(config, cluster.clone(), config.mode, backend)?;
-        anyhow::Ok((listener, calls, cluster, service))
+        anyhow::Ok(Started { listener, calls, cluster, service })
     };
-    let started = start.await;
+    let started = opening.await;
     if started.is_err() {
         plugs::restore(config).await;
     }
-    let (listener, calls, cluster, mut service) = started?;
-    let running = RunningConfig::new(place, config, calls);
-    let visits = spot_service::DoorVisits::default();
+    started
+}
 
-    let (mailbox, asks) = mpsc::channel(MAILBOX);
-    let (news, policies) = mpsc::channel(1);
+/// What answers the command line.
+fn control_server(
+    config: &Config,
+    service: &Service<impl Backend>,
+    running: &RunningConfig,
+    mailbox: mpsc::Sender<Submission>,
+    admin: mpsc::Sender<AdminRequest>,
+) -> ControlServer {
     let journal = connect::journal_path(config);
     let recall = move |host: Option<&HostName>, since, limit| {
         spot_service::history(&journal, host, since, limit)
     };
-    let (admin, admin_requests) = mpsc::channel(1);
-    let control = ControlServer {
-        mailbox: mailbox.clone(),
+    ControlServer {
+        mailbox,
         published: service.published(),
         entries: service.entries(),
         read_history: Arc::new(recall),
@@ -196,63 +253,58 @@ async fn serve(
             Arc::new(move || running.outdated())
         },
         admin,
-    };
-    let notice_counts = notify::NoticeCounts::default();
-    let (counts, log, counted) = (notice_counts.clone(), log.clone(), running.clone());
-    let counting: web::CountersFn = Arc::new(move || web::ProcessCounters {
-        calls: counted.calls().counts(),
-        notices: counts.counts(),
+    }
+}
+
+/// Reads the counters of this process, for the metrics.
+fn counters(
+    running: RunningConfig,
+    notices: notify::NoticeCounts,
+    log: ServiceLog,
+) -> web::CountersFn {
+    Arc::new(move || web::ProcessCounters {
+        calls: running.calls().counts(),
+        notices: notices.counts(),
         dropped_lines: log.dropped(),
-    });
-    let reload = Arc::new(Notify::new());
-    tokio::task::spawn_local(control.clone().serve(listener));
-    let mut source = PolicySource::new(&config.policies, &config.state);
-    let (reach, reached) = watch::channel(Reachability::default());
-    service.watch_policy_source(reached);
-    // Policies on this disk are in force from the first turn on.
-    let (first, looked) = match (source.remembered(), &config.policies) {
+    })
+}
+
+/// Policies on this disk are in force from the first turn on. Returns them, and whether their
+/// source has been read for that.
+async fn policies_on_disk(
+    source: &mut PolicySource,
+    origin: &PolicyOrigin,
+) -> (Option<SourceUpdate>, bool) {
+    match (source.remembered(), origin) {
         (Some(remembered), _) => (Some(remembered), false),
         (None, PolicyOrigin::Folder(_)) => (source.reload().await, true),
         (None, PolicyOrigin::Branch(_)) => (None, false),
-    };
-    if let Some(first) = first {
-        news.send(policies::policy_news(first)).await?;
     }
-    tokio::task::spawn_local(spot_service::hangups(reload.clone()));
-    let links = Links {
-        cluster,
-        clock: listener_clock.clone(),
-        control,
-        counting,
-        notice_counts,
-        visits: visits.clone(),
-        task_faults: service.task_faults(),
-        signals: service.signals(),
-        policies: policies::PolicyFeed { news, reach, reload },
-        page_url: watch::Sender::default(),
-    };
-    let parts = Parts::start(config, links, source, looked);
-    let reloader = Reloader { running, parts, service: service.reloads(), allowed };
-    tokio::task::spawn_local(reloader.follow(admin_requests));
+}
+
+/// Listens for wake-up packets and at the addresses of doors, and returns the packets.
+fn spawn_listeners(
+    service: &Service<impl Backend>,
+    clock: AnyClock,
+    visits: spot_service::DoorVisits,
+) -> mpsc::Receiver<Knock> {
     let (heard, knocks) = mpsc::channel(MAILBOX);
     tokio::task::spawn_local(knocks::listen(
         service.watched_macs(),
         service.listen_error(),
-        listener_clock,
+        clock,
         heard,
     ));
-    let (orders, reports) = (service.arp_proxy_orders(), service.arp_proxy_reports());
-    tokio::task::spawn_local(arp_proxies::follow(orders, reports, visits.clone()));
-    let stop = async {
-        if let Err(error) = spot_service::terminated().await {
-            tracing::error!("cannot install the signal handlers: {error}");
-        }
-    };
-    service.run(InboxReceivers { commands: asks, policies, visits, knocks }, stop).await;
-    // Later clients are told at once that no service runs.
-    let _ = std::fs::remove_file(&config.socket);
-    restore_state_ownership(&config.state);
-    Ok(Exit::Success)
+    let orders = service.arp_proxy_orders();
+    let reports = service.arp_proxy_reports();
+    tokio::task::spawn_local(arp_proxies::follow(orders, reports, visits));
+    knocks
+}
+
+async fn stop_signal() {
+    if let Err(error) = spot_service::terminated().await {
+        tracing::error!("cannot install the signal handlers: {error}");
+    }
 }
 
 /// The cluster's own name, as reported by the cluster or recorded in the journal.

@@ -166,13 +166,12 @@ impl CheckRecorder<'_> {
 
     /// Adds a sentence and its remedy, worded elsewhere.
     fn add(&mut self, state: FindingState, (sentence, remedy): (String, String)) {
-        let (code, how) = (self.code, self.how.clone());
         let remedy = (!remedy.is_empty()).then_some(remedy);
         self.checks.0.push(DoctorFinding {
-            code,
+            code: self.code,
             state,
             sentence,
-            how,
+            how: self.how.clone(),
             remedy,
             covers: Vec::new(),
         });
@@ -207,8 +206,9 @@ pub async fn doctor(config: &Config, args: DoctorArgs) -> anyhow::Result<Exit> {
 /// Prints only the faults and the counts, because a new installation has many warnings.
 pub async fn faults(config: &Config) -> anyhow::Result<Exit> {
     let (DoctorFindings(checks), _) = examine(config).await?;
-    let faults =
-        Vec::from_iter(checks.iter().filter(|one| one.state == FindingState::Fault).cloned());
+    let faults = Vec::from_iter(
+        checks.iter().filter(|finding| finding.state == FindingState::Fault).cloned(),
+    );
     let listed = draw_findings(&Console::stdout(crate::now()), &faults, false);
     output::raw(with_counts(listed, &checks, false).as_bytes())?;
     Ok(if faults.is_empty() { Exit::Success } else { Exit::Failure })
@@ -228,15 +228,17 @@ pub struct SetupFindings {
 pub async fn before_first_sleep(config: &Config) -> anyhow::Result<SetupFindings> {
     let (checks, disarmed) = examine(config).await?;
     let has_faults = checks.any(FindingState::Fault);
-    let is_shown =
-        |one: &DoctorFinding| one.state == FindingState::Fault || one.code == WAKE_CARD_CHECK;
+    let is_shown = |finding: &DoctorFinding| {
+        finding.state == FindingState::Fault || finding.code == WAKE_CARD_CHECK
+    };
     let of_power_cuts = ["wait_for_all", "here_without_quorum"];
     let drawn = |is_wanted: &dyn Fn(&DoctorFinding) -> bool| {
-        let wanted = checks.0.iter().filter(|one| is_wanted(one)).cloned();
-        let wanted = Vec::from_iter(wanted.map(|one| DoctorFinding { how: String::new(), ..one }));
+        let wanted = checks.0.iter().filter(|finding| is_wanted(finding)).cloned();
+        let wanted =
+            Vec::from_iter(wanted.map(|finding| DoctorFinding { how: String::new(), ..finding }));
         draw_findings(&Console::stdout(crate::now()), &wanted, true)
     };
-    let power_cut_warnings = drawn(&|one| of_power_cuts.contains(&one.code));
+    let power_cut_warnings = drawn(&|finding| of_power_cuts.contains(&finding.code));
     Ok(SetupFindings { text: drawn(&is_shown), has_faults, power_cut_warnings, disarmed })
 }
 
@@ -327,7 +329,8 @@ impl<'a> DoctorContext<'a> {
             self.seen.hosts.iter().map(|(host, look)| (look.node.clone(), host.clone())).collect();
         let mut asked = Vec::new();
         for (host, node) in self.awake.clone() {
-            let (survey, names) = (self.survey.clone(), names.clone());
+            let survey = self.survey.clone();
+            let names = names.clone();
             let ask = async move {
                 let named = |node: &str| {
                     let found = names.iter().find(|(other, _)| other == node);
@@ -355,9 +358,10 @@ impl<'a> DoctorContext<'a> {
     /// Why something is unknown. If no host answers, the cause has already been reported for each
     /// of them.
     fn because(&self, why: &str) -> String {
-        match self.seen.standalone.as_ref().filter(|_| self.seen.standalone_is_off()) {
-            Some(only) => format!(" while {} is off", only.host),
-            None => self.seen.quorate.map_or(String::new(), |_| format!(": {why}")),
+        match &self.seen.standalone {
+            Some(only) if self.seen.standalone_is_off() => format!(" while {} is off", only.host),
+            _ if self.seen.quorate.is_some() => format!(": {why}"),
+            _ => String::new(),
         }
     }
 
@@ -397,9 +401,9 @@ impl<'a> DoctorContext<'a> {
 async fn look(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
     let mut backend = connect::backend(config, policy, RealClock::new(true))?;
     let mut questions = vec![Question::Permissions];
-    questions.push(match config.hosts.first().filter(|_| config.standalone) {
-        Some((host, _)) => Question::OtherNodes(host.clone()),
-        None => Question::ConfiguredVotes,
+    questions.push(match config.hosts.first() {
+        Some((host, _)) if config.standalone => Question::OtherNodes(host.clone()),
+        Some(_) | None => Question::ConfiguredVotes,
     });
     questions.extend(config.hosts.iter().map(|(host, _)| Question::Membership(host.clone())));
     if policy.is_some() {
@@ -423,17 +427,19 @@ fn answer<'s>(seen: &'s Observation, question: &Question) -> Option<Result<&'s A
 fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
     let mut out = String::new();
     let wrong = |state| matches!(state, FindingState::Fault | FindingState::Warning);
-    for one in checks.iter().filter(|one| all || wrong(one.state)) {
-        let mark = match one.state {
+    for finding in checks.iter().filter(|finding| all || wrong(finding.state)) {
+        let mark = match finding.state {
             FindingState::Good => console.style(Style::Green, "good   "),
             FindingState::Fault => console.style(Style::Red, "FAULT  "),
             FindingState::Warning => console.style(Style::Yellow, "warning"),
             FindingState::Unknown => console.style(Style::Dim, "unknown"),
         };
         let indent = "         ";
-        out +=
-            &format!("{}\n", console.wrapped(&format!("{mark}  "), indent, &plain(&one.sentence)));
-        let Some(remedy) = &one.remedy else { continue };
+        out += &format!(
+            "{}\n",
+            console.wrapped(&format!("{mark}  "), indent, &plain(&finding.sentence))
+        );
+        let Some(remedy) = &finding.remedy else { continue };
         // Commands to copy are on lines of their own, without breaks.
         for (nth, line) in hints::adapt_commands(remedy).lines().enumerate() {
             let first = if nth == 0 { "       → " } else { indent };
@@ -443,10 +449,11 @@ fn draw_findings(console: &Console, checks: &[DoctorFinding], all: bool) -> Stri
                 out += &format!("{}\n", console.wrapped(first, indent, &plain(line)))
             }
         }
-        if one.how.is_empty() {
+        if finding.how.is_empty() {
             continue;
         }
-        let how = console.wrapped(indent, indent, &plain(&format!("(checked by: {})", one.how)));
+        let how =
+            console.wrapped(indent, indent, &plain(&format!("(checked by: {})", finding.how)));
         for line in how.lines() {
             out += &format!("{}\n", console.style(Style::Dim, line));
         }
@@ -460,8 +467,9 @@ fn draw(console: &Console, checks: &[DoctorFinding], all: bool) -> String {
 
 /// `out`, and one line that counts the findings.
 fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
-    let count = |state| checks.iter().filter(|one| one.state == state).count();
-    let (faults, warnings) = (count(FindingState::Fault), count(FindingState::Warning));
+    let count = |state| checks.iter().filter(|finding| finding.state == state).count();
+    let faults = count(FindingState::Fault);
+    let warnings = count(FindingState::Warning);
     let unknown = count(FindingState::Unknown);
     if !out.is_empty() {
         out += "\n";
@@ -482,10 +490,8 @@ fn with_counts(mut out: String, checks: &[DoctorFinding], all: bool) -> String {
         many => format!(", {many} checks not possible now."),
     };
     if !all {
-        let passed = format!(
-            "{count} checks passed; `spot doctor -v` lists all.",
-            count = count(FindingState::Good)
-        );
+        let passed =
+            format!("{} checks passed; `spot doctor -v` lists all.", count(FindingState::Good));
         out += &format!(" {}", hints::adapt_commands(&passed));
     }
     out + "\n"

@@ -66,7 +66,8 @@ pub fn replace(path: &Path, text: &str) -> anyhow::Result<()> {
     use std::os::unix::fs::{MetadataExt, chown};
     let cannot = || format!("cannot write {}", path.display());
     let file = path.canonicalize().with_context(cannot)?;
-    let (old, temporary) = (file.metadata().with_context(cannot)?, file.with_extension("changed"));
+    let old = file.metadata().with_context(cannot)?;
+    let temporary = file.with_extension("changed");
     put(&temporary, text, old.mode() & 0o777)?;
     chown(&temporary, Some(old.uid()), Some(old.gid())).with_context(cannot)?;
     keep(&file)?;

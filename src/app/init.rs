@@ -123,7 +123,7 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
     let mut ask = Prompter::new(yes);
     let places = InitPaths::of(file, args.access.state.clone(), args.access.socket.clone());
     places.writable()?;
-    say(&format!("This writes {file}.", file = places.config.display()));
+    say(&format!("This writes {}.", places.config.display()));
     let keep_policies = may_write(&places, args, &mut ask)?;
 
     let endpoint = first_endpoint(&args.access, &mut ask).await?;
@@ -170,26 +170,28 @@ pub async fn init(file: &Path, args: &InitArgs, yes: bool) -> anyhow::Result<Exi
     if let Err(why) = offer_advice(&config, &places.config, &mut ask).await {
         say(&format!("The advice could not be finished: {why:#}. `spot advise` tries again."));
     }
-    let start = match hints::unit(&places.config).filter(|_| hints::uses_systemd()) {
-        Some(unit) => format!("start the service (`systemctl enable --now {unit}`)"),
-        None => "start the service (`spot run`)".to_owned(),
+    say_next_steps(&places);
+    Ok(exit)
+}
+
+fn say_next_steps(places: &InitPaths) {
+    let start = match hints::unit(&places.config) {
+        Some(unit) if hints::uses_systemd() => {
+            format!("start the service (`systemctl enable --now {unit}`)")
+        }
+        Some(_) | None => "start the service (`spot run`)".to_owned(),
     };
     let policy = places.policy.display();
     say(&format!(
-        "\nNext: review {policy}, then {start} and see `spot plan`. `spot setup` leads through \
-         the remaining steps."
+        "\nNext: review {policy}, then {start} and see `spot plan`. `spot setup` leads through the \
+         remaining steps."
     ));
-    Ok(exit)
 }
 
 fn describe_cluster(found: &DiscoveredCluster) {
     say(&match found.cluster.name {
-        Some(_) => format!(
-            "This is the cluster {cluster}: {members}.",
-            cluster = found.name(),
-            members = found.members()
-        ),
-        None => format!("This is {host}, which is in no cluster.", host = found.name()),
+        Some(_) => format!("This is the cluster {}: {}.", found.name(), found.members()),
+        None => format!("This is {}, which is in no cluster.", found.name()),
     });
 }
 
@@ -207,20 +209,20 @@ async fn access_answers(
     let vouched = vouched.unwrap_or_default();
     let public_names = found.public_names().await;
 
-    let host = |node: &SurveyedNode| HostAnswers {
-        name: node.node.clone(),
-        url: urls.get(&node.node).cloned().unwrap_or_default(),
-        pin: node.fingerprint.filter(|_| !vouched.contains(&node.node)),
-        certificate_name: public_names
-            .get(&node.node)
-            .filter(|_| !vouched.contains(&node.node))
-            .cloned(),
-        tier: Tier::Low,
-        macs: Vec::new(),
-        enforce: false,
-        online: node.online,
-        votes: node.votes,
-        serves: served.get(&node.node).cloned().unwrap_or_default(),
+    let host = |node: &SurveyedNode| {
+        let is_vouched = vouched.contains(&node.node);
+        HostAnswers {
+            name: node.node.clone(),
+            url: urls.get(&node.node).cloned().unwrap_or_default(),
+            pin: if is_vouched { None } else { node.fingerprint },
+            certificate_name: if is_vouched { None } else { public_names.get(&node.node).cloned() },
+            tier: Tier::Low,
+            macs: Vec::new(),
+            enforce: false,
+            online: node.online,
+            votes: node.votes,
+            serves: served.get(&node.node).cloned().unwrap_or_default(),
+        }
     };
     Ok(InitAnswers {
         cluster: found.name(),
@@ -299,17 +301,20 @@ fn may_write(places: &InitPaths, args: &InitArgs, ask: &mut Prompter) -> anyhow:
     for path in places.existing_files() {
         let file = path.display();
         let question = format!("{file} exists. Overwrite it?");
-        match args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
-            true => {}
-            false if ask.unanswered() => anyhow::bail!(format!(
-                "{file} exists and stays as it is; --overwrite replaces it and keeps a copy"
-            )),
-            false => anyhow::bail!(format!("{file} stays as it is, and nothing was done")),
+        if args.overwrite || ask.confirm_in_person("--overwrite", &question)? == Some(true) {
+            continue;
         }
+        if ask.unanswered() {
+            anyhow::bail!(
+                "{file} exists and stays as it is; --overwrite replaces it and keeps a copy"
+            );
+        }
+        anyhow::bail!("{file} stays as it is, and nothing was done");
     }
     let others = places.other_policies();
-    if let Some(one) = others.first() {
-        let (folder, file) = (places.policies.display(), one.display());
+    if let Some(other) = others.first() {
+        let folder = places.policies.display();
+        let file = other.display();
         say(&format!(
             "There are policies in {folder} already ({file}), so no starter policy is written."
         ));
@@ -358,10 +363,10 @@ async fn first_endpoint(
     say(&format!("{why}\n{compare}"));
     match ask.confirm_in_person("--fingerprint", "Does the host show the same fingerprint?")? {
         Some(true) => Ok(Some((url, shown))),
-        Some(false) => anyhow::bail!(format!(
+        Some(false) => anyhow::bail!(
             "the fingerprints differ, so another machine answers in place of {url}; no token was \
              sent"
-        )),
+        ),
         None => Ok(None),
     }
 }
@@ -416,11 +421,12 @@ fn known_names(
         for (at, (name, _)) in given.iter().enumerate() {
             anyhow::ensure!(
                 given[..at].iter().all(|(before, _)| before != name),
-                format!("{flag} is given twice for {name}; give it once")
+                "{flag} is given twice for {name}; give it once"
             );
             anyhow::ensure!(
                 found.cluster.nodes.iter().any(|node| node.node == *name),
-                format!("{flag} names {name}, but the cluster has {known}", known = found.names())
+                "{flag} names {name}, but the cluster has {}",
+                found.names()
             );
         }
     }
@@ -461,7 +467,8 @@ async fn url_of(
         say(&format!("{name} is at {url}, with the certificate that the cluster knows."));
         return Ok(proposal);
     }
-    let (flag, text) = (format!("--host {name}=URL"), format!("The address of {name}'s API"));
+    let flag = format!("--host {name}=URL");
+    let text = format!("The address of {name}'s API");
     let question = Prompt { flag: &flag, text: &text, given, proposal: proposal.as_deref() };
     while let Some(url) = ask.text(question, address::api)? {
         let checked = if node.online {
@@ -522,11 +529,9 @@ fn tiers(
     if ask.unanswered() || one_stays_on || found.alone && here == Some(&SpotLocation::Outside) {
         return Ok(tiers);
     }
-    let why = format!(
-        "spot cannot wake {host} while it runs on it; run it on another machine",
-        host = found.names()
-    );
-    let remedy = format!("or give --tier {host}=low to keep {host} on", host = found.names());
+    let host = found.names();
+    let why = format!("spot cannot wake {host} while it runs on it; run it on another machine");
+    let remedy = format!("or give --tier {host}=low to keep {host} on");
     anyhow::ensure!(!found.alone, "{why}, {remedy}");
     anyhow::bail!(
         "no host is of tier low, so none would stay on; give --tier HOST=low to the always-on one"
@@ -632,7 +637,7 @@ async fn clock(args: &AccessArgs, found: &DiscoveredCluster) -> anyhow::Result<b
     match args.clock.as_deref() {
         Some("trust") => Ok(true),
         Some("check") => Ok(false),
-        Some(other) => anyhow::bail!(format!("--clock is `check` or `trust`, not `{other}`")),
+        Some(other) => anyhow::bail!("--clock is `check` or `trust`, not `{other}`"),
         // On a simulated cluster a wrong clock does no harm.
         None => Ok(found.on_loopback()
             && RealClock::new(false).ask_state().await != ClockState::Synchronised),

@@ -155,7 +155,7 @@ pub async fn quorum(config: &Config, args: &QuorumArgs) -> anyhow::Result<Exit> 
         let known = list(seen.hosts.keys());
         anyhow::ensure!(
             seen.hosts.contains_key(host),
-            format!("the cluster has no host {host}; it has {known}")
+            "the cluster has no host {host}; it has {known}"
         );
     }
     // A host that is given twice counts once.
@@ -201,26 +201,28 @@ impl<'a> QuorumContext<'a> {
         let mut gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
         let mut evidence = BTreeMap::new();
         for host in seen.members() {
-            match seen.answers.get(&Question::Evidence(host.clone())).map(|one| &one.answer) {
-                Some(Ok(Answer::Evidence(one))) => {
-                    evidence.insert(host, &**one);
+            match seen.answers.get(&Question::Evidence(host.clone())).map(|stamped| &stamped.answer)
+            {
+                Some(Ok(Answer::Evidence(report))) => {
+                    evidence.insert(host, &**report);
                 }
                 Some(Ok(_)) | None => gaps.push(format!("{host} has not sent its report in time")),
                 Some(Err(gap)) => gaps.push(gap.to_string()),
             }
         }
-        let configured = match seen.answers.get(&Question::ConfiguredVotes).map(|one| &one.answer) {
-            Some(Ok(Answer::ConfiguredVotes(file))) => Some(&file.hosts),
-            Some(Ok(_)) | None => None,
-            Some(Err(gap)) => {
-                gaps.push(gap.to_string());
-                None
-            }
-        };
+        let configured =
+            match seen.answers.get(&Question::ConfiguredVotes).map(|stamped| &stamped.answer) {
+                Some(Ok(Answer::ConfiguredVotes(file))) => Some(&file.hosts),
+                Some(Ok(_)) | None => None,
+                Some(Err(gap)) => {
+                    gaps.push(gap.to_string());
+                    None
+                }
+            };
         let ledger = remembered(config).unwrap_or_else(|fault| {
             gaps.push(format!(
-                "it is not known whether an absent host is off: {why}",
-                why = fault.sentence()
+                "it is not known whether an absent host is off: {}",
+                fault.sentence()
             ));
             Ledger::default()
         });
@@ -232,9 +234,9 @@ impl<'a> QuorumContext<'a> {
         };
         let mut bounds = bounds(policy, seen, &ledger, &settings, seen.at.civil);
         // A report shows the QDevice as well as the journal does, and is newer.
-        let by_report = evidence.values().next().map(|one| written_device_votes(&one.conf));
+        let by_report = evidence.values().next().map(|report| written_device_votes(&report.conf));
         bounds.device_votes = by_report.or(bounds.device_votes);
-        let rings: BTreeSet<&str> = evidence.values().map(|one| one.ring.as_str()).collect();
+        let rings: BTreeSet<&str> = evidence.values().map(|report| report.ring.as_str()).collect();
         let all = evidence.len() == seen.members().len() && rings.len() == 1;
         let named = |node: &HostName| {
             let known = seen.hosts.iter().find(|(_, look)| look.node == node.as_str());
@@ -247,24 +249,28 @@ impl<'a> QuorumContext<'a> {
 
     /// Whether every member has sent its report and they agree.
     fn runtime(&self) -> bool {
-        let rings: BTreeSet<&str> = self.evidence.values().map(|one| one.ring.as_str()).collect();
+        let rings: BTreeSet<&str> =
+            self.evidence.values().map(|report| report.ring.as_str()).collect();
         rings.len() == 1 && self.evidence.len() == self.seen.members().len()
     }
 
     fn document(self, off: &[HostName]) -> anyhow::Result<QuorumReport> {
-        let counted = self.evidence.values().next().filter(|_| self.runtime());
-        let any = counted.filter(|_| self.bounds.evidence == EvidenceKind::Runtime);
-        let source = if any.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
+        let counted = if self.runtime() { self.evidence.values().next() } else { None };
+        let runtime = if self.bounds.evidence == EvidenceKind::Runtime { counted } else { None };
+        let source =
+            if runtime.is_some() { EvidenceCode::Runtime } else { EvidenceCode::Configured };
         let members = self.seen.members();
         let sum = |only: &dyn Fn(&HostName) -> bool| {
             let votes = self.configured?;
             Some(votes.iter().filter(|(host, _)| only(host)).map(|(_, votes)| votes).sum::<u32>())
         };
-        let expected = any.map(|one| one.expected).or_else(|| sum(&|_| true));
-        let present = any.map(|one| one.total).or_else(|| sum(&|host| members.contains(host)));
+        let expected = runtime.map(|report| report.expected).or_else(|| sum(&|_| true));
+        let present =
+            runtime.map(|report| report.total).or_else(|| sum(&|host| members.contains(host)));
         // The needed votes include those of a QDevice, whether it votes or not.
         let with_device = expected.zip(self.bounds.device_votes).map(|(sum, device)| sum + device);
-        let needed = any.map(|one| one.quorum).or(with_device.map(|expected| expected / 2 + 1));
+        let needed =
+            runtime.map(|report| report.quorum).or(with_device.map(|expected| expected / 2 + 1));
         let spare = present.zip(needed).map(|(has, needs)| i64::from(has) - i64::from(needs));
         let off = match off {
             [] => None,
@@ -275,13 +281,12 @@ impl<'a> QuorumContext<'a> {
         } else {
             members.iter().cloned().collect()
         };
-        let listed = sets::every(&stoppable).unwrap_or_default();
-        let listed = listed.iter().map(|set| self.without(&Vec::from_iter(set.iter().cloned())));
-        let listed = listed.collect::<Result<Vec<_>, _>>()?;
+        let every_set = sets::every(&stoppable).unwrap_or_default();
+        let listed = self.outcomes(every_set.into_iter().map(Vec::from_iter))?;
         let (forbidden, forbidden_all) = self.forbidden(&stoppable);
         let host = |(name, look): (&HostName, &spot_model::ObservedHost)| HostVotes {
             name: name.clone(),
-            votes: counted.and_then(|one| Some(one.members.get(name)?.votes)),
+            votes: counted.and_then(|report| Some(report.members.get(name)?.votes)),
             configured: self.configured.and_then(|votes| votes.get(name)).copied(),
             member: look.member,
         };
@@ -296,14 +301,10 @@ impl<'a> QuorumContext<'a> {
             needed,
             spare,
             reserve: self.policy.quorum().spare,
-            has_two_node: counted.is_some_and(|one| two_node_remark(one).is_some()),
-            device: counted.and_then(|one| device(one)),
+            has_two_node: counted.is_some_and(|report| two_node_remark(report).is_some()),
+            device: counted.and_then(|report| device(report)),
             hosts: self.seen.hosts.iter().map(host).collect(),
-            without: self
-                .sets()
-                .iter()
-                .map(|hosts| self.without(hosts))
-                .collect::<Result<_, _>>()?,
+            without: self.outcomes(self.sets())?,
             sets: listed,
             forbidden: forbidden.into_iter().map(|set| set.into_iter().collect()).collect(),
             forbidden_all,
@@ -314,24 +315,34 @@ impl<'a> QuorumContext<'a> {
         })
     }
 
+    /// The result of powering off each of these sets of hosts.
+    fn outcomes(
+        &self,
+        sets: impl IntoIterator<Item = Vec<HostName>>,
+    ) -> anyhow::Result<Vec<PowerOffOutcome>> {
+        sets.into_iter().map(|hosts| self.without(&hosts)).collect()
+    }
+
     fn disorders(&self) -> Vec<DisorderView> {
-        let views = self.evidence.iter().map(|(host, one)| (host.clone(), *one)).collect();
+        let views = self.evidence.iter().map(|(host, report)| (host.clone(), *report)).collect();
         let node = |host: &HostName| {
             self.seen.hosts.get(host).map_or_else(|| host.to_string(), |look| look.node.clone())
         };
-        let shown = |one: &VoteProblem| DisorderView {
-            code: one.code(),
-            sentence: one.to_string(),
-            remedy: one.remedy(),
+        let shown = |problem: &VoteProblem| DisorderView {
+            code: problem.code(),
+            sentence: problem.to_string(),
+            remedy: problem.remedy(),
         };
-        let remark = self.evidence.values().find_map(|one| two_node_remark(one));
+        let remark = self.evidence.values().find_map(|report| two_node_remark(report));
         let remark = remark.map(|(code, sentence, remedy)| DisorderView { code, sentence, remedy });
         recognise(&views, &node).iter().map(shown).chain(remark).collect()
     }
 
     /// Each host that is on and may be powered off by itself, then all of them together.
     fn sets(&self) -> Vec<Vec<HostName>> {
-        let low = |host: &HostName| self.policy.host(host).is_some_and(|one| one.tier == Tier::Low);
+        let low = |host: &HostName| {
+            self.policy.host(host).is_some_and(|settings| settings.tier == Tier::Low)
+        };
         if self.evidence.is_empty() && self.configured.is_none() {
             return Vec::new();
         }
@@ -346,11 +357,12 @@ impl<'a> QuorumContext<'a> {
 
     fn without(&self, hosts: &[HostName]) -> anyhow::Result<PowerOffOutcome> {
         let stops: BTreeSet<HostName> = hosts.iter().cloned().collect();
-        let Some(outlook) = self.outlook(&stops).filter(|_| self.anything_known()) else {
-            anyhow::bail!(format!(
-                "spot can read the votes neither from corosync nor from corosync.conf: {why}",
-                why = self.gaps.join("; ")
-            ));
+        let outlook = if self.anything_known() { self.outlook(&stops) } else { None };
+        let Some(outlook) = outlook else {
+            anyhow::bail!(
+                "spot can read the votes neither from corosync nor from corosync.conf: {}",
+                self.gaps.join("; ")
+            );
         };
         let leaving = self.bounds.drained.iter().chain(&self.seen.in_maintenance);
         let leaving: BTreeSet<&HostName> =
@@ -445,39 +457,40 @@ fn describe(
         None => format!("the votes without {names} cannot be counted: {against}"),
         Some(tally) => {
             let has = tally.remaining.saturating_add(tally.credit);
-            let device = tally.no_credit_because.as_ref();
-            let device = device
-                .map(|why| format!(" (the QDevice does not count: {why})", why = why.sentence));
-            let (device, why) = (device.unwrap_or_default(), against);
-            let (hosts, votes, needed) = (names, votes(has), tally.needed);
+            let device = match &tally.no_credit_because {
+                Some(why) => format!(" (the QDevice does not count: {})", why.sentence),
+                None => String::new(),
+            };
+            let votes = votes(has);
+            let needed = tally.needed;
             match (keeps, tally.keeps(reserve)) {
                 (true, _) => format!(
-                    "without {hosts} the cluster has {votes} and needs {needed}: it keeps its \
+                    "without {names} the cluster has {votes} and needs {needed}: it keeps its \
                      quorum"
                 ),
                 (false, true) => format!(
-                    "without {hosts} the cluster has {votes} and needs {needed}: that is enough, \
-                     but {why}"
+                    "without {names} the cluster has {votes} and needs {needed}: that is enough, \
+                     but {against}"
                 ),
                 (false, false) if has >= needed => {
                     format!(
-                        "without {hosts} the cluster has {votes} and needs {needed}: no spare \
-                         vote is left{device}"
+                        "without {names} the cluster has {votes} and needs {needed}: no spare vote \
+                         is left{device}"
                     )
                 }
                 (false, false) => format!(
-                    "without {hosts} the cluster has {votes} and needs {needed}: it loses its \
+                    "without {names} the cluster has {votes} and needs {needed}: it loses its \
                      quorum{device}"
                 ),
             }
         }
     };
-    let of = |figure: fn(&VoteTally) -> u32| tally.as_ref().map(figure);
+    let of_tally = |figure: fn(&VoteTally) -> u32| tally.as_ref().map(figure);
     PowerOffOutcome {
         hosts: hosts.to_vec(),
-        remaining: of(|tally| tally.remaining),
-        credit: of(|tally| tally.credit),
-        needed: of(|tally| tally.needed),
+        remaining: of_tally(|tally| tally.remaining),
+        credit: of_tally(|tally| tally.credit),
+        needed: of_tally(|tally| tally.needed),
         keeps,
         lost_with: None,
         sentence,

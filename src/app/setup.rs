@@ -183,9 +183,9 @@ impl<S: LocalSystem> Setup<'_, S> {
             let AccessArgs { url, here, wake_only, clock, .. } = &self.args.access;
             if [url, here, wake_only, clock].iter().any(|option| option.is_some()) {
                 say(&format!(
-                    "{file} exists, so options such as --url, --clock and --wake-only have no \
-                     effect. Change them in that file.",
-                    file = self.file.display()
+                    "{} exists, so options such as --url, --clock and --wake-only have no effect. \
+                     Change them in that file.",
+                    self.file.display()
                 ))?;
             }
             self.ensure_service().await?;
@@ -249,10 +249,9 @@ impl<S: LocalSystem> Setup<'_, S> {
     fn missing_macs(&self) -> Option<String> {
         (!self.without_mac.is_empty()).then(|| {
             format!(
-                "Left to do: spot could not read the MAC address of {hosts}. A host stays on \
-                 without one. Run `spot setup` again while it is on, or add its `mac:` to the \
-                 policy.",
-                hosts = list(&self.without_mac)
+                "Left to do: spot could not read the MAC address of {}. A host stays on without \
+                 one. Run `spot setup` again while it is on, or add its `mac:` to the policy.",
+                list(&self.without_mac)
             )
         })
     }
@@ -269,7 +268,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         match agree(&self.config()?, self.file, &self.args.advice, scope, accepts).await? {
             Agreement::Accepted(advice) => {
-                self.set_sleepers(|host| advice.sleepers.iter().any(|(it, _)| it == host))?;
+                self.set_sleepers(|host| {
+                    advice.sleepers.iter().any(|(sleeper, _)| sleeper == host)
+                })?;
                 if advice.changed_config {
                     self.control_service(service::ServiceAction::Reload).await?;
                 }
@@ -304,7 +305,9 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// `spot.yaml` as it is now.
     fn config(&self) -> anyhow::Result<Config> {
         let config = connect::read_config(self.file)?;
-        check::zone(&config).into_iter().for_each(output::set_time_zone);
+        if let Some(zone) = check::zone(&config) {
+            output::set_time_zone(zone);
+        }
         Ok(config)
     }
 
@@ -318,9 +321,13 @@ impl<S: LocalSystem> Setup<'_, S> {
     fn set_sleepers(&mut self, can_sleep: impl Fn(&HostName) -> bool) -> anyhow::Result<()> {
         let config = self.config()?;
         let policy = check::current_policy(&config)?;
-        (self.sleepers, self.kept_on, self.without_mac) = Default::default();
+        self.sleepers.clear();
+        self.kept_on.clear();
+        self.without_mac.clear();
         for (name, node) in config.hosts.iter().filter(|(name, _)| !self.retired.contains(name)) {
-            let Some(host) = policy.host(name).filter(|it| it.tier != Tier::Low) else { continue };
+            let Some(host) = policy.host(name).filter(|host| host.tier != Tier::Low) else {
+                continue;
+            };
             if can_sleep(name) && !host.can_wake() {
                 self.without_mac.push(name.clone());
             } else if can_sleep(name) {
@@ -359,7 +366,7 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// Runs a command that has been shown.
     async fn execute(&self, command: &ShownCommand) -> anyhow::Result<String> {
         let ran = self.system.run(command).await;
-        ran.map_err(|why| anyhow::anyhow!(format!("`{command}` failed: {why}")))
+        ran.map_err(|why| anyhow::anyhow!("`{command}` failed: {why}"))
     }
 }
 
@@ -407,9 +414,10 @@ fn heading(number: u8, title: &str) -> anyhow::Result<()> {
 /// Prints sentences. Lines that begin with four spaces are commands, and stay whole.
 fn say(text: &str) -> anyhow::Result<()> {
     for line in text.split('\n') {
-        let line = match line.starts_with("    ") {
-            true => output::plain(line),
-            false => questions::wrapped(&hints::adapt_commands(line)),
+        let line = if line.starts_with("    ") {
+            output::plain(line)
+        } else {
+            questions::wrapped(&hints::adapt_commands(line))
         };
         output::line(&line)?;
     }

@@ -66,9 +66,12 @@ impl AcceptedAdvice {
     ) -> AcceptedAdvice {
         let sleepers = review.summary.hosts.iter().filter(|host| host.can_sleep);
         let sleepers = Vec::from_iter(sleepers.map(|host| (host.name.clone(), host.hours.clone())));
-        let (mut guests_off, mut moves_once) = (Vec::new(), Vec::new());
+        let mut guests_off = Vec::new();
+        let mut moves_once = Vec::new();
         for guest in &review.summary.guests {
-            let (vmid, label, host) = (guest.vmid, guest.label.clone(), guest.host.clone());
+            let vmid = guest.vmid;
+            let label = guest.label.clone();
+            let host = guest.host.clone();
             match (guest.fate, home.always_on().first()) {
                 (GuestFate::Off, _) => guests_off.push(GuestOff { label, host }),
                 (GuestFate::MovedOnce, Some(target)) => {
@@ -76,7 +79,7 @@ impl AcceptedAdvice {
                         .advice
                         .guests
                         .iter()
-                        .any(|it| it.vmid == vmid && it.is_moved_by_spot(mover));
+                        .any(|stuck| stuck.vmid == vmid && stuck.is_moved_by_spot(mover));
                     moves_once.push(MoveOnce { label, from: host, to: (*target).clone(), by_spot });
                 }
                 _ => {}

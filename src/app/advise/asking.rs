@@ -33,21 +33,26 @@ pub struct Interview<'a> {
 impl Interview<'_> {
     /// Asks for what the cluster cannot tell: hours without a history, and the server of a storage.
     pub fn before_the_proposal(&mut self) -> anyhow::Result<()> {
-        let (home, may_sleep) = (self.home, votes::of(self.home).may_sleep);
+        let home = self.home;
+        let may_sleep = votes::of(self.home).may_sleep;
         let all = needs::of(home, self.answers, &Default::default()).into_iter();
-        let unknown =
-            all.filter(|it| !it.enough_history && may_sleep.contains(&it.name)).map(|it| it.name);
+        let unknown = all
+            .filter(|host| !host.enough_history && may_sleep.contains(&host.name))
+            .map(|host| host.name);
         let unknown = unknown.filter(|host| !self.answers.hours.contains_key(host));
         let hosts = Vec::from_iter(unknown.filter(|host| !needs::has_own_hours(home, host)));
         if !hosts.is_empty() {
             let text = format!(
-                "PVE has less than a week of history. In which hours may {hosts} be off?",
-                hosts = list(&hosts)
+                "PVE has less than a week of history. In which hours may {} be off?",
+                list(&hosts)
             );
             let hours = self.text(&text, &HostHours::AT_NIGHT.to_string(), str::parse)?;
             self.answers.hours.extend(hosts.into_iter().map(|host| (host, hours)));
         }
-        for storage in dependencies::storages(home).into_iter().filter(|_| !home.was_advised) {
+        if home.was_advised {
+            return Ok(());
+        }
+        for storage in dependencies::storages(home) {
             let is_known = self.answers.servers.contains_key(&storage.name)
                 || dependencies::certain_server(home, storage).is_some();
             if !is_known && !may_sleep.is_empty() {
@@ -64,11 +69,13 @@ impl Interview<'_> {
             "d" | "details" => Ok(ScreenReply::Details),
             "q" | "quit" | "n" | "no" => Ok(ScreenReply::Quit),
             number => {
-                let line =
-                    number.parse::<usize>().ok().and_then(|it| lines.get(it.checked_sub(1)?));
-                line.cloned().map(ScreenReply::Change).ok_or_else(|| {
-                    format!("type a number from 1 to {last}, d or q", last = lines.len())
-                })
+                let line = number
+                    .parse::<usize>()
+                    .ok()
+                    .and_then(|number| lines.get(number.checked_sub(1)?));
+                line.cloned()
+                    .map(ScreenReply::Change)
+                    .ok_or_else(|| format!("type a number from 1 to {}, d or q", lines.len()))
             }
         });
         Ok(reply?.unwrap_or(ScreenReply::Accept))
@@ -92,7 +99,9 @@ impl Interview<'_> {
                     &format!("What does a kWh cost, such as 0.32 EUR? Enter assumes {present}"),
                     options::price,
                 )?;
-                price.into_iter().for_each(|price| self.answers.tariff.set_price(price));
+                if let Some(price) = price {
+                    self.answers.tariff.set_price(price);
+                }
                 Ok(())
             }
         }
@@ -109,7 +118,8 @@ impl Interview<'_> {
     }
 
     fn change_host(&mut self, host: &HostName, review: &Review) -> anyhow::Result<()> {
-        let present = review.advice.needs.iter().find(|it| it.name == *host).map(|it| it.hours);
+        let present =
+            review.advice.needs.iter().find(|needs| needs.name == *host).map(|needs| needs.hours);
         let present = present.unwrap_or(HostHours::History).to_string();
         let hours = self.text(
             &format!(
@@ -131,8 +141,8 @@ impl Interview<'_> {
 
     fn change_server(&mut self, storage: &str) -> anyhow::Result<()> {
         let home = self.home;
-        let server = dependencies::storages(home).into_iter().find(|it| it.name == storage);
-        let server = server.map(|it| it.server.as_str()).unwrap_or_default();
+        let server = dependencies::storages(home).into_iter().find(|remote| remote.name == storage);
+        let server = server.map(|remote| remote.server.as_str()).unwrap_or_default();
         let present = DeclaredNeeds::of(home, self.answers).server_of(storage);
         let text = format!(
             "Which guest serves the storage {storage} at {server}? Type its name or number, or \
@@ -155,13 +165,15 @@ impl Interview<'_> {
             std::slice::from_ref(guest),
         )
         .remove(0);
-        let (label, host) = (self.home.label(vmid), &guest.host);
+        let label = self.home.label(vmid);
+        let host = &guest.host;
         let about = phrase!(ADVISE, "guest", guest = label, host, why = group.guests[0].why);
         output::remark(&output::plain(&format!("{about} {}", group.usage)));
-        let items =
-            Vec::from_iter(group.choices.iter().map(|it| format!("{}: {}", it.kind, it.sentence)));
+        let items = Vec::from_iter(
+            group.choices.iter().map(|choice| format!("{}: {}", choice.kind, choice.sentence)),
+        );
         let present =
-            group.choices.iter().position(|it| it.kind == guest.chosen).unwrap_or_default();
+            group.choices.iter().position(|choice| choice.kind == guest.chosen).unwrap_or_default();
         let choice =
             group.choices[self.ask.menu("What should happen to it?", &items, present)?].kind;
         self.answers.choices.insert(vmid, choice);
@@ -184,16 +196,20 @@ impl Interview<'_> {
 
     /// Asks who uses a NAS, and for the door of a guest with irregular hours.
     fn details_of_a_stop(&mut self, guest: &StuckGuest, review: &Review) -> anyhow::Result<()> {
-        let (home, vmid) = (self.home, guest.vmid);
+        let home = self.home;
+        let vmid = guest.vmid;
         if guest.care.and_then(Care::role) == Some(EssentialRole::Nas) {
             let stopped = spot_advise::WholeAdvice::proposing(home, self.answers)
                 .map_err(anyhow::Error::msg)?;
-            let users =
-                stopped.dependencies.named_users(vmid).into_iter().map(|it| home.short_name(it));
+            let users = stopped
+                .dependencies
+                .named_users(vmid)
+                .into_iter()
+                .map(|user| home.short_name(user));
             let text = format!(
-                "spot keeps {guest} running while guests use its shares. Which guests mount these \
+                "spot keeps {} running while guests use its shares. Which guests mount these \
                  shares in their own system",
-                guest = home.label(vmid)
+                home.label(vmid)
             );
             let users = self.text(&text, &or_none(users), |text| options::guests(home, text))?;
             self.answers.users.insert(vmid, users);
@@ -202,12 +218,11 @@ impl Interview<'_> {
             && !doors::has_door_or_knock(home, vmid)
         {
             let present = doors::possible(home, self.answers, vmid);
-            let present =
-                present.map_or(NONE.into(), |it| format!("{}:{}", it.address, it.ports.join(",")));
+            let present = present
+                .map_or(NONE.into(), |door| format!("{}:{}", door.address, door.ports.join(",")));
             let text = format!(
-                "A door starts {guest} when somebody connects to it. Type its ADDRESS:PORTS, or \
-                 `none`",
-                guest = home.label(vmid)
+                "A door starts {} when somebody connects to it. Type its ADDRESS:PORTS, or `none`",
+                home.label(vmid)
             );
             let door = self.text(&text, &present, options::door)?;
             self.answers.doors.insert(vmid, door);

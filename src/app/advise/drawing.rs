@@ -61,7 +61,8 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
         console.style(Style::Dim, "# regular use   + use now and then   j backup or replication")
     );
     for needs in hosts {
-        let (host, days) = (&needs.name, needs.history_days);
+        let host = &needs.name;
+        let days = needs.history_days;
         out += &format!(
             "\n  {}\n",
             console.style(Style::Bold, &format!("{host}, based on {days} days of history"))
@@ -72,7 +73,8 @@ fn needs(console: &Console, hosts: &[HostNeeds]) -> String {
         }
         if !needs.windows.is_empty() {
             let window = |WindowText { from, length }: &WindowText| format!("{from} for {length}");
-            let (hours, windows) = (needs.hours_a_week, list(needs.windows.iter().map(window)));
+            let hours = needs.hours_a_week;
+            let windows = list(needs.windows.iter().map(window));
             out += &text(
                 console,
                 "  ",
@@ -116,20 +118,20 @@ fn guests(console: &Console, groups: &[GuestGroup]) -> String {
             "  ",
             "These figures are estimates. The simulated week follows further down.",
         );
-    for one in groups {
-        out += &group(console, one);
-        out += &text(console, "  ", &format!("Chosen: {choice}.", choice = one.chosen));
+    for alike in groups {
+        out += &group(console, alike);
+        out += &text(console, "  ", &format!("Chosen: {}.", alike.chosen));
     }
     out
 }
 
 fn group(console: &Console, group: &GuestGroup) -> String {
     let mut out = "\n".to_owned();
-    for one in &group.guests {
+    for member in &group.guests {
         out += &text(
             console,
             "  ",
-            &phrase!(ADVISE, "guest", guest = one.label, host = group.host, why = one.why),
+            &phrase!(ADVISE, "guest", guest = member.label, host = group.host, why = member.why),
         );
     }
     let count = group.guests.len();
@@ -168,10 +170,11 @@ fn on_for(host: &PlayedHost) -> String {
 fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[String]) -> String {
     let week = &savings.week;
     let mut out = title(console, "What it saves");
-    let titles =
-        ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"].map(|it| console.style(Style::Dim, it));
+    let titles = ["  HOST", "OFF A WEEK", "SAVED A YEAR", "ON FOR"]
+        .map(|title| console.style(Style::Dim, title));
     let row = |host: &PlayedHost| {
-        let (name, saved) = (plain(host.name.as_str()), &savings.a_year_by_host[&host.name]);
+        let name = plain(host.name.as_str());
+        let saved = &savings.a_year_by_host[&host.name];
         vec![
             format!("  {name}"),
             format!("{:.0} h", host.hours_off),
@@ -181,7 +184,8 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
     };
     let rows = Vec::from_iter([titles.to_vec()].into_iter().chain(week.hosts.iter().map(row)));
     out += &table(console, &rows);
-    let (moves, stops) = (week.moves_a_day, week.interruptions_a_day);
+    let moves = week.moves_a_day;
+    let stops = week.interruptions_a_day;
     out += &format!(
         "\n{}\n",
         text(
@@ -190,12 +194,12 @@ fn savings(console: &Console, home: &Home, savings: &SavingsPart, assumed: &[Str
             &format!("Moves of guests a day: {moves}. Interruptions a day: {stops}.")
         )
     );
-    let missed = week.missed.iter().map(|it| {
-        let length = about(it.until.duration_since(it.from).unsigned_abs());
+    let missed = week.missed.iter().map(|missed| {
+        let length = about(missed.until.duration_since(missed.from).unsigned_abs());
         format!(
             "{}: {} for {length}",
-            home.label(it.guest),
-            console.local(it.from).strftime("%a %d %b %H:%M")
+            home.label(missed.guest),
+            console.local(missed.from).strftime("%a %d %b %H:%M")
         )
     });
     out += &match missed.collect::<Vec<_>>().as_slice() {
@@ -216,17 +220,21 @@ pub(super) fn written(
     saved: &SavedAdvice,
     occasion: &Occasion,
 ) -> String {
-    let mut sentences = vec![format!("The policy is written to {file}.", file = file.display())];
-    sentences.extend(saved.kept.iter().map(|file| {
-        format!("The file that it replaces is kept as {file}.", file = file.display())
-    }));
-    let config_file = occasion.config_file.iter().filter(|_| saved.changed_config);
-    sentences.extend(config_file.map(|file| {
-        format!(
-            "Your settings are saved in {file}. They take effect once the service is reloaded.",
-            file = file.display()
-        )
-    }));
+    let mut sentences = vec![format!("The policy is written to {}.", file.display())];
+    sentences.extend(
+        saved
+            .kept
+            .iter()
+            .map(|file| format!("The file that it replaces is kept as {}.", file.display())),
+    );
+    if saved.changed_config
+        && let Some(file) = &occasion.config_file
+    {
+        sentences.push(format!(
+            "Your settings are saved in {}. They take effect once the service is reloaded.",
+            file.display()
+        ));
+    }
     format!("\n{}", text(console, "", &sentences.join(" ")))
 }
 
@@ -236,8 +244,10 @@ pub(super) fn next_steps(console: &Console, steps: &[NextStep]) -> String {
     }
     // A command stands on a line of its own, so that it can be pasted.
     let numbered = steps.iter().zip(1..).map(|(step, at)| {
-        let commands =
-            step.commands.iter().map(|it| format!("       {}\n", plain(&adapt_commands(it))));
+        let commands = step
+            .commands
+            .iter()
+            .map(|command| format!("       {}\n", plain(&adapt_commands(command))));
         text(console, &format!("  {at}. "), &step.sentence) + &commands.collect::<String>()
     });
     title(console, "Next steps") + &numbered.collect::<String>()

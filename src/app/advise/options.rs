@@ -70,7 +70,10 @@ impl FromStr for Preference {
 
     fn from_str(text: &str) -> Result<Preference, String> {
         let (guests, choice) = text.rsplit_once('=').map_or((None, text), |(a, b)| (Some(a), b));
-        let guests = guests.into_iter().flat_map(|it| it.split(',')).map(|it| it.trim().to_owned());
+        let guests = guests
+            .into_iter()
+            .flat_map(|list| list.split(','))
+            .map(|guest| guest.trim().to_owned());
         Ok(Preference { guests: guests.collect(), choice: choice.trim().parse()? })
     }
 }
@@ -84,7 +87,8 @@ impl AdviseAnswers {
         price: Option<&Price>,
     ) -> anyhow::Result<Answers> {
         // Whoever names a move-once in a script also runs its command, unless they say otherwise.
-        let names_a_move = self.choose.iter().any(|it| it.choice == ChoiceKind::MoveOnce);
+        let names_a_move =
+            self.choose.iter().any(|preference| preference.choice == ChoiceKind::MoveOnce);
         let usual_mover = if takes_proposal && !names_a_move { Mover::Spot } else { Mover::Hand };
         let mut answers = Answers {
             takes_proposal,
@@ -105,14 +109,12 @@ impl AdviseAnswers {
         {
             answers.hours.insert(sleeper(home, "--off", host)?, *hours);
         }
-        let storages = Vec::from_iter(dependencies::storages(home).into_iter().map(|it| &it.name));
+        let storages =
+            Vec::from_iter(dependencies::storages(home).into_iter().map(|storage| &storage.name));
         for (storage, server) in &self.serves {
             anyhow::ensure!(
                 storages.contains(&storage),
-                format!(
-                    "--serves: `{storage}` is not an NFS, SMB or PBS storage whose server is \
-                     unknown"
-                )
+                "--serves: `{storage}` is not an NFS, SMB or PBS storage whose server is unknown"
             );
             answers
                 .servers
@@ -130,7 +132,9 @@ impl AdviseAnswers {
             self.watts.iter().map(|(host, watts)| Ok((sleeper(home, "--watts", host)?, *watts)));
         let watts = watts.collect::<anyhow::Result<_>>()?;
         answers.tariff = Tariff { watts, price: price.cloned() };
-        self.price.iter().for_each(|price| answers.tariff.set_price(price.clone()));
+        if let Some(price) = &self.price {
+            answers.tariff.set_price(price.clone());
+        }
         Ok(answers)
     }
 }
@@ -152,7 +156,10 @@ pub fn as_options(answers: &Answers) -> String {
         Mover::Hand => options.extend(answers.takes_proposal.then(|| "--move-by hand".into())),
     }
     options.extend(
-        answers.servers.iter().map(|(storage, it)| format!("--serves {storage}={}", or_none(it))),
+        answers
+            .servers
+            .iter()
+            .map(|(storage, server)| format!("--serves {storage}={}", or_none(server))),
     );
     options.extend(
         answers.users.iter().map(|(vmid, users)| format!("--needed-by {vmid}={}", or_none(users))),
@@ -163,7 +170,9 @@ pub fn as_options(answers: &Answers) -> String {
     options.extend(answers.spare.map(|votes| format!("--spare {votes}")));
     let tariff = &answers.tariff;
     options.extend(tariff.watts.iter().map(|(host, watts)| format!("--watts {host}={watts}")));
-    options.extend(tariff.price.iter().map(|_| format!("--price '{}'", tariff.price_text())));
+    if tariff.price.is_some() {
+        options.push(format!("--price '{}'", tariff.price_text()));
+    }
     options.iter().map(|option| format!(" {option}")).collect()
 }
 
@@ -181,10 +190,8 @@ fn sleeper(home: &Home, option: &str, host: &HostName) -> anyhow::Result<HostNam
     let known = home.sleepers();
     anyhow::ensure!(
         known.contains(&host),
-        format!(
-            "{option} names {host}, but the hosts that may sleep are {known}",
-            known = list(&known)
-        )
+        "{option} names {host}, but the hosts that may sleep are {}",
+        list(&known)
     );
     Ok(host.clone())
 }
@@ -258,15 +265,15 @@ pub fn watts(text: &str) -> Result<f64, String> {
 
 /// `0.32`, `0,32 EUR`, `€0,32/kWh`, `32 ct`
 pub fn price(text: &str) -> Result<Price, String> {
-    let said = text.trim().trim_end_matches("/kWh").trim_end_matches("/kwh");
+    let trimmed = text.trim().trim_end_matches("/kWh").trim_end_matches("/kwh");
     let is_in_amount = |c: char| c.is_ascii_digit() || ".,-".contains(c);
-    let (before, rest) = said.split_at(said.find(is_in_amount).unwrap_or(said.len()));
+    let (before, rest) = trimmed.split_at(trimmed.find(is_in_amount).unwrap_or(trimmed.len()));
     let (amount, after) = rest.split_at(rest.find(|c| !is_in_amount(c)).unwrap_or(rest.len()));
     let currency = format!("{}{}", before.trim(), after.trim());
     let is_currency =
         currency.chars().count() <= LONGEST_CURRENCY && !currency.contains(char::is_numeric);
-    let amount = scalars::decimal(amount).and_then(|it| it.parse::<f64>().ok());
-    let amount = amount.filter(|it| (0.0..1e6).contains(it) && is_currency);
+    let amount = scalars::decimal(amount).and_then(|number| number.parse::<f64>().ok());
+    let amount = amount.filter(|amount| (0.0..1e6).contains(amount) && is_currency);
     let amount = amount
         .ok_or_else(|| format!("`{text}` is not a price; write it like 0.32 or \"0.32 EUR\""))?;
     let (millionths, currency) = match currency.to_lowercase().as_str() {

@@ -53,8 +53,10 @@ pub(crate) struct NextStep {
 /// What the owner must run as root, each with its host.
 pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(HostName, String)> {
     let advice = &review.advice;
-    let newly_chosen =
-        advice.guests.iter().filter(|it| it.chosen != it.present && !it.is_moved_by_spot(mover));
+    let newly_chosen = advice
+        .guests
+        .iter()
+        .filter(|guest| guest.chosen != guest.present && !guest.is_moved_by_spot(mover));
     let groups = prices::groups(
         home,
         &advice.needs,
@@ -64,13 +66,16 @@ pub(super) fn root_commands(home: &Home, review: &Review, mover: Mover) -> Vec<(
     let mut commands = Vec::new();
     for group in groups.iter().filter(|group| group.chosen != ChoiceKind::Keep) {
         let chosen = group.choices.iter().filter(|choice| choice.kind == group.chosen);
-        commands
-            .extend(chosen.flat_map(|it| &it.commands).map(|it| (group.host.clone(), it.clone())));
+        commands.extend(
+            chosen
+                .flat_map(|choice| &choice.commands)
+                .map(|command| (group.host.clone(), command.clone())),
+        );
     }
     commands
         .extend(advice.mounts_to_end(home).into_iter().map(|(_, host, command)| (host, command)));
     commands.extend(advice.startup_commands(home));
-    commands.sort_by(|(one, _), (other, _)| one.cmp(other));
+    commands.sort_by(|(left, _), (right, _)| left.cmp(right));
     commands
 }
 
@@ -82,32 +87,22 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
         return steps;
     }
     let policy = &review.advice.policy;
-    let mut step = |sentence, commands| steps.push(NextStep { sentence, commands });
-    for on_host in root_commands(home, review, mover).chunk_by(|(one, _), (next, _)| one == next) {
+    for on_host in root_commands(home, review, mover).chunk_by(|(host, _), (next, _)| host == next)
+    {
         let commands = on_host.iter().map(|(_, command)| command.clone()).collect();
-        step(format!("Run this as root on {host}:", host = on_host[0].0), commands);
+        let sentence = format!("Run this as root on {}:", on_host[0].0);
+        steps.push(NextStep { sentence, commands });
     }
     if !review.advice.doors.is_empty() {
-        let sentence = "The doors wake nothing until the service has the capability CAP_NET_RAW. \
-                        In a container, add NET_RAW to `cap_add`, as compose.yaml shows. \
-                        Otherwise run this as root on the machine of spot:"
-            .to_owned();
-        let commands = "mkdir -p /etc/systemd/system/spot.service.d\n\
-                        cp /usr/share/doc/spot/examples/raw-frames.conf \
-                        /etc/systemd/system/spot.service.d/\n\
-                        systemctl daemon-reload\n\
-                        systemctl restart spot"
-            .to_owned();
-        step(sentence.to_string(), commands.lines().map(str::to_owned).collect());
+        steps.push(step_for_doors());
     }
+    let mut step = |sentence, commands| steps.push(NextStep { sentence, commands });
     let sleepers = || review.summary.hosts.iter().filter(|host| host.can_sleep);
     let hosts = || sleepers().filter_map(|host| Some((&host.name, policy.host(&host.name)?)));
-    let unwakeable = Vec::from_iter(hosts().filter(|(_, it)| !it.can_wake()).map(|(host, _)| host));
+    let unwakeable =
+        Vec::from_iter(hosts().filter(|(_, settings)| !settings.can_wake()).map(|(host, _)| host));
     if !unwakeable.is_empty() {
-        step(
-            format!("Add the `mac:` of {hosts} to the policy.", hosts = list(unwakeable)),
-            Vec::new(),
-        );
+        step(format!("Add the `mac:` of {} to the policy.", list(unwakeable)), Vec::new());
     }
     if home.has_qdevice() && !policy.locates_qnetd() {
         step(
@@ -117,8 +112,8 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
             Vec::new(),
         );
     }
-    if home.findings.seen.permissions().is_none_or(|it| it.read_only()) {
-        let nodes = Vec::from_iter(hosts().map(|(_, it)| it.node.as_str()));
+    if home.findings.seen.permissions().is_none_or(|permissions| permissions.read_only()) {
+        let nodes = Vec::from_iter(hosts().map(|(_, settings)| settings.node.as_str()));
         step(
             "Give the API token the rights to switch hosts and guests. This prints the commands \
              to run on any host:"
@@ -140,11 +135,23 @@ pub(super) fn next_steps(home: &Home, review: &Review, mover: Mover, mode: Mode)
         tests.collect(),
     );
     if mode != Mode::Act {
-        step(
-            "Write `mode: act` into spot.yaml, and reload the service (systemctl reload spot)."
-                .to_owned(),
-            Vec::new(),
-        );
+        let sentence =
+            "Write `mode: act` into spot.yaml, and reload the service (systemctl reload spot).";
+        step(sentence.to_owned(), Vec::new());
     }
     steps
+}
+
+fn step_for_doors() -> NextStep {
+    let sentence = "The doors wake nothing until the service has the capability CAP_NET_RAW. In a \
+                    container, add NET_RAW to `cap_add`, as compose.yaml shows. Otherwise run this \
+                    as root on the machine of spot:"
+        .to_owned();
+    let commands = [
+        "mkdir -p /etc/systemd/system/spot.service.d",
+        "cp /usr/share/doc/spot/examples/raw-frames.conf /etc/systemd/system/spot.service.d/",
+        "systemctl daemon-reload",
+        "systemctl restart spot",
+    ];
+    NextStep { sentence, commands: commands.map(str::to_owned).into() }
 }

@@ -39,7 +39,8 @@ impl SavingsPart {
     fn of(week: PlayedWeek, policy: &Policy, tariff: &Tariff) -> SavingsPart {
         let watt_hours =
             |host: &PlayedHost| host.hours_off * tariff.saved_watts(policy, &host.name);
-        let by_host = week.hosts.iter().map(|it| (it.name.clone(), tariff.yearly(watt_hours(it))));
+        let by_host =
+            week.hosts.iter().map(|host| (host.name.clone(), tariff.yearly(watt_hours(host))));
         let a_year = tariff.yearly(week.hosts.iter().map(watt_hours).sum::<f64>().abs());
         SavingsPart { a_year, a_year_by_host: by_host.collect(), week }
     }
@@ -54,9 +55,13 @@ impl Review {
         );
         let mut week = trial.play(move |_day| progress.advance()).await;
         week.name_real_obstacles(home, &advice);
-        let (tariff, hosts) = (&answers.tariff, Vec::from_iter(&advice.votes.may_sleep));
+        let tariff = &answers.tariff;
+        let hosts = Vec::from_iter(&advice.votes.may_sleep);
         assumed.splice(0..0, tariff.assumptions(home, &hosts));
-        let listed = advice.guests.iter().filter(|it| it.why.is_some() || it.chosen != it.present);
+        let listed = advice
+            .guests
+            .iter()
+            .filter(|guest| guest.why.is_some() || guest.chosen != guest.present);
         Ok(Review {
             summary: AdviceSummary::of(home, &advice, answers.mover),
             groups: prices::groups(home, &advice.needs, tariff, &Vec::from_iter(listed.cloned())),

@@ -9,7 +9,7 @@ use crate::files;
 
 /// Writes the policy, and returns where the file that it replaces is kept.
 pub fn write_policy(file: &Path, text: &str) -> anyhow::Result<Option<PathBuf>> {
-    if let Some(folder) = file.parent().filter(|it| !it.as_os_str().is_empty()) {
+    if let Some(folder) = file.parent().filter(|folder| !folder.as_os_str().is_empty()) {
         files::folder(folder, 0o755)?;
     }
     let kept = file.is_file().then(|| files::keep(file)).transpose()?;
@@ -28,7 +28,7 @@ impl ConfigAdditions<'_> {
     /// The same as lines, for an owner who has to write them.
     pub fn lines(&self) -> Vec<String> {
         let mut lines =
-            Vec::from_iter(self.price.iter().map(|it| format!("price: {}", scalar(it))));
+            Vec::from_iter(self.price.iter().map(|price| format!("price: {}", scalar(price))));
         lines.extend((!self.doors.is_empty()).then(|| "doors:".to_owned()));
         lines.extend(self.doors.iter().map(|door| format!("  {}: {}", door.name, door.keys())));
         lines

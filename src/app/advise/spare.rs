@@ -15,7 +15,8 @@ pub(super) fn choose(
     occasion: &Occasion,
 ) -> anyhow::Result<()> {
     let mut ask = Prompter::new(occasion.yes || args.look.json);
-    let proposed = votes::spare_for_ha(home).filter(|_| occasion.is_starter || !home.names_spare());
+    let is_open = occasion.is_starter || !home.names_spare();
+    let proposed = if is_open { votes::spare_for_ha(home) } else { None };
     let spare = match (args.answers.spare, proposed) {
         (Some(given), _) => given,
         (None, Some(proposed)) if occasion.yes || ask.is_interactive() => {

@@ -17,10 +17,7 @@ pub(super) async fn since(
         anyhow::bail!(phrase!(CHECK, "against/no_folder"));
     };
     let files = read_at_revision(path, revision).await.map_err(|why| {
-        anyhow::anyhow!(format!(
-            "{path} cannot be compared with {revision}: {why}",
-            path = path.display()
-        ))
+        anyhow::anyhow!("{} cannot be compared with {revision}: {why}", path.display())
     })?;
     if files.is_empty() {
         return Ok(vec![format!("everything is new, because {revision} has no policies here")]);
@@ -44,7 +41,9 @@ pub(super) fn print(
     if format == CheckFormat::Json {
         return Ok(());
     }
-    policy.zone().cloned().into_iter().for_each(output::set_time_zone);
+    if let Some(zone) = policy.zone() {
+        output::set_time_zone(zone.clone());
+    }
     let console = Console::stdout(crate::now());
     output::line(&format!("\n{}", plain(&format!("Compared with {revision}:"))))?;
     for change in changes {

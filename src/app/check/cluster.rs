@@ -96,14 +96,16 @@ fn hibernated(guest: &ObservedGuest) -> bool {
 
 /// Why no member answers.
 pub fn why_no_answer(seen: &Observation) -> String {
-    if let Some(only) = seen.standalone.as_ref().filter(|it| it.silent_for.is_some()) {
+    if let Some(only) =
+        seen.standalone.as_ref().filter(|standalone| standalone.silent_for.is_some())
+    {
+        let host = &only.host;
         return format!(
-            "{host} is off or does not answer, and there is no other host; spot up {host} --for 1h",
-            host = only.host
+            "{host} is off or does not answer, and there is no other host; spot up {host} --for 1h"
         );
     }
     let gaps: Vec<String> = seen.gaps.iter().map(ToString::to_string).collect();
-    format!("no member of the cluster could be asked: {why}", why = gaps.join("; "))
+    format!("no member of the cluster could be asked: {}", gaps.join("; "))
 }
 
 pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<ClusterComparison> {
@@ -121,7 +123,8 @@ pub(super) async fn compare(config: &Config, policy: &Policy) -> anyhow::Result<
     questions.extend(seen.members().into_iter().map(Question::Readiness));
     let guests = seen.guests.iter().filter(|(_, guest)| !guest.template && !hibernated(guest));
     questions.extend(guests.take(GUESTS_AT_MOST).map(|(vmid, _)| Question::Guest(*vmid)));
-    questions.extend(seen.guests.values().any(|it| it.ha.is_some()).then_some(Question::HaStatus));
+    questions
+        .extend(seen.guests.values().any(|guest| guest.ha.is_some()).then_some(Question::HaStatus));
     output::remark("Asking the cluster about its hosts and guests; that takes up to 11 seconds.");
     questions.retain(|question| !seen.answers.contains_key(question));
     let mut seen = backend.observe_once(&questions, ANSWER_TIMEOUT).await;
@@ -167,14 +170,16 @@ impl ClusterComparison {
     }
 
     fn add(&mut self, ctx: &PlanContext<'_>, guest: Guest<'_>) {
-        let (vmid, name, host) = (guest.vmid, guest.name.clone(), guest.host.clone());
-        let found = MatchedGuest { vmid, name, host };
+        let vmid = guest.vmid;
+        let found = MatchedGuest { vmid, name: guest.name.clone(), host: guest.host.clone() };
         let at = guest.rule.map(|rule| ctx.policy.rule_number(rule));
         match at.and_then(|at| self.rules.get_mut(at)) {
             Some(rule) => rule.guests.push(found.clone()),
             None => self.unmatched.push(found.clone()),
         }
-        if let Some(at) = at.filter(|_| ctx.seen.has_part(ObservationPart::Resources)) {
+        if let Some(at) = at
+            && ctx.seen.has_part(ObservationPart::Resources)
+        {
             self.add_needs(ctx, guest, at);
         }
         if hibernated(&guest) {
@@ -203,7 +208,8 @@ impl ClusterComparison {
             let found = if is_certain { &mut self.errors } else { &mut self.warnings };
             // One is enough for a rule, which may cover many guests.
             let fault = about_rule((fault.sentence, fault.remedy.into()));
-            if !found.iter().any(|it| it.about == fault.about && it.remedy == fault.remedy) {
+            if !found.iter().any(|known| known.about == fault.about && known.remedy == fault.remedy)
+            {
                 found.push(fault);
             }
         }
@@ -226,8 +232,8 @@ impl ClusterComparison {
                 let node = policy.host(host).map_or(host.as_str(), |host| host.node.as_str());
                 let why = format!("the cluster has no node named `{node}`");
                 let help = format!(
-                    "its hosts are {known}; set `node` to its node name in PVE",
-                    known = names.join(", ")
+                    "its hosts are {}; set `node` to its node name in PVE",
+                    names.join(", ")
                 );
                 faults.push(mark.error(why, help));
             }
@@ -249,6 +255,24 @@ impl ClusterComparison {
         for PolicyWarning { about, sentence, remedy } in &self.warnings {
             faults.extend(mark_of(about).map(|mark| mark.warning(sentence, remedy)));
         }
+        faults.extend(self.unmatched_rules(policy, marks));
+        if let (Some(votes), Some(mark)) = (&self.votes, first) {
+            let never = never_off(policy, votes, crate::now());
+            faults.extend(never.iter().map(|group| {
+                let at = group.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
+                let why = group.sentence();
+                let help = "spot keeps enough hosts on by itself; a QDevice would let more of \
+                            them sleep"
+                    .to_owned();
+                at.warning(why, help)
+            }));
+        }
+        faults
+    }
+
+    /// A warning for each rule that matches no guest.
+    fn unmatched_rules(&self, policy: &Policy, marks: &SourceMarks) -> Vec<Diagnostic> {
+        let mut faults = Vec::new();
         for (at, mark) in marks.guests.iter().enumerate() {
             let named =
                 policy.guest_rules().get(at).is_some_and(|rule| rule.matches.name.is_some());
@@ -259,22 +283,11 @@ impl ClusterComparison {
             // still match.
             if unmatched && !is_for_later_guests && self.guests_seen && (self.all_named || !named) {
                 let why = "no guest of the cluster matches this rule".to_owned();
-                let help = "check its `match`, and whether earlier rules already match those \
-                            guests"
-                    .to_owned();
+                let help =
+                    "check its `match`, and whether earlier rules already match those guests"
+                        .to_owned();
                 faults.push(mark.warning(why, help));
             }
-        }
-        if let (Some(votes), Some(mark)) = (&self.votes, first) {
-            let never = never_off(policy, votes, crate::now());
-            faults.extend(never.iter().map(|one| {
-                let at = one.hosts.first().and_then(|host| marks.hosts.get(host)).unwrap_or(mark);
-                let why = one.sentence();
-                let help = "spot keeps enough hosts on by itself; a QDevice would let more of \
-                            them sleep"
-                    .to_owned();
-                at.warning(why, help)
-            }));
         }
         faults
     }
@@ -290,11 +303,11 @@ impl ClusterComparison {
         out += &table(console, &rows);
         if !self.stuck.is_empty() {
             out += &format!("\n{}\n", console.style(Style::Bold, "Guests that cannot move"));
-            let row = |one: &StuckGuest| {
+            let row = |stuck: &StuckGuest| {
                 vec![
-                    shown(&one.guest),
-                    one.guest.host.to_string(),
-                    plain(&format!("{}: {}", one.why, one.then)),
+                    shown(&stuck.guest),
+                    stuck.guest.host.to_string(),
+                    plain(&format!("{}: {}", stuck.why, stuck.then)),
                 ]
             };
             out += &table(console, &self.stuck.iter().map(row).collect::<Vec<_>>());
@@ -323,13 +336,13 @@ fn names(guests: &[MatchedGuest]) -> String {
 /// The configured votes, with the QDevice as shown by the report.
 fn votes(seen: &Observation) -> Option<Votes> {
     let hosts: BTreeMap<HostName, u32> =
-        match seen.answers.get(&Question::ConfiguredVotes).map(|one| &one.answer) {
+        match seen.answers.get(&Question::ConfiguredVotes).map(|stamped| &stamped.answer) {
             Some(Ok(Answer::ConfiguredVotes(file))) => file.hosts.clone(),
             Some(Ok(_) | Err(_)) | None => return None,
         };
     // Without the report there may be a QDevice, and nothing is reported on a guess.
     let from = seen.seen_from.clone()?;
-    match seen.answers.get(&Question::Evidence(from)).map(|one| &one.answer) {
+    match seen.answers.get(&Question::Evidence(from)).map(|stamped| &stamped.answer) {
         Some(Ok(Answer::Evidence(evidence))) => {
             Some(Votes { hosts, device: written_device_votes(&evidence.conf) })
         }

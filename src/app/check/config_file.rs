@@ -19,7 +19,7 @@ pub fn is_one(path: &Path, config: &ConfigPath) -> bool {
     let named = path == config.path || path.file_stem().is_some_and(|stem| stem == "spot");
     let has_token = revision.files.iter().any(|file| match yaml::tree(&file.text).root {
         Some(root) => {
-            matches!(root.value, Value::Map(all) if all.iter().any(|it| it.key == "token"))
+            matches!(root.value, Value::Map(all) if all.iter().any(|entry| entry.key == "token"))
         }
         None => false,
     });

@@ -29,7 +29,8 @@ pub fn warnings_of(
 
 /// Why `cheapest` of a policy will find no prices.
 pub fn no_list(rule: &Rule, signals: &BTreeMap<String, SignalSource>) -> Option<(String, String)> {
-    let (policy, signal) = (&rule.name, rule.cheapest.as_ref()?);
+    let policy = &rule.name;
+    let signal = rule.cheapest.as_ref()?;
     let lists = signals
         .get(signal)
         .is_some_and(|source| matches!(source.protocol, SignalProtocol::List(..)));
@@ -60,7 +61,8 @@ pub fn mismatch(
     };
     let values = source.values()?;
     let never = !values.iter().any(|value| condition.holds(value) == Some(true));
-    let (first, last) = (values.first()?, values.last()?);
+    let first = values.first()?;
+    let last = values.last()?;
     never.then(|| {
         let range = if values.len() > 2 { "from" } else { "either" };
         let and = if values.len() > 2 { "to" } else { "or" };

@@ -91,19 +91,19 @@ pub fn addresses(policy: &Policy, seen: &Observation) -> Vec<MacComparison> {
 /// What could not be compared, and why.
 pub fn gaps(policy: &Policy, seen: &Observation) -> Vec<String> {
     let mut gaps = Vec::new();
-    for one in addresses(policy, seen) {
-        match seen.answers.get(&Question::WakeAddress(one.host.clone())).map(|one| &one.answer) {
+    for MacComparison { host, .. } in addresses(policy, seen) {
+        match seen.answers.get(&Question::WakeAddress(host.clone())).map(|stamped| &stamped.answer)
+        {
             Some(Ok(_)) => {}
             Some(Err(gap)) => gaps.push(gap.to_string()),
             None => gaps.push(format!(
-                "could not compare the MAC address of {host} with PVE's setting, because {host} \
-                 is not on",
-                host = one.host
+                "could not compare the MAC address of {host} with PVE's setting, because {host} is \
+                 not on"
             )),
         }
     }
     for question in [Question::BackupJobs, Question::Storages, Question::Permissions] {
-        if let Some(Err(gap)) = seen.answers.get(&question).map(|one| &one.answer) {
+        if let Some(Err(gap)) = seen.answers.get(&question).map(|stamped| &stamped.answer) {
             gaps.push(gap.to_string());
         }
     }
@@ -117,11 +117,11 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     warnings.extend(unsaved(policy, seen));
     warnings.extend(missing_hibernation_rights(policy, seen));
     warnings.extend(mixed(policy, seen));
-    warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|(_, one)| {
+    warnings.extend(unknown_ways(policy, seen).into_iter().filter_map(|(_, block)| {
         Some(PolicyWarning {
-            about: WarningSubject::Host(one.host?),
-            sentence: one.sentence,
-            remedy: one.remedy.into(),
+            about: WarningSubject::Host(block.host?),
+            sentence: block.sentence,
+            remedy: block.remedy.into(),
         })
     }));
     warnings
@@ -129,13 +129,14 @@ pub fn warnings(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
 
 /// The processors of the hosts that are up.
 fn processors(seen: &Observation) -> BTreeMap<HostName, CpuModel> {
-    let one = |(question, stamped): (&Question, &StampedAnswer)| match (question, &stamped.answer) {
-        (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
-            Some((host.clone(), readiness.processor.clone()?))
-        }
-        (_, Ok(_) | Err(_)) => None,
-    };
-    seen.answers.iter().filter_map(one).collect()
+    let processor =
+        |(question, stamped): (&Question, &StampedAnswer)| match (question, &stamped.answer) {
+            (Question::Readiness(host), Ok(Answer::Readiness(readiness))) => {
+                Some((host.clone(), readiness.processor.clone()?))
+            }
+            (_, Ok(_) | Err(_)) => None,
+        };
+    seen.answers.iter().filter_map(processor).collect()
 }
 
 /// Hosts with processors of two vendors: PVE does not guarantee live migration between them,
@@ -145,7 +146,7 @@ fn mixed(policy: &Policy, seen: &Observation) -> Option<PolicyWarning> {
     let made = |host: &HostName| Some((host.clone(), processors.get(host)?.maker()?));
     let mut makers = policy.hosts().keys().filter_map(made);
     let (first, maker) = makers.next()?;
-    let (other, another) = makers.find(|(_, one)| *one != maker)?;
+    let (other, another) = makers.find(|(_, candidate)| *candidate != maker)?;
     Some(PolicyWarning::of(
         WarningSubject::Host(other.clone()),
         (
@@ -191,14 +192,13 @@ fn other_addresses(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
                     about,
                     (
                         format!(
-                            "{name} is woken at {macs}{whose}, and PVE would wake it at {mac}",
-                            macs = list(macs)
+                            "{name} is woken at {}{whose}, and PVE would wake it at {mac}",
+                            list(macs)
                         ),
                         format!(
-                            "write `mac: \"{mac}\"`, or correct PVE: `pvesh set \
-                             /nodes/{node}/config --wakeonlan {first}`",
-                            node = host.node,
-                            first = macs[0]
+                            "write `mac: \"{mac}\"`, or correct PVE: `pvesh set /nodes/{}/config \
+                             --wakeonlan {}`",
+                            host.node, macs[0]
                         ),
                     ),
                 )
@@ -239,7 +239,8 @@ pub fn false_broadcasts(policy: &Policy, seen: &Observation) -> Vec<PolicyWarnin
 fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
     let Some(at) = hibernating(policy) else { return Vec::new() };
     let Some(permissions) = seen.permissions() else { return Vec::new() };
-    let storages: BTreeSet<String> = seen.storages.iter().map(|one| one.name.clone()).collect();
+    let storages: BTreeSet<String> =
+        seen.storages.iter().map(|storage| storage.name.clone()).collect();
     let home =
         RightsScope { states: Some(storages.into_iter().collect()), ..RightsScope::default() };
     let more = ROLES.iter().filter(|role| role.hibernation).flat_map(|role| role.privileges);
@@ -247,19 +248,16 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Policy
     let plain = RightsScope::default().missing(permissions);
     home.missing(permissions)
         .into_iter()
-        .filter(|one| more.contains(one.privilege) && !plain.contains(one))
-        .map(|one| {
+        .filter(|right| more.contains(right.privilege) && !plain.contains(right))
+        .map(|right| {
             PolicyWarning::of(
                 WarningSubject::Guests(at),
                 (
                     format!(
-                        "guests are hibernated by this rule, and the API token lacks {right} on \
-                         {path} ({what})",
-                        right = one.privilege,
-                        path = one.path,
-                        what = one.what_for
+                        "guests are hibernated by this rule, and the API token lacks {} on {} ({})",
+                        right.privilege, right.path, right.what_for
                     ),
-                    one.grant(&permissions.token),
+                    right.grant(&permissions.token),
                 ),
             )
         })
@@ -268,19 +266,20 @@ fn missing_hibernation_rights(policy: &Policy, seen: &Observation) -> Vec<Policy
 
 /// Backups that will not happen, each reported at the host that is off at that time.
 fn unsaved(policy: &Policy, seen: &Observation) -> Vec<PolicyWarning> {
-    let answer = |question| seen.answers.get(&question).map(|one| &one.answer);
-    let (Some(Ok(Answer::BackupJobs(jobs))), Some(Ok(Answer::Storages(storages)))) =
-        (answer(Question::BackupJobs), answer(Question::Storages))
-    else {
+    let answer = |question| seen.answers.get(&question).map(|stamped| &stamped.answer);
+    let Some(Ok(Answer::BackupJobs(jobs))) = answer(Question::BackupJobs) else {
+        return Vec::new();
+    };
+    let Some(Ok(Answer::Storages(storages))) = answer(Question::Storages) else {
         return Vec::new();
     };
     let any = policy.hosts().keys().next();
-    let as_warning = |one: Blocked| {
-        let host = one.host.as_ref().or(any)?.clone();
+    let as_warning = |block: Blocked| {
+        let host = block.host.as_ref().or(any)?.clone();
         Some(PolicyWarning {
             about: WarningSubject::Host(host),
-            sentence: one.sentence,
-            remedy: one.remedy.into(),
+            sentence: block.sentence,
+            remedy: block.remedy.into(),
         })
     };
     let voters = voters_without_journal(policy, seen, None);

@@ -32,10 +32,10 @@ fn differ(marks: &SourceMarks, now: Timestamp, system: &TimeZoneDatabase) -> Vec
             };
             let why = format!("this machine reads {name} with different time zone rules than spot");
             let help = format!(
-                "from {at:.0} on spot reads {ours} and this machine {theirs}; update the system's \
-                 tzdata, or spot",
-                ours = shown(zone),
-                theirs = shown(&other)
+                "from {at:.0} on spot reads {} and this machine {}; update the system's tzdata, or \
+                 spot",
+                shown(zone),
+                shown(&other)
             );
             faults.push(mark.warning(why, help));
         }

@@ -121,8 +121,8 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
     if agenda.windows.is_empty() && agenda.on_demand.is_empty() && by_host.is_empty() {
         return format!("No window opens within {} days.\n{doors}", agenda.days);
     }
-    for one in &agenda.on_demand {
-        by_host.entry(&one.host).or_default();
+    for on_demand in &agenda.on_demand {
+        by_host.entry(&on_demand.host).or_default();
     }
     for window in &agenda.windows {
         by_host.entry(&window.host).or_default().push(window);
@@ -140,7 +140,7 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         let rows = if agenda.days <= DRAWN_DAYS {
             days(console, agenda, windows, planned)
         } else {
-            windows.iter().map(|one| listed(console, one)).collect()
+            windows.iter().map(|window| listed(console, window)).collect()
         };
         if !windows.is_empty() || planned.is_some_and(|periods| !periods.is_empty()) {
             out += &table(console, &rows);
@@ -149,19 +149,11 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
             let sentence = format!("it stays on: {}", console.localised(&plain(why)));
             out += &format!("{}\n", console.wrapped("  ", "    ", &sentence));
         }
-        for one in agenda.on_demand.iter().filter(|one| one.host == **host) {
-            out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&one.sentence)));
+        for on_demand in agenda.on_demand.iter().filter(|on_demand| on_demand.host == **host) {
+            out += &format!("{}\n", console.wrapped("  ", "    ", &plain(&on_demand.sentence)));
         }
     }
-    if out.contains(OTHER_REASON) {
-        out += &format!(
-            "\n{OTHER_REASON} on outside its windows, for example because the quorum needs its \
-             vote\n"
-        );
-    }
-    if out.contains(OPEN) {
-        out += &format!("\n{}\n", console.wrapped("", "  ", &format!("{OPEN} {OPEN_MEANS}")));
-    }
+    out += &legend(console, &out);
     if let Some(at) = agenda.cut_at {
         out += &format!(
             "\nThe list ends at {}, because there are too many windows. Ask for fewer days.\n",
@@ -169,6 +161,21 @@ pub(super) fn draw(console: &Console, agenda: &Agenda) -> String {
         );
     }
     out + &doors
+}
+
+/// Explains those signs of the `chart` that do not stand for a window.
+fn legend(console: &Console, chart: &str) -> String {
+    let mut out = String::new();
+    if chart.contains(OTHER_REASON) {
+        out += &format!(
+            "\n{OTHER_REASON} on outside its windows, for example because the quorum needs its \
+             vote\n"
+        );
+    }
+    if chart.contains(OPEN) {
+        out += &format!("\n{}\n", console.wrapped("", "  ", &format!("{OPEN} {OPEN_MEANS}")));
+    }
+    out
 }
 
 /// The guest, block or command that keeps `host` on, unless the list for the night names it.
@@ -225,8 +232,10 @@ fn delay(
     planned: &[WeekPeriod],
     now: Timestamp,
 ) -> Option<String> {
-    let (opens, closes) = (window.opens.max(now), window.drawn_until(None, now));
-    let on_from = planned.iter().find(|period| opens < period.until).map_or(closes, |it| it.from);
+    let opens = window.opens.max(now);
+    let closes = window.drawn_until(None, now);
+    let on_from =
+        planned.iter().find(|period| opens < period.until).map_or(closes, |period| period.from);
     if window.paused || on_from <= opens || closes <= opens {
         None
     } else if on_from < closes {
@@ -244,16 +253,18 @@ fn periods_outside_windows(
     end: Timestamp,
 ) -> Vec<NamedPeriod> {
     let mut named = Vec::new();
-    for same in
-        planned.chunk_by(|one, next| (one.until, &one.sentence) == (next.from, &next.sentence))
+    for same in planned
+        .chunk_by(|period, next| (period.until, &period.sentence) == (next.from, &next.sentence))
     {
-        let (first, last) = (&same[0], &same[same.len() - 1]);
+        let first = &same[0];
+        let last = &same[same.len() - 1];
         let is_booked =
             first.kind == OnKind::Person && windows.iter().any(|window| window.opens == first.from);
         if !matches!(first.kind, OnKind::Schedule | OnKind::Switching) && !is_booked {
             // The half hour of notice counts too, so that the end is the time of the power-off.
-            let next = |one: &WeekPeriod| planned.iter().find(|next| next.from == one.until);
-            let notice = next(last).filter(|it| it.kind == OnKind::Switching && next(it).is_none());
+            let next = |period: &WeekPeriod| planned.iter().find(|next| next.from == period.until);
+            let notice = next(last)
+                .filter(|period| period.kind == OnKind::Switching && next(period).is_none());
             let last = notice.unwrap_or(last);
             let until = Some(last.until).filter(|until| *until < end && !last.open);
             // Times are shown in minutes, so a shorter period would end when it begins.
@@ -274,7 +285,7 @@ fn folded(rows: &[Vec<String>]) -> Vec<Vec<String>> {
         }
         _ => days.concat(),
     };
-    rows.chunk_by(|one, next| empty(one) && empty(next)).map(fold).collect()
+    rows.chunk_by(|row, next| empty(row) && empty(next)).map(fold).collect()
 }
 
 /// One cell for each hour of the day, filled if the host is on in it. The windows stand in where
@@ -289,7 +300,7 @@ fn hours(
     let zone = console.local(console.now).time_zone().clone();
     let hour = |hour: i8| -> Option<Zoned> { date.at(hour, 0, 0, 0).to_zoned(zone.clone()).ok() };
     let backup = agenda.backup_seconds.map(Duration::from_secs);
-    let until = |one: &WindowView| one.drawn_until(backup, agenda.at);
+    let until = |window: &WindowView| window.drawn_until(backup, agenda.at);
     let is_on_in = |window: &WindowView| {
         let mut periods = planned.into_iter().flatten();
         periods.any(|period| period.from < until(window) && window.opens < period.until)
@@ -297,10 +308,13 @@ fn hours(
     let cell = |at: usize| {
         let from = i8::try_from(at).ok().and_then(hour)?;
         let to = from.checked_add(1.hour()).ok()?;
-        let (from, to) = (from.timestamp(), to.timestamp());
+        let from = from.timestamp();
+        let to = to.timestamp();
         let periods =
             planned.into_iter().flatten().filter(|period| period.from < to && from < period.until);
-        let mut drawn = windows.iter().filter(|it| !it.paused && it.opens < to && until(it) > from);
+        let mut drawn = windows
+            .iter()
+            .filter(|window| !window.paused && window.opens < to && until(window) > from);
         if planned.is_none() || to <= agenda.at {
             let is_on = drawn.any(|window| !is_booked_off(agenda, &window.host, from..to));
             return Some(if is_on { '█' } else { EMPTY });
@@ -338,7 +352,8 @@ fn brief(console: &Console, date: Date, (from, until, name): &NamedPeriod) -> St
         };
         at.strftime(form).to_string()
     };
-    let (opens, closes) = (clock(*from), until.map_or("?".into(), clock));
+    let opens = clock(*from);
+    let closes = until.map_or("?".into(), clock);
     // In the hour that occurs twice when summer time ends, only the zone's abbreviation tells the
     // two times apart.
     let letters = |at: Timestamp| console.local(at).strftime("%H:%M %Z").to_string();

@@ -131,6 +131,22 @@ struct BundleLease {
     door: Option<String>,
 }
 
+impl BundleLease {
+    /// The entry that grants it, for times that are `later` by this much.
+    fn entry(&self, later: SignedDuration) -> Entry {
+        let until = self.until.map(|until| until + later);
+        match self.wants {
+            Wants::On => {
+                let by = self.door.as_deref().map_or_else(|| OWNER.to_owned(), Door::holder);
+                let lease =
+                    Lease { by, origin: self.origin, until, guest: self.guest, ..Lease::default() };
+                lease.granted(&self.host)
+            }
+            Wants::Off => Entry::pause(&self.host, OWNER.to_owned(), until, None),
+        }
+    }
+}
+
 #[derive(Debug, Serialize, Deserialize)]
 struct BundleBooking {
     host: HostName,
@@ -182,20 +198,7 @@ struct BundleInput<'f> {
 pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<Exit> {
     let files = config.policies.in_force(&config.state);
     let policy = files.read().policy;
-    let clock = RealClock::new(config.clock_trusted);
-    let mut backend = connect::backend(config, policy.as_ref(), clock)?.only_reading();
-    let mut seen = backend.observe(&[]).await;
-    for _ in 1..LOOKS {
-        if !seen.hosts.is_empty() && !seen.guests.is_empty() {
-            break;
-        }
-        seen = backend.observe(&[]).await;
-    }
-    if !seen.members().is_empty() {
-        seen = backend.observe_once(&copy::questions(&seen), ANSWER_TIMEOUT).await;
-    }
-    connect::complete_standalone(config, &mut seen);
-    config.machines.describe(&mut seen);
+    let seen = observe(config, policy.as_ref()).await?;
     let status: Option<Status> =
         client::query_service(config, spot_remote::control::Query::Status).await?;
     let (ledger, entries) = match Journal::read_only(&connect::journal_path(config)) {
@@ -209,17 +212,8 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
             (Ledger::default(), Vec::new())
         }
     };
-    let mut versions = BTreeMap::new();
-    let transport = TlsTransport::new(&config.access).map_err(anyhow::Error::msg)?;
-    let survey = Survey::new(transport, config.access.token.clone());
-    for host in seen.members() {
-        // If a host does not report its version, the version stays unknown.
-        if let Ok(version) = survey.version(&host).await {
-            versions.insert(host, version);
-        }
-    }
     let found = BundleInput {
-        versions,
+        versions: versions(config, &seen).await?,
         files: &files,
         seen: &seen,
         ledger: &ledger,
@@ -255,6 +249,41 @@ pub async fn write(config: &Config, place: &Path, real: bool) -> anyhow::Result<
         bundle.entries.len()
     ))?;
     Ok(Exit::Success)
+}
+
+/// Observes the cluster, and asks it what a simulated copy needs.
+async fn observe(config: &Config, policy: Option<&Policy>) -> anyhow::Result<Observation> {
+    let clock = RealClock::new(config.clock_trusted);
+    let mut backend = connect::backend(config, policy, clock)?.only_reading();
+    let mut seen = backend.observe(&[]).await;
+    for _ in 1..LOOKS {
+        if !seen.hosts.is_empty() && !seen.guests.is_empty() {
+            break;
+        }
+        seen = backend.observe(&[]).await;
+    }
+    if !seen.members().is_empty() {
+        seen = backend.observe_once(&copy::questions(&seen), ANSWER_TIMEOUT).await;
+    }
+    connect::complete_standalone(config, &mut seen);
+    config.machines.describe(&mut seen);
+    Ok(seen)
+}
+
+/// PVE's version on each member that reports it.
+async fn versions(
+    config: &Config,
+    seen: &Observation,
+) -> anyhow::Result<BTreeMap<HostName, String>> {
+    let mut versions = BTreeMap::new();
+    let transport = TlsTransport::new(&config.access).map_err(anyhow::Error::msg)?;
+    let survey = Survey::new(transport, config.access.token.clone());
+    for host in seen.members() {
+        if let Ok(version) = survey.version(&host).await {
+            versions.insert(host, version);
+        }
+    }
+    Ok(versions)
 }
 
 /// The doors of `spot.yaml`, each with its last request.
@@ -293,7 +322,7 @@ impl Bundle {
         let doors = found.doors.iter().map(|(name, door)| BundleDoor::of(name, door, &mut names));
         let doors = doors.collect();
         let standing = bundle_state(found, &mut names);
-        let value = |it: serde_json::Result<Value>| it.unwrap_or(Value::Null);
+        let value = |converted: serde_json::Result<Value>| converted.unwrap_or(Value::Null);
         let status = value(serde_json::to_value(found.status));
         let ledger = value(serde_json::to_value(found.ledger));
         let entry = |kept: &StoredEntry| {
@@ -318,7 +347,7 @@ impl Bundle {
             standing,
             status: names.take(&shapes::STATUS, &status),
             ledger: names.take(&shapes::LEDGER, &ledger),
-            entries: entries.iter().map(|one| names.take(&shapes::ENTRY, one)).collect(),
+            entries: entries.iter().map(|entry| names.take(&shapes::ENTRY, entry)).collect(),
         }
     }
 
@@ -450,7 +479,9 @@ impl Bundle {
                 }
             }
         }
-        let (world, here, at) = (self.world.clone(), self.here(), self.at);
+        let world = self.world.clone();
+        let here = self.here();
+        let at = self.at;
         let doors = self.doors();
         let standing = Box::new(move |policy: &Policy, at| self.entries_at(policy, at));
         BundledHome { world, policy, here, at, doors, initial_entries: standing }
@@ -465,7 +496,7 @@ impl Bundle {
     /// bundle's own time.
     fn entries_at(&self, policy: &Policy, at: Timestamp) -> Vec<Entry> {
         let later = at.duration_since(self.at);
-        let BundleState { leases, frozen, emptying, proven, ours, awake, .. } = &self.standing;
+        let BundleState { frozen, emptying, proven, ours, awake, .. } = &self.standing;
         let BundleState { missing, parked, failed_wakes, came_up, .. } = &self.standing;
         let by = || OWNER.to_owned();
         let mut entries: Vec<Entry> = Vec::new();
@@ -498,11 +529,11 @@ impl Bundle {
                 attempts: *attempts,
             }),
         );
-        entries.extend(parked.iter().map(|one| Entry::GuestStopped {
-            guest: one.guest,
-            kind: one.kind,
-            host: one.host.clone(),
-            how: one.how,
+        entries.extend(parked.iter().map(|stopped| Entry::GuestStopped {
+            guest: stopped.guest,
+            kind: stopped.kind,
+            host: stopped.host.clone(),
+            how: stopped.how,
             beside: std::collections::BTreeSet::new(),
             not_moved: None,
             stays_off: false,
@@ -518,18 +549,7 @@ impl Bundle {
             command: None,
         }));
         entries.extend(self.standing.bookings.iter().map(|booking| booking.entry(later)));
-        entries.extend(leases.iter().map(|lease| {
-            let BundleLease { host, wants, until, guest, origin, door } = lease;
-            let until = until.map(|until| until + later);
-            let (guest, origin) = (*guest, *origin);
-            match wants {
-                Wants::On => {
-                    let by = door.as_deref().map_or_else(by, Door::holder);
-                    Lease { by, origin, until, guest, ..Lease::default() }.granted(host)
-                }
-                Wants::Off => Entry::pause(host, by(), until, None),
-            }
-        }));
+        entries.extend(self.standing.leases.iter().map(|lease| lease.entry(later)));
         entries
     }
 }

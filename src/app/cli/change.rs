@@ -49,8 +49,15 @@ fn lease_term(
 pub fn up(service: Target<'_>, args: &UpArgs, hosts: Vec<HostName>) -> anyhow::Result<Command> {
     let LeaseTerm { from, until, for_seconds } =
         lease_term(service, args.from.as_ref(), &args.lease)?;
-    let (guest, because, alone) = (args.guest.clone(), args.because.clone(), args.alone);
-    Ok(Command::Up { hosts, guest, from, until, for_seconds, because, alone })
+    Ok(Command::Up {
+        hosts,
+        guest: args.guest.clone(),
+        from,
+        until,
+        for_seconds,
+        because: args.because.clone(),
+        alone: args.alone,
+    })
 }
 
 pub fn down(service: Target<'_>, args: &DownArgs) -> anyhow::Result<Command> {

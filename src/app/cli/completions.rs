@@ -77,12 +77,13 @@ fn bash(text: &str, host_commands: &[HostCommand]) -> String {
         let bare = line.trim();
         if let Some(command) = bare.strip_prefix("spot__subcmd__").and_then(|b| b.strip_suffix(')'))
         {
-            let named = |one: &&HostCommand| one.command.replace('-', "__") == command;
+            let named = |candidate: &&HostCommand| candidate.command.replace('-', "__") == command;
             within = host_commands.iter().find(named);
         }
-        let positional = within.is_some_and(|one| one.positional);
+        let positional = within.is_some_and(|command| command.positional);
         if let Some(option) = bare.strip_prefix("--").and_then(|bare| bare.strip_suffix(')')) {
-            option_of_hosts = within.is_some_and(|one| one.options.iter().any(|own| own == option));
+            option_of_hosts =
+                within.is_some_and(|command| command.options.iter().any(|known| known == option));
         }
         let line = match (bare.strip_prefix("opts=\"").and_then(|b| b.strip_suffix('"')), bare) {
             (Some(words), _) if positional => {

@@ -51,11 +51,18 @@ pub async fn up(
         "the lease lasts while the program runs; leave out --for, --until, --from and --no-wait"
             .to_owned()
     );
-    let (job, program) = (Job::new(service).await?, Program::new(&args.program)?);
+    let job = Job::new(service).await?;
+    let program = Program::new(&args.program)?;
     let because = args.because.clone().or_else(|| Some(program.name()));
-    let (guest, alone) = (args.guest.clone(), args.alone);
-    let up =
-        Command::Up { hosts, guest, from: None, until: None, for_seconds: None, because, alone };
+    let up = Command::Up {
+        hosts,
+        guest: args.guest.clone(),
+        from: None,
+        until: None,
+        for_seconds: None,
+        because,
+        alone: args.alone,
+    };
     let reply = job.lease(up, cli.yes).await?;
     let result = run_when_ready(&job, reply, &program).await;
     job.end().await;
@@ -80,13 +87,13 @@ async fn run_when_ready(
     };
     if !leases.is_empty() {
         output::remark(&format!(
-            "spot extends the lease while {program} runs, and ends it afterwards.",
-            program = program.name()
+            "spot extends the lease while {} runs, and ends it afterwards.",
+            program.name()
         ));
     }
     let work = async {
         if signals.unless_interrupted(job.is_carried_out(reply)).await.transpose()? != Some(true) {
-            output::remark(&format!("{program} was not run.", program = program.name()));
+            output::remark(&format!("{} was not run.", program.name()));
             return Ok(None);
         }
         program.run(None, &mut signals).await.map(Some)

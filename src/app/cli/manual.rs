@@ -157,8 +157,10 @@ pub fn grouped(grammar: &Command) -> Vec<(&'static str, Vec<&Command>)> {
     let named = |names: &[&str]| -> Vec<&Command> {
         names.iter().filter_map(|name| grammar.find_subcommand(name)).collect()
     };
-    let in_a_group = |one: &Command| GROUPS.iter().any(|(_, all)| all.contains(&one.get_name()));
-    let others = grammar.get_subcommands().filter(|one| !one.is_hide_set() && !in_a_group(one));
+    let in_a_group =
+        |command: &Command| GROUPS.iter().any(|(_, all)| all.contains(&command.get_name()));
+    let others =
+        grammar.get_subcommands().filter(|command| !command.is_hide_set() && !in_a_group(command));
     let groups = GROUPS.iter().map(|(title, names)| (*title, named(names)));
     groups
         .chain([("Other commands", others.collect())])
@@ -169,7 +171,8 @@ pub fn grouped(grammar: &Command) -> Vec<(&'static str, Vec<&Command>)> {
 /// The layout of `spot --help`: clap would list all commands under one heading.
 fn overview(grammar: &Command) -> String {
     let styles = grammar.get_styles();
-    let (header, literal) = (styles.get_header(), styles.get_literal());
+    let header = styles.get_header();
+    let literal = styles.get_literal();
     let mut text = "{about-with-newline}\n{usage-heading} {usage}\n\n".to_owned();
     for (title, commands) in grouped(grammar) {
         text += &format!("{header}{title}:{header:#}\n");
@@ -186,7 +189,8 @@ fn overview(grammar: &Command) -> String {
 pub fn grammar() -> Command {
     let describe = |command: Command| {
         let (examples, codes) = of(command.get_name());
-        let (examples, codes) = (examples.join("\n  "), codes.join("\n  "));
+        let examples = examples.join("\n  ");
+        let codes = codes.join("\n  ");
         command.after_help(format!("Examples:\n  {examples}\n\nExit code:\n  {codes}"))
     };
     let grammar = describe(Cli::command()).mut_subcommands(describe);
@@ -203,7 +207,7 @@ pub fn pages(folder: Option<&Path>) -> anyhow::Result<Exit> {
         return Ok(Exit::Success);
     };
     std::fs::create_dir_all(folder)?;
-    let commands = grammar.get_subcommands().filter(|one| !one.is_hide_set());
+    let commands = grammar.get_subcommands().filter(|command| !command.is_hide_set());
     for command in commands.chain([&grammar]) {
         let name = command.get_display_name().unwrap_or(command.get_name());
         std::fs::write(folder.join(format!("{name}.1")), page(command)?)?;
@@ -217,7 +221,7 @@ fn page(command: &Command) -> anyhow::Result<Vec<u8>> {
     let (examples, codes) = of(command.get_name());
     // A plain `-` would become a typographic hyphen, which does not work when copied into a shell.
     let literal = |text: &str| text.replace('\\', "\\e").replace('-', "\\-");
-    let examples: Vec<String> = examples.iter().map(|one| literal(one)).collect();
+    let examples: Vec<String> = examples.iter().map(|example| literal(example)).collect();
     let codes = codes.join("\n.br\n");
     let more =
         format!(".SH EXAMPLES\n.nf\n{}\n.fi\n.SH \"EXIT STATUS\"\n{codes}\n", examples.join("\n"));
@@ -275,9 +279,10 @@ pub fn with_visible_suggestions(mut error: clap::Error) -> clap::Error {
     };
     let grammar = Cli::command();
     let shown = |name: &String| {
-        let mut commands = grammar.get_subcommands().filter(|one| !one.is_hide_set());
-        let command = commands
-            .find(|one| one.get_name() == name || one.get_all_aliases().any(|it| it == name))?;
+        let mut commands = grammar.get_subcommands().filter(|command| !command.is_hide_set());
+        let command = commands.find(|command| {
+            command.get_name() == name || command.get_all_aliases().any(|alias| alias == name)
+        })?;
         let visible = command.get_visible_aliases().any(|alias| alias == name);
         Some(if visible { name.clone() } else { command.get_name().to_owned() })
     };

@@ -11,25 +11,29 @@ pub fn to_host(mut status: Status, host: Option<&HostName>) -> anyhow::Result<St
         let (why, remedy) = advice!(SERVICE, "no_host", host, known = host_names(&status));
         anyhow::bail!("{why}; {remedy}");
     };
-    status.guests.retain(|one| one.host == *host || one.asked.iter().any(|it| it.host == *host));
+    status
+        .guests
+        .retain(|guest| guest.host == *host || guest.asked.iter().any(|lease| lease.host == *host));
     let guests = &status.guests;
     let is_here = |vmid| guests.iter().any(|guest| guest.vmid == vmid);
-    status.holds.retain(|one| match &one.host {
+    status.holds.retain(|block| match &block.host {
         Some(about) if about == host => true,
-        Some(_) => one.guest.is_some_and(is_here),
-        None => one.guest.is_none_or(is_here),
+        Some(_) => block.guest.is_some_and(is_here),
+        None => block.guest.is_none_or(is_here),
     });
     status.problems.retain(|problem| problem.host.as_ref().is_none_or(|about| about == host));
-    status.doors.retain(|one| one.host.as_ref() == Some(host));
-    status.booked.retain(|one| one.host == *host);
+    status.doors.retain(|door| door.host.as_ref() == Some(host));
+    status.booked.retain(|booked| booked.host == *host);
     status.bookings.retain(|booking| booking.host == *host);
-    status.operations.retain(|one| one.host == *host);
-    status.commands.iter_mut().for_each(|all| all.retain(|one| one.host == *host));
-    status.forecasts.retain(|one| one.host == *host);
-    status.night.retain(|one| one.host == *host);
+    status.operations.retain(|operation| operation.host == *host);
+    if let Some(commands) = &mut status.commands {
+        commands.retain(|command| command.host == *host);
+    }
+    status.forecasts.retain(|forecast| forecast.host == *host);
+    status.night.retain(|carrier| carrier.host == *host);
     // Each month ends with the sum of its hosts.
-    let months = status.energy.months.iter().filter(|one| one.host.as_ref() == Some(host));
-    let with_sum = |one: &MonthView| [one.clone(), MonthView { host: None, ..one.clone() }];
+    let months = status.energy.months.iter().filter(|month| month.host.as_ref() == Some(host));
+    let with_sum = |month: &MonthView| [month.clone(), MonthView { host: None, ..month.clone() }];
     status.energy.months = months.flat_map(with_sum).collect();
     status.savings = shown.savings.clone();
     status.hosts = vec![shown];

@@ -86,9 +86,10 @@ pub async fn why(service: Target<'_>, args: &WhyArgs) -> anyhow::Result<Exit> {
         return super::why::guest(&status, &templates, args.host.as_str(), args.look);
     };
     // Only the service knows the next window.
-    let asked: Option<WhyView> = match runs {
-        true => query_service(service, Query::Why { host: args.host.clone() }).await?,
-        false => None,
+    let asked: Option<WhyView> = if runs {
+        query_service(service, Query::Why { host: args.host.clone() }).await?
+    } else {
+        None
     };
     let why = asked.unwrap_or(known);
     if args.look.json {
@@ -112,7 +113,9 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         Some(history) => history,
         None => remembered(service)?.history(args.host.clone(), limit)?,
     };
-    if let (Some(host), true) = (&args.host, history.entries.is_empty()) {
+    if let Some(host) = &args.host
+        && history.entries.is_empty()
+    {
         output::remark(&format!(
             "The journal has nothing about {host}; spot status lists the hosts."
         ));
@@ -121,10 +124,10 @@ pub async fn history(service: Target<'_>, args: &HistoryArgs) -> anyhow::Result<
         output::json(&HistoryDocument::from(history))?
     } else {
         let console = Console::stdout(crate::now()).with_guest_names(names(service).await);
-        let line = |one: &EntryView| {
+        let line = |entry: &EntryView| {
             // Times in a sentence are shown relative to its entry.
-            let then = console.clone().at(one.at);
-            vec![console.stamp(one.at), then.localised(&plain(&one.describe()))]
+            let then = console.clone().at(entry.at);
+            vec![console.stamp(entry.at), then.localised(&plain(&entry.describe()))]
         };
         let shown = history.entries.iter().rev().filter(|entry| !entry.is_receipt);
         let mut rows = Vec::from_iter(shown.take(args.last as usize).map(line));
@@ -159,7 +162,9 @@ async fn names(service: Target<'_>) -> GuestNames {
     journal.map_or_else(
         |_| GuestNames::new(),
         |ledger| {
-            guest_names(ledger.guests.iter().map(|(guest, one)| (*guest, one.name.as_deref())))
+            guest_names(
+                ledger.guests.iter().map(|(guest, record)| (*guest, record.name.as_deref())),
+            )
         },
     )
 }

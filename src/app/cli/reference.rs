@@ -20,7 +20,7 @@ pub fn reference() -> String {
             .to_owned();
     let groups = manual::grouped(&grammar);
     for (title, commands) in &groups {
-        let link = |one: &&Command| format!("[`{0}`](#spot-{0})", one.get_name());
+        let link = |command: &&Command| format!("[`{0}`](#spot-{0})", command.get_name());
         out += &format!(
             "| {title} | {} |\n",
             commands.iter().map(link).collect::<Vec<_>>().join(", ")
@@ -44,7 +44,8 @@ fn section(command: &Command, explained: &mut Explained) -> String {
     let name = command.get_name();
     let about = command.get_about().map(ToString::to_string).unwrap_or_default();
     let mut out = format!("\n### spot {name}\n\n{}.", about.trim_end_matches('.'));
-    let aliases: Vec<String> = command.get_visible_aliases().map(|it| format!("`{it}`")).collect();
+    let aliases: Vec<String> =
+        command.get_visible_aliases().map(|alias| format!("`{alias}`")).collect();
     if !aliases.is_empty() {
         out += &format!(" Other names: {}.", aliases.join(", "));
     }
@@ -53,9 +54,10 @@ fn section(command: &Command, explained: &mut Explained) -> String {
     if !usage.trim_end().ends_with("[OPTIONS]") {
         out += &format!("\n```text\n{}\n```\n", usage.trim_start_matches("Usage: "));
     }
-    let own = |arg: &&Arg| !arg.is_global_set() && !arg.is_hide_set() && arg.get_id() != "help";
-    out += &arguments(name, command.get_arguments().filter(own), explained);
-    for arg in command.get_arguments().filter(own) {
+    let is_listed =
+        |arg: &&Arg| !arg.is_global_set() && !arg.is_hide_set() && arg.get_id() != "help";
+    out += &arguments(name, command.get_arguments().filter(is_listed), explained);
+    for arg in command.get_arguments().filter(is_listed) {
         if let Some(long) = arg.get_long_help() {
             out += &format!(
                 "\n`{}`:\n\n```text\n{}\n```\n",
@@ -97,7 +99,8 @@ fn row(arg: &Arg) -> String {
     let mut help = arg.get_help().map(ToString::to_string).unwrap_or_default();
     if arg.get_action().takes_values() {
         let values = arg.get_possible_values();
-        let values: Vec<String> = values.iter().map(|it| format!("`{}`", it.get_name())).collect();
+        let values: Vec<String> =
+            values.iter().map(|value| format!("`{}`", value.get_name())).collect();
         if !values.is_empty() {
             help += &format!(": {}", values.join(", "));
         }

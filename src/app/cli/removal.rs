@@ -20,9 +20,8 @@ pub fn hosts_off(config_file: &Path) -> anyhow::Result<Exit> {
             ))?;
             if !settings.macs.is_empty() {
                 output::line(&format!(
-                    "A wake-up packet to {macs} also switches it on; `pvenode wakeonlan` sends \
-                     one.",
-                    macs = list(&settings.macs)
+                    "A wake-up packet to {} also switches it on; `pvenode wakeonlan` sends one.",
+                    list(&settings.macs)
                 ))?;
             }
         }

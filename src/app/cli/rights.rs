@@ -52,13 +52,11 @@ pub fn rights(args: &RightsArgs) -> anyhow::Result<Exit> {
         "Run these lines as root on any host of the cluster. `pveum user token add` shows the token's \
          secret once; `spot init` asks for it.",
     );
-    output::remark(&match args.read_only {
-        true => "`spot doctor` confirms that the token can only read. Before `mode: act`, the \
-                 commands that `spot rights HOST…` prints add the other rights to the same token."
-            .to_owned(),
-        false => "If the user or the token exists already, PVE says so and the other commands \
-                  still work."
-            .to_owned(),
+    output::remark(if args.read_only {
+        "`spot doctor` confirms that the token can only read. Before `mode: act`, the commands \
+         that `spot rights HOST…` prints add the other rights to the same token."
+    } else {
+        "If the user or the token exists already, PVE says so and the other commands still work."
     });
     Ok(Exit::Success)
 }

@@ -50,9 +50,10 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         }
         mode => plain(mode.as_str()),
     });
-    parts.push(match status.standalone {
-        true => "standalone".to_owned(),
-        false => quorum(console, status.quorate, &status.votes),
+    parts.push(if status.standalone {
+        "standalone".to_owned()
+    } else {
+        quorum(console, status.quorate, &status.votes)
     });
     parts.push(match &status.policy.commit {
         Some(commit) => {
@@ -83,6 +84,12 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         );
         out += &format!("{}\n", styled(console, Style::Dim, &console.wrapped("", "  ", &text)));
     }
+    out + &warnings(console, status)
+}
+
+/// What is wrong with the policy, the service or its configuration, unless a problem says so.
+fn warnings(console: &Console, status: &Status) -> String {
+    let mut out = String::new();
     // A status that was made without the service, or by an older one, lists no problems.
     if let Some(refused) = &status.policy.refused
         && !status.has_problem(BlockCode::PolicyRefused)
@@ -96,8 +103,11 @@ fn head(console: &Console, status: &Status, seen: Timestamp) -> String {
         let text = phrase!(NOTICES, "unreached", why = plain(unreached));
         out += &format!("{}\n", console.wrapped("! ", "  ", &text));
     }
-    let unlisted = status.trouble.iter().filter(|_| !status.has_problem(BlockCode::Trouble));
-    for trouble in unlisted.chain(&status.config_change) {
+    let mut unlisted = Vec::new();
+    if !status.has_problem(BlockCode::Trouble) {
+        unlisted.extend(&status.trouble);
+    }
+    for trouble in unlisted.into_iter().chain(&status.config_change) {
         let remedy = adapt_commands(&plain(&trouble.remedy));
         out += &format!("{}\n", console.wrapped("! ", "  ", &plain(&trouble.sentence)));
         out += &format!("{}\n", console.wrapped("  → ", "    ", &remedy));
@@ -119,7 +129,8 @@ fn problems(console: &Console, problems: &[Problem]) -> String {
             (false, true) => Style::Yellow,
             (false, false) => Style::Dim,
         };
-        let (mark, since) = (console.style(style, word), console.when(problem.since));
+        let mark = console.style(style, word);
+        let since = console.when(problem.since);
         let sentence = console.text(&problem.sentence.as_str().into());
         out += &console.wrapped("  ", "    ", &format!("{mark}: {sentence} (since {since})"));
         out.push('\n');
@@ -142,11 +153,9 @@ fn quorum(console: &Console, quorate: Option<bool>, votes: &VotesView) -> String
         Some(false) => console.style(Style::Red, "NOT quorate"),
         None => console.style(Style::Red, "quorum unknown"),
     };
-    let (Some(present), Some(expected), Some(needed)) =
-        (votes.present, votes.expected, votes.needed)
-    else {
-        return word;
-    };
+    let Some(present) = votes.present else { return word };
+    let Some(expected) = votes.expected else { return word };
+    let Some(needed) = votes.needed else { return word };
     let spare = match votes.spare {
         Some(spare) if spare >= 0 => format!(", {spare} to spare"),
         Some(_) | None => String::new(),
@@ -208,7 +217,7 @@ fn why_briefly(console: &Console, host: &HostView) -> String {
     let mut parts = Vec::new();
     if let Some(wake) = &host.wake {
         let since = console.when(wake.since);
-        parts.push(format!("wake-up packets since {since}: {packets}", packets = wake.wake_rounds));
+        parts.push(format!("wake-up packets since {since}: {}", wake.wake_rounds));
     }
     let reasons = host.reasons.first().into_iter().chain(host.kept_on_by());
     let reasons = reasons.map(|shown| reason(console, shown));
@@ -231,8 +240,10 @@ fn is_instruction(reason: &ReasonView) -> bool {
 }
 
 fn reason(console: &Console, reason: &ReasonView) -> String {
-    let from = reason.since.filter(|_| reason.code == ReasonCode::Ahead);
-    let from = from.map_or(String::new(), |at| format!(", from {}", console.when(at)));
+    let from = match reason.since {
+        Some(at) if reason.code == ReasonCode::Ahead => format!(", from {}", console.when(at)),
+        Some(_) | None => String::new(),
+    };
     let until = match reason.until {
         Some(at) => format!(", until {}", console.when(at)),
         None if is_instruction(reason) => {
@@ -248,20 +259,20 @@ fn guests(console: &Console, status: &Status) -> String {
     let mut rows = Vec::new();
     for host in &status.hosts {
         let here = status.guests.iter().filter(|guest| guest.host == host.name);
-        let (away, using): (Vec<&GuestView>, _) = here.partition(|one| one.put_away.is_some());
-        let with_wish = |text: String, one: &GuestView| match &one.asked {
-            None if one.in_use.is_some() => format!("{text} (in use)"),
+        let (away, using): (Vec<&GuestView>, _) = here.partition(|view| view.put_away.is_some());
+        let with_wish = |text: String, view: &GuestView| match &view.asked {
+            None if view.in_use.is_some() => format!("{text} (in use)"),
             Some(asked) => format!(
                 "{text} (needed on {} by {})",
                 asked.host,
                 console.localised(&plain(&asked.by))
             ),
-            None if one.needed_by.is_empty() => text,
-            None => format!("{text} (needed by {})", spot_messages::list(&one.needed_by)),
+            None if view.needed_by.is_empty() => text,
+            None => format!("{text} (needed by {})", spot_messages::list(&view.needed_by)),
         };
         let mut list: Vec<String> =
-            using.into_iter().map(|one| with_wish(guest(one), one)).collect();
-        list.extend(away.into_iter().map(|one| with_wish(put_away(console, one), one)));
+            using.into_iter().map(|view| with_wish(guest(view), view)).collect();
+        list.extend(away.into_iter().map(|view| with_wish(put_away(console, view), view)));
         if !list.is_empty() {
             let name = format!("  {}", plain(host.name.as_str()));
             rows.push(vec![name, list.join(", ")]);
@@ -275,21 +286,21 @@ fn guests(console: &Console, status: &Status) -> String {
 }
 
 /// `201 gpu-box`, with PVE's state if it is not simply running.
-fn guest(one: &GuestView) -> String {
-    let name = one.name.as_deref().filter(|name| !name.is_empty());
+fn guest(guest: &GuestView) -> String {
+    let name = guest.name.as_deref().filter(|name| !name.is_empty());
     let name = name.map_or(String::new(), |name| format!(" {}", plain(name)));
-    match &one.status {
-        RunCode::Running => format!("{}{name}", one.vmid),
-        other => format!("{}{name} ({})", one.vmid, plain(other.as_str())),
+    match &guest.status {
+        RunCode::Running => format!("{}{name}", guest.vmid),
+        other => format!("{}{name} ({})", guest.vmid, plain(other.as_str())),
     }
 }
 
-fn put_away(console: &Console, one: &GuestView) -> String {
-    let name = one.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
-    let away = one.put_away.as_ref();
+fn put_away(console: &Console, guest: &GuestView) -> String {
+    let name = guest.name.as_deref().map_or(String::new(), |name| format!(" {}", plain(name)));
+    let away = guest.put_away.as_ref();
     let how = away.map_or("stopped by spot", |away| how_stopped(away.how));
     let since = away.map_or(String::new(), |away| format!(" since {}", console.when(away.since)));
-    format!("{}{name} ({how}{since})", one.vmid)
+    format!("{}{name} ({how}{since})", guest.vmid)
 }
 
 pub fn how_stopped(cause: StopCause) -> &'static str {
@@ -307,18 +318,18 @@ pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
         return String::new();
     }
     let mut rows = Vec::new();
-    for one in operations {
-        let requests = one.requests.iter().map(|request| console.localised(&plain(request)));
+    for operation in operations {
+        let requests = operation.requests.iter().map(|request| console.localised(&plain(request)));
         let carried =
-            one.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
+            operation.carried.iter().map(|far| format!("guest {}: {}", far.guest, far.describe()));
         let carried = carried.map(|text| console.localised(&text));
         let what = match requests.chain(carried).collect::<Vec<_>>() {
             none if none.is_empty() => "waiting".to_owned(),
             all => all.join("; "),
         };
-        let since = console.when(one.since);
+        let since = console.when(operation.since);
         rows.push(vec![
-            format!("  {}", purpose(console, &one.purpose)),
+            format!("  {}", purpose(console, &operation.purpose)),
             format!("since {since}"),
             what,
         ]);
@@ -330,7 +341,8 @@ pub fn under_way(console: &Console, operations: &[OperationView]) -> String {
 pub fn bookings(console: &Console, bookings: &[BookingView]) -> String {
     let mut out = String::new();
     for booking in bookings {
-        let (BookingView { host, by, from, until, .. }, state) = (booking, booking.state());
+        let BookingView { host, by, from, until, .. } = booking;
+        let state = booking.state();
         let guest = booking.guest.map_or(String::new(), |guest| format!(" for guest {guest}"));
         let line = format!("{host} {state}{guest} from {from:.0} until {until:.0}, booked by {by}");
         let beginning = booking.typed_beginning(Some(console.local(*from).time_zone()));
@@ -357,12 +369,12 @@ pub fn acceptable(console: &Console, problems: &[Problem]) -> String {
 /// What was asked for and is not done, or no longer.
 fn commands(console: &Console, commands: &[CommandView]) -> String {
     let mut out = String::new();
-    for one in commands.iter().filter(|one| one.state != CommandState::Done) {
-        let by = one.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
-        let asked = format!("{} ({by}{})", plain(&one.sentence), console.when(one.since));
+    for command in commands.iter().filter(|command| command.state != CommandState::Done) {
+        let by = command.by.as_deref().map_or(String::new(), |by| format!("{}, ", plain(by)));
+        let asked = format!("{} ({by}{})", plain(&command.sentence), console.when(command.since));
         out += &format!("{}\n", console.wrapped("  ", "    ", &console.localised(&asked)));
-        if !one.remedy.is_empty() {
-            let remedy = console.text(&one.remedy);
+        if !command.remedy.is_empty() {
+            let remedy = console.text(&command.remedy);
             out += &format!("{}\n", console.wrapped("    → ", "      ", &remedy));
         }
     }
@@ -384,8 +396,11 @@ pub fn ahead(console: &Console, forecasts: &[ForecastView]) -> String {
     if forecasts.is_empty() {
         return String::new();
     }
-    let row = |one: &ForecastView| {
-        vec![format!("  {}", plain(one.host.as_str())), console.localised(&plain(&one.sentence))]
+    let row = |forecast: &ForecastView| {
+        vec![
+            format!("  {}", plain(forecast.host.as_str())),
+            console.localised(&plain(&forecast.sentence)),
+        ]
     };
     let rows: Vec<Vec<String>> = forecasts.iter().map(row).collect();
     heading(console, "CANNOT MIGRATE") + &table(console, &rows)
@@ -393,9 +408,13 @@ pub fn ahead(console: &Console, forecasts: &[ForecastView]) -> String {
 
 /// Hosts that are on for their votes, and when they pass them on.
 pub fn voters(console: &Console, voters: &[VoterView]) -> String {
-    let row = |one: &VoterView| {
-        let until = one.until.map_or(String::new(), |until| format!(" ({})", console.when(until)));
-        vec![format!("  {}", plain(one.host.as_str())), format!("{}{until}", plain(&one.sentence))]
+    let row = |voter: &VoterView| {
+        let until =
+            voter.until.map_or(String::new(), |until| format!(" ({})", console.when(until)));
+        vec![
+            format!("  {}", plain(voter.host.as_str())),
+            format!("{}{until}", plain(&voter.sentence)),
+        ]
     };
     let rows: Vec<Vec<String>> = voters.iter().map(row).collect();
     if rows.is_empty() {
@@ -407,9 +426,9 @@ pub fn voters(console: &Console, voters: &[VoterView]) -> String {
 
 /// Hosts that stay on for guests, and what would let each of them sleep.
 pub fn night(console: &Console, carriers: &[CarrierView]) -> String {
-    let lines = |one: &CarrierView| {
-        let sentence = console.wrapped("  ", "  ", &console.localised(&plain(&one.sentence)));
-        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &plain(&one.remedy)))
+    let lines = |carrier: &CarrierView| {
+        let sentence = console.wrapped("  ", "  ", &console.localised(&plain(&carrier.sentence)));
+        format!("{sentence}\n{}\n", console.wrapped("    → ", "      ", &plain(&carrier.remedy)))
     };
     let lines: String = carriers.iter().map(lines).collect();
     if lines.is_empty() {
@@ -424,13 +443,19 @@ fn spared(console: &Console, status: &Status) -> String {
     let slept = |savings: &Savings| savings.total.asleep_seconds.is_some_and(|seconds| seconds > 0);
     let sleepers: Vec<&HostView> =
         status.hosts.iter().filter(|host| slept(&host.savings)).collect();
-    let Some(since) = status.savings.since.filter(|_| !sleepers.is_empty()) else {
+    if sleepers.is_empty() {
         return String::new();
-    };
+    }
+    let Some(since) = status.savings.since else { return String::new() };
     let currency = status.savings.currency.as_deref().map(plain).unwrap_or_default();
-    let row = |name: &str, one: &Savings| {
+    let row = |name: &str, savings: &Savings| {
         let rendered = |spared: &PeriodSavings| spared_briefly(spared, &currency);
-        vec![format!("  {name}"), rendered(&one.day), rendered(&one.week), rendered(&one.total)]
+        vec![
+            format!("  {name}"),
+            rendered(&savings.day),
+            rendered(&savings.week),
+            rendered(&savings.total),
+        ]
     };
     let since = console.local(since).strftime("%Y-%m-%d");
     let titles = ["", "24 HOURS", "7 DAYS", &format!("SINCE {since}")];
@@ -458,7 +483,7 @@ fn used(console: &Console, status: &Status) -> String {
         all
     };
     let rows: Vec<Vec<String>> =
-        rows.chunk_by(|one, next| one[0] == next[0]).flat_map(month).collect();
+        rows.chunk_by(|row, next| row[0] == next[0]).flat_map(month).collect();
     heading(console, "ENERGY") + &table(console, &rows)
 }
 
@@ -512,13 +537,13 @@ pub fn plan(console: &Console, plan: &PlanView) -> String {
         }
         [] => out += "Nothing to do.\n",
         moves => {
-            for one in moves {
-                out += &planned(console, one);
+            for planned_move in moves {
+                out += &planned(console, planned_move);
             }
         }
     }
-    for one in &plan.ahead {
-        out += &format!("{} {}\n", one.host, console.localised(&plain(&one.sentence)));
+    for ahead in &plan.ahead {
+        out += &format!("{} {}\n", ahead.host, console.localised(&plain(&ahead.sentence)));
     }
     out += &held(console, &plan.holds);
     out += &ahead(console, &plan.forecasts);
@@ -537,11 +562,11 @@ pub fn unplanned(console: &Console, plan: &PlanView) -> String {
     "There is no plan, because no service runs.".to_owned() + "\n" + &held(console, &plan.holds)
 }
 
-fn planned(console: &Console, one: &MoveView) -> String {
-    let purpose = console.style(Style::Bold, &purpose(console, &one.purpose));
-    let because = console.localised(&plain(&one.because));
+fn planned(console: &Console, planned_move: &MoveView) -> String {
+    let purpose = console.style(Style::Bold, &purpose(console, &planned_move.purpose));
+    let because = console.localised(&plain(&planned_move.because));
     let mut out = format!("{}\n", console.wrapped(&format!("{purpose}: "), "  ", &because));
-    for request in &one.requests {
+    for request in &planned_move.requests {
         out += &format!(
             "{}\n",
             console.wrapped("    next: ", "      ", &console.localised(&plain(request)))
@@ -569,13 +594,15 @@ pub fn why(console: &Console, why: &WhyView) -> String {
     // A reason to be off does not explain why a host is on.
     let off = host.should_be_off();
     let on = host.desired == Some(Wants::On);
-    for one in &host.reasons {
-        let because = match one.keeps_off() {
-            _ if off => "  should be off: ",
-            true if on => "  ",
-            _ => "  because ",
+    for shown in &host.reasons {
+        let because = if off {
+            "  should be off: "
+        } else if on && shown.keeps_off() {
+            "  "
+        } else {
+            "  because "
         };
-        out += &format!("{}\n", console.wrapped(because, "    ", &reason(console, one)));
+        out += &format!("{}\n", console.wrapped(because, "    ", &reason(console, shown)));
     }
     if !host.guests.is_empty() {
         let list: Vec<String> = host.guests.iter().map(|guest| console.guest(*guest)).collect();
@@ -585,8 +612,8 @@ pub fn why(console: &Console, why: &WhyView) -> String {
         "it can be woken".to_owned()
     } else {
         format!(
-            "it has not passed a test wake, so spot does not power it off by itself; run {test}",
-            test = adapt_commands(&format!("spot test-wake {}", host.name))
+            "it has not passed a test wake, so spot does not power it off by itself; run {}",
+            adapt_commands(&format!("spot test-wake {}", host.name))
         )
     };
     if host.may_sleep() {

@@ -75,13 +75,16 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
         let (url, pin) = &serving.devices[name];
         format!("  {name}: {{ {key}: \"{url}\", {}, pins: [\"{pin}\"] }}\n", more(url))
     };
-    let machines = world.machines().map(|machine| match machine.is_pbs() {
-        true => line(machine.name.as_str(), "pbs", &|_| {
-            format!("token: {{ id: \"{PBS_TOKEN}\", env: SPOT_TOKEN }}")
-        }),
-        false => line(machine.name.as_str(), "url", &|url| {
-            format!("off: {{ url: \"{url}/poweroff\", method: POST }}")
-        }),
+    let machines = world.machines().map(|machine| {
+        if machine.is_pbs() {
+            line(machine.name.as_str(), "pbs", &|_| {
+                format!("token: {{ id: \"{PBS_TOKEN}\", env: SPOT_TOKEN }}")
+            })
+        } else {
+            line(machine.name.as_str(), "url", &|url| {
+                format!("off: {{ url: \"{url}/poweroff\", method: POST }}")
+            })
+        }
     });
     let ways = world.ways().iter().map(|(name, way)| match way {
         WayFile::Redfish(_) => {
@@ -98,7 +101,8 @@ fn beside(world: &SharedWorld, serving: &RunningServer) -> String {
                 let body = r#"'{"entity_id": "switch.plug"}'"#;
                 format!("{how}: {{ url: \"{url}/api/services/switch/turn_{how}\", body: {body} }}")
             };
-            let (on, off) = (turn("on"), turn("off"));
+            let on = turn("on");
+            let off = turn("off");
             let watts = format!("{{ url: \"{url}/api/states/sensor.plug_power\", json: /state }}");
             format!(
                 "  {name}: {{ {on}, {off}, watts: {watts}, off_below: 5, pins: [\"{pin}\"] }}\n"

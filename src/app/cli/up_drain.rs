@@ -87,9 +87,12 @@ async fn hosts_instead_of_program(
     let named = named.collect::<Option<Vec<HostName>>>()?;
     let status = client::query_service::<Status>(service, Query::Status).await.ok()?;
     let known: Vec<HostName> = match status {
-        Some(status) => {
-            status.hosts.into_iter().filter(|it| it.tier.is_some()).map(|it| it.name).collect()
-        }
+        Some(status) => status
+            .hosts
+            .into_iter()
+            .filter(|host| host.tier.is_some())
+            .map(|host| host.name)
+            .collect(),
         None => check::current_policy(service.config()?).ok()?.hosts().keys().cloned().collect(),
     };
     named.iter().all(|host| known.contains(host)).then_some(named)

@@ -36,12 +36,12 @@ struct Screen {
 impl Screen {
     fn open() -> anyhow::Result<Screen> {
         let stdin = std::io::stdin();
-        let keys = stdin.is_terminal().then(|| tcgetattr(&stdin).ok()).flatten();
+        let keys = if stdin.is_terminal() { tcgetattr(&stdin).ok() } else { None };
         if let Some(keys) = &keys {
             // Reads each key at once, without echo. Ctrl-C keeps its function.
-            let mut each = keys.clone();
-            each.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
-            tcsetattr(&stdin, SetArg::TCSANOW, &each)?;
+            let mut key_by_key = keys.clone();
+            key_by_key.local_flags.remove(LocalFlags::ICANON | LocalFlags::ECHO);
+            tcsetattr(&stdin, SetArg::TCSANOW, &key_by_key)?;
         }
         let screen = Screen { keys };
         output::raw(OPEN)?;

@@ -38,7 +38,8 @@ pub fn show(console: &Console, week: &Week) -> String {
     }
     match &week.saves_most {
         Some(change) => {
-            let (title, sentence) = (phrase!(WEEK, "saves_most/title"), plain(&change.sentence));
+            let title = phrase!(WEEK, "saves_most/title");
+            let sentence = plain(&change.sentence);
             paragraph(&format!("{title}: {}", console.localised(&sentence)));
             paragraph(&format!("→ {}", plain(&change.remedy)));
         }

@@ -41,7 +41,9 @@ pub fn guest(
 ) -> anyhow::Result<Exit> {
     let guest = find(status, &status.guests, name)
         .or_else(|unknown| find(status, templates, name).map_err(|_| unknown))?;
-    let moves_it = |one: &&OperationView| one.carried.iter().any(|it| it.guest == guest.vmid);
+    let moves_it = |operation: &&OperationView| {
+        operation.carried.iter().any(|carried| carried.guest == guest.vmid)
+    };
     let report = GuestReport {
         version: status.version,
         cluster: status.cluster.as_deref(),
@@ -49,19 +51,30 @@ pub fn guest(
         mode: &status.mode,
         guest,
         operations: status.operations.iter().filter(moves_it).cloned().collect(),
-        holds: status.holds.iter().filter(|one| one.guest == Some(guest.vmid)).cloned().collect(),
+        holds: status
+            .holds
+            .iter()
+            .filter(|block| block.guest == Some(guest.vmid))
+            .cloned()
+            .collect(),
         problems: status
             .problems
             .iter()
-            .filter(|it| it.guest == Some(guest.vmid))
+            .filter(|problem| problem.guest == Some(guest.vmid))
             .cloned()
             .collect(),
-        forecasts: status.forecasts.iter().filter(|one| one.guest == guest.vmid).cloned().collect(),
+        forecasts: status
+            .forecasts
+            .iter()
+            .filter(|forecast| forecast.guest == guest.vmid)
+            .cloned()
+            .collect(),
     };
     if form.json {
         output::json(&report)?;
     } else if templates.contains(guest) {
-        let (vmid, host) = (guest.vmid, plain(guest.host.as_str()));
+        let vmid = guest.vmid;
+        let host = plain(guest.host.as_str());
         output::line(&format!(
             "{vmid} is a template on {host}. It never runs, so spot neither starts nor moves it."
         ))?;
@@ -73,27 +86,28 @@ pub fn guest(
 }
 
 fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Result<&'s GuestView> {
-    let numbered = guests.iter().find(|one| one.vmid.to_string() == name);
-    let named = |one: &&GuestView| one.name.iter().any(|own| own.eq_ignore_ascii_case(name));
+    let numbered = guests.iter().find(|guest| guest.vmid.to_string() == name);
+    let named =
+        |guest: &&GuestView| guest.name.iter().any(|known| known.eq_ignore_ascii_case(name));
     let named: Vec<&GuestView> = guests.iter().filter(named).collect();
     let (why, remedy) = match (numbered, named.as_slice()) {
         (Some(guest), _) | (None, &[guest]) => return Ok(guest),
         (None, []) => {
             let known = narrow::host_names(status);
-            match status.gaps.first().filter(|_| status.quorate.is_none()) {
-                Some(why) => (
+            match status.gaps.first() {
+                Some(why) if status.quorate.is_none() => (
                     format!(
                         "spot knows no host called {name}, and cannot look for such a guest now: \
-                         {why}",
-                        why = plain(why)
+                         {}",
+                        plain(why)
                     ),
                     format!("try again when spot sees the cluster; known hosts: {known}"),
                 ),
-                None if name.parse::<u32>().is_ok() => (
+                _ if name.parse::<u32>().is_ok() => (
                     format!("spot knows no guest with the number {name}"),
                     "check the number in PVE, and that the API token may see the guest".to_owned(),
                 ),
-                None => (
+                _ => (
                     format!("spot knows no host or guest called {name}"),
                     format!(
                         "for a guest on a host that is off, try its number; known hosts: {known}"
@@ -103,27 +117,24 @@ fn find<'s>(status: &Status, guests: &'s [GuestView], name: &str) -> anyhow::Res
         }
         (None, all) => (
             format!("several guests are named {name}"),
-            format!(
-                "name one by its number: {numbers}",
-                numbers = list(all.iter().map(|it| it.vmid))
-            ),
+            format!("name one by its number: {}", list(all.iter().map(|guest| guest.vmid))),
         ),
     };
     anyhow::bail!("{why}; {remedy}")
 }
 
 fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String {
-    let one = report.guest;
-    let (guest, host) = (console.guest(one.vmid), plain(one.host.as_str()));
+    let guest = report.guest;
+    let label = console.guest(guest.vmid);
+    let host = plain(guest.host.as_str());
     let unseen = RunCode::from(RunState::Unknown.word());
-    let mut out = match &one.status {
-        RunCode::Running => format!("{guest} runs on {host}."),
-        state if *state == unseen => {
-            format!("{guest} was last seen on {host}.")
-        }
-        state => format!("{guest} is {state} on {host}.", state = plain(state.as_str())),
+    let mut out = match &guest.status {
+        RunCode::Running => format!("{label} runs on {host}."),
+        state if *state == unseen => format!("{label} was last seen on {host}."),
+        state => format!("{label} is {} on {host}.", plain(state.as_str())),
     } + "\n";
-    for line in causes(console, status, one).into_iter().chain(placement(console, status, one)) {
+    for line in causes(console, status, guest).into_iter().chain(placement(console, status, guest))
+    {
         out += &format!("{}\n", console.wrapped("  ", "    ", &line));
     }
     out + &show::under_way(console, &report.operations)
@@ -133,60 +144,59 @@ fn draw(console: &Console, status: &Status, report: &GuestReport<'_>) -> String 
 }
 
 /// Why it is off, and who needs it.
-fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+fn causes(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
-    if let Some(away) = &one.put_away {
-        let (how, since) = (show::how_stopped(away.how), console.when(away.since));
+    if let Some(away) = &guest.put_away {
+        let how = show::how_stopped(away.how);
+        let since = console.when(away.since);
         lines.push(format!("It has been off since {since}: {how}."));
         lines.extend(away.why.as_deref().map(plain));
-    } else if let Some(since) = one.left_off {
+    } else if let Some(since) = guest.left_off {
         lines.push(format!(
-            "It has been off since {since}. It was stopped manually or shut itself down, so it \
-             stays off.",
-            since = console.when(since)
+            "It has been off since {}. It was stopped manually or shut itself down, so it stays \
+             off.",
+            console.when(since)
         ));
-    } else if one.is_stopped() && one.asked.is_none() {
+    } else if guest.is_stopped() && guest.asked.is_none() {
         lines.push("spot has not seen it run, or it only ran for a request.".to_owned());
     }
-    if !lines.is_empty() && one.asked.is_none() {
-        lines.push(adapt_commands(&format!(
-            "`spot up --guest {guest}` starts it now.",
-            guest = one.vmid
-        )));
+    if !lines.is_empty() && guest.asked.is_none() {
+        lines.push(adapt_commands(&format!("`spot up --guest {}` starts it now.", guest.vmid)));
     }
-    if let Some(in_use) = one.in_use {
+    if let Some(in_use) = guest.in_use {
         lines.push(match in_use.over_at {
             Some(until) => format!(
-                "It was in use a moment ago, and counts as in use until {until}.",
-                until = console.when(until)
+                "It was in use a moment ago, and counts as in use until {}.",
+                console.when(until)
             ),
             None => "It is in use.".to_owned(),
         });
-        lines.extend(one.use_signs().map(|signs| plain(&signs)));
+        lines.extend(guest.use_signs().map(|signs| plain(&signs)));
         if let Some(limit) = in_use.limit {
             lines.push(format!(
-                "spot waits for the guest to become idle, until {until} at the latest.",
-                until = console.when(limit)
+                "spot waits for the guest to become idle, until {} at the latest.",
+                console.when(limit)
             ));
         }
     }
     for host in &status.hosts {
-        for lease in host.leases.iter().filter(|lease| lease.guest == Some(one.vmid)) {
+        for lease in host.leases.iter().filter(|lease| lease.guest == Some(guest.vmid)) {
             let until =
                 lease.until.map_or(String::new(), |at| format!(" until {}", console.when(at)));
-            let (by, host) = (console.localised(&plain(&lease.by)), plain(host.name.as_str()));
+            let by = console.localised(&plain(&lease.by));
+            let host = plain(host.name.as_str());
             lines.push(format!("{by} has a lease for it on {host}{until}."));
         }
     }
-    if !one.needs.is_empty() {
-        let guests = list(one.needs.iter().map(|vmid| console.guest(*vmid)));
+    if !guest.needs.is_empty() {
+        let guests = list(guest.needs.iter().map(|vmid| console.guest(*vmid)));
         lines.push(format!("It needs {guests}, which spot starts before it."));
     }
-    if !one.needed_by.is_empty() {
-        let guests = list(one.needed_by.iter().map(|vmid| console.guest(*vmid)));
+    if !guest.needed_by.is_empty() {
+        let guests = list(guest.needed_by.iter().map(|vmid| console.guest(*vmid)));
         lines.push(format!("It is needed by {guests}, so spot does not interrupt it."));
     }
-    let doors = status.doors.iter().filter(|door| door.guest == Some(one.vmid));
+    let doors = status.doors.iter().filter(|door| door.guest == Some(guest.vmid));
     let sentences =
         doors.flat_map(|door| [vec![door.describe()], door.describe_address()].concat());
     lines.extend(sentences.map(|sentence| console.localised(&plain(&sentence))));
@@ -194,10 +204,10 @@ fn causes(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
 }
 
 /// Its rule, and the state of its own host and of those that it would prefer to it.
-fn placement(console: &Console, status: &Status, one: &GuestView) -> Vec<String> {
+fn placement(console: &Console, status: &Status, guest: &GuestView) -> Vec<String> {
     let mut lines = Vec::new();
     let mut prefer: &[HostName] = &[];
-    match &one.rule {
+    match &guest.rule {
         // Without an observation it is unknown which rule matches.
         None if status.quorate.is_none() => {}
         None => lines.push("No rule of the policies matches it.".to_owned()),
@@ -230,7 +240,7 @@ fn placement(console: &Console, status: &Status, one: &GuestView) -> Vec<String>
             });
         }
     }
-    let names = prefer.iter().take_while(|host| **host != one.host).chain([&one.host]);
+    let names = prefer.iter().take_while(|host| **host != guest.host).chain([&guest.host]);
     let hosts = names.filter_map(|name| status.hosts.iter().find(|host| host.name == *name));
     lines.extend(hosts.map(|host| show::host_briefly(console, host)));
     lines

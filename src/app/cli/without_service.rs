@@ -5,13 +5,16 @@
 //! carried out and no other host changes its state. The output says that no service will end the
 //! lease.
 
+use std::sync::Arc;
+
 use spot_backend::RealClock;
 use spot_io::policy_source::{Commit, PolicyOrigin, PolicySource, SourceUpdate};
 use spot_model::Mode;
+use spot_planner::status::{EntryView, Published};
 use spot_policy::Policy;
 use spot_service::{Command, CommandReply, InboxReceivers, PolicyUpdate, Submission, terminated};
 use tokio::signal::unix::{SignalKind, signal};
-use tokio::sync::{mpsc, oneshot};
+use tokio::sync::{broadcast, mpsc, oneshot, watch};
 
 use super::Cli;
 use crate::client::command::{ProgressPrinter, Submitted, confirm_and_submit, print_reply};
@@ -22,26 +25,19 @@ use crate::{connect, daemon};
 const NO_SERVICE: &str = "no service runs; start it: systemctl start spot";
 
 pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<Exit> {
-    match (&command, wait) {
-        (Command::Up { from: Some(_), .. }, _) => anyhow::bail!(NO_SERVICE),
-        (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, true) => {}
-        (Command::Up { .. } | Command::Down { .. } | Command::TestWake { .. }, false) => {
-            anyhow::bail!("no service runs, so this command has to wait: leave out --no-wait")
-        }
-        (_, _) => anyhow::bail!(NO_SERVICE),
-    }
+    check_is_possible(&command, wait)?;
     // This process contacts the cluster itself, so it needs the secrets.
     let config = &connect::read_config(&cli.place.path)?;
     let policy = load_policy(config).await;
     // Fetched files belong to the service's user, even after a failure.
     daemon::restore_state_ownership(&config.state);
-    let policy = policy?;
+    let (policy, commit) = policy?;
     output::remark("No service runs; this command does the work itself.");
     let clock = RealClock::new(config.clock_trusted);
     // A power-off requires a clock known to be right, and there is no time to find out in the
     // background.
     clock.ask_state().await;
-    let mut backend = connect::backend(config, Some(&policy.0), clock)?;
+    let mut backend = connect::backend(config, Some(&policy), clock)?;
     let cluster = daemon::cluster_name(config, &mut backend).await;
     let service = daemon::build_service(config, cluster, Mode::DryRun, backend)?;
     let mut publications = service.published();
@@ -49,7 +45,6 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
 
     let (mailbox, asks) = mpsc::channel(1);
     let (news, policies) = mpsc::channel(1);
-    let (policy, commit) = policy;
     news.send(PolicyUpdate::Valid { policy, commit }).await?;
     let (halt, halted) = oneshot::channel::<()>();
     let stop = async {
@@ -69,42 +64,10 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
     // These turns carry out only this command, so in mode `act` it needs no confirmation. Without
     // `--yes` the leases of others stay.
     let confirmed = cli.yes || config.mode == Mode::Act;
-    let polite = command.clone().leaving_others().filter(|_| !cli.yes);
-    let command = polite.unwrap_or(command);
-    let Submitted { reply, other_leases_remain } =
-        confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
-    let followed = async {
-        let (Exit::Success, CommandReply::Accepted { follow, .. }, false) =
-            (print_reply(&reply)?, reply, other_leases_remain)
-        else {
-            return anyhow::Ok(Exit::Failure);
-        };
-        // These signals would end the process. Without a terminal it goes on as long as it can.
-        let _hangups = signal(SignalKind::hangup())?;
-        let mut terminated = std::pin::pin!(terminated());
-        let mut printer = ProgressPrinter::new(follow);
-        // The reply came with a status that contains the command.
-        publications.mark_changed();
-        loop {
-            tokio::select! {
-                biased;
-                _ = &mut terminated => {
-                    printer.clear();
-                    output::remark("Stopped. What has been requested already may still happen.");
-                    return Ok(Exit::Failure);
-                }
-                Ok(entry) = entries.recv() => printer.entry(&entry)?,
-                changed = publications.changed() => {
-                    changed?;
-                    let status = publications.borrow_and_update().status.clone();
-                    if let Some(exit) = printer.update(&status)? {
-                        return Ok(exit);
-                    }
-                }
-            }
-        }
-    };
-    let exit = followed.await;
+    let command =
+        if cli.yes { command } else { command.clone().leaving_others().unwrap_or(command) };
+    let submitted = confirm_and_submit(command.clone(), cli.yes, confirmed, submit).await?;
+    let exit = follow(submitted, &mut publications, &mut entries).await;
     // However it has ended, the stop is orderly: that switches a socket on again which a wake has
     // switched off.
     drop(halt);
@@ -115,6 +78,54 @@ pub async fn execute(cli: &Cli, command: Command, wait: bool) -> anyhow::Result<
         output::remark("No service runs, so nothing ends this lease: start the service.");
     }
     Ok(exit)
+}
+
+/// Without a service only `up`, `down` and `test-wake` work, and only if the caller waits for them.
+fn check_is_possible(command: &Command, wait: bool) -> anyhow::Result<()> {
+    let is_possible = matches!(
+        command,
+        Command::Up { from: None, .. } | Command::Down { .. } | Command::TestWake { .. }
+    );
+    anyhow::ensure!(is_possible, NO_SERVICE);
+    anyhow::ensure!(wait, "no service runs, so this command has to wait: leave out --no-wait");
+    Ok(())
+}
+
+/// Prints the reply, and then the progress of the command until it has ended.
+async fn follow(
+    submitted: Submitted,
+    publications: &mut watch::Receiver<Arc<Published>>,
+    entries: &mut broadcast::Receiver<EntryView>,
+) -> anyhow::Result<Exit> {
+    let exit = print_reply(&submitted.reply)?;
+    if exit != Exit::Success || submitted.other_leases_remain {
+        return Ok(Exit::Failure);
+    }
+    let CommandReply::Accepted { follow, .. } = submitted.reply else { return Ok(Exit::Failure) };
+    // These signals would end the process. Without a terminal it goes on as long as it can.
+    let _hangups = signal(SignalKind::hangup())?;
+    let mut terminated = std::pin::pin!(terminated());
+    let mut printer = ProgressPrinter::new(follow);
+    // The reply came with a status that contains the command.
+    publications.mark_changed();
+    loop {
+        tokio::select! {
+            biased;
+            _ = &mut terminated => {
+                printer.clear();
+                output::remark("Stopped. What has been requested already may still happen.");
+                return Ok(Exit::Failure);
+            }
+            Ok(entry) = entries.recv() => printer.entry(&entry)?,
+            changed = publications.changed() => {
+                changed?;
+                let status = publications.borrow_and_update().status.clone();
+                if let Some(exit) = printer.update(&status)? {
+                    return Ok(exit);
+                }
+            }
+        }
+    }
 }
 
 /// The present policy of a folder, or the last valid one of a branch. The branch is fetched only if

@@ -52,6 +52,18 @@ pub struct Submitted {
     pub other_leases_remain: bool,
 }
 
+impl Submitted {
+    fn whole(reply: CommandReply) -> Submitted {
+        Submitted { reply, other_leases_remain: false }
+    }
+
+    /// The user has said no.
+    fn unconfirmed() -> Submitted {
+        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
+        Submitted::whole(CommandReply::Refused { sentence, remedy: remedy.into() })
+    }
+}
+
 /// Sends a command. A user at a terminal must first confirm it if it interrupts a guest,
 /// if others have leases, or if `spot` only makes a dry run. `yes` is a confirmation given in
 /// advance. Without a terminal the leases of others stay, and an outage only earns a warning.
@@ -61,45 +73,19 @@ pub async fn confirm_and_submit(
     confirmed: bool,
     submit: impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
 ) -> anyhow::Result<Submitted> {
-    let whole = |reply| Submitted { reply, other_leases_remain: false };
-    let unconfirmed = || {
-        let (sentence, remedy) = advice!(COMMANDS, "unconfirmed");
-        whole(CommandReply::Refused { sentence, remedy: remedy.into() })
-    };
     let terminal = std::io::stdin().is_terminal();
     // After a test wake that fails, the host has to be switched on manually.
     let proves = matches!(command, Command::TestWake { .. });
     if proves && terminal && !yes {
         wait_for_card(&command, &submit).await?;
     }
-    if let Some(mut shown) = preview(&command, &submit).await? {
+    if let Some(shown) = preview(&command, &submit).await? {
         let asks = terminal && !yes && (proves || shown.needs_confirmation());
         // If there is no question, the reply contains these sentences.
         let first = if asks { &shown.sentences[..] } else { &[] };
         shown.print(first)?;
         if asks {
-            loop {
-                if !prompt_yes_no("").await? {
-                    return Ok(unconfirmed());
-                }
-                // Someone may have started to need the host while the prompt was open. The user has
-                // not agreed to that, so a changed preview is confirmed again.
-                match preview(&command, &submit).await? {
-                    Some(now) if now.affected() != shown.affected() => {
-                        output::remark("The situation changed while spot waited for your answer:");
-                        now.print(&now.sentences)?;
-                        shown = now;
-                    }
-                    Some(_) | None => break,
-                }
-            }
-            return Ok(match submit(command, true).await? {
-                // These sentences have already been shown.
-                CommandReply::Accepted { follow, .. } => {
-                    whole(CommandReply::Accepted { sentences: vec![], follow })
-                }
-                reply => whole(reply),
-            });
+            return ask_and_submit(command, shown, &submit).await;
         }
     }
     let sentence = match submit(command.clone(), confirmed).await? {
@@ -107,7 +93,7 @@ pub async fn confirm_and_submit(
         reply @ (CommandReply::Accepted { .. }
         | CommandReply::Refused { .. }
         | CommandReply::Preview { .. }) => {
-            return Ok(whole(reply));
+            return Ok(Submitted::whole(reply));
         }
     };
     if !terminal
@@ -124,13 +110,43 @@ pub async fn confirm_and_submit(
             submit(Command::Preview { of: Box::new(command.clone()) }, false).await?
         && plan.mode == ModeCode::Act
     {
-        return Ok(whole(submit(command, true).await?));
+        return Ok(Submitted::whole(submit(command, true).await?));
     }
     if confirm(&sentence).await? {
-        Ok(whole(submit(command, true).await?))
+        Ok(Submitted::whole(submit(command, true).await?))
     } else {
-        Ok(unconfirmed())
+        Ok(Submitted::unconfirmed())
     }
+}
+
+/// Asks the user to agree to the preview that was `shown`, and then sends the command.
+async fn ask_and_submit(
+    command: Command,
+    mut shown: DrainPreview,
+    submit: &impl AsyncFn(Command, bool) -> anyhow::Result<CommandReply>,
+) -> anyhow::Result<Submitted> {
+    loop {
+        if !prompt_yes_no("").await? {
+            return Ok(Submitted::unconfirmed());
+        }
+        // Someone may have started to need the host while the prompt was open. The user has
+        // not agreed to that, so a changed preview is confirmed again.
+        match preview(&command, submit).await? {
+            Some(now) if now.affected() != shown.affected() => {
+                output::remark("The situation changed while spot waited for your answer:");
+                now.print(&now.sentences)?;
+                shown = now;
+            }
+            Some(_) | None => break,
+        }
+    }
+    Ok(Submitted::whole(match submit(command, true).await? {
+        // These sentences have already been shown.
+        CommandReply::Accepted { follow, .. } => {
+            CommandReply::Accepted { sentences: vec![], follow }
+        }
+        reply => reply,
+    }))
 }
 
 /// What a command that drains hosts would do.
@@ -145,7 +161,7 @@ impl DrainPreview {
     /// Prints the effects after these sentences.
     pub fn print(&self, first: &[Text]) -> anyhow::Result<()> {
         let guests = self.effects.iter().flat_map(|effect| &effect.guests);
-        let names = guest_names(guests.map(|one| (one.guest, one.name.as_deref())));
+        let names = guest_names(guests.map(|preview| (preview.guest, preview.name.as_deref())));
         let console = output::Console::stdout(crate::now()).with_guest_names(names);
         print_on(&console, first.iter())?;
         print_on(&console, self.effects.iter().flat_map(CommandPreview::sentences))
@@ -284,9 +300,7 @@ pub async fn confirm(sentence: &str) -> anyhow::Result<bool> {
         sentence.push('.');
     }
     if !std::io::stdin().is_terminal() {
-        anyhow::bail!(format!(
-            "{sentence} There is no terminal for an answer; confirm it with --yes"
-        ));
+        anyhow::bail!("{sentence} There is no terminal for an answer; confirm it with --yes");
     }
     prompt_yes_no(&format!("{sentence} ")).await
 }
@@ -339,10 +353,10 @@ pub async fn print_progress(
             Ok(None) | Err(ControlError::Broken(_)) => {
                 printer.clear();
                 let now = crate::now();
+                let until = now + RESTART_TIMEOUT;
                 let stopped = format!(
-                    "The service has stopped. This command waits until {until} for it to start \
-                     again: systemctl start spot",
-                    until = format_args!("{:.0}", now + RESTART_TIMEOUT)
+                    "The service has stopped. This command waits until {until:.0} for it to start \
+                     again: systemctl start spot"
                 );
                 output::remark(&output::Console::stdout(now).localised(&stopped));
                 news = wait_for_restart(service).await?;
@@ -410,8 +424,13 @@ pub struct ProgressPrinter {
 impl ProgressPrinter {
     pub fn new(follow: Vec<String>) -> ProgressPrinter {
         let terminal = std::io::stderr().is_terminal() && output::terminal();
-        let (progress, names) = (CommandTracker::new(follow), GuestNames::new());
-        ProgressPrinter { progress, terminal, status_line_shown: false, offers_undo: true, names }
+        ProgressPrinter {
+            progress: CommandTracker::new(follow),
+            terminal,
+            status_line_shown: false,
+            offers_undo: true,
+            names: GuestNames::new(),
+        }
     }
 
     /// Prints an entry of the journal that concerns the command.
@@ -451,14 +470,14 @@ impl ProgressPrinter {
             }
             return Ok(None);
         };
-        for one in &unfulfilled {
-            let why = console.localised(&output::plain(&one.sentence));
-            let sentence = if one.has_ended() {
+        for command in &unfulfilled {
+            let why = console.localised(&output::plain(&command.sentence));
+            let sentence = if command.has_ended() {
                 format!("Not done: {why}")
             } else {
                 format!("Not done yet: {why}")
             };
-            print_refusal(&sentence, &console.localised(&one.remedy));
+            print_refusal(&sentence, &console.localised(&command.remedy));
         }
         Ok(Some(if unfulfilled.is_empty() { Exit::Success } else { Exit::Failure }))
     }
@@ -477,16 +496,18 @@ impl ProgressPrinter {
     fn still_running(&self) -> bool {
         self.progress
             .unfulfilled()
-            .is_none_or(|unfulfilled| unfulfilled.iter().any(|one| !one.has_ended()))
+            .is_none_or(|unfulfilled| unfulfilled.iter().any(|command| !command.has_ended()))
     }
 
     /// Says how a command can be undone that the service continues to carry out.
     fn print_undo_hint(&self) {
-        let commands = self.progress.commands().filter(|it| it.want != CommandWant::StopGuest);
+        let commands =
+            self.progress.commands().filter(|command| command.want != CommandWant::StopGuest);
         let hosts = Vec::from_iter(commands.map(|command| command.host.as_str()));
-        let undo = match hosts.is_empty() {
-            true => String::new(),
-            false => format!(" To take it back: spot undo {}", hosts.join(" ")),
+        let undo = if hosts.is_empty() {
+            String::new()
+        } else {
+            format!(" To take it back: spot undo {}", hosts.join(" "))
         };
         output::remark(&format!(
             "The service carries on with your command: see spot status.{undo}"

@@ -16,8 +16,10 @@ pub struct ConfigChanges {
 impl ConfigChanges {
     /// A setting that is not listed here needs a restart, so it is never ignored silently.
     pub fn of(running: &Config, read: &Config) -> ConfigChanges {
-        let (mut next, mut restarted) = (running.clone(), running.clone());
-        let (mut taken, mut restart) = (Vec::new(), Vec::new());
+        let mut next = running.clone();
+        let mut restarted = running.clone();
+        let mut taken = Vec::new();
+        let mut restart = Vec::new();
         let needing_restart = FILE.needing_restart();
         macro_rules! compare {
             ($($key:literal: $($($field:ident).+),+;)+) => {

@@ -17,7 +17,8 @@ pub fn set(text: &str, path: &[&str], value: &str) -> anyhow::Result<String> {
             return Ok(mark.to_owned() + &with_entry(text, map, &path[depth..], value)?);
         };
         if depth + 1 == path.len() {
-            let (start, end) = (entry.key_span.end, end_of(text, &entry.node));
+            let start = entry.key_span.end;
+            let end = end_of(text, &entry.node);
             return Ok(format!("{mark}{}: {value}{}", &text[..start], &text[end..]));
         }
         map = &entry.node;
@@ -70,7 +71,8 @@ fn split_byte_order_mark(text: &str) -> (&str, &str) {
 
 fn root_of(text: &str) -> anyhow::Result<Node> {
     let tree = tree(text);
-    tree.root.filter(|_| tree.broken.is_empty()).context("spot.yaml is not valid YAML")
+    let root = if tree.broken.is_empty() { tree.root } else { None };
+    root.context("spot.yaml is not valid YAML")
 }
 
 fn entries<'a>(map: &'a Node, key: &str) -> anyhow::Result<&'a [Entry]> {
@@ -93,9 +95,10 @@ fn with_entry(text: &str, map: &Node, path: &[&str], value: &str) -> anyhow::Res
     }
     let indent = indent_at(text, last.key_span.start);
     // A top-level key goes behind the comments at the end, as a paragraph of its own.
-    let (at, gap) = match indent.is_empty() {
-        true => (text.trim_end().len(), "\n"),
-        false => (text[end..].find(['\r', '\n']).map_or(text.len(), |rest| end + rest), ""),
+    let (at, gap) = if indent.is_empty() {
+        (text.trim_end().len(), "\n")
+    } else {
+        (text[end..].find(['\r', '\n']).map_or(text.len(), |rest| end + rest), "")
     };
     let lines = path.iter().enumerate();
     let keys: String =

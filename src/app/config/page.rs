@@ -30,7 +30,7 @@ pub struct PageConfig {
 impl PageConfig {
     /// The address for links that leave the home network, such as those in notifications.
     pub fn written_url(&self) -> Option<String> {
-        self.url.clone().filter(|_| self.url_is_written)
+        if self.url_is_written { self.url.clone() } else { None }
     }
 }
 

@@ -74,8 +74,8 @@ impl<'f> ConfigReader<'f> {
     /// Sorted by position, without duplicates.
     pub fn faults(self) -> Vec<Diagnostic> {
         let mut faults = self.read.faults;
-        faults.sort_by(|one, other| {
-            (one.span.start, &one.message).cmp(&(other.span.start, &other.message))
+        faults.sort_by(|left, right| {
+            (left.span.start, &left.message).cmp(&(right.span.start, &right.message))
         });
         faults.dedup();
         faults
@@ -127,14 +127,15 @@ impl<'f> ConfigReader<'f> {
     fn place(&mut self, text: &str) -> PathBuf {
         let beside = self.folder.join(text);
         let below = ["~/", "$HOME/", "${HOME}/"].iter().find_map(|home| text.strip_prefix(home));
-        let own = || User::from_uid(Uid::effective()).ok().flatten();
-        let Some(home) = below.and_then(|below| Some(own()?.dir.join(below))) else {
+        let user = || User::from_uid(Uid::effective()).ok().flatten();
+        let Some(home) = below.and_then(|below| Some(user()?.dir.join(below))) else {
             return beside;
         };
         if !beside.exists() {
             return home;
         }
-        let (shown, home) = (beside.display(), home.display());
+        let shown = beside.display();
+        let home = home.display();
         let warning = (
             format!("`{text}` is read as {shown}, where earlier versions put it"),
             format!("stop spot, and mv {shown} {home}"),
@@ -176,8 +177,8 @@ impl<'f> ConfigReader<'f> {
         let here = get("here").map_or(Some(Here::Unknown), |at| self.here(at, &names));
         let clocks = [("check", false), ("trust", true)];
         let clock_trusted = get("clock").and_then(|at| self.read.one_of(at, &clocks));
-        let path = |own: &mut Self, key: &str, default: &str| match get(key) {
-            Some(at) => own.path(at),
+        let path = |reader: &mut Self, key: &str, default: &str| match get(key) {
+            Some(at) => reader.path(at),
             None => Some(PathBuf::from(default)),
         };
         let state = path(self, "state", DEFAULT_STATE);
@@ -199,7 +200,9 @@ impl<'f> ConfigReader<'f> {
         let notices = get("notices").map_or_else(Vec::new, |at| self.notices(at));
         let home_assistant = get("home_assistant").and_then(|at| self.home_assistant(at));
         let dead_man = get("dead_man").and_then(|at| self.dead_man(at));
-        let (hosts, (id, secret), (policies, hook)) = (hosts?, token?, policies?);
+        let hosts = hosts?;
+        let (id, secret) = token?;
+        let (policies, hook) = policies?;
         let addresses =
             hosts.iter().map(|(host, address, _)| (host.clone(), address.clone())).collect();
         Some(Config {
@@ -502,9 +505,12 @@ impl<'f> ConfigReader<'f> {
         at: &Located<'_>,
         signals: &BTreeMap<String, S>,
     ) -> Option<(Price, Option<String>)> {
-        let read = |text: &str| match signals.contains_key(text) {
-            true => Some((0, Some(text.to_owned()))),
-            false => Some((millionths(text)?, None)),
+        let read = |text: &str| {
+            if signals.contains_key(text) {
+                Some((0, Some(text.to_owned())))
+            } else {
+                Some((millionths(text)?, None))
+            }
         };
         let form = "write a number such as 0.32, or the name of a signal";
         let short = |text: &str| {

@@ -42,7 +42,8 @@ impl<'a> Redactor<'a> {
         let mut path: Vec<&str> = fault.path.split('.').map(known_key).collect();
         path.dedup_by(|step, before| [*step, *before] == ["…"; 2]);
         let path = path.join(".");
-        let (whole_path, known_path) = (format!("`{}`", fault.path), format!("`{path}`"));
+        let whole_path = format!("`{}`", fault.path);
+        let known_path = format!("`{path}`");
         let message = self.sentence(&fault.message.replace(&whole_path, &known_path));
         Diagnostic { path, message, help: self.sentence(&fault.help), ..fault }
     }
@@ -94,7 +95,7 @@ fn words(text: &str) -> impl Iterator<Item = &str> {
 /// A `#` after an open quote belongs to a value.
 fn without_comment(line: &str) -> &str {
     let has_open_quote =
-        |text: &str| ['"', '\''].iter().any(|it| text.matches(*it).count() % 2 == 1);
+        |text: &str| ['"', '\''].iter().any(|quote| text.matches(*quote).count() % 2 == 1);
     match line.split_once(" #") {
         _ if line.trim_start().starts_with('#') => "",
         Some((setting, _)) if !has_open_quote(setting) => setting,
@@ -105,7 +106,8 @@ fn without_comment(line: &str) -> &str {
 /// One step of a path, such as `notices[0]`, unless the owner has chosen its name.
 fn known_key(step: &str) -> &str {
     let (name, index) = step.split_at(step.find('[').unwrap_or(step.len()));
-    let is_known = name.is_empty() || FILE.all().iter().any(|it| it.names().contains(&name));
+    let is_known =
+        name.is_empty() || FILE.all().iter().any(|section| section.names().contains(&name));
     let is_index = index.chars().all(|c| c.is_ascii_digit() || "[]".contains(c));
     if is_known && is_index { step } else { "…" }
 }

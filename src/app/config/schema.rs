@@ -24,7 +24,8 @@ fn id(section: &Section) -> String {
 
 fn mapping(section: &Section) -> Value {
     let described = |key: &Key| {
-        let (mut schema, help) = (of(&key.form), key.description());
+        let mut schema = of(&key.form);
+        let help = key.description();
         schema["description"] = match key.default {
             "" | REQUIRED => json!(help),
             default => json!(format!("{help} Default: {default}.")),

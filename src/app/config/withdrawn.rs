@@ -23,7 +23,7 @@ impl Config {
         if let Some(page) = &mut next.page {
             page.password.take_if(|password| is_withdrawn("page.password", password));
             page.tokens
-                .retain(|name, it| !is_withdrawn(&format!("page.tokens.{name}"), &it.secret));
+                .retain(|name, token| !is_withdrawn(&format!("page.tokens.{name}"), &token.secret));
         }
         for (name, door) in &mut next.doors {
             if is_withdrawn(&format!("doors.{name}.token"), &door.token) {

@@ -69,7 +69,9 @@ pub(super) async fn call(
         fault = now.err().map(|why| faults.add(blocked!("dead_man_failing", why)));
         // A failed call is repeated after the next turn: the monitor would take one missed call of
         // an hourly one for a dead service.
-        if let Some(every) = dead_man.every.filter(|_| fault.is_none()) {
+        if fault.is_none()
+            && let Some(every) = dead_man.every
+        {
             let _rested = clock.rest_until(began + every, WorkGuard::untracked()).await;
         }
     }

@@ -23,7 +23,8 @@ pub async fn listen(
         let mut listener = KnockListener::open().await;
         let mut reported = Vec::new();
         loop {
-            let (ports, faults) = (listener.ports(), listener.faults());
+            let ports = listener.ports();
+            let faults = listener.faults();
             if ports != reported {
                 let shown: Vec<String> = ports.iter().map(u16::to_string).collect();
                 tracing::info!("listening for magic packets at UDP ports {}", shown.join(", "));

@@ -78,12 +78,12 @@ fn page(
     pushes: Option<web::PushHook>,
     tokens: web::ApiTokens,
 ) -> web::Web {
-    let (searched, remembered) = (journal.clone(), journal);
+    let searched = journal.clone();
     let feed = web::ServiceFeed {
         mailbox: control.mailbox.clone(),
         published: control.published.clone(),
         search: Arc::new(move |wanted| spot_service::search(&searched, wanted)),
-        past: Arc::new(move |from| spot_service::past(&remembered, from)),
+        past: Arc::new(move |from| spot_service::past(&journal, from)),
         counting,
     };
     let settings = web::WebSettings {

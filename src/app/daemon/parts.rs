@@ -52,20 +52,20 @@ pub struct Links<C> {
 impl<C: Clock> Links<C> {
     fn page(&self, config: &Config, tokens: web::ApiTokens) -> ServedPage {
         self.page_url.send_replace(config.page.as_ref().and_then(PageConfig::written_url));
-        let (counting, faults) = (self.counting.clone(), self.task_faults.clone());
         page::serve(
             config,
             &self.control,
-            counting,
+            self.counting.clone(),
             &self.policies.reload,
             &self.visits,
-            faults,
+            self.task_faults.clone(),
             tokens,
         )
     }
 
     fn signals(&self, config: &Config) -> Part {
-        let (sources, clock) = (config.signals.clone(), self.clock.clone());
+        let sources = config.signals.clone();
+        let clock = self.clock.clone();
         let readings = self.signals.clone();
         Part::start(async move {
             let paused = readings.paused();
@@ -95,15 +95,15 @@ impl<C: Clock> Links<C> {
     }
 
     fn notices(&self, config: &Config, channel: &Channel) -> (Channel, Part) {
-        let (published, notice_counts) =
-            (self.control.published.clone(), self.notice_counts.clone());
-        let (mailbox, page_url) = (self.control.mailbox.clone(), self.page_url.subscribe());
-        let links = notify::LinkMaker { mailbox, page_url };
+        let links = notify::LinkMaker {
+            mailbox: self.control.mailbox.clone(),
+            page_url: self.page_url.subscribe(),
+        };
         let work = notify::send_notices(
             channel.clone(),
             TimeZone::system(),
-            published,
-            notice_counts,
+            self.control.published.clone(),
+            self.notice_counts.clone(),
             links,
             &config.state,
             self.task_faults.clone(),

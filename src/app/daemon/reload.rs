@@ -63,13 +63,14 @@ impl RunningConfig {
 
     /// Why the service does not run with the file as it is now, if so.
     pub fn outdated(&self) -> Option<ServiceTrouble> {
-        let (place, state) = (self.place.display(), self.state());
+        let place = self.place.display();
+        let state = self.state();
         let (sentence, remedy) = match (Config::read_redacted(&self.place, false), &state.refused) {
             (Err(faults), _) => (
                 format!(
                     "the service still runs on the old {place}, because the new one has a fault: \
-                     {why}",
-                    why = faults.first()?
+                     {}",
+                    faults.first()?
                 ),
                 format!(
                     "correct it before the next restart; `spot check {place}` shows every fault"
@@ -87,17 +88,16 @@ impl RunningConfig {
                 if !restart.is_empty() {
                     (
                         format!(
-                            "{place} has a change that needs a restart ({keys})",
-                            keys = restart.join(", ")
+                            "{place} has a change that needs a restart ({})",
+                            restart.join(", ")
                         ),
                         "systemctl restart spot".to_owned(),
                     )
                 } else if !taken.is_empty() {
                     (
                         format!(
-                            "{place} has changed ({keys}), and the service still runs on the old \
-                             one",
-                            keys = taken.join(", ")
+                            "{place} has changed ({}), and the service still runs on the old one",
+                            taken.join(", ")
                         ),
                         "systemctl reload spot".to_owned(),
                     )
@@ -200,7 +200,9 @@ impl<C: Clock> Reloader<C> {
     async fn take(&mut self, read: &Config) -> anyhow::Result<()> {
         let old = self.running.state().config.clone();
         let ConfigChanges { next, taken, .. } = ConfigChanges::of(&old, read);
-        for (sentence, remedy) in next.warnings.iter().filter(|one| !old.warnings.contains(one)) {
+        for (sentence, remedy) in
+            next.warnings.iter().filter(|warning| !old.warnings.contains(warning))
+        {
             tracing::warn!("{}; {}", output::plain(sentence), output::plain(remedy));
         }
         if taken.is_empty() {
@@ -226,7 +228,11 @@ impl<C: Clock> Reloader<C> {
                 here: local_machine::here(&next),
                 price: next.price.clone(),
             },
-            doors: next.doors.iter().map(|(name, one)| (name.clone(), one.door.clone())).collect(),
+            doors: next
+                .doors
+                .iter()
+                .map(|(name, settings)| (name.clone(), settings.door.clone()))
+                .collect(),
             price_signal: next.price_signal.clone(),
             new_ways: old.machines.ways != next.machines.ways,
             new_source: old.policies != next.policies,
@@ -271,22 +277,18 @@ impl<C: Clock> Reloader<C> {
             let same = cluster == other || cluster == NAMELESS;
             anyhow::ensure!(
                 same,
-                format!(
-                    "the hosts in spot.yaml belong to the cluster `{other}`, but spot's data is \
-                     for `{cluster}`"
-                )
+                "the hosts in spot.yaml belong to the cluster `{other}`, but spot's data is for \
+                 `{cluster}`"
             );
         } else {
             // A standalone host may be off, and an address that stays leads to the same cluster.
-            let known = |url: &String| old.access.addresses.values().any(|it| it.url == *url);
+            let known = |url: &String| old.access.addresses.values().any(|api| api.url == *url);
             let stays = next.access.addresses.values().any(|api| known(&api.url));
             let same = stays || next.standalone || cluster == NAMELESS;
             anyhow::ensure!(
                 same,
-                format!(
-                    "no host answers at the new addresses, so they may not belong to the cluster \
-                     `{cluster}`"
-                )
+                "no host answers at the new addresses, so they may not belong to the cluster \
+                 `{cluster}`"
             );
         }
         Ok(Some((backend, calls)))
@@ -301,7 +303,7 @@ fn try_new_addresses(old: &Config, next: &Config) -> anyhow::Result<()> {
         // The service itself may have the port, and gives it up for the new listener.
         let is_own = fault.kind() == ErrorKind::AddrInUse
             && own.iter().any(|present| overlaps(*present, address));
-        anyhow::ensure!(is_own, format!("spot cannot listen at {address} (`{key}`): {fault}"));
+        anyhow::ensure!(is_own, "spot cannot listen at {address} (`{key}`): {fault}");
     }
     Ok(())
 }

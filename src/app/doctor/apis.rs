@@ -7,10 +7,11 @@ use jiff::Timestamp;
 use spot_messages::{BlockCode, about, list};
 use spot_model::{HostName, Question};
 use spot_planner::reasons::blocked;
-use spot_pve::Trust;
+use spot_pve::{ApiAddress, Fingerprint, Trust};
 
 use super::{
-    CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState, answer,
+    CheckRecorder, CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState,
+    answer,
 };
 
 /// PVE renews its own certificates 14 days before their end.
@@ -102,45 +103,61 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
     if endpoint.trust.trusts(&endpoint.url, &shown.certificate, &shown.issuers) {
         return None;
     }
-    let (url, new) = (&endpoint.url, shown.fingerprint);
-    let known = match visit.any_host() {
-        Some(other) => visit.survey.cluster(other).await.ok(),
-        None => None,
-    };
     let node = visit.seen.hosts.get(host).map_or(host.as_str(), |look| look.node.as_str());
-    let known = known.and_then(|cluster| {
-        cluster.nodes.into_iter().find(|one| one.node == node).and_then(|one| one.fingerprint)
-    });
+    let known = fingerprint_in_cluster(visit, node).await;
     // A pin is accepted whatever its dates, so with pins alone the expiry is not the cause.
-    if let Some((_, ended)) = shown.holds.filter(|(_, ends)| *ends < crate::now())
-        && known.is_none_or(|known| known == new)
+    if known.is_none_or(|known| known == shown.fingerprint)
         && !matches!(endpoint.trust, Trust::Pins(_))
+        && let Some((begins, ends)) = shown.holds
+        && let Some(fault) = outside_validity(host, begins, ends)
     {
+        return Some(fault);
+    }
+    Some(untrusted(host, endpoint, shown.fingerprint, known, shown.public_name(node)))
+}
+
+/// The fingerprint that a trusted host of the cluster reports for `node`.
+async fn fingerprint_in_cluster(visit: &DoctorContext<'_>, node: &str) -> Option<Fingerprint> {
+    let cluster = visit.survey.cluster(visit.any_host()?).await.ok()?;
+    cluster.nodes.into_iter().find(|known| known.node == node)?.fingerprint
+}
+
+/// The fault of a certificate that has expired, or is not valid yet.
+fn outside_validity(host: &HostName, begins: Timestamp, ends: Timestamp) -> Option<CodedMessage> {
+    if ends < crate::now() {
         return Some((
             "endpoint",
             format!(
-                "the certificate of {host} expired on {date}, so spot cannot connect to it",
-                date = ended.strftime("%F")
+                "the certificate of {host} expired on {}, so spot cannot connect to it",
+                ends.strftime("%F")
             ),
             how_to_renew(host),
         ));
     }
-    if let Some((begins, _)) = shown.holds
-        && crate::now() < begins
-        && known.is_none_or(|known| known == new)
-        && !matches!(endpoint.trust, Trust::Pins(_))
-    {
+    if crate::now() < begins {
         return Some((
             "endpoint",
             format!(
-                "the certificate of {host} is valid only from {date}, so the clock of this machine \
-                 is probably behind",
-                date = begins.strftime("%F")
+                "the certificate of {host} is valid only from {}, so the clock of this machine is \
+                 probably behind",
+                begins.strftime("%F")
             ),
             "check the clock with `date`, and set it".to_owned(),
         ));
     }
-    Some(match (known, shown.public_name(node), &endpoint.trust) {
+    None
+}
+
+/// The fault of a host that shows the certificate `new`, while the cluster has `known` for it.
+fn untrusted(
+    host: &HostName,
+    endpoint: &ApiAddress,
+    new: Fingerprint,
+    known: Option<Fingerprint>,
+    public_name: Option<String>,
+) -> CodedMessage {
+    let url = &endpoint.url;
+    match (known, public_name, &endpoint.trust) {
         (Some(known), _, _) if known != new => (
             "endpoint",
             format!(
@@ -190,14 +207,14 @@ async fn other_certificate(visit: &DoctorContext<'_>, host: &HostName) -> Option
                  - \"{new}\""
             ),
         ),
-    })
+    }
 }
 
 async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
     let Some(endpoint) = visit.config.access.addresses.get(host) else { return };
     let Some(node) = visit.awake.get(host) else { return };
     let mut results =
-        checks.start("certificate", format!("the certificate shown at {url}", url = endpoint.url));
+        checks.start("certificate", format!("the certificate shown at {}", endpoint.url));
     let shown = match spot_pve::presented_certificate(&endpoint.url).await {
         Ok(shown) => shown,
         Err(why) => return results.unknown("certificate", why.to_string(), "try again"),
@@ -211,29 +228,11 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
     };
     let days = (until.as_second() - crate::now().as_second()).div_euclid(86_400);
     let date = until.strftime("%Y-%m-%d");
-    let pinned = match &endpoint.trust {
-        Trust::Pins(pins) => {
-            if pins.len() > 1 {
-                "one of its pins"
-            } else {
-                "its only pin"
-            }
-        }
-        Trust::Either(pins, _) | Trust::Public { pins, .. }
-            if pins.contains(&shown.fingerprint) =>
-        {
-            "one of its pins"
-        }
-        Trust::Public { .. } => "vouched for by a public CA",
-        Trust::Authority(_) | Trust::Either(..) => "vouched for by the cluster's own CA",
-    };
+    let pinned = why_trusted(&endpoint.trust, &shown.fingerprint);
     let only = matches!(&endpoint.trust, Trust::Pins(pins) if pins.len() == 1);
     if days < 0 {
-        return results.warning(
-            "certificate",
-            format!("the certificate of {host} expired on {date}; it is {pinned}"),
-            how_to_renew(host),
-        );
+        let sentence = format!("the certificate of {host} expired on {date}; it is {pinned}");
+        return results.warning("certificate", sentence, how_to_renew(host));
     }
     if let Trust::Pins(pins) | Trust::Either(pins, _) = &endpoint.trust
         && pins.contains(&shown.fingerprint)
@@ -266,6 +265,19 @@ async fn certificate(visit: &DoctorContext<'_>, host: &HostName, checks: &mut Do
         "certificate",
         format!("the certificate of {host} is valid until {date}; it is {pinned}"),
     );
+}
+
+/// Completes the words "it is" for a certificate that is trusted.
+fn why_trusted(trust: &Trust, fingerprint: &Fingerprint) -> &'static str {
+    match trust {
+        Trust::Pins(pins) if pins.len() > 1 => "one of its pins",
+        Trust::Pins(_) => "its only pin",
+        Trust::Either(pins, _) | Trust::Public { pins, .. } if pins.contains(fingerprint) => {
+            "one of its pins"
+        }
+        Trust::Public { .. } => "vouched for by a public CA",
+        Trust::Authority(_) | Trust::Either(..) => "vouched for by the cluster's own CA",
+    }
 }
 
 async fn version(visit: &DoctorContext<'_>, host: &HostName, checks: &mut DoctorFindings) {
@@ -380,22 +392,13 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
     }
     let listed = |host: &HostName| seen.hosts.get(host).is_some_and(|look| look.listed);
     let there: Vec<&HostName> = seen.hosts.keys().filter(|host| listed(host)).collect();
-    // A host without an address cannot be asked, but the others know its certificate.
-    let lacking = seen.hosts.values().any(|look| look.listed && !look.has_url);
-    let known = match visit.any_host().filter(|_| lacking) {
-        Some(host) => visit.survey.cluster(host).await.map(|found| found.nodes).unwrap_or_default(),
-        None => Vec::new(),
-    };
     let mut agree = true;
     for name in visit.policy.into_iter().flat_map(|policy| policy.hosts().keys()) {
         if !seen.knows(name) {
             agree = false;
             results.fault(
                 "names",
-                format!(
-                    "the policy names {name}, but the cluster has {known}",
-                    known = list(&there)
-                ),
+                format!("the policy names {name}, but the cluster has {}", list(&there)),
                 "use the host's node name in PVE, or set `node:` for it in its policy",
             );
             results.covers((BlockCode::UnknownHost, name));
@@ -407,8 +410,8 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
             results.fault(
                 "names",
                 format!(
-                    "spot.yaml names {name}, which is not a node of the cluster; it has {known}",
-                    known = list(&there)
+                    "spot.yaml names {name}, which is not a node of the cluster; it has {}",
+                    list(&there)
                 ),
                 format!(
                     "take {name} out of `hosts:` in spot.yaml, or set its `node:` to its node \
@@ -417,27 +420,8 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
             );
         }
     }
-    for (name, look) in &seen.hosts {
-        if look.listed && !look.has_url {
-            agree = false;
-            let found = known.iter().find(|one| one.node == look.node);
-            let address = found.and_then(|one| one.address.clone()).or(look.address.clone());
-            let address = address.unwrap_or_else(|| "ADDRESS".into());
-            let pin = found.and_then(|one| one.fingerprint);
-            let pin = pin.map_or("SHA256".into(), |pin| pin.to_string());
-            results.fault(
-                "names",
-                format!("{name} has no address in spot.yaml, so nothing is powered off"),
-                format!(
-                    "add these lines under `hosts:` in spot.yaml, then systemctl reload \
-                     spot:\n    {name}:\n      url: \"https://{address}:8006\"\n      pins: \
-                     [\"{pin}\"]"
-                ),
-            );
-            results.covers((BlockCode::NoUrl, name));
-        }
-    }
-    for name in there.iter().filter(|_| visit.policy.is_some()) {
+    agree &= check_addresses(visit, &mut results).await;
+    for name in &there {
         if visit.policy.is_some_and(|policy| policy.host(name).is_none()) {
             results.warning(
                 "names",
@@ -449,4 +433,35 @@ pub(super) async fn names(visit: &DoctorContext<'_>, checks: &mut DoctorFindings
     if agree {
         results.good("names", "policies, spot.yaml and the cluster name the same hosts");
     }
+}
+
+/// Reports each host of the cluster that has no address in spot.yaml. Returns whether all have one.
+async fn check_addresses(visit: &DoctorContext<'_>, results: &mut CheckRecorder<'_>) -> bool {
+    let lacking =
+        Vec::from_iter(visit.seen.hosts.iter().filter(|(_, look)| look.listed && !look.has_url));
+    if lacking.is_empty() {
+        return true;
+    }
+    // A host without an address cannot be asked, but the others know its certificate.
+    let known = match visit.any_host() {
+        Some(host) => visit.survey.cluster(host).await.map(|found| found.nodes).unwrap_or_default(),
+        None => Vec::new(),
+    };
+    for (name, look) in lacking {
+        let found = known.iter().find(|node| node.node == look.node);
+        let address = found.and_then(|node| node.address.clone()).or(look.address.clone());
+        let address = address.unwrap_or_else(|| "ADDRESS".into());
+        let pin = found.and_then(|node| node.fingerprint);
+        let pin = pin.map_or("SHA256".into(), |pin| pin.to_string());
+        results.fault(
+            "names",
+            format!("{name} has no address in spot.yaml, so nothing is powered off"),
+            format!(
+                "add these lines under `hosts:` in spot.yaml, then systemctl reload spot:\n    \
+                 {name}:\n      url: \"https://{address}:8006\"\n      pins: [\"{pin}\"]"
+            ),
+        );
+        results.covers((BlockCode::NoUrl, name));
+    }
+    false
 }

@@ -22,14 +22,11 @@ pub(super) fn backups(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             if without.is_empty() {
                 results.good(
                     "backup_jobs",
-                    format!(
-                        "the API token can see PVE's backup jobs ({count})",
-                        count = jobs.len()
-                    ),
+                    format!("the API token can see PVE's backup jobs ({})", jobs.len()),
                 );
             }
-            for one in without {
-                results.add(FindingState::Warning, (one.sentence, one.remedy));
+            for warning in without {
+                results.add(FindingState::Warning, (warning.sentence, warning.remedy));
                 results.covers(BlockCode::NoBackupJob);
             }
         }

@@ -13,8 +13,9 @@ const PORTS: [(&str, u16); 3] = [("pbs", 8007), ("nfs", 2049), ("cifs", 445)];
 pub async fn offers(survey: &Survey, host: &HostName, known: &[String]) -> Vec<(String, String)> {
     let servers = survey.servers(host).await.unwrap_or_default();
     let local = |server: &str| ["localhost", "127.0.0.1", "::1"].contains(&server);
-    let strange =
-        |server: &String| !local(server) && !known.iter().any(|it| it.eq_ignore_ascii_case(server));
+    let strange = |server: &String| {
+        !local(server) && !known.iter().any(|name| name.eq_ignore_ascii_case(server))
+    };
     let servers = servers.iter().filter(|(server, _)| strange(server));
     servers.filter_map(|(server, storages)| offer(server, storages)).collect()
 }

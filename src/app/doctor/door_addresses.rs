@@ -24,7 +24,10 @@ pub(super) async fn door_addresses(
     let doors = visit.config.doors.iter().filter(|(_, way)| way.door.own_address.is_some());
     let doors: Vec<(&String, Door)> =
         doors.map(|(name, way)| (name, numbered(&way.door, &visit.seen))).collect();
-    let Some(policy) = visit.policy.filter(|_| !doors.is_empty()) else { return Ok(()) };
+    if doors.is_empty() {
+        return Ok(());
+    }
+    let Some(policy) = visit.policy else { return Ok(()) };
     let mut seen = with_cards(visit, doors.iter().filter_map(|(_, door)| door.guest())).await?;
     seen.doors = doors.iter().map(|(name, door)| (Door::holder(name), door.clone())).collect();
     let journal = Journal::read_only(&connect::journal_path(visit.config));
@@ -44,12 +47,12 @@ pub(super) async fn door_addresses(
         );
     }
     for (name, door) in &doors {
-        let Some(own) = &door.own_address else { continue };
+        let Some(own_address) = &door.own_address else { continue };
         let mut results = checks.start(
             "door_address",
             format!("door `{name}` of spot.yaml, this machine's interfaces, and ARP requests"),
         );
-        match door_address::sleeper(name, (door, own), policy, &seen, &ledger) {
+        match door_address::sleeper(name, (door, own_address), policy, &seen, &ledger) {
             Ok(Some(sleeper)) => {
                 network(name, door, &sleeper, (&seen, &ledger), &mut results).await
             }
@@ -80,7 +83,7 @@ pub(super) async fn with_cards(
 ) -> anyhow::Result<Observation> {
     let mut seen = visit.seen.clone();
     let is_readable =
-        |guest: &Vmid| seen.guests.get(guest).is_some_and(|it| seen.is_member(&it.host));
+        |guest: &Vmid| seen.guests.get(guest).is_some_and(|look| seen.is_member(&look.host));
     let questions: Vec<Question> = guests.filter(is_readable).map(Question::Guest).collect();
     if !questions.is_empty() {
         let clock = spot_backend::RealClock::new(true);
@@ -142,9 +145,8 @@ async fn network(
         return results.fault(
             "door_address",
             format!(
-                "door {name} would listen on {interface}, and Wi-Fi passes on no frames for other \
-                 devices",
-                interface = interface.name
+                "door {name} would listen on {}, and Wi-Fi passes on no frames for other devices",
+                interface.name
             ),
             "connect the machine of spot by cable",
         );
@@ -164,7 +166,20 @@ async fn network(
         );
     }
     let may_run = door_address::sleep(door, seen, ledger) == Sleep::MayRun;
-    match who_answers(&interface, sleeper).await {
+    check_owner_of_address(name, sleeper, &interface, may_run, results).await;
+}
+
+/// Asks by ARP who has the address of door `name`. Its guest or machine must answer if it
+/// `may_run`.
+async fn check_owner_of_address(
+    name: &str,
+    sleeper: &Sleeper,
+    interface: &Interface,
+    may_run: bool,
+    results: &mut CheckRecorder<'_>,
+) {
+    let address = sleeper.address;
+    match who_answers(interface, sleeper).await {
         Err(why) => fault(results, blocked!("door_unusable/failed", door = name, why)),
         Ok(Some(mac)) if !sleeper.cards.contains(&mac) => {
             fault(results, blocked!("door_address_taken", door = name, address, mac));
@@ -180,10 +195,7 @@ async fn network(
         Ok(Some(_) | None) => {
             results.good(
                 "door_address",
-                format!(
-                    "door {name} can listen for {address} on {interface}",
-                    interface = interface.name
-                ),
+                format!("door {name} can listen for {address} on {}", interface.name),
             );
         }
     }

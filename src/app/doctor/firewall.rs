@@ -31,7 +31,8 @@ struct Listener {
 impl Listener {
     /// `None` if only this machine can reach it.
     fn tcp(name: String, listen: SocketAddr) -> Option<Listener> {
-        let (protocol, address) = (Protocol::Tcp, listen.ip());
+        let protocol = Protocol::Tcp;
+        let address = listen.ip();
         (!address.is_loopback()).then(|| Listener {
             name,
             protocol,
@@ -50,12 +51,12 @@ impl Listener {
             Protocol::Tcp => "tcp",
             Protocol::Udp => "udp",
         };
+        let path = owner.rules_path();
+        let ports = Vec::from_iter(self.ports.iter().map(in_pve_notation)).join(",");
+        let comment = hints::quoted(&format!("{} (spot)", self.name));
         format!(
-            "pvesh create {path} --type in --action ACCEPT --enable 1 --source {subnet} \
-             --proto {protocol} --dport {ports} --comment {comment}",
-            path = owner.rules_path(),
-            ports = Vec::from_iter(self.ports.iter().map(in_pve_notation)).join(","),
-            comment = hints::quoted(&format!("{} (spot)", self.name)),
+            "pvesh create {path} --type in --action ACCEPT --enable 1 --source {subnet} --proto \
+             {protocol} --dport {ports} --comment {comment}"
         )
     }
 }
@@ -66,9 +67,8 @@ pub(super) async fn firewall(
     checks: &mut DoctorFindings,
 ) {
     let listeners = listeners(config, policy);
-    let (Some((owner, label)), Some(asked)) = (owner(&config.here, seen), &seen.seen_from) else {
-        return;
-    };
+    let Some((owner, label)) = owner(&config.here, seen) else { return };
+    let Some(asked) = &seen.seen_from else { return };
     if listeners.is_empty() {
         return;
     }
@@ -136,12 +136,15 @@ fn listeners(config: &Config, policy: Option<&Policy>) -> Vec<Listener> {
             listeners.extend(Listener::tcp(name.clone(), forward.listen));
         }
         // On a host, such a door reads its packets before the firewall does.
-        let (Some(own), Here::Guest(_)) = (&door.door.own_address, &config.here) else { continue };
+        if !matches!(config.here, Here::Guest(_)) {
+            continue;
+        }
+        let Some(own_address) = &door.door.own_address else { continue };
         for protocol in [Protocol::Tcp, Protocol::Udp] {
-            let ports = own.ports.iter().filter(|ports| ports.protocol == protocol);
+            let ports = own_address.ports.iter().filter(|ports| ports.protocol == protocol);
             let ports = Vec::from_iter(ports.copied());
             if !ports.is_empty() {
-                let address = own.address.map(IpAddr::V4);
+                let address = own_address.address.map(IpAddr::V4);
                 listeners.push(Listener { name: name.clone(), protocol, ports, address });
             }
         }

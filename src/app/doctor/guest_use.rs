@@ -13,7 +13,8 @@ pub(super) async fn guest_use(
     checks: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
     let Some(policy) = visit.policy else { return Ok(()) };
-    let (mut seen, ledger) = (visit.seen.clone(), Ledger::default());
+    let mut seen = visit.seen.clone();
+    let ledger = Ledger::default();
     for (name, config) in &visit.config.doors {
         seen.doors.insert(Door::holder(name), numbered(&config.door, &visit.seen));
     }
@@ -29,9 +30,9 @@ pub(super) async fn guest_use(
             results.unknown(
                 "guest_use",
                 format!(
-                    "if the PCI device of guest {guest} is a network card, PVE does not count its \
+                    "if the PCI device of guest {} is a network card, PVE does not count its \
                      traffic",
-                    guest = guest.vmid
+                    guest.vmid
                 ),
                 "in that case, let a signal say when it is in use: `in_use.when` in its rule",
             );
@@ -40,7 +41,7 @@ pub(super) async fn guest_use(
     for guest in facts.guests().filter(|guest| guest.door.is_some() && guest.has_schedule()) {
         results.good(
             "guest_use",
-            format!("a door starts guest {guest} outside its `run` hours too", guest = guest.vmid),
+            format!("a door starts guest {} outside its `run` hours too", guest.vmid),
         );
     }
     Ok(())

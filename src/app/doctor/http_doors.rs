@@ -8,17 +8,16 @@ use spot_planner::reasons::Facts;
 use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) fn http_doors(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let (Some(policy), seen, ledger) = (visit.policy, &visit.seen, Ledger::default()) else {
-        return;
-    };
+    let Some(policy) = visit.policy else { return };
+    let seen = &visit.seen;
+    let ledger = Ledger::default();
     let facts = Facts::new(policy, seen, &ledger, seen.at.civil);
     let bearers =
         |name| seen.guests.values().filter(|guest| guest.name.as_ref() == Some(name)).count();
     for (door, config) in &visit.config.doors {
-        let (mut results, target) = (
-            checks.start("door", format!("door `{door}` of spot.yaml, and the cluster")),
-            &config.door.behind,
-        );
+        let mut results =
+            checks.start("door", format!("door `{door}` of spot.yaml, and the cluster"));
+        let target = &config.door.behind;
         match (target, door_without_target(&facts, door, target)) {
             // The service may know from the history which guest a name means.
             (DoorTarget::GuestNamed(guest), _) if bearers(guest) == 0 => {

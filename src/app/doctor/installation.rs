@@ -59,9 +59,9 @@ fn policies(config: &Config, checks: &mut DoctorFindings) -> Option<Policy> {
     match check::current_policy(config) {
         Ok(policy) => {
             results.good("policies", format!("the policies in {place} are valid"));
-            for one in config.policies.in_force(&config.state).read().faults {
-                let sentence = format!("{}:{}: {}", one.file, one.line, one.message);
-                results.add(FindingState::Warning, (plain(&sentence), plain(&one.help)));
+            for fault in config.policies.in_force(&config.state).read().faults {
+                let sentence = format!("{}:{}: {}", fault.file, fault.line, fault.message);
+                results.add(FindingState::Warning, (plain(&sentence), plain(&fault.help)));
             }
             Some(policy)
         }
@@ -113,38 +113,37 @@ async fn repository(config: &Config, checks: &mut DoctorFindings) {
         );
     }
     if let Some(key) = branch.key.as_ref().filter(|key| !key.is_file()) {
+        let key = plain(&key.display().to_string());
         results.fault(
             "repository",
-            format!("the ssh key {key} is not there", key = plain(&key.display().to_string())),
+            format!("the ssh key {key} is not there"),
             format!(
                 "ssh-keygen -t ed25519 -N '' -f {key}, and add {key}.pub to the repository's \
-                 deploy keys",
-                key = plain(&key.display().to_string())
+                 deploy keys"
             ),
         );
     }
+    fetches_of_service(config, &mut results).await;
+}
+
+/// What a running service says about its own fetches of the policies.
+async fn fetches_of_service(config: &Config, results: &mut CheckRecorder<'_>) {
     let asked: Option<Status> = client::query_service(config, Query::Status).await.ok().flatten();
     let Some(policy) = asked.map(|status| status.policy) else { return };
     if let Some(unreached) = policy.unreached {
         results.warning(
             "repository",
-            format!(
-                "the service itself cannot reach the repository: {why}",
-                why = plain(&unreached)
-            ),
+            format!("the service itself cannot reach the repository: {}", plain(&unreached)),
             format!("it runs as another user: {AS_SERVICE}"),
         );
     } else if let Some(reached) = policy.reached {
         let age = crate::now().duration_since(reached).unsigned_abs();
-        results.good(
-            "repository",
-            format!("the service fetched the policies {age} ago", age = about(age)),
-        );
+        results.good("repository", format!("the service fetched the policies {} ago", about(age)));
     }
     if let Some(refused) = policy.refused {
         results.warning(
             "repository",
-            format!("the newest commit was refused: {why}", why = plain(&refused)),
+            format!("the newest commit was refused: {}", plain(&refused)),
             "correct it and push; spot check shows every fault in the commit that was fetched last",
         );
     }
@@ -161,20 +160,16 @@ fn zones(config: &Config, checks: &mut DoctorFindings) {
     if differences.is_empty() {
         results.good(
             "zones",
-            format!(
-                "time zones use the rules bundled with spot (tzdata {edition})",
-                edition = zones::zone_rules()
-            ),
+            format!("time zones use the rules bundled with spot (tzdata {})", zones::zone_rules()),
         );
     }
-    for one in differences {
-        results.add(FindingState::Warning, (one.message, one.help));
+    for difference in differences {
+        results.add(FindingState::Warning, (difference.message, difference.help));
     }
 }
 
 async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String> {
-    let mut results =
-        checks.start("service", format!("asking at {socket}", socket = config.socket.display()));
+    let mut results = checks.start("service", format!("asking at {}", config.socket.display()));
     match client::connect_service(config).await {
         Ok(Some(client)) => {
             results.good("service", "the service runs and answers at its socket");
@@ -187,13 +182,13 @@ async fn service(config: &Config, checks: &mut DoctorFindings) -> Option<String>
         }
         Ok(None) => match client::unresponsive_service(config) {
             Some((why, remedy)) => results.add(FindingState::Fault, (why, remedy.to_owned())),
-            None => match sleeping_hosts(config).filter(|_| config.mode == Mode::Act) {
-                Some(hosts) => results.fault(
+            None => match sleeping_hosts(config) {
+                Some(hosts) if config.mode == Mode::Act => results.fault(
                     "service",
                     format!("the service does not run, so nothing will wake {hosts}"),
                     "start it: systemctl start spot; `journalctl -u spot` shows why it ended",
                 ),
-                None => results.warning(
+                Some(_) | None => results.warning(
                     "service",
                     "the service does not run",
                     "start it: systemctl start spot",
@@ -246,11 +241,7 @@ async fn check_service(
     let settings = client.query(Query::Settings).await?;
     let outdated: Option<ServiceTrouble> = serde_json::from_value(settings).map_err(strange)?;
     for ServiceTrouble { sentence, remedy } in status.trouble.into_iter().chain(outdated) {
-        results.fault(
-            "service",
-            format!("the service: {why}", why = plain(&sentence)),
-            remedy.to_string(),
-        );
+        results.fault("service", format!("the service: {}", plain(&sentence)), remedy.to_string());
         results.covers(BlockCode::Trouble);
     }
     // A service that cannot see the cluster lacks all other data too, so only one fault is
@@ -261,7 +252,7 @@ async fn check_service(
     for gap in status.gaps {
         results.warning(
             "service",
-            format!("the service {why}", why = plain(&gap)),
+            format!("the service {}", plain(&gap)),
             "it tries again at every poll",
         );
     }
@@ -277,7 +268,7 @@ pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings
     if sees {
         results.fault(
             "service",
-            format!("the service {why}", why = plain(&gap)),
+            format!("the service {}", plain(&gap)),
             format!(
                 "this command sees the cluster; the service runs as another user ({AS_SERVICE}), \
                  or needs a restart (systemctl restart spot)"
@@ -294,12 +285,10 @@ pub(super) fn blind(gap: Option<String>, sees: bool, checks: &mut DoctorFindings
 
 fn journal(config: &Config, checks: &mut DoctorFindings) {
     let place = connect::journal_path(config);
-    let mut results =
-        checks.start("journal", format!("opening {place} for reading", place = place.display()));
+    let mut results = checks.start("journal", format!("opening {} for reading", place.display()));
     let replayed = Journal::read_only(&place).and_then(|journal| journal.replay());
     match replayed {
-        Ok(_) => results
-            .good("journal", format!("the journal {place} can be read", place = place.display())),
+        Ok(_) => results.good("journal", format!("the journal {} can be read", place.display())),
         Err(fault @ spot_service::journal::JournalError::Absent { .. }) => {
             results.add(FindingState::Warning, (fault.sentence(), fault.remedy()));
         }

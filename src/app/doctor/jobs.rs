@@ -37,7 +37,7 @@ fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut Docto
     let mut evidence = visit.reports.values().flatten().flat_map(|report| &report.evidence);
     let mut rules = policy.guest_rules().iter();
     if !policy.locates_qnetd()
-        && evidence.any(|one| one.conf.device.is_some())
+        && evidence.any(|evidence| evidence.conf.device.is_some())
         && rules.any(|rule| rule.otherwise.interrupts() || !rule.run.is_empty())
     {
         checks.start("quorum", HOW_VOTES_ARE_READ).warning(
@@ -52,8 +52,8 @@ fn qdevice_server(visit: &DoctorContext<'_>, policy: &Policy, checks: &mut Docto
 
 async fn high_availability(visit: &DoctorContext<'_>, to: &HostName, checks: &mut DoctorFindings) {
     let mut results = checks.start("ha", "GET /cluster/ha/resources and GET /cluster/options");
-    let (services, options) =
-        (visit.survey.ha_services(to).await, visit.survey.ha_options(to).await);
+    let services = visit.survey.ha_services(to).await;
+    let options = visit.survey.ha_options(to).await;
     let services = match services {
         Ok(services) => services,
         Err(why) => {
@@ -140,7 +140,7 @@ async fn replication(
         }
         collides = true;
         let has_windows = policy.rules().iter().any(|rule| rule.hosts.contains(target));
-        if let Some(guest) = job.ha_guest(&visit.seen).filter(|_| !has_windows) {
+        if !has_windows && let Some(guest) = job.ha_guest(&visit.seen) {
             results.warning(
                 "replication",
                 phrase!(ADVISE, "old_replica", guest, host = target),
@@ -152,15 +152,14 @@ async fn replication(
         results.warning(
             "replication",
             format!(
-                "guest {guest} is replicated to {target} (`{schedule}`); while {target} is off, \
-                 PVE mails each failure",
-                schedule = job.schedule
+                "guest {guest} is replicated to {target} (`{}`); while {target} is off, PVE mails \
+                 each failure",
+                job.schedule
             ),
             format!(
-                "let it run inside a window of {target}{windows}: pvesr update {job} --schedule \
-                 '…'",
-                windows = windows(policy, target),
-                job = job.id
+                "let it run inside a window of {target}{}: pvesr update {} --schedule '…'",
+                windows(policy, target),
+                job.id
             ),
         );
     }
@@ -231,15 +230,16 @@ fn backups(
                 results.add_block(FindingState::Warning, missed);
             }
             let after = if job.repeats { "; PVE repeats it after the next boot" } else { "" };
-            let (schedule, storage) = (&job.schedule, job.storage.as_deref().unwrap_or("STORAGE"));
+            let schedule = &job.schedule;
+            let storage = job.storage.as_deref().unwrap_or("STORAGE");
             for host in asleep {
                 collides = true;
                 results.warning(
                     "backups",
                     format!(
-                        "backup {job} (`{schedule}`) needs {host}, which no window keeps on \
+                        "backup {} (`{schedule}`) needs {host}, which no window keeps on \
                          then{after}",
-                        job = job.id
+                        job.id
                     ),
                     format!(
                         "add a policy: `{{ name: backups-{host}, hosts: [{host}], for_backups: {{ \
@@ -263,7 +263,7 @@ fn affected_hosts<'a>(
 ) -> Vec<&'a HostName> {
     let serves = |host: &&HostName| {
         let serves = policy.host(host).map(|host| host.serves.as_slice()).unwrap_or_default();
-        serves.iter().any(|one| match one {
+        serves.iter().any(|served| match served {
             Serves::Storage { name, .. } => Some(name) == job.storage.as_ref(),
             Serves::Qnetd => false,
         })
@@ -305,11 +305,14 @@ fn reported_addresses(visit: &DoctorContext<'_>, host: &HostName) -> Vec<String>
         .reports
         .iter()
         .filter_map(|(name, report)| Some((name, report.as_ref().ok()?.evidence.as_ref().ok()?)));
-    let known = reports.flat_map(|(name, shown)| {
-        let own = shown.addresses.iter().filter(move |_| name == host);
-        own.chain(shown.conf.addresses.get(node).into_iter().flatten())
-    });
-    known.cloned().collect()
+    let mut addresses = Vec::new();
+    for (name, evidence) in reports {
+        if name == host {
+            addresses.extend(evidence.addresses.iter().cloned());
+        }
+        addresses.extend(evidence.conf.addresses.get(node).into_iter().flatten().cloned());
+    }
+    addresses
 }
 
 #[cfg(test)]

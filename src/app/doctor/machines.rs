@@ -131,8 +131,8 @@ async fn ssh(
 }
 
 async fn way(visit: &DoctorContext<'_>, link: &RealLink, way: &str, checks: &mut DoctorFindings) {
-    let (mut results, seen) =
-        (checks.start_with(row!(MACHINES, "way/how", way)), visit.seen.ways[way]);
+    let mut results = checks.start_with(row!(MACHINES, "way/how", way));
+    let seen = visit.seen.ways[way];
     if seen.kind == PowerDeviceKind::Plug && !seen.sees_off {
         results.record(FindingState::Warning, row!(MACHINES, "way/blind", way));
     }
@@ -173,8 +173,8 @@ fn wakes(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let journal = Journal::read_only(&connect::journal_path(visit.config));
     let ledger = journal.and_then(|journal| journal.replay()).unwrap_or_default();
     for (host, settings) in policy.hosts().iter().filter(|(host, _)| visit.sleeps(host)) {
-        let (mut results, record) =
-            (checks.start_with(row!(MACHINES, "wake_proven/how", host)), ledger.host(host));
+        let mut results = checks.start_with(row!(MACHINES, "wake_proven/how", host));
+        let record = ledger.host(host);
         for way in &settings.wake.by {
             match record.ways.get(way).map(|tried| tried.woke) {
                 Some(true) => {

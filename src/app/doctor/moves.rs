@@ -20,7 +20,10 @@ pub(super) async fn moves(
     checks: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
     let is_cluster = visit.seen.standalone.is_none() && visit.seen.quorate == Some(true);
-    let Some(policy) = visit.policy.filter(|_| is_cluster) else { return Ok(()) };
+    if !is_cluster {
+        return Ok(());
+    }
+    let Some(policy) = visit.policy else { return Ok(()) };
     let seen = observe_guests(visit, policy).await?;
     let mut results = checks.start(
         "moves",
@@ -31,11 +34,7 @@ pub(super) async fn moves(
     if let Some(gap) = unread.first() {
         results.unknown(
             "moves",
-            format!(
-                "{count} guests could not be checked: {why}",
-                count = unread.len(),
-                why = gap.why
-            ),
+            format!("{} guests could not be checked: {}", unread.len(), gap.why),
             "try again",
         );
     }
@@ -47,7 +46,9 @@ pub(super) async fn moves(
             "spot found nothing on the target hosts that would prevent a guest's migration",
         );
     }
-    warnings.into_iter().for_each(|warning| results.record(FindingState::Warning, warning));
+    for warning in warnings {
+        results.record(FindingState::Warning, warning);
+    }
     Ok(())
 }
 
@@ -65,7 +66,9 @@ async fn observe_guests(visit: &DoctorContext<'_>, policy: &Policy) -> anyhow::R
     let mut seen =
         backend.only_reading().observe_once(&Vec::from_iter(questions), ANSWER_TIMEOUT).await;
     for vmid in &guests {
-        seen.guests.get_mut(vmid).into_iter().for_each(|guest| guest.status = RunState::Running);
+        if let Some(guest) = seen.guests.get_mut(vmid) {
+            guest.status = RunState::Running;
+        }
     }
     for (host, report) in &visit.reports {
         if let (Some(observed), Ok(report)) = (seen.equipment.get_mut(host), report) {
@@ -84,13 +87,14 @@ fn warnings(ctx: &PlanContext<'_>, token: &str) -> Vec<CodedMessage> {
         let facts = guest.facts(ctx.seen);
         warnings.extend(facts.into_iter().flat_map(|facts| unchecked(*guest, facts, token)));
     }
-    let by_ha: Vec<_> = moved.iter().filter(|it| it.ha.is_some()).map(|it| it.vmid).collect();
+    let by_ha: Vec<_> =
+        moved.iter().filter(|guest| guest.ha.is_some()).map(|guest| guest.vmid).collect();
     if ctx.policy.migrations().bandwidth.is_some() && !by_ha.is_empty() {
         warnings.push((
             "moves",
             format!(
-                "the HA manager ignores the `bandwidth` of your policy when it migrates {guests}",
-                guests = list(by_ha)
+                "the HA manager ignores the `bandwidth` of your policy when it migrates {}",
+                list(by_ha)
             ),
             "set a limit for migrations in Datacenter → Options → Bandwidth Limits".to_owned(),
         ));
@@ -102,21 +106,21 @@ fn unfit_host(guest: Guest<'_>, why: &Blocker) -> CodedMessage {
     let remedy = why.blocked().map(|blocked| blocked.remedy.to_string()).unwrap_or_default();
     (
         "moves",
-        format!("guest {guest} prefers a host that it cannot move to: {why}", guest = guest.vmid),
+        format!("guest {} prefers a host that it cannot move to: {why}", guest.vmid),
         remedy.to_string(),
     )
 }
 
 /// What may go wrong in a move of a guest, and what `spot` cannot check beforehand.
 fn unchecked(owner: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<CodedMessage> {
-    let (guest, mut warnings) = (owner.vmid, Vec::new());
+    let guest = owner.vmid;
+    let mut warnings = Vec::new();
     if !facts.optional_mounts.is_empty() {
         warnings.push((
             "moves",
             format!(
-                "container {guest} mounts {mounts} as optional, so it may move to a host that \
-                 lacks it",
-                mounts = list(&facts.optional_mounts)
+                "container {guest} mounts {} as optional, so it may move to a host that lacks it",
+                list(&facts.optional_mounts)
             ),
             format!(
                 "if it needs that, remove `optional` from its `lxc.mount.entry` in \
@@ -125,7 +129,8 @@ fn unchecked(owner: Guest<'_>, facts: &GuestFacts, token: &str) -> Vec<CodedMess
         ));
     }
     if let Some(script) = facts.hook_script.as_ref().filter(|script| script.is_on.is_empty()) {
-        let (volume, storage) = (&script.volume, script.storage());
+        let volume = &script.volume;
+        let storage = script.storage();
         let user = token.split('!').next().unwrap_or(token);
         warnings.push((
             "moves",

@@ -16,7 +16,8 @@ const MOST_GUESTS_READ: usize = 1_000;
 
 /// The configurations that show who has a disk on a guest's storage, and who starts at boot.
 pub(super) fn questions(policy: &Policy, seen: &Observation) -> Vec<Question> {
-    let readable = seen.guests.iter().filter(|(_, it)| !it.template && seen.is_member(&it.host));
+    let readable =
+        seen.guests.iter().filter(|(_, look)| !look.template && seen.is_member(&look.host));
     let most = if are_declared(policy) { MOST_GUESTS_READ } else { 0 };
     readable.take(most).map(|(vmid, _)| Question::Guest(*vmid)).collect()
 }
@@ -51,13 +52,11 @@ fn report_faults(ctx: &PlanContext<'_>, results: &mut CheckRecorder<'_>) {
         // The service may know from the history which guest a shared name means.
         let unknown = ctx.dependencies.unknown_needs().get(&guest.vmid);
         if let Some(need) = unknown.filter(|need| !need.candidates.is_empty()) {
-            let (name, guests) = (&need.needed, list(&need.candidates));
+            let name = &need.needed;
+            let guests = list(&need.candidates);
             results.warning(
                 "needs",
-                format!(
-                    "guest {guest} needs {name}, but guests {guests} have that name",
-                    guest = guest.vmid
-                ),
+                format!("guest {} needs {name}, but guests {guests} have that name", guest.vmid),
                 "write the VMID of the right guest in the policy instead of its name, or rename \
                  the others",
             );

@@ -7,7 +7,10 @@ use super::{DoctorContext, DoctorFindings, FindingState};
 
 pub(super) async fn policy_zone(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     let is_in_utc = visit.policy.and_then(Policy::zone).is_some_and(time_zone::is_utc);
-    let Some(host) = visit.any_host().filter(|_| is_in_utc) else { return };
+    if !is_in_utc {
+        return;
+    }
+    let Some(host) = visit.any_host() else { return };
     // Other checks report a host that does not answer.
     let Ok(cluster) = visit.survey.cluster(host).await else { return };
     let of_hosts = time_zone::of_hosts(&visit.survey, host, &cluster).await;

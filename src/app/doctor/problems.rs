@@ -66,7 +66,8 @@ pub(super) async fn problems(config: &Config, checks: &mut DoctorFindings) {
     let clock = LocalClock { now: crate::now(), zone: jiff::tz::TimeZone::system() };
     let mut results = checks.start("problems", how);
     for problem in problems {
-        let (since, sentence) = (clock.when(problem.since), clock.localised(&problem.sentence));
+        let since = clock.when(problem.since);
+        let sentence = clock.localised(&problem.sentence);
         if problem.accepted {
             results.good("problems", format!("the policy accepts this problem: {sentence}"));
         } else {

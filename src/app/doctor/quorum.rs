@@ -9,7 +9,7 @@ use spot_model::quorum::not_taken_over;
 use spot_model::{Answer, Evidence, Here, HostName, Question};
 use spot_policy::votes::{Votes, never_off};
 
-use super::{DoctorContext, DoctorFindings, FindingState, answer};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState, answer};
 use crate::quorum::two_node_remark;
 
 pub(super) const HOW_VOTES_ARE_READ: &str =
@@ -91,9 +91,9 @@ fn members(
     };
     let found = recognise(&views, &node);
     let mut results = checks.start("quorum", HOW_VOTES_ARE_READ);
-    for one in &found {
-        results.code = one.code();
-        let state = match one.about() {
+    for disorder in &found {
+        results.code = disorder.code();
+        let state = match disorder.about() {
             OpenQuestion::Views
             | OpenQuestion::Quorate
             | OpenQuestion::File
@@ -101,15 +101,51 @@ fn members(
             | OpenQuestion::Device => FindingState::Fault,
             OpenQuestion::Remark => FindingState::Warning,
         };
-        results.add(state, (one.to_string(), one.remedy()));
-        results.covers(BlockCode::from(one.code()));
-        if matches!(one.about(), OpenQuestion::File | OpenQuestion::Return) {
+        results.add(state, (disorder.to_string(), disorder.remedy()));
+        results.covers(BlockCode::from(disorder.code()));
+        if matches!(disorder.about(), OpenQuestion::File | OpenQuestion::Return) {
             results.covers(BlockCode::VotesInDisorder);
         }
     }
-    let waits = evidence.values().any(|one| one.flags.contains("WaitForAll"));
-    if waits && matches!(visit.config.here, Here::Guest(_)) {
-        results.warning(
+    power_cut_risks(visit, evidence, shown, &mut results);
+    if let Some(remark) = two_node_remark(shown) {
+        results.record(FindingState::Warning, remark);
+    } else if found.is_empty() {
+        let needed = &shown.quorum;
+        results.good(
+            "quorum",
+            format!(
+                "{} of {} votes are present and {needed} are needed, as every member shows",
+                shown.total, shown.expected
+            ),
+        );
+    }
+    match (&shown.conf.device, shown.device_votes) {
+        (Some(_), Some(cast))
+            if cast > 0
+                && found.iter().all(|disorder| disorder.about() != OpenQuestion::Device) =>
+        {
+            results.good("qdevice", "the QDevice votes for every member");
+        }
+        // Problems of the QDevice have been reported already; without one there is nothing to
+        // report.
+        (Some(_) | None, _) => {}
+    }
+}
+
+/// Whether a `spot` in a guest would start again after a power cut. `shown` is the view of any
+/// member.
+fn power_cut_risks(
+    visit: &DoctorContext<'_>,
+    evidence: &BTreeMap<&HostName, &Evidence>,
+    shown: &Evidence,
+    results: &mut CheckRecorder<'_>,
+) {
+    if !matches!(visit.config.here, Here::Guest(_)) {
+        return;
+    }
+    if evidence.values().any(|view| view.flags.contains("WaitForAll")) {
+        return results.warning(
             "wait_for_all",
             "spot runs in a guest, which wait_for_all lets start only once all hosts are on. So \
              spot cannot wake them after a power cut",
@@ -120,44 +156,19 @@ fn members(
     // Without quorum PVE starts no guest, so a `spot` in a guest could not wake any host either.
     let device = shown.device_votes.unwrap_or(0);
     let mut votes = shown.members.values().map(|member| member.votes.saturating_add(device));
-    let alone = votes.any(|votes| votes >= shown.quorum);
-    if !waits && !alone && matches!(visit.config.here, Here::Guest(_)) {
+    if !votes.any(|votes| votes >= shown.quorum) {
         results.warning(
             "here_without_quorum",
-            "spot runs in a guest, which starts after a power cut only when enough other hosts \
-             are on",
+            "spot runs in a guest, which starts after a power cut only when enough other hosts are \
+             on",
             "run spot on a host or outside the cluster, or let every host start when power returns",
         );
-    }
-    if let Some(remark) = two_node_remark(shown) {
-        results.record(FindingState::Warning, remark);
-    } else if found.is_empty() {
-        let needed = &shown.quorum;
-        results.good(
-            "quorum",
-            format!(
-                "{total} of {expected} votes are present and {needed} are needed, as every member \
-                 shows",
-                total = shown.total,
-                expected = shown.expected
-            ),
-        );
-    }
-    match (&shown.conf.device, shown.device_votes) {
-        (Some(_), Some(cast))
-            if cast > 0 && found.iter().all(|one| one.about() != OpenQuestion::Device) =>
-        {
-            results.good("qdevice", "the QDevice votes for every member");
-        }
-        // Problems of the QDevice have been reported already; without one there is nothing to
-        // report.
-        (Some(_) | None, _) => {}
     }
 }
 
 /// The votes of the QDevice by corosync.conf, 0 without one.
 fn of_device(evidence: &BTreeMap<&HostName, &Evidence>) -> u32 {
-    evidence.values().map(|one| written_device_votes(&one.conf)).max().unwrap_or(0)
+    evidence.values().map(|view| written_device_votes(&view.conf)).max().unwrap_or(0)
 }
 
 /// What the policies require of the votes.
@@ -174,7 +185,7 @@ fn votes(
         Some(Err(why)) => {
             return results.unknown(
                 "votes",
-                format!("the configured votes are not known{why}", why = visit.because(&why)),
+                format!("the configured votes are not known{}", visit.because(&why)),
                 "fix the problem above first, and try again",
             );
         }
@@ -195,15 +206,12 @@ fn votes(
     if found.is_empty() {
         results.good("votes", "the votes allow every power-off that the policies plan");
     }
-    for one in found {
+    for group in found {
         // If each of them can sleep while another is on, the cluster works as PVE installs it.
-        if one.hosts.len() > 1 {
-            results.good(
-                "votes",
-                format!("{why}, so spot keeps one of them on", why = one.sentence()),
-            );
+        if group.hosts.len() > 1 {
+            results.good("votes", format!("{}, so spot keeps one of them on", group.sentence()));
         } else {
-            results.warning("votes", one.sentence(), "spot quorum --advise");
+            results.warning("votes", group.sentence(), "spot quorum --advise");
             results.covers(BlockCode::NeverTogether);
         }
     }
@@ -223,8 +231,10 @@ fn uneven(
     };
     let votes = &file.hosts;
     let all = votes.values().sum::<u32>() + of_device(evidence);
-    let alone = votes.iter().find(|(_, votes)| **votes > all / 2);
-    let Some((host, _)) = alone.filter(|_| votes.len() > 1) else { return };
+    if votes.len() <= 1 {
+        return;
+    }
+    let Some((host, _)) = votes.iter().find(|(_, votes)| **votes > all / 2) else { return };
     let shared = visit.seen.storages.iter().filter(|store| store.shared);
     let shared: BTreeSet<&str> = shared.map(|store| store.name.as_str()).collect();
     if shared.is_empty() {
@@ -240,8 +250,8 @@ fn uneven(
             "uneven_votes",
             format!(
                 "{host} alone has most votes; cut off from the others, it still writes to shared \
-                 {storages}",
-                storages = list(shared)
+                 {}",
+                list(shared)
             ),
             "spot quorum --advise (a QDevice is the real solution); never add high availability \
              to it",

@@ -59,7 +59,8 @@ impl<'a> Account<'a> {
 
     /// The commands that grant `role` on `path`, because of `missing`.
     fn lines(&self, role: &Role, path: &str, missing: &[&str]) -> String {
-        let (name, Account { token, user, .. }) = (role.name, self);
+        let name = role.name;
+        let Account { token, user, .. } = self;
         let mut out = ensure_role(role);
         out += &format!("\n    pveum acl modify {path} --roles {name} --tokens '{token}'");
         let lacks =
@@ -90,7 +91,8 @@ impl<'a> Account<'a> {
 /// The command that ensures that this role exists with all its privileges. `modify` creates none
 /// and `add` changes none, so one of the two succeeds.
 fn ensure_role(role: &Role) -> String {
-    let (name, list) = (role.name, role.list());
+    let name = role.name;
+    let list = role.list();
     format!(
         "\n    pveum role modify {name} --append --privs {list} || pveum role add {name} --privs {list}"
     )
@@ -103,22 +105,12 @@ async fn missing(
     account: &Account<'_>,
     checks: &mut DoctorFindings,
 ) {
-    let mut by_path: BTreeMap<String, Vec<MissingPrivilege>> = BTreeMap::new();
     // A read-only token is intended in a dry run, so only the privileges for reading are required
     // then.
     let looks = permissions.read_only() && visit.config.mode == Mode::DryRun;
     let kept_on = if looks { Vec::new() } else { kept_on_without_right(visit, permissions).await };
     let home = home(visit, &kept_on);
-    let needed = |one: &MissingPrivilege| !looks || is_read_only(one.privilege);
-    for one in home.missing(permissions).into_iter().filter(needed) {
-        by_path.entry(one.path.clone()).or_default().push(one);
-    }
-    for path in permissions.blind_spots() {
-        let (privilege, role) = ("VM.Audit", Role::of(&path, "VM.Audit"));
-        let what_for = "to see every guest: a hidden one keeps its host on";
-        let hidden = MissingPrivilege { path: path.clone(), privilege, what_for, role };
-        by_path.entry(path).or_insert_with(|| vec![hidden]);
-    }
+    let by_path = missing_by_path(&home, permissions, looks);
     let mut results = checks.start("rights", HOW);
     if looks {
         results.record(
@@ -134,8 +126,8 @@ async fn missing(
             (
                 "rights",
                 format!(
-                    "the API token may not power off {hosts}, which cannot sleep at present anyway",
-                    hosts = list(&kept_on)
+                    "the API token may not power off {}, which cannot sleep at present anyway",
+                    list(&kept_on)
                 ),
                 "`spot advise` says why; when that has changed, `spot setup` grants the right"
                     .to_owned(),
@@ -143,26 +135,45 @@ async fn missing(
         );
     }
     for (path, missing) in by_path {
-        let names: Vec<&str> = missing.iter().map(|one| one.privilege).collect();
-        let mut uses: Vec<&str> = missing.iter().map(|one| one.what_for).collect();
+        let names: Vec<&str> = missing.iter().map(|right| right.privilege).collect();
+        let mut uses: Vec<&str> = missing.iter().map(|right| right.what_for).collect();
         uses.dedup();
         let all = |role: &&Role| names.iter().all(|name| role.holds(name));
-        let role = missing.iter().map(|one| one.role).find(all).unwrap_or(missing[0].role);
+        let role = missing.iter().map(|right| right.role).find(all).unwrap_or(missing[0].role);
         results.fault(
             "rights",
+            format!("the API token lacks {} on {path} ({})", names.join(" "), uses.join("; ")),
             format!(
-                "the API token lacks {rights} on {path} ({uses})",
-                rights = names.join(" "),
-                uses = uses.join("; ")
-            ),
-            format!(
-                "on any host (`spot rights {hosts}` prints the commands for all rights):{lines}",
-                hosts = home.sleepers.join(" "),
-                lines = account.lines(role, &path, &names)
+                "on any host (`spot rights {}` prints the commands for all rights):{}",
+                home.sleepers.join(" "),
+                account.lines(role, &path, &names)
             ),
         );
         results.covers(BlockCode::RightMissing);
     }
+}
+
+/// The rights that `home` needs and the token lacks. With `only_reading`, only the rights to read
+/// are needed.
+fn missing_by_path(
+    home: &RightsScope,
+    permissions: &Permissions,
+    only_reading: bool,
+) -> BTreeMap<String, Vec<MissingPrivilege>> {
+    let mut by_path: BTreeMap<String, Vec<MissingPrivilege>> = BTreeMap::new();
+    for right in home.missing(permissions) {
+        if !only_reading || is_read_only(right.privilege) {
+            by_path.entry(right.path.clone()).or_default().push(right);
+        }
+    }
+    for path in permissions.blind_spots() {
+        let privilege = "VM.Audit";
+        let role = Role::of(&path, privilege);
+        let what_for = "to see every guest: a hidden one keeps its host on";
+        let hidden = MissingPrivilege { path: path.clone(), privilege, what_for, role };
+        by_path.entry(path).or_insert_with(|| vec![hidden]);
+    }
+    by_path
 }
 
 /// The hosts that the token may not power off, and need not although their tier lets them sleep.
@@ -187,9 +198,11 @@ async fn kept_on_without_right(
 fn home(visit: &DoctorContext<'_>, kept_on: &[HostName]) -> RightsScope {
     let mut home = RightsScope::default();
     for (name, look) in visit.seen.hosts.iter().filter(|(_, look)| look.listed) {
-        match visit.tier(name).filter(|_| !kept_on.contains(name)) {
-            Some(Tier::Medium | Tier::High) => home.sleepers.push(look.node.clone()),
-            Some(Tier::Low) | None => home.always_on.push(look.node.clone()),
+        let sleeps = matches!(visit.tier(name), Some(Tier::Medium | Tier::High));
+        if sleeps && !kept_on.contains(name) {
+            home.sleepers.push(look.node.clone());
+        } else {
+            home.always_on.push(look.node.clone());
         }
     }
     let hibernates = visit
@@ -212,7 +225,7 @@ fn unused(permissions: &Permissions) -> BTreeSet<&str> {
             .keys()
             .filter(|name| !path.starts_with("/storage/") || *name != "Datastore.Allocate")
     });
-    all.map(String::as_str).filter(|one| !used(one)).collect()
+    all.map(String::as_str).filter(|privilege| !used(privilege)).collect()
 }
 
 /// Unused rights, and rights to power off hosts that must stay on. PVE's own refusal is the last
@@ -235,10 +248,7 @@ fn too_many(
         };
         results.warning(
             "rights_unused",
-            format!(
-                "the API token has rights that spot never uses: {rights}",
-                rights = some.join(", ") + &more
-            ),
+            format!("the API token has rights that spot never uses: {}", some.join(", ") + &more),
             format!(
                 "`spot rights` prints the commands that create a user with only the rights that \
                  spot needs; the present user is {user}"
@@ -266,10 +276,7 @@ fn too_many(
         }
         results.warning(
             "rights_unused",
-            format!(
-                "the API token may power off {hosts}, which spot never does",
-                hosts = list(names)
-            ),
+            format!("the API token may power off {}, which spot never does", list(names)),
             format!("make the token read-only on those hosts:{lines}"),
         );
     }

@@ -1,16 +1,15 @@
 //! Signals of `spot.yaml`, each read once, and signals that only a policy names.
 
-use spot_io::signals;
+use spot_io::signals::{self, SignalSource};
 use spot_model::{Period, Signal, SignalReading};
 use spot_planner::reasons::signal::of_stopped_guests;
 use spot_policy::{Condition, Policy};
 
-use super::{DoctorContext, DoctorFindings, FindingState};
+use super::{CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::check::signals::{mismatch, no_list};
 use crate::terminal::output::Console;
 
 pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
-    let now = visit.seen.at.civil;
     let not_provided = visit.policy.map(|policy| of_stopped_guests(policy, &visit.seen));
     for (name, source) in &visit.config.signals {
         let mut results =
@@ -22,42 +21,7 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
             );
             continue;
         }
-        let mut signal = Signal::default();
-        signal.take(SignalReading { at: now, value: signals::read(source, now).await });
-        if let Some((why, _)) = &signal.fault {
-            results.fault(
-                "signal",
-                format!("signal {name} cannot be read: {why}"),
-                format!("correct `{name}` under `signals:` in spot.yaml, or start its source"),
-            );
-            continue;
-        }
-        let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
-        let Some((value, _)) = &signal.last else {
-            results.good(
-                "signal",
-                format!("signal {name} has no value yet; {list}", list = list.unwrap_or_default()),
-            );
-            continue;
-        };
-        let mut conditions = all_conditions(visit.policy);
-        // A condition that can never hold is left out here, because it is reported below.
-        let odd = |one: &&Condition| {
-            one.signal == *name
-                && one.holds(value).is_none()
-                && mismatch(one, &visit.config.signals).is_none()
-        };
-        match (conditions.find(odd), list) {
-            (Some(condition), _) => results.fault(
-                "signal",
-                format!("signal {name} is {value}, which cannot be compared by `{condition}`"),
-                format!("correct the policy, or `{name}` under `signals:` in spot.yaml"),
-            ),
-            (None, Some(list)) => {
-                results.good("signal", format!("signal {name} is {value}; {list}"))
-            }
-            (None, None) => results.good("signal", format!("signal {name} is {value}")),
-        }
+        read_once(visit, name, source, &mut results).await;
     }
     for condition in all_conditions(visit.policy) {
         let mut results =
@@ -75,22 +39,64 @@ pub(super) async fn signals(visit: &DoctorContext<'_>, checks: &mut DoctorFindin
     }
 }
 
+/// Reads a signal, and compares its value with the conditions that name it.
+async fn read_once(
+    visit: &DoctorContext<'_>,
+    name: &str,
+    source: &SignalSource,
+    results: &mut CheckRecorder<'_>,
+) {
+    let now = visit.seen.at.civil;
+    let mut signal = Signal::default();
+    signal.take(SignalReading { at: now, value: signals::read(source, now).await });
+    if let Some((why, _)) = &signal.fault {
+        results.fault(
+            "signal",
+            format!("signal {name} cannot be read: {why}"),
+            format!("correct `{name}` under `signals:` in spot.yaml, or start its source"),
+        );
+        return;
+    }
+    let list = summary(&signal.list).map(|list| Console::stdout(now).localised(&list));
+    let Some((value, _)) = &signal.last else {
+        results.good(
+            "signal",
+            format!("signal {name} has no value yet; {}", list.unwrap_or_default()),
+        );
+        return;
+    };
+    let mut conditions = all_conditions(visit.policy);
+    // A condition that can never hold is left out here, because it is reported below.
+    let odd = |condition: &&Condition| {
+        condition.signal == name
+            && condition.holds(value).is_none()
+            && mismatch(condition, &visit.config.signals).is_none()
+    };
+    match (conditions.find(odd), list) {
+        (Some(condition), _) => results.fault(
+            "signal",
+            format!("signal {name} is {value}, which cannot be compared by `{condition}`"),
+            format!("correct the policy, or `{name}` under `signals:` in spot.yaml"),
+        ),
+        (None, Some(list)) => results.good("signal", format!("signal {name} is {value}; {list}")),
+        (None, None) => results.good("signal", format!("signal {name} is {value}")),
+    }
+}
+
 fn all_conditions(policy: Option<&Policy>) -> impl Iterator<Item = &Condition> {
     policy.into_iter().flat_map(|policy| policy.conditions().chain(policy.guest_conditions()))
 }
 
 /// Enough of a list to see a wrong field, factor or time.
 fn summary(list: &[Period]) -> Option<String> {
-    let by_value = |one: &&Period, other: &&Period| one.value.total_cmp(&other.value);
-    let (lowest, highest) = (list.iter().min_by(by_value)?, list.iter().max_by(by_value)?);
+    let by_value = |left: &&Period, right: &&Period| left.value.total_cmp(&right.value);
+    let lowest = list.iter().min_by(by_value)?;
+    let highest = list.iter().max_by(by_value)?;
+    let count = list.len();
+    let until = list.last()?.until;
+    let lowest = format!("{} from {}", lowest.value, lowest.from);
+    let highest = format!("{} from {}", highest.value, highest.from);
     Some(format!(
-        "its list has {count} values until {until}. The lowest is {lowest} from {lowest_from}, \
-         the highest {highest} from {highest_from}",
-        count = list.len(),
-        until = list.last()?.until,
-        lowest = lowest.value,
-        lowest_from = lowest.from,
-        highest = highest.value,
-        highest_from = highest.from
+        "its list has {count} values until {until}. The lowest is {lowest}, the highest {highest}"
     ))
 }

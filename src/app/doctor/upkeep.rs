@@ -2,18 +2,19 @@
 
 use spot_messages::list;
 use spot_model::upkeep::ObservedPools;
-use spot_model::{Answer, Question};
+use spot_model::{Answer, HostName, Observation, Question};
 use spot_planner::plan::reports::upkeep::warnings;
 use spot_service::journal::Journal;
 
-use super::{ANSWER_TIMEOUT, DoctorContext, DoctorFindings, FindingState};
+use super::{ANSWER_TIMEOUT, CheckRecorder, DoctorContext, DoctorFindings, FindingState};
 use crate::connect;
 
 pub(super) async fn upkeep(
     visit: &DoctorContext<'_>,
     checks: &mut DoctorFindings,
 ) -> anyhow::Result<()> {
-    let (Some(policy), hosts) = (visit.policy, visit.may_power_off()) else { return Ok(()) };
+    let Some(policy) = visit.policy else { return Ok(()) };
+    let hosts = visit.may_power_off();
     let awake = visit.awake.keys().filter(|host| hosts.contains(host)).cloned();
     let questions = Vec::from_iter(
         awake.flat_map(|host| [Question::Pools(host.clone()), Question::Certificates(host)]),
@@ -34,26 +35,7 @@ pub(super) async fn upkeep(
                 "the ZFS pools and certificates of {host}, or spot's last reading while it is off"
             ),
         );
-        let pools = Question::Pools(host.clone());
-        if seen.last_answer(&pools) == Some(&Answer::Pools(ObservedPools::Forbidden)) {
-            results.warning(
-                "upkeep",
-                format!(
-                    "the API token may not read the ZFS pools of {host}, so no scrub or resilver \
-                     keeps it on"
-                ),
-                format!("if {host} uses ZFS, grant the token `Sys.Audit` on `/`"),
-            );
-        } else if let Some(gap) = seen.gap(&pools) {
-            results.unknown(
-                "upkeep",
-                format!(
-                    "{host} stays on as long as its ZFS pools cannot be read: {why}",
-                    why = gap.why
-                ),
-                format!("check `zpool status` on {host}, or set `inhibit: {{zfs: false}}` for it"),
-            );
-        }
+        report_unread_pools(&seen, host, &mut results);
         let mut record = ledger.host(host).upkeep.clone();
         record.update(record.health.updated_by(&seen, host));
         let overdue = warnings(host, settings, &record, seen.at.civil);
@@ -61,8 +43,8 @@ pub(super) async fn upkeep(
             results.good(
                 "upkeep",
                 format!(
-                    "no scrub of the ZFS pools of {host} is overdue: {pools}",
-                    pools = list(record.health.pools.keys())
+                    "no scrub of the ZFS pools of {host} is overdue: {}",
+                    list(record.health.pools.keys())
                 ),
             );
         }
@@ -71,4 +53,24 @@ pub(super) async fn upkeep(
         }
     }
     Ok(())
+}
+
+fn report_unread_pools(seen: &Observation, host: &HostName, results: &mut CheckRecorder<'_>) {
+    let pools = Question::Pools(host.clone());
+    if seen.last_answer(&pools) == Some(&Answer::Pools(ObservedPools::Forbidden)) {
+        results.warning(
+            "upkeep",
+            format!(
+                "the API token may not read the ZFS pools of {host}, so no scrub or resilver keeps \
+                 it on"
+            ),
+            format!("if {host} uses ZFS, grant the token `Sys.Audit` on `/`"),
+        );
+    } else if let Some(gap) = seen.gap(&pools) {
+        results.unknown(
+            "upkeep",
+            format!("{host} stays on as long as its ZFS pools cannot be read: {}", gap.why),
+            format!("check `zpool status` on {host}, or set `inhibit: {{zfs: false}}` for it"),
+        );
+    }
 }

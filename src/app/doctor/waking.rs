@@ -13,15 +13,18 @@ use spot_policy::Host;
 use spot_pve::{Nic, nics_behind};
 use spot_service::journal::Journal;
 
-use super::{CheckRecorder, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState};
+use super::{
+    CheckRecorder, CodedMessage, DoctorContext, DoctorFindings, FIX_EARLIER_PROBLEM, FindingState,
+};
 use crate::check::warnings::false_broadcasts;
 use crate::connect;
 
 pub(super) async fn waking(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     interfaces(visit, checks);
     broadcasts(visit, checks);
-    let ledger =
-        Journal::read_only(&connect::journal_path(visit.config)).and_then(|one| one.replay()).ok();
+    let ledger = Journal::read_only(&connect::journal_path(visit.config))
+        .and_then(|journal| journal.replay())
+        .ok();
     for name in visit.may_power_off() {
         let Some(host) = visit.policy.and_then(|policy| policy.host(name)) else { continue };
         if !visit.seen.hosts.get(name).is_none_or(|look| look.listed) {
@@ -52,10 +55,7 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
     if !visit.config.wake_only.is_empty() {
         return results.warning(
             "wake_interface",
-            format!(
-                "wake-up packets go to {addresses} and nowhere else",
-                addresses = list(&visit.config.wake_only)
-            ),
+            format!("wake-up packets go to {} and nowhere else", list(&visit.config.wake_only)),
             "remove `wake_only` from spot.yaml to wake real hosts",
         );
     }
@@ -86,10 +86,7 @@ fn interfaces(visit: &DoctorContext<'_>, checks: &mut DoctorFindings) {
             results.fault(
                 "wake_interface",
                 format!("{name} is woken through {wanted}, which does not exist or is not up"),
-                format!(
-                    "correct `wake.interface` of {name} in its policy: {interfaces}",
-                    interfaces = names.join(", ")
-                ),
+                format!("correct `wake.interface` of {name} in its policy: {}", names.join(", ")),
             );
         }
     }
@@ -131,72 +128,12 @@ async fn address(
         return results.covers((BlockCode::NoMac, name));
     }
     let Some(node) = visit.awake.get(name) else {
-        let macs = list(&host.macs);
-        return results.record(
-            FindingState::Unknown,
-            if visit.is_off(name) {
-                (
-                    "wake_mac",
-                    format!("{name} is off, so its MAC address {macs} cannot be checked"),
-                    "try again while it is on".to_owned(),
-                )
-            } else {
-                (
-                    "wake_mac",
-                    format!(
-                        "{name} could not be asked, so its MAC address {macs} cannot be checked"
-                    ),
-                    FIX_EARLIER_PROBLEM.to_owned(),
-                )
-            },
-        );
+        return results.record(FindingState::Unknown, unchecked_address(visit, name, host));
     };
-    let nics = visit.reports.get(name).and_then(|one| one.as_ref().ok()).map(|one| &one.nics);
-    let nics = nics.filter(|nics| !nics.is_empty());
-    let has = |mac: Mac| {
-        nics.is_none_or(|nics| nics.iter().any(|nic| [nic.mac, nic.own_mac].contains(&Some(mac))))
-    };
-    let wrong = host.macs.iter().find(|mac| !has(**mac));
-    let property = visit.survey.wake_property(name, node).await;
-    if property == Ok(None) && wrong.is_none() && !visit.config.standalone {
-        results.warning(
-            "wake_mac",
-            format!(
-                "PVE has no MAC address for {name}, so `pvenode wakeonlan` cannot wake it without \
-                 spot"
-            ),
-            format!("run this on {name}: pvenode config set --wakeonlan {mac}", mac = host.macs[0]),
-        );
-    }
-    let property = property.ok().flatten();
-    let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
-    // The policy and PVE each name a MAC address. One that belongs to none of the host's network
-    // cards must not be recommended as a replacement for the other.
-    match (theirs, nics) {
-        (Some(theirs), Some(nics)) if !has(theirs) => {
-            results.warning(
-                "wake_mac",
-                format!("PVE would wake {name} at {theirs}, which is not one of its network cards"),
-                format!(
-                    "`pvenode config set --wakeonlan MAC` on {name}, with one of its own: {own}",
-                    own = own(visit, name, nics)
-                ),
-            );
-        }
-        (Some(theirs), _) if wrong.is_none() => results.warning(
-            "wake_mac",
-            format!(
-                "PVE would wake {name} at {theirs}, and the policy at {macs}",
-                macs = list(&host.macs)
-            ),
-            format!(
-                "`ip -br link` on {name} shows which is right; then correct the policy, or there: \
-                 pvenode config set --wakeonlan {macs}",
-                macs = list(&host.macs)
-            ),
-        ),
-        (Some(_) | None, _) => {}
-    }
+    let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
+    let nics = report.map(|report| report.nics.as_slice()).filter(|nics| !nics.is_empty());
+    compare_with_pve(visit, name, node, host, nics, &mut results).await;
+    let wrong = host.macs.iter().find(|mac| !may_have(nics, **mac));
     match (nics, wrong) {
         (None, _) => results.unknown(
             "wake_mac",
@@ -205,21 +142,90 @@ async fn address(
         ),
         (Some(_), None) => results.good(
             "wake_mac",
-            format!(
-                "{name} has the MAC address {macs} that its policy names",
-                macs = list(&host.macs)
-            ),
+            format!("{name} has the MAC address {} that its policy names", list(&host.macs)),
         ),
         (Some(nics), Some(mac)) => {
             results.fault(
                 "wake_mac",
                 format!("{name} has no network card {mac}"),
                 format!(
-                    "correct `mac:` of {name} in its policy; its network cards: {own}",
-                    own = own(visit, name, nics)
+                    "correct `mac:` of {name} in its policy; its network cards: {}",
+                    own_cards(visit, name, nics)
                 ),
             );
         }
+    }
+}
+
+/// Why the address of a host that does not answer cannot be checked.
+fn unchecked_address(visit: &DoctorContext<'_>, name: &HostName, host: &Host) -> CodedMessage {
+    let macs = list(&host.macs);
+    if visit.is_off(name) {
+        (
+            "wake_mac",
+            format!("{name} is off, so its MAC address {macs} cannot be checked"),
+            "try again while it is on".to_owned(),
+        )
+    } else {
+        (
+            "wake_mac",
+            format!("{name} could not be asked, so its MAC address {macs} cannot be checked"),
+            FIX_EARLIER_PROBLEM.to_owned(),
+        )
+    }
+}
+
+/// Whether one of these cards has the address `mac`, or the cards are not known.
+fn may_have(nics: Option<&[Nic]>, mac: Mac) -> bool {
+    nics.is_none_or(|nics| nics.iter().any(|nic| [nic.mac, nic.own_mac].contains(&Some(mac))))
+}
+
+/// Compares the addresses in the policy of a host with the one at which PVE would wake it.
+async fn compare_with_pve(
+    visit: &DoctorContext<'_>,
+    name: &HostName,
+    node: &str,
+    host: &Host,
+    nics: Option<&[Nic]>,
+    results: &mut CheckRecorder<'_>,
+) {
+    let is_policy_plausible = host.macs.iter().all(|mac| may_have(nics, *mac));
+    let property = visit.survey.wake_property(name, node).await;
+    if property == Ok(None) && is_policy_plausible && !visit.config.standalone {
+        results.warning(
+            "wake_mac",
+            format!(
+                "PVE has no MAC address for {name}, so `pvenode wakeonlan` cannot wake it without \
+                 spot"
+            ),
+            format!("run this on {name}: pvenode config set --wakeonlan {}", host.macs[0]),
+        );
+    }
+    let property = property.ok().flatten();
+    let theirs = property.map(|property| property.mac).filter(|mac| !host.macs.contains(mac));
+    // The policy and PVE each name a MAC address. One that belongs to none of the host's network
+    // cards must not be recommended as a replacement for the other.
+    match (theirs, nics) {
+        (Some(theirs), Some(nics)) if !may_have(Some(nics), theirs) => {
+            results.warning(
+                "wake_mac",
+                format!("PVE would wake {name} at {theirs}, which is not one of its network cards"),
+                format!(
+                    "`pvenode config set --wakeonlan MAC` on {name}, with one of its own: {}",
+                    own_cards(visit, name, nics)
+                ),
+            );
+        }
+        (Some(theirs), _) if is_policy_plausible => results.warning(
+            "wake_mac",
+            format!("PVE would wake {name} at {theirs}, and the policy at {}", list(&host.macs)),
+            format!(
+                "`ip -br link` on {name} shows which is right; then correct the policy, or there: \
+                 pvenode config set --wakeonlan {}",
+                list(&host.macs)
+            ),
+        ),
+        (Some(_) | None, _) => {}
     }
 }
 
@@ -262,7 +268,7 @@ fn card(
         }
         return;
     };
-    let (card, wol) = (&reported.name, reported.wol);
+    let card = &reported.name;
     if let Some(mac) = reported.unnamed_mac(&host.macs) {
         results.warning(
             "wake_card",
@@ -273,55 +279,73 @@ fn card(
             format!("add {mac} to the list under `mac:` of {name} in its policy"),
         );
     }
-    let (code, finding, mut remedy) = match wol {
-        WolState::Armed if reported.wakes_on_traffic => {
-            return results.warning(
-                "wake_card",
-                format!(
-                    "card {card} also wakes {name} on ordinary network activity, so {name} may \
-                     not stay off"
-                ),
-                format!(
-                    "run `ethtool -s {card} wol g` on {name}, and use the same letter in \
-                     /etc/network/interfaces"
-                ),
-            );
-        }
-        WolState::Armed => {
-            return results
-                .good("wake_card", format!("Wake-on-LAN is enabled on card {card} of {name}"));
-        }
-        WolState::Unknown => {
-            return results.unknown(
-                "wake_card",
-                format!(
-                    "the report of {name} does not say whether Wake-on-LAN is enabled on its card \
-                     {card}"
-                ),
-                format!(
-                    "PVE reports that since 9.2.7; `ethtool {card}` on {name} should show \
-                     `Wake-on: g`"
-                ),
-            );
-        }
-        WolState::Disarmed => (
+    let Some((finding, remedy)) = card_fault(visit, name, &reported) else {
+        return report_faultless_card(name, &reported, &mut results);
+    };
+    if record.is_some_and(|record| endangers_wake(record, reported.wol, &host.wake.by)) {
+        let finding =
+            format!("{finding}. This has changed since its last wake, so {name} stays on");
+        results.record(FindingState::Fault, ("wake_card", finding, remedy));
+    } else {
+        results.record(FindingState::Warning, ("wake_card", finding, remedy));
+    }
+}
+
+/// Reports a card that is armed, or whose state PVE does not show.
+fn report_faultless_card(name: &HostName, reported: &WakeCard, results: &mut CheckRecorder<'_>) {
+    let card = &reported.name;
+    if reported.wol == WolState::Unknown {
+        results.unknown(
             "wake_card",
+            format!(
+                "the report of {name} does not say whether Wake-on-LAN is enabled on its card \
+                 {card}"
+            ),
+            format!(
+                "PVE reports that since 9.2.7; `ethtool {card}` on {name} should show `Wake-on: g`"
+            ),
+        );
+    } else if reported.wakes_on_traffic {
+        results.warning(
+            "wake_card",
+            format!(
+                "card {card} also wakes {name} on ordinary network activity, so {name} may not \
+                 stay off"
+            ),
+            format!(
+                "run `ethtool -s {card} wol g` on {name}, and use the same letter in \
+                 /etc/network/interfaces"
+            ),
+        );
+    } else {
+        results.good("wake_card", format!("Wake-on-LAN is enabled on card {card} of {name}"));
+    }
+}
+
+/// Why a card would not wake its host, and the remedy.
+fn card_fault(
+    visit: &DoctorContext<'_>,
+    name: &HostName,
+    reported: &WakeCard,
+) -> Option<(String, String)> {
+    let card = &reported.name;
+    let (finding, mut remedy) = match reported.wol {
+        WolState::Armed | WolState::Unknown => return None,
+        WolState::Disarmed => (
             format!("Wake-on-LAN is disabled on card {card} of {name}"),
             format!(
                 "enable it now, as root on {name}:\n    ethtool -s {card} wol g\n\
-                 To enable it after every boot, add this line below `iface {card}` in \
-                 /etc/network/interfaces:\n    post-up /usr/sbin/ethtool -s $IFACE wol g"
+                To enable it after every boot, add this line below `iface {card}` in \
+                /etc/network/interfaces:\n    post-up /usr/sbin/ethtool -s $IFACE wol g"
             ),
         ),
         WolState::Unplugged => (
-            "wake_card",
             format!("card {card} of {name} has no link, so no wake-up packet reaches it"),
             format!(
                 "check its cable, or write the address of a connected card as `mac:` of {name}."
             ),
         ),
         WolState::Unshown | WolState::Unsupported => (
-            "wake_card",
             format!(
                 "card {card} of {name} does not support magic packets, according to its driver"
             ),
@@ -330,9 +354,8 @@ fn card(
         ),
         WolState::Missing => {
             let report = visit.reports.get(name).and_then(|report| report.as_ref().ok());
-            let own = own(visit, name, report.map_or(&[], |report| &report.nics));
+            let own = own_cards(visit, name, report.map_or(&[], |report| &report.nics));
             (
-                "wake_card",
                 format!("no physical card of {name} has the MAC address of its policy"),
                 format!(
                     "write a card's address as `mac:` of {name}, not that of a bridge; its cards: \
@@ -342,31 +365,20 @@ fn card(
         }
     };
     // A card that nothing brings up has no link, and its `post-up` line never runs.
-    if !reported.is_port && matches!(wol, WolState::Disarmed | WolState::Unplugged) {
+    if !reported.is_port && matches!(reported.wol, WolState::Disarmed | WolState::Unplugged) {
         remedy = format!(
             "{remedy}\n\
-             {card} is in no bridge, so it also needs the line `auto {card}` in \
-             /etc/network/interfaces."
+            {card} is in no bridge, so it also needs the line `auto {card}` in \
+            /etc/network/interfaces."
         );
     }
-    if record.is_some_and(|record| endangers_wake(record, wol, &host.wake.by)) {
-        results.record(
-            FindingState::Fault,
-            (
-                code,
-                format!("{finding}. This has changed since its last wake, so {name} stays on"),
-                remedy,
-            ),
-        );
-    } else {
-        results.record(FindingState::Warning, (code, finding, remedy));
-    }
+    Some((finding, remedy))
 }
 
-fn own(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
+fn own_cards(visit: &DoctorContext<'_>, name: &HostName, nics: &[Nic]) -> String {
     let evidence =
-        visit.reports.get(name).and_then(|one| one.as_ref().ok()?.evidence.as_ref().ok());
-    let addresses = evidence.map_or(&[][..], |one| &one.addresses);
+        visit.reports.get(name).and_then(|report| report.as_ref().ok()?.evidence.as_ref().ok());
+    let addresses = evidence.map_or(&[][..], |evidence| &evidence.addresses);
     let behind = addresses.iter().flat_map(|address| nics_behind(nics, address));
     let mut descriptions: Vec<String> =
         behind.filter_map(|nic| Some(format!("{} ({})", nic.mac?, nic.name))).collect();
@@ -400,13 +412,7 @@ fn proof(
             None => !revoked,
         };
     let test = format!("spot test-wake {name}");
-    let enable_and_test = format!(
-        "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
-         ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
-         In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
-         /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the line \
-         `auto {interface}`. The firmware must allow waking by network, too."
-    );
+    let enable_and_test = how_to_enable_and_test(name, interface, &test);
     match (proven, record) {
         // It is not recorded whether a test wake or `proven: true` counts, so the weaker statement
         // is shown.
@@ -435,6 +441,16 @@ fn proof(
             if is_card_known { test } else { enable_and_test },
         ),
     }
+}
+
+fn how_to_enable_and_test(name: &HostName, interface: &str, test: &str) -> String {
+    format!(
+        "enable Wake-on-LAN on its card, now and after every boot, then test it:\n    \
+        ssh root@{name} ethtool -s {interface} wol g\n    {test}\n\
+        In /etc/network/interfaces it belongs under `iface {interface}` as `post-up \
+        /usr/sbin/ethtool -s $IFACE wol g`. A card outside any bridge also needs the line \
+        `auto {interface}`. The firmware must allow waking by network, too."
+    )
 }
 
 #[cfg(test)]

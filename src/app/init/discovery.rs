@@ -72,39 +72,37 @@ impl DiscoveredCluster {
             .await
             .map_err(anyhow::Error::msg)
             .with_context(|| "the cluster could not be read".to_owned())?;
-        anyhow::ensure!(!cluster.nodes.is_empty(), format!("the API at {url} lists no hosts"));
+        anyhow::ensure!(!cluster.nodes.is_empty(), "the API at {url} lists no hosts");
         // A member whose corosync has never started shows no cluster either.
         let others = match cluster.nodes.as_slice() {
             [only] => survey.other_nodes(&first, &only.node).await,
-            many => Ok(many.iter().filter(|it| !it.local).map(|it| it.node.clone()).collect()),
+            many => {
+                Ok(many.iter().filter(|node| !node.local).map(|node| node.node.clone()).collect())
+            }
         };
         let alone = others.as_ref().is_ok_and(BTreeSet::is_empty);
         if cluster.name.is_none() && !alone {
             let why = match others {
                 Ok(others) => {
-                    format!("its corosync.conf also names {others}", others = list(others))
+                    format!("its corosync.conf also names {}", list(others))
                 }
                 Err(why) => why,
             };
-            let (why, remedy) = (
-                format!(
-                    "the host at {url} shows no cluster, but is not known to be standalone: {why}"
-                ),
-                "`pvecm status` and `systemctl status pve-cluster corosync` there show what is \
+            anyhow::bail!(
+                "the host at {url} shows no cluster, but is not known to be standalone: {why}; \
+                 `pvecm status` and `systemctl status pve-cluster corosync` there show what is \
                  wrong"
-                    .to_owned(),
             );
-            anyhow::bail!("{why}; {remedy}");
         }
         for node in cluster.nodes.iter_mut().filter(|node| node.local) {
             // The certificate that was seen here takes precedence over the reported one.
             node.fingerprint = Some(pin);
         }
         if let Some(node) = cluster.nodes.iter().find(|node| node.fingerprint.is_none()) {
-            anyhow::bail!(format!(
-                "{url} does not show the certificate of {host}; start {host} and try again",
-                host = node.node
-            ));
+            let host = &node.node;
+            anyhow::bail!(
+                "{url} does not show the certificate of {host}; start {host} and try again"
+            );
         }
         Ok(DiscoveredCluster { url: url.to_owned(), cluster, alone, first, access, survey })
     }
@@ -118,12 +116,11 @@ impl DiscoveredCluster {
             // A retired host may be quorate by itself, so it must know another one.
             let is_ours = cluster.nodes.len() > 1 || config.hosts.len() <= 2;
             if cluster.quorate && is_ours {
-                let (url, first) = (api.url.clone(), host.clone());
                 return Some(DiscoveredCluster {
-                    url,
+                    url: api.url.clone(),
                     cluster,
                     alone: false,
-                    first,
+                    first: host.clone(),
                     access,
                     survey,
                 });
@@ -209,7 +206,7 @@ impl DiscoveredCluster {
 
     /// `host1 (3 votes), host2 (1 vote, not a member now)`
     pub(super) fn members(&self) -> String {
-        let one = |node: &SurveyedNode| {
+        let describe = |node: &SurveyedNode| {
             let votes = match node.votes {
                 Some(1) => "1 vote".to_owned(),
                 Some(votes) => format!("{votes} votes"),
@@ -218,7 +215,7 @@ impl DiscoveredCluster {
             let asleep = if node.online { "" } else { ", not a member now" };
             format!("{} ({votes}{asleep})", node.node)
         };
-        self.cluster.nodes.iter().map(one).collect::<Vec<_>>().join(", ")
+        self.cluster.nodes.iter().map(describe).collect::<Vec<_>>().join(", ")
     }
 
     fn port(&self) -> u16 {
@@ -255,14 +252,14 @@ impl DiscoveredCluster {
     /// Whether `url` shows the certificate that the cluster has for `node`.
     pub(super) async fn is_api_url_of(&self, node: &SurveyedNode, url: &str) -> Result<(), String> {
         let shown = spot_pve::presented_certificate(url).await?.fingerprint;
+        let host = &node.node;
         match node.fingerprint {
             Some(known) if known == shown => Ok(()),
             Some(known) => Err(format!(
                 "{url} is not {host}: it shows the certificate {shown}, but that of {host} is \
-                 {known}",
-                host = node.node
+                 {known}"
             )),
-            None => Err(phrase!(INIT, "certificate/unknown", host = node.node)),
+            None => Err(phrase!(INIT, "certificate/unknown", host)),
         }
     }
 
@@ -300,10 +297,7 @@ impl DiscoveredCluster {
         });
         if let Some(node) = here {
             let address = node.address.clone().unwrap_or_default();
-            let why = format!(
-                "This machine has the address {address}, so it is {host}.",
-                host = node.node
-            );
+            let why = format!("This machine has the address {address}, so it is {}.", node.node);
             return (Some(SpotLocation::Host(node.node.clone())), why);
         }
         let mut whole = true;
@@ -352,10 +346,9 @@ impl DiscoveredCluster {
         }
         match text.parse() {
             Ok(vmid) => Ok(SpotLocation::Guest(vmid)),
-            Err(_) => Err(format!(
-                "`{text}` is not a host ({known}), a VMID or `outside`",
-                known = self.names()
-            )),
+            Err(_) => {
+                Err(format!("`{text}` is not a host ({}), a VMID or `outside`", self.names()))
+            }
         }
     }
 }
@@ -440,7 +433,7 @@ pub(super) fn secret_in_variable(name: &str) -> anyhow::Result<Secret> {
     match std::env::var(name) {
         Ok(text) if !text.trim().is_empty() => Ok(Secret::new(text.trim())),
         Ok(_) | Err(_) => {
-            anyhow::bail!(format!("--token-env: the environment variable `{name}` holds no secret"))
+            anyhow::bail!("--token-env: the environment variable `{name}` holds no secret")
         }
     }
 }

@@ -53,10 +53,10 @@ impl KnownCluster {
             matches!(api.trust, Trust::Authority(_) | Trust::Either(..))
                 && api.trust.trusts(&url, &shown.certificate, &shown.issuers)
         });
-        let trust = match shown.public_name(&node.node).filter(|_| shown.fingerprint == pin) {
-            Some(name) => format!(", certificate_name: {name}"),
-            None if is_issued_by_cluster => String::new(),
-            None => format!(", pins: [\"{pin}\"]"),
+        let trust = match shown.public_name(&node.node) {
+            Some(name) if shown.fingerprint == pin => format!(", certificate_name: {name}"),
+            _ if is_issued_by_cluster => String::new(),
+            _ => format!(", pins: [\"{pin}\"]"),
         };
         Ok(format!("{{ url: \"{url}\"{trust} }}"))
     }

@@ -95,12 +95,12 @@ impl InitPaths {
             Some(_) | None => PathBuf::from("."),
         };
         // The name of the folders that systemd makes for the unit of this file.
-        let own = match instance(config) {
+        let name = match instance(config) {
             Some(name) => Some(format!("spot-{name}")),
             None => (folder == Path::new(USUAL_FOLDER)).then(|| "spot".to_owned()),
         };
-        let usual_state = own.as_ref().map_or("state".into(), |own| format!("/var/lib/{own}"));
-        let usual_socket = own.map_or("spot.sock".into(), |own| format!("/run/{own}/spot.sock"));
+        let usual_state = name.as_ref().map_or("state".into(), |name| format!("/var/lib/{name}"));
+        let usual_socket = name.map_or("spot.sock".into(), |name| format!("/run/{name}/spot.sock"));
         let policies = folder.join("policies");
         InitPaths {
             config: config.to_owned(),
@@ -306,7 +306,7 @@ fn of_host(host: &HostAnswers) -> String {
         (Tier::Medium | Tier::High, macs) => {
             let macs: Vec<String> = macs.iter().map(|mac| format!("\"{mac}\"")).collect();
             let _ = match macs.as_slice() {
-                [one] => writeln!(out, "    mac: {one}"),
+                [mac] => writeln!(out, "    mac: {mac}"),
                 many => writeln!(out, "    mac: [{}]", many.join(", ")),
             };
         }
@@ -315,10 +315,10 @@ fn of_host(host: &HostAnswers) -> String {
         out += "    lease: 4h               # what `spot up` means without --for\n";
     }
     if host.tier != Tier::Low && !host.serves.is_empty() {
-        let one = |ServedStorage { storage, busy_when }: &ServedStorage| {
+        let entry = |ServedStorage { storage, busy_when }: &ServedStorage| {
             format!("{{ storage: {storage}, busy_when: {busy_when} }}")
         };
-        let all: Vec<String> = host.serves.iter().map(one).collect();
+        let all: Vec<String> = host.serves.iter().map(entry).collect();
         let _ = writeln!(
             out,
             "    # it stays on while others use these\n    serves: [{}]",

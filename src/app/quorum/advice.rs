@@ -116,10 +116,10 @@ pub(super) async fn live(config: &Config, args: &QuorumArgs) -> anyhow::Result<E
     let seen = super::reports(config, &policy).await?;
     let view = super::QuorumContext::new(config, &policy, &seen);
     let Some((_, any)) = view.evidence.first_key_value() else {
-        anyhow::bail!(format!(
-            "spot reads corosync.conf from a host's system report, and no host has sent one: {why}",
-            why = view.gaps.join("; ")
-        ));
+        anyhow::bail!(
+            "spot reads corosync.conf from a host's system report, and no host has sent one: {}",
+            view.gaps.join("; ")
+        );
     };
     let Some(conf) = foresight::conf(&any.conf) else {
         anyhow::bail!(phrase!(QUORUM, "unknown_option"));
@@ -138,7 +138,7 @@ fn server_inside(any: &Evidence, view: &super::QuorumContext) -> Option<String> 
         return Some(host.to_string());
     }
     let server = device.server.as_ref()?;
-    let reported = view.evidence.iter().find(|(_, one)| one.addresses.contains(server));
+    let reported = view.evidence.iter().find(|(_, report)| report.addresses.contains(server));
     let named = any.conf.addresses.iter().find(|(_, addresses)| addresses.contains(server));
     reported.map(|(host, _)| host.to_string()).or_else(|| named.map(|(node, _)| node.clone()))
 }
@@ -151,8 +151,9 @@ fn home(
 ) -> AdviceInput {
     let all: BTreeSet<HostName> = conf.nodes.values().map(|node| node.name.clone()).collect();
     // corosync.conf contains PVE's names.
-    let node =
-        |host: &HostName| HostName::new(policy.host(host).map_or(host.as_str(), |one| &one.node));
+    let node = |host: &HostName| {
+        HostName::new(policy.host(host).map_or(host.as_str(), |settings| &settings.node))
+    };
     let awake = off_together(policy, crate::now())
         .into_iter()
         .map(|asleep| {
@@ -220,11 +221,11 @@ fn document(
 }
 
 fn hosts(conf: &Conf) -> Vec<AdvisedVotes> {
-    let one = |node: &spot_model::quorum::conf::NodeConf| AdvisedVotes {
+    let advised = |node: &spot_model::quorum::conf::NodeConf| AdvisedVotes {
         name: node.name.clone(),
         votes: node.votes,
     };
-    conf.nodes.values().map(one).collect()
+    conf.nodes.values().map(advised).collect()
 }
 
 fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
@@ -246,10 +247,7 @@ fn describe(conf: &Conf, remedy: &Remedy, text: &str) -> AdviceView {
 fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
     let (steps, sentence) = match steps(from, change, text) {
         Ok(steps) => (steps, change.sentence.clone()),
-        Err(why) => (
-            Vec::new(),
-            format!("{change} (no diff can be shown: {why})", change = change.sentence),
-        ),
+        Err(why) => (Vec::new(), format!("{} (no diff can be shown: {why})", change.sentence)),
     };
     let name = |algorithm| match algorithm {
         Algorithm::Ffsplit => "ffsplit",
@@ -261,7 +259,7 @@ fn changed(from: &Conf, change: &Change, text: &str) -> AdviceView {
         hosts: hosts(&change.conf),
         device: change
             .device
-            .map(|one| QdeviceView { algorithm: name(one.algorithm), votes: one.votes }),
+            .map(|device| QdeviceView { algorithm: name(device.algorithm), votes: device.votes }),
         cost: change.cost.clone().or_else(|| risk_of_votes(&change.conf)),
         steps,
     }
@@ -281,7 +279,8 @@ fn risk_of_votes(conf: &Conf) -> Option<String> {
 }
 
 fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>, String> {
-    let (mut now, mut text) = (from.clone(), text.to_owned());
+    let mut now = from.clone();
+    let mut text = text.to_owned();
     let mut steps = Vec::new();
     for change_step in change_steps(from, &change.conf) {
         let changed = diff::change(&text, &now, &change_step.conf)?;
@@ -317,7 +316,8 @@ fn steps(from: &Conf, change: &Change, text: &str) -> Result<Vec<AdviceStepView>
             Some(_) => changed.diff.replacen("corosync.conf.new", "corosync.conf", 1),
         };
         steps.push(AdviceStepView { sentence, command, diff });
-        (now, text) = (change_step.conf, changed.text);
+        now = change_step.conf;
+        text = changed.text;
     }
     Ok(steps)
 }
@@ -366,11 +366,11 @@ fn apply<'t>(advised: impl Iterator<Item = &'t AdviceView>) -> Vec<String> {
 }
 
 fn named(sets: &[Vec<HostName>]) -> String {
-    let one = |set: &Vec<HostName>| match set.as_slice() {
+    let joined = |set: &Vec<HostName>| match set.as_slice() {
         [] => "none".to_owned(),
         hosts => hosts.iter().map(HostName::as_str).collect::<Vec<_>>().join(" + "),
     };
-    sets.iter().map(one).collect::<Vec<_>>().join("; ")
+    sets.iter().map(joined).collect::<Vec<_>>().join("; ")
 }
 
 fn draw(console: &Console, document: &AdviceReport) -> String {
@@ -379,12 +379,12 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
     let mut say = |text: String| {
         out += &format!("{}\n", console.wrapped("", "", &plain(&text)));
     };
-    say(format!("Hosts that the policies leave on: {sets}.", sets = named(&document.awake)));
+    say(format!("Hosts that the policies leave on: {}.", named(&document.awake)));
     match document.failing.as_slice() {
         [] => say("With the current votes, each of these sets of hosts has quorum.".to_owned()),
         failing => say(format!(
-            "The cluster would have no quorum with only these hosts on: {sets}.",
-            sets = named(failing)
+            "The cluster would have no quorum with only these hosts on: {}.",
+            named(failing)
         )),
     }
     if document.reserve > 0 {
@@ -394,8 +394,8 @@ fn draw(console: &Console, document: &AdviceReport) -> String {
             )),
             failing => say(format!(
                 "With only these hosts on, there are fewer spare votes than quorum.spare \
-                 ({spare}): {sets}.",
-                sets = named(failing)
+                 ({spare}): {}.",
+                named(failing)
             )),
         }
     }
@@ -435,7 +435,7 @@ fn section(console: &Console, title: &str, advice_view: &AdviceView) -> String {
     }
     if matches!(advice_view.kind, AdviceKind::Votes | AdviceKind::Qdevice) {
         let titles = ["HOST", "VOTES"].map(|title| console.style(Style::Bold, title)).to_vec();
-        let row = |one: &AdvisedVotes| vec![plain(one.name.as_str()), one.votes.to_string()];
+        let row = |host: &AdvisedVotes| vec![plain(host.name.as_str()), host.votes.to_string()];
         let rows: Vec<Vec<String>> =
             [titles].into_iter().chain(advice_view.hosts.iter().map(row)).collect();
         out += &table(console, &rows);

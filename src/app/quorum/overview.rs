@@ -11,9 +11,11 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         EvidenceCode::Runtime => "as counted by the hosts now",
         _ => "configured votes only, which is less reliable",
     };
-    let needed = match document.expected.filter(|_| document.has_two_node) {
-        Some(expected) => format!("{} needed by spot (1 by two_node)", expected / 2 + 1),
-        None => format!("{} needed", number(document.needed)),
+    let needed = match document.expected {
+        Some(expected) if document.has_two_node => {
+            format!("{} needed by spot (1 by two_node)", expected / 2 + 1)
+        }
+        Some(_) | None => format!("{} needed", number(document.needed)),
     };
     let mut out = format!(
         "{} of {} votes present, {needed}, policy keeps {} to spare ({source})\n",
@@ -41,9 +43,9 @@ pub(super) fn draw(console: &Console, document: &QuorumReport) -> String {
         Some(off) => out += &format!("\n{}{}", sentence(console, off), then(console, off)),
         None => out += &table_of_sets(console, document),
     }
-    for one in &document.disorders {
-        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&one.sentence)));
-        out += &format!("{}\n", console.wrapped("     → ", "       ", &plain(&one.remedy)));
+    for disorder in &document.disorders {
+        out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(&disorder.sentence)));
+        out += &format!("{}\n", console.wrapped("     → ", "       ", &plain(&disorder.remedy)));
     }
     for gap in &document.gaps {
         out += &format!("{}\n", console.wrapped("!    ", "     ", &plain(gap)));
@@ -59,13 +61,16 @@ fn sentence(console: &Console, off: &PowerOffOutcome) -> String {
 
 /// The effect of one more failure after that.
 fn then(console: &Console, off: &PowerOffOutcome) -> String {
-    let Some(lost) = off.lost_with.as_deref().filter(|_| off.keeps) else { return String::new() };
+    if !off.keeps {
+        return String::new();
+    }
+    let Some(lost) = off.lost_with.as_deref() else { return String::new() };
     let text = match lost {
         [] => "With these hosts off, the cluster keeps its quorum through any single failure."
             .to_owned(),
         lost => format!(
-            "With these hosts off, the cluster loses its quorum if it loses {any}.",
-            any = lost.join(" or ")
+            "With these hosts off, the cluster loses its quorum if it loses {}.",
+            lost.join(" or ")
         ),
     };
     format!("{}\n", console.wrapped("     ", "     ", &plain(&text)))
@@ -80,9 +85,13 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
     let mut out = String::new();
     if let Some(lost) = document.lost_with.as_deref() {
         let text = match lost {
-            [] if document.has_two_node => "Now, only two_node keeps the quorum if a host fails. The table does not count on it.".into(),
+            [] if document.has_two_node => {
+                "Now, only two_node keeps the quorum if a host fails. The table does not count on \
+                 it."
+                .into()
+            }
             [] => "Now, the cluster keeps its quorum through any single failure.".to_owned(),
-            lost => format!("Now, the cluster loses its quorum if it loses {any}.", any = lost.join(" or ")),
+            lost => format!("Now, the cluster loses its quorum if it loses {}.", lost.join(" or ")),
         };
         out += &format!("\n{}\n", console.wrapped("", "", &plain(&text)));
     }
@@ -96,10 +105,10 @@ fn table_of_sets(console: &Console, document: &QuorumReport) -> String {
             } else {
                 console.style(Style::Red, "no")
             };
-            let ends = match off.lost_with.as_deref().filter(|_| off.keeps) {
-                None => "-".to_owned(),
-                Some([]) => "any one may fail".to_owned(),
-                Some(lost) => plain(&lost.join(" or ")),
+            let ends = match off.lost_with.as_deref() {
+                Some([]) if off.keeps => "any one may fail".to_owned(),
+                Some(lost) if off.keeps => plain(&lost.join(" or ")),
+                Some(_) | None => "-".to_owned(),
             };
             let stay = off.remaining.zip(off.credit).map(|(votes, device)| votes + device);
             let row = [plain(&names.join(", ")), may, number(stay), number(off.needed), ends];

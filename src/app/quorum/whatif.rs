@@ -45,9 +45,8 @@ pub(super) fn read(file: &Path) -> anyhow::Result<(WhatIf, Option<String>)> {
     let name = file.display();
     match file.as_os_str().to_str() {
         Some("-") => std::io::stdin().lock().take(MOST_BYTES).read_to_end(&mut bytes),
-        Some(_) | None => {
-            std::fs::File::open(file).and_then(|one| one.take(MOST_BYTES).read_to_end(&mut bytes))
-        }
+        Some(_) | None => std::fs::File::open(file)
+            .and_then(|opened| opened.take(MOST_BYTES).read_to_end(&mut bytes)),
     }
     .with_context(|| format!("{name} cannot be read"))?;
     let text = decoded(bytes).map_err(|why| anyhow::anyhow!("{name}: {why}; {HELP}"))?;

@@ -86,8 +86,10 @@ impl ConfigEdit {
         let listen = self.listen.map(|address| {
             format!("The web UI listens at {address}. Everybody who reaches it can read it.")
         });
-        let url = self.url.as_ref().filter(|_| listen.is_none());
-        let url = url.map(|url| format!("Links to the web UI lead to {url}."));
+        let url = match &self.url {
+            Some(url) if listen.is_none() => Some(format!("Links to the web UI lead to {url}.")),
+            Some(_) | None => None,
+        };
         let password =
             self.new_password.then(|| "The buttons of the web UI get a new password.".to_owned());
         let ntfy = self.ntfy.as_ref().map(|_| {
@@ -127,7 +129,8 @@ impl ConfigEdit {
 
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn arm(&mut self) -> anyhow::Result<()> {
-        let (config, args) = (self.config()?, self.args);
+        let config = self.config()?;
+        let args = self.args;
         let arms = config.mode == Mode::DryRun && args.arm != Some(false);
         let needs_page = config.page.is_none() && (arms || args.changes_page());
         let mut change = match args.page {
@@ -157,15 +160,16 @@ impl<S: LocalSystem> Setup<'_, S> {
         if change.ntfy.is_none() && config.notices.is_empty() && self.ask.is_interactive() {
             change.ntfy = self.ask_for_topic()?;
         }
-        let (status, sleepers) = (self.status().await?, &self.sleepers);
+        let status = self.status().await?;
+        let sleepers = &self.sleepers;
         let untested = status.hosts.iter().filter(|host| !host.proven).map(|host| &host.name);
         let untested =
-            Vec::from_iter(untested.filter(|it| sleepers.iter().any(|(host, _)| host == *it)));
+            Vec::from_iter(untested.filter(|name| sleepers.iter().any(|(host, _)| host == *name)));
         if !untested.is_empty() {
             say(&format!(
-                "These hosts have not passed a test wake, so they stay on even when spot is \
-                 armed: {hosts}.",
-                hosts = list(untested)
+                "These hosts have not passed a test wake, so they stay on even when spot is armed: \
+                 {}.",
+                list(untested)
             ))?;
         }
         output::raw(self.power_cut_warnings.as_bytes())?;
@@ -243,7 +247,8 @@ fn new_password() -> anyhow::Result<Secret> {
     let mut bytes = [0; 16];
     SystemRandom::new().fill(&mut bytes).ok().context("the system has no random numbers")?;
     let letter = |byte: &u8| char::from(PASSWORD_ALPHABET[usize::from(*byte) % 32]);
-    let groups: Vec<String> = bytes.chunks(4).map(|it| it.iter().map(letter).collect()).collect();
+    let groups: Vec<String> =
+        bytes.chunks(4).map(|group| group.iter().map(letter).collect()).collect();
     Ok(Secret::new(groups.join("-")))
 }
 
@@ -255,13 +260,13 @@ pub fn proposed_address(config: &Config) -> anyhow::Result<SocketAddr> {
     let host = own_address(config)?;
     let mut addresses = PAGE_PORTS.map(|port| SocketAddr::new(host, port));
     addresses
-        .find(|it| TcpListener::bind(it).is_ok())
+        .find(|address| TcpListener::bind(address).is_ok())
         .with_context(|| phrase!(SETUP, "page/unknown"))
 }
 
 /// `listen`, unless the service could not listen there and would refuse its `spot.yaml`.
 pub fn usable_address(config: &Config, listen: SocketAddr) -> Result<SocketAddr, String> {
-    let is_own_port = config.page.as_ref().is_some_and(|it| it.listen.port() == listen.port());
+    let is_own_port = config.page.as_ref().is_some_and(|page| page.listen.port() == listen.port());
     match TcpListener::bind(listen) {
         Ok(_) => Ok(listen),
         Err(why) if why.kind() == ErrorKind::AddrInUse && is_own_port => Ok(listen),

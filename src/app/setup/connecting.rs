@@ -43,17 +43,7 @@ impl<S: LocalSystem> Setup<'_, S> {
                 has_consent = true;
             }
         } else if !brings_token && access.token_id.is_none() {
-            let (nothing_yet, id) = (PveAccounts::default(), format!("{}!spot", token::USER));
-            say(&format!(
-                "This machine is not a PVE host. To begin with, spot needs a read-only API token. \
-                 {}",
-                phrase!(SETUP, "run_there")
-            ))?;
-            show(&token::read_only_commands(&nothing_yet, &id))?;
-            say(&format!(
-                "{} `pveum user token add` shows the secret once, as `value`.\n",
-                phrase!(SETUP, "exists_already")
-            ))?;
+            explain_how_to_create_token()?;
         }
         access.token_id.get_or_insert_with(|| format!("{}!spot", token::USER));
 
@@ -70,7 +60,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             let _whole = whole_change().await;
             files.write(&answers)?;
         }
-        say(&format!("Wrote {file}.", file = self.file.display()))?;
+        say(&format!("Wrote {}.", self.file.display()))?;
         self.run_service_action(ServiceAction::Start).await?;
         say("The service runs as a dry run: it watches, and switches nothing.")?;
         Ok(Exit::Success)
@@ -117,9 +107,10 @@ impl<S: LocalSystem> Setup<'_, S> {
             None => format!("spot then writes {file}."),
         })?;
         show(start.as_slice())?;
-        match self.consent("--connect", self.args.connect, question)? {
-            true => Ok(()),
-            false => Err(Unfinished.into()),
+        if self.consent("--connect", self.args.connect, question)? {
+            Ok(())
+        } else {
+            Err(Unfinished.into())
         }
     }
 
@@ -131,9 +122,9 @@ impl<S: LocalSystem> Setup<'_, S> {
                 return Ok(());
             }
             say(&format!(
-                "Please switch on {hosts}. PVE shows the network cards and the history of a host \
-                 only while it is on.",
-                hosts = list(off)
+                "Please switch on {}. PVE shows the network cards and the history of a host only \
+                 while it is on.",
+                list(off)
             ))?;
             if !self.ask.is_interactive() {
                 say("With --allow-off the setup continues although hosts are off.")?;
@@ -149,4 +140,18 @@ impl<S: LocalSystem> Setup<'_, S> {
             found.look_again().await?;
         }
     }
+}
+
+/// On a machine that is no PVE host, the owner must run the commands elsewhere.
+fn explain_how_to_create_token() -> anyhow::Result<()> {
+    say(&format!(
+        "This machine is not a PVE host. To begin with, spot needs a read-only API token. {}",
+        phrase!(SETUP, "run_there")
+    ))?;
+    let id = format!("{}!spot", token::USER);
+    show(&token::read_only_commands(&PveAccounts::default(), &id))?;
+    say(&format!(
+        "{} `pveum user token add` shows the secret once, as `value`.\n",
+        phrase!(SETUP, "exists_already")
+    ))
 }

@@ -39,7 +39,10 @@ impl<S: LocalSystem> Setup<'_, S> {
     /// Shows the drop-in if a door needs it, and installs it after a yes.
     pub(super) async fn permit_doors(&mut self) -> anyhow::Result<()> {
         let doors = list(self.doors_without_capability(&self.config()?));
-        let Some(file) = self.drop_in().filter(|_| !doors.is_empty()) else { return Ok(()) };
+        if doors.is_empty() {
+            return Ok(());
+        }
+        let Some(file) = self.drop_in() else { return Ok(()) };
         let settings = Vec::from_iter(EXAMPLE.lines().filter(|line| !line.starts_with('#')));
         let reload = ShownCommand::of(&["systemctl", "daemon-reload"]);
         let restart = self.service_command(ServiceAction::Restart);
@@ -47,8 +50,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         say(&format!(
             "\nTo start {doors} when a client connects, spot must listen at a stopped guest's \
              address. That needs the capability CAP_NET_RAW. With it, spot could read all traffic \
-             of this machine. spot writes {file}:",
-            file = file.display()
+             of this machine. spot writes {}:",
+            file.display()
         ))?;
         settings.iter().try_for_each(|line| say(&format!("    {line}")))?;
         say("Then spot runs:")?;
@@ -64,7 +67,9 @@ impl<S: LocalSystem> Setup<'_, S> {
             ));
         }
         let whole = whole_change().await;
-        file.parent().into_iter().try_for_each(|folder| files::folder(folder, 0o755))?;
+        if let Some(folder) = file.parent() {
+            files::folder(folder, 0o755)?;
+        }
         let text = format!(
             "# Written by `spot setup` for doors at the addresses of guests.\n{}\n",
             settings.join("\n")
@@ -86,7 +91,7 @@ impl<S: LocalSystem> Setup<'_, S> {
 fn grants_capability(folder: &Path) -> bool {
     let grants =
         |line: &str| line.starts_with("AmbientCapabilities") && line.contains("CAP_NET_RAW");
-    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|it| it.path());
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
     let files = files.filter(|file| file.extension().is_some_and(|end| end == "conf"));
-    files.filter_map(|file| std::fs::read_to_string(file).ok()).any(|it| it.lines().any(grants))
+    files.filter_map(|file| std::fs::read_to_string(file).ok()).any(|text| text.lines().any(grants))
 }

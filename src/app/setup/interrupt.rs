@@ -59,7 +59,11 @@ pub fn on_interrupt(last_act: impl Fn() + Send + Sync + 'static) -> anyhow::Resu
 /// Ends the program as Ctrl-C does.
 pub fn stop_now() -> ! {
     static STOPPING: Once = Once::new();
-    STOPPING.call_once(|| LAST_ACT.get().into_iter().for_each(|last_act| last_act()));
+    STOPPING.call_once(|| {
+        if let Some(last_act) = LAST_ACT.get() {
+            last_act();
+        }
+    });
     std::process::exit(EXIT_INTERRUPTED)
 }
 

@@ -68,8 +68,9 @@ impl LocalPve {
             .with_context(|| format!("cannot read {}/.members", folder.display()))?;
         let has_corosync = folder.join("corosync.conf").exists();
         anyhow::ensure!(cluster.is_some() || !has_corosync, phrase!(SETUP, "pve/no_cluster", node));
-        let Some(cluster) = cluster.filter(|_| nodelist.len() > 1) else {
-            return Ok(Some(LocalPve::Standalone { node }));
+        let cluster = match cluster {
+            Some(cluster) if nodelist.len() > 1 => cluster,
+            Some(_) | None => return Ok(Some(LocalPve::Standalone { node })),
         };
         let address = nodelist.get(&node).and_then(|listed| listed.ip);
         let address = address.with_context(|| phrase!(SETUP, "pve/no_cluster", node))?;
@@ -112,10 +113,7 @@ fn certificate(folder: &Path) -> anyhow::Result<Fingerprint> {
             return Ok(Fingerprint::of(&first));
         }
     }
-    anyhow::bail!(format!(
-        "{folder} has no certificate; `pvecm updatecerts` creates one",
-        folder = folder.display()
-    ))
+    anyhow::bail!("{} has no certificate; `pvecm updatecerts` creates one", folder.display())
 }
 
 /// `None` if the file does not exist.
@@ -124,10 +122,7 @@ fn text_of(file: &Path) -> anyhow::Result<Option<String>> {
         Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).into_owned())),
         Err(why) if why.kind() == ErrorKind::NotFound => Ok(None),
         Err(why) if why.kind() == ErrorKind::PermissionDenied => {
-            anyhow::bail!(format!(
-                "only root can read {file}; run this as root",
-                file = file.display()
-            ))
+            anyhow::bail!("only root can read {}; run this as root", file.display())
         }
         Err(why) => Err(why).with_context(|| format!("cannot read {}", file.display())),
     }

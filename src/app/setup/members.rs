@@ -92,10 +92,7 @@ impl<S: LocalSystem> Setup<'_, S> {
         if incomplete.is_empty() {
             return Ok(false);
         }
-        say(&format!(
-            "The policy does not say how to wake {hosts}.",
-            hosts = list(incomplete.keys())
-        ))?;
+        say(&format!("The policy does not say how to wake {}.", list(incomplete.keys())))?;
         let is_one_file = matches!(config.policies, PolicyOrigin::Folder(_))
             && config.policies.in_force(&config.state).files.len() == 1;
         if !is_one_file {
@@ -179,7 +176,9 @@ struct Line<'a> {
 
 /// The lines of a YAML file that define or name `host`.
 fn lines_about<'a>(file: &'a str, host: &HostName) -> Vec<Line<'a>> {
-    let (mut lines, mut in_hosts, mut entry_indent) = (Vec::new(), false, None);
+    let mut lines = Vec::new();
+    let mut in_hosts = false;
+    let mut entry_indent = None;
     for (text, number) in file.lines().zip(1..) {
         let content = text.trim_start();
         if content.is_empty() || content.starts_with('#') {

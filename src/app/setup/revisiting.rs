@@ -60,9 +60,10 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     /// The lines of the menu. The first is the proposal.
     async fn choices(&self, config: &Config) -> anyhow::Result<Vec<(Choice, String)>> {
-        let (status, sleepers) = (self.status().await?, &self.sleepers);
-        let sleepers = Vec::from_iter(sleepers.iter().map(|(host, _)| host));
-        let is_proven = |name: &&_| status.hosts.iter().any(|it| it.name == **name && it.proven);
+        let status = self.status().await?;
+        let sleepers = Vec::from_iter(self.sleepers.iter().map(|(host, _)| host));
+        let is_proven =
+            |name: &&_| status.hosts.iter().any(|host| host.name == **name && host.proven);
         let (passed, untested): (Vec<_>, Vec<_>) = sleepers.iter().copied().partition(is_proven);
         let or_none = |names: String| if names.is_empty() { "none".to_owned() } else { names };
         let is_finished = config.mode == Mode::Act
@@ -72,24 +73,22 @@ impl<S: LocalSystem> Setup<'_, S> {
             && self.rights_match().await?;
 
         let mut choices = Vec::new();
-        choices.extend(
-            (!is_finished)
-                .then(|| (Choice::GoOn, "None: go on with the steps that are left".to_owned())),
-        );
+        if !is_finished {
+            choices.push((Choice::GoOn, "None: go on with the steps that are left".to_owned()));
+        }
         choices.push((Choice::Nothing, "None: end the setup".to_owned()));
         choices.push((
             Choice::Advice,
-            format!("Hours and guests (may sleep: {hosts})", hosts = or_none(list(sleepers))),
+            format!("Hours and guests (may sleep: {})", or_none(list(sleepers))),
         ));
-        choices.push((
-            Choice::TestWakes,
-            format!("Test wakes (passed: {hosts})", hosts = or_none(list(passed))),
-        ));
+        choices
+            .push((Choice::TestWakes, format!("Test wakes (passed: {})", or_none(list(passed)))));
         let address = or_none(config.page.iter().map(|page| page.listen.to_string()).collect());
         choices.push((Choice::Page, format!("Address of the web UI ({address})")));
-        let password = || (Choice::Password, "Password of the web UI".to_owned());
-        choices.extend(config.page.is_some().then(password));
-        let channels = or_none(list(config.notices.iter().map(|it| it.provider.name())));
+        if config.page.is_some() {
+            choices.push((Choice::Password, "Password of the web UI".to_owned()));
+        }
+        let channels = or_none(list(config.notices.iter().map(|channel| channel.provider.name())));
         choices.push((Choice::Notifications, format!("Notifications ({channels})")));
         choices.push(match config.mode {
             Mode::Act => (Choice::Mode, "Mode (armed)".to_owned()),
@@ -99,10 +98,10 @@ impl<S: LocalSystem> Setup<'_, S> {
     }
 
     fn ask_for_page(&mut self, config: &Config) -> anyhow::Result<ConfigEdit> {
-        let (text, proposal) =
-            ("Where the web UI listens".to_owned(), arming::proposed_address(config)?);
+        let text = "Where the web UI listens";
+        let proposal = arming::proposed_address(config)?;
         let shown = proposal.to_string();
-        let question = Prompt { flag: "--page", text: &text, given: None, proposal: Some(&shown) };
+        let question = Prompt { flag: "--page", text, given: None, proposal: Some(&shown) };
         let read = |text: &str| {
             let listen = address::socket(text).ok_or_else(|| {
                 "Write an address and a port, such as 192.168.1.11:8010.".to_owned()

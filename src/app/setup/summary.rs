@@ -21,7 +21,8 @@ const AGENDA_DAYS: u32 = 8;
 
 impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn print_summary(&self) -> anyhow::Result<()> {
-        let (config, status) = (self.config()?, self.status().await?);
+        let config = self.config()?;
+        let status = self.status().await?;
         let console = Console::stdout(status.at).with_guest_names(status.guest_names());
         let title = match config.mode {
             Mode::Act => "spot is armed.".to_owned(),
@@ -46,9 +47,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         }
         if !self.kept_on.is_empty() {
             say(&format!(
-                "{hosts} cannot sleep at present; `spot advise` says why. When that has changed, \
-                 run `spot setup` again.",
-                hosts = list(&self.kept_on)
+                "{} cannot sleep at present; `spot advise` says why. When that has changed, run \
+                 `spot setup` again.",
+                list(&self.kept_on)
             ))?;
         }
         if let Some(advice) = &self.advice {
@@ -66,9 +67,9 @@ impl<S: LocalSystem> Setup<'_, S> {
         say(&format!("Web UI: {url}"))?;
         let file = config.credentials.join(PASSWORD_CREDENTIAL);
         match &self.password {
-            Some(password) => say(&format!("Password: {password}", password = password.reveal())),
+            Some(password) => say(&format!("Password: {}", password.reveal())),
             None if file.exists() => {
-                say(&format!("The password of the web UI is in {file}.", file = file.display()))
+                say(&format!("The password of the web UI is in {}.", file.display()))
             }
             None => Ok(()),
         }
@@ -110,20 +111,16 @@ fn of_advice(advice: &AcceptedAdvice) -> Vec<String> {
     for (host, hours) in &advice.sleepers {
         let guests = advice.guests_off.iter().filter(|guest| guest.host == *host);
         let guests = list(guests.map(|guest| &guest.label));
-        lines.extend((!guests.is_empty()).then(|| {
-            format!(
-                "spot stops {guests} whenever {host} sleeps. In an ordinary week, that host \
-                     is {hours}."
-            )
-        }));
+        if !guests.is_empty() {
+            lines.push(format!(
+                "spot stops {guests} whenever {host} sleeps. In an ordinary week, that host is \
+                 {hours}."
+            ));
+        }
     }
-    for once in advice.moves_once.iter().filter(|it| it.by_spot) {
-        lines.push(format!(
-            "spot moves {guest} from {from} to {to} for good.",
-            guest = once.label,
-            from = once.from,
-            to = once.to
-        ));
+    for once in advice.moves_once.iter().filter(|once| once.by_spot) {
+        lines
+            .push(format!("spot moves {} from {} to {} for good.", once.label, once.from, once.to));
     }
     for (host, command) in &advice.commands {
         lines.push(format!("You must still run this as root on {host}:\n    {command}"));
@@ -137,7 +134,8 @@ fn saving(advice: &AcceptedAdvice, mode: Mode, status: &Status) -> String {
         .sleepers
         .iter()
         .all(|(host, _)| status.hosts.iter().any(|view| view.name == *host && view.proven));
-    let (file, saving) = (advice.file.display(), &advice.saving_a_year);
+    let file = advice.file.display();
+    let saving = &advice.saving_a_year;
     match mode {
         Mode::Act if are_tested => format!("The policy {file} saves about {saving} a year."),
         Mode::Act | Mode::DryRun => format!(
@@ -167,27 +165,24 @@ fn outlook(view: &HostView, status: &Status, agenda: Option<&Agenda>) -> String 
     } else if let Some(carrier) = status.night.iter().find(|carrier| carrier.host == *host) {
         return carrier.sentence.clone();
     } else if let Some(reason) = open_ended {
-        return format!("{host} stays on for now: {why}.", why = reason.sentence);
+        return format!("{host} stays on for now: {}.", reason.sentence);
     } else if let Some(block) = block {
         return block.sentence.to_string();
     }
     let instant = |at: Timestamp| format!("{at:.0}");
-    let periods = agenda.and_then(|it| it.hours_of(host)).map_or(&[][..], |it| &it.periods);
-    let off = match is_off {
-        true => format!("{host} is off"),
-        false if off_at <= agenda.map_or(status.at, |agenda| agenda.at) => {
-            format!("{host} may go off in the next minutes")
-        }
-        false if periods.iter().any(|it| it.kind == OnKind::Vote && it.from < off_at) => {
-            format!(
-                "{host} is needed for the quorum at first. It may go off at {}",
-                instant(off_at)
-            )
-        }
-        false => format!("{host} may go off at {at}", at = instant(off_at)),
+    let hours = agenda.and_then(|agenda| agenda.hours_of(host));
+    let periods = hours.map_or(&[][..], |hours| &hours.periods);
+    let off = if is_off {
+        format!("{host} is off")
+    } else if off_at <= agenda.map_or(status.at, |agenda| agenda.at) {
+        format!("{host} may go off in the next minutes")
+    } else if periods.iter().any(|period| period.kind == OnKind::Vote && period.from < off_at) {
+        format!("{host} is needed for the quorum at first. It may go off at {}", instant(off_at))
+    } else {
+        format!("{host} may go off at {}", instant(off_at))
     };
     match on_at {
-        Some(at) => format!("{off}, and is back at {at}.", at = instant(at)),
+        Some(at) => format!("{off}, and is back at {}.", instant(at)),
         None => format!("{off}; `spot up {host}` wakes it."),
     }
 }

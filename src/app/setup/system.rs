@@ -59,7 +59,7 @@ pub(super) struct RealSystem {
 
 impl RealSystem {
     pub(super) fn new(config: &Path, args: &SetupArgs) -> RealSystem {
-        let usual_unit = || hints::unit(config).filter(|_| hints::uses_systemd());
+        let usual_unit = || if hints::uses_systemd() { hints::unit(config) } else { None };
         RealSystem {
             pve_folder: args.pve_folder.clone().unwrap_or_else(|| local_pve::FOLDER.into()),
             unit: args.unit.clone().or_else(usual_unit),

@@ -64,7 +64,9 @@ pub fn secret_in(command: &ShownCommand, output: &str) -> anyhow::Result<Option<
 fn role_command(accounts: &PveAccounts, role: &str, privileges: &str) -> Option<ShownCommand> {
     let words: &[&str] = match accounts.roles.get(role) {
         None => &["pveum", "role", "add", role, "--privs", privileges],
-        Some(held) if privileges.split(',').all(|one| held.contains(one)) => return None,
+        Some(granted) if privileges.split(',').all(|privilege| granted.contains(privilege)) => {
+            return None;
+        }
         Some(_) => &["pveum", "role", "modify", role, "--append", "1", "--privs", privileges],
     };
     Some(ShownCommand::of(words))
@@ -91,7 +93,8 @@ impl RightsChange {
             let has_all = role.privileges.iter().all(|(name, _)| permissions.allow(path, name));
             !has_all && !sleepers.is_empty()
         };
-        let nodes = permissions.by_path.iter().filter(|(_, held)| held.contains_key(POWER_OFF));
+        let nodes =
+            permissions.by_path.iter().filter(|(_, privileges)| privileges.contains_key(POWER_OFF));
         let nodes = nodes.filter_map(|(path, _)| path.strip_prefix("/nodes/")).map(str::to_owned);
         RightsChange {
             grants: scope.grants().into_iter().filter(is_missing).collect(),
@@ -104,7 +107,8 @@ impl RightsChange {
     }
 
     fn commands(&self, accounts: &PveAccounts, token: &str) -> Vec<ShownCommand> {
-        let roles: BTreeSet<_> = self.grants.iter().map(|(_, it)| (it.name, it.list())).collect();
+        let roles: BTreeSet<_> =
+            self.grants.iter().map(|(_, role)| (role.name, role.list())).collect();
         let roles = roles.iter().filter_map(|(name, list)| role_command(accounts, name, list));
         let grants =
             self.grants.iter().map(|(path, role)| acl_command("modify", path, role.name, token));
@@ -137,10 +141,7 @@ impl<S: LocalSystem> Setup<'_, S> {
             ))?;
         }
         if !change.revocations.is_empty() {
-            say(&format!(
-                "The token loses the right to power off {hosts}.",
-                hosts = list(&change.revocations)
-            ))?;
+            say(&format!("The token loses the right to power off {}.", list(&change.revocations)))?;
         }
         let token = self.config()?.access.token;
         match self.system.pve()? {
@@ -159,9 +160,8 @@ impl<S: LocalSystem> Setup<'_, S> {
         let left = self.rights_change().await?;
         if !left.revocations.is_empty() {
             say(&format!(
-                "The token may still power off {hosts}; `spot doctor` shows how to remove that \
-                 right.",
-                hosts = list(&left.revocations)
+                "The token may still power off {}; `spot doctor` shows how to remove that right.",
+                list(&left.revocations)
             ))?;
         }
         if !left.grants.is_empty() {

@@ -30,10 +30,11 @@ impl<S: LocalSystem> Setup<'_, S> {
         heading(3, "check Wake-on-LAN")?;
         let disarmed = self.check_cards().await?;
         heading(4, "test the wake")?;
-        let (status, config) = (self.status().await?, self.config()?);
+        let status = self.status().await?;
+        let config = self.config()?;
         let mut tests = Vec::new();
         for (host, _) in self.sleepers.clone() {
-            let is_proven = status.hosts.iter().any(|it| it.name == host && it.proven);
+            let is_proven = status.hosts.iter().any(|view| view.name == host && view.proven);
             if is_proven && tested == Tested::Skip {
                 say(&format!("spot already knows that it can wake {host}."))?;
             } else if disarmed.contains(&host) && !self.tests_disarmed(&host)? {
@@ -141,15 +142,15 @@ impl<S: LocalSystem> Setup<'_, S> {
 
     fn agrees_to_test(&mut self, tests: &[TestWakePreview]) -> anyhow::Result<bool> {
         say(&format!(
-            "spot lets a host sleep only after it has seen it wake. So it now powers off and \
-             wakes {hosts}. Only one host is tested at a time, for about five minutes. The first \
-             test may begin up to ten minutes from now. Stopped guests start again afterwards, as \
-             does every guest with \"Start at boot\". If a host does not wake, you must press its \
-             power button.",
-            hosts = list(tests.iter().map(|it| &it.effect.host))
+            "spot lets a host sleep only after it has seen it wake. So it now powers off and wakes \
+             {}. Only one host is tested at a time, for about five minutes. The first test may \
+             begin up to ten minutes from now. Stopped guests start again afterwards, as does \
+             every guest with \"Start at boot\". If a host does not wake, you must press its power \
+             button.",
+            list(tests.iter().map(|test| &test.effect.host))
         ))?;
         for TestWakePreview { effect, warnings } in tests {
-            let empty = || format!("no guest runs on {host}", host = effect.host);
+            let empty = || format!("no guest runs on {}", effect.host);
             say(&format!("  {}", effect.of_guests().unwrap_or_else(empty)))?;
             warnings.iter().try_for_each(|warning| say(&format!("  {warning}")))?;
         }
@@ -175,7 +176,7 @@ async fn preview(config: &Config, host: &HostName) -> anyhow::Result<Option<Test
     };
     let effect = &shown.effect;
     if effect.guests.iter().any(|guest| guest.outcome == OutcomeCode::Stays) {
-        say(&format!("{host} cannot be tested now: {why}.", why = effect.sentences().join("; ")))?;
+        say(&format!("{host} cannot be tested now: {}.", effect.sentences().join("; ")))?;
         return Ok(None);
     }
     Ok(Some(shown))

@@ -34,14 +34,16 @@ impl<S: LocalSystem> Setup<'_, S> {
     pub(super) async fn commands_for_macs(&self) -> anyhow::Result<Vec<ShownCommand>> {
         let config = self.config()?;
         let Some(cluster) = KnownCluster::read(&config).await else { return Ok(Vec::new()) };
-        let (policy, mut commands) = (check::current_policy(&config)?, Vec::new());
+        let policy = check::current_policy(&config)?;
+        let mut commands = Vec::new();
         for (host, name) in &self.sleepers {
             if let Some(mac) = policy.host(host).and_then(|settings| settings.macs.first())
                 && let Some(node) = cluster.nodes().find(|node| node.node == *name)
                 && cluster.lacks_wake_property(node).await
             {
                 // `pvenode config set` does the same, but only for the host on which it runs.
-                let (path, mac) = (format!("/nodes/{name}/config"), mac.to_string());
+                let path = format!("/nodes/{name}/config");
+                let mac = mac.to_string();
                 commands.push(ShownCommand::of(&["pvesh", "set", &path, "--wakeonlan", &mac]));
             }
         }

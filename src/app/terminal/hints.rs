@@ -24,9 +24,10 @@ pub fn uses_systemd() -> bool {
 
 /// `lab` for `/etc/spot/lab/spot.yaml`, the file of the unit `spot@lab`.
 pub fn instance(config: &Path) -> Option<&str> {
-    let (usual, folder) = (Path::new(DEFAULT_FILE), config.parent()?);
+    let usual = Path::new(DEFAULT_FILE);
+    let folder = config.parent()?;
     let below = folder.parent() == usual.parent() && config.file_name() == usual.file_name();
-    folder.file_name()?.to_str().filter(|_| below)
+    if below { folder.file_name()?.to_str() } else { None }
 }
 
 /// The systemd unit that reads this file, if one does.
@@ -46,7 +47,10 @@ pub fn init(config: &Path, named: bool) {
     };
     // An error means that it was set before, with the same arguments.
     let _ = NAMED.set(named);
-    if let Some(unit) = unit(config).filter(|_| !usual && uses_systemd()) {
+    if !usual
+        && uses_systemd()
+        && let Some(unit) = unit(config)
+    {
         let _ = INSTANCE.set(unit);
     }
 }

@@ -297,7 +297,8 @@ pub fn table(console: &Console, rows: &[Vec<String>]) -> String {
             start += cell;
             start += &" ".repeat(gap);
         }
-        let (cell, column) = (row.last().map_or("", String::as_str), display_width(&start));
+        let cell = row.last().map_or("", String::as_str);
+        let column = display_width(&start);
         // A short cell stays in its column; a long text gets at least half of the width.
         let is_short = display_width(cell) <= 2 * console.width.saturating_sub(column);
         let indent = " ".repeat(if is_short { column } else { column.min(console.width / 2) });

@@ -92,7 +92,7 @@ impl Prompter {
             return Ok(None);
         }
         loop {
-            let offer = proposal.map(|one| format!(" [{one}]")).unwrap_or_default();
+            let offer = proposal.map(|proposal| format!(" [{proposal}]")).unwrap_or_default();
             let answer = line(&format!("{text}{offer}: "))?;
             let answer = match (answer.trim(), proposal) {
                 ("", Some(proposal)) => proposal.to_owned(),
@@ -117,8 +117,12 @@ impl Prompter {
     ) -> anyhow::Result<Option<T>> {
         loop {
             let answer = line(&format!("{text}: "))?;
-            match Some(answer.trim()).filter(|it| !it.is_empty()).map(&read).transpose() {
-                Ok(answer) => return Ok(answer),
+            let answer = answer.trim();
+            if answer.is_empty() {
+                return Ok(None);
+            }
+            match read(answer) {
+                Ok(value) => return Ok(Some(value)),
                 Err(why) => prompt(&format!("  {why}\n"))?,
             }
         }
@@ -237,7 +241,7 @@ fn chosen_item(items: &[String], answer: &str) -> Result<usize, String> {
     });
     match (named.next(), named.next()) {
         (Some((index, _)), None) => Ok(index),
-        _ => Err(format!("Answer with a number from 1 to {last}.", last = items.len())),
+        _ => Err(format!("Answer with a number from 1 to {}.", items.len())),
     }
 }
 

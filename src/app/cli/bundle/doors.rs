@@ -41,7 +41,7 @@ impl BundleDoor {
                 BundleTarget::Host(HostName::new(names.of(NameKind::Host, host.as_str())))
             }
         };
-        let ports = |own: &OwnAddress| own.ports.iter().map(ToString::to_string).collect();
+        let ports = |address: &OwnAddress| address.ports.iter().map(ToString::to_string).collect();
         BundleDoor {
             name: names.of(NameKind::Door, name),
             behind,

@@ -263,7 +263,7 @@ impl Anonymiser {
         }
         // `watts` is a mapping or a single figure.
         let figure = schema["type"].is_array() && !value.is_object();
-        if let Some(keys) = schema["properties"].as_object().filter(|_| !figure) {
+        if !figure && let Some(keys) = schema["properties"].as_object() {
             let given = value.as_object()?;
             let kept = keys.iter().filter_map(|(key, schema)| {
                 Some((key.clone(), self.keep_described(schema, defined, given.get(key)?)?))
@@ -284,8 +284,9 @@ impl Anonymiser {
             return Some(Value::Object(kept.collect()));
         }
         match (value, &schema["items"], schema["anyOf"].as_array()) {
-            (Value::Array(items), each @ Value::Object(_), _) => {
-                let kept = items.iter().filter_map(|one| self.keep_described(each, defined, one));
+            (Value::Array(items), item_schema @ Value::Object(_), _) => {
+                let kept =
+                    items.iter().filter_map(|item| self.keep_described(item_schema, defined, item));
                 Some(kept.collect())
             }
             (Value::Object(_) | Value::Array(_), _, None) => None,
@@ -316,7 +317,8 @@ impl Anonymiser {
             Zone => text.filter(|name| zones::zone(name).is_some()).map(Into::into),
             Condition => {
                 let condition = spot_policy::Condition::read(text?).ok()?;
-                let (name, rest) = (&condition.signal, condition.right_side());
+                let name = &condition.signal;
+                let rest = condition.right_side();
                 let value = rest.split_once(' ').map_or("", |(_, value)| value);
                 let plain = is_word(value) || value.parse::<f64>().is_ok();
                 plain.then(|| format!("{} {rest}", self.of(NameKind::Signal, name)).into())
@@ -328,24 +330,26 @@ impl Anonymiser {
                 let plain = value.is_string() || value.is_number();
                 plain.then(|| self.of(*kind, &name).into())
             }
-            List(each) => {
+            List(item_shape) => {
                 let items = value.as_array()?.iter();
-                Some(items.filter_map(|item| self.keep_known(each, item)).collect())
+                Some(items.filter_map(|item| self.keep_known(item_shape, item)).collect())
             }
             Fields(fields) => {
                 let given = value.as_object()?;
                 let mut taken = Map::new();
                 for (key, shape) in *fields {
-                    if let Some(value) = given.get(*key).and_then(|it| self.keep_known(shape, it)) {
+                    if let Some(value) =
+                        given.get(*key).and_then(|field| self.keep_known(shape, field))
+                    {
                         taken.insert((*key).to_owned(), value);
                     }
                 }
                 Some(Value::Object(taken))
             }
-            By(kind, each) => {
+            By(kind, value_shape) => {
                 let mut taken = Map::new();
                 for (name, value) in value.as_object()? {
-                    if let Some(value) = self.keep_known(each, value) {
+                    if let Some(value) = self.keep_known(value_shape, value) {
                         taken.insert(self.of(*kind, name), value);
                     }
                 }

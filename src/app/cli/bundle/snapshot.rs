@@ -57,7 +57,7 @@ pub(super) fn spell_out(file: &mut Value, seen: &Observation) {
         };
         let given = traits.get("vmid").map(|given| match given {
             Value::Array(all) => all.clone(),
-            one => vec![one.clone()],
+            single => vec![single.clone()],
         });
         let keep_known = seen.guests.iter().filter(|(_, look)| fits(look));
         let keep_known = keep_known.map(|(vmid, _)| Value::from(vmid.0));

@@ -76,8 +76,10 @@ impl Program {
 
     /// Why it could not be started for `host`, and the remedy.
     pub fn why_not_runnable(&self, host: &HostName) -> Option<String> {
-        let name = self.words_for(Some(host)).into_iter().next().filter(|it| !is_program(it))?;
-        let (path, shown) = (Path::new(&name), hints::quoted(&name.to_string_lossy()));
+        let name =
+            self.words_for(Some(host)).into_iter().next().filter(|word| !is_program(word))?;
+        let path = Path::new(&name);
+        let shown = hints::quoted(&name.to_string_lossy());
         Some(if !path.is_file() {
             format!("there is no program {shown}. Check its name and its path")
         } else if shown.contains('/') {
@@ -107,7 +109,7 @@ impl Program {
         let mut child = match command.args(&words[1..]).stdout(self.stdout.try_clone()?).spawn() {
             Ok(child) => child,
             Err(why) => {
-                output::remark(&format!("{program} cannot be run: {why}.", program = self.name()));
+                output::remark(&format!("{} cannot be run: {why}.", self.name()));
                 let is_missing = why.kind() == ErrorKind::NotFound;
                 return Ok(Ending::Code(if is_missing { NOT_FOUND } else { NOT_EXECUTABLE }));
             }

@@ -74,9 +74,9 @@ impl RollingDrain<'_> {
     async fn is_confirmed(&self, hosts: &[HostName], yes: bool) -> anyhow::Result<bool> {
         let program = self.program.name();
         output::remark(&format!(
-            "spot takes these hosts one after the other: {hosts}. It drains each one, runs \
-             {program}, waits until the host is back, and undrains it.",
-            hosts = list(hosts)
+            "spot takes these hosts one after the other: {}. It drains each one, runs {program}, \
+             waits until the host is back, and undrains it.",
+            list(hosts)
         ));
         let status = self.status().await?;
         let submit = async |command: Command, yes: bool| {
@@ -112,11 +112,7 @@ impl RollingDrain<'_> {
                 return Exit::Failure;
             }
         }
-        remark(&format!(
-            "{program} has run for {hosts}.",
-            program = self.program.name(),
-            hosts = list(hosts)
-        ));
+        remark(&format!("{} has run for {}.", self.program.name(), list(hosts)));
         Exit::Success
     }
 
@@ -133,9 +129,9 @@ impl RollingDrain<'_> {
             signals.unless_interrupted(guests_are_back).await.context(interrupted)??;
         }
         signals.unless_interrupted(self.prepare(host)).await.context(interrupted)??;
-        output::remark(&format!("Running {program}", program = self.program.line(Some(host))));
-        let (code, program) =
-            (self.program.run(Some(host), signals).await?.code(), self.program.name());
+        output::remark(&format!("Running {}", self.program.line(Some(host))));
+        let code = self.program.run(Some(host), signals).await?.code();
+        let program = self.program.name();
         anyhow::ensure!(code == 0, "{program} ended with exit code {code}");
         signals.unless_interrupted(self.wait_until_back(host)).await.context(interrupted)??;
         if let Some(next) = next {
@@ -146,7 +142,7 @@ impl RollingDrain<'_> {
         // The host stays drained if somebody else has drained it too.
         match self.job.submit(JobStep::Undrain(host.clone()), true).await? {
             CommandReply::Accepted { sentences, .. } => {
-                sentences.iter().for_each(|said| remark(said))
+                sentences.iter().for_each(|sentence| remark(sentence))
             }
             CommandReply::Refused { sentence, remedy } => anyhow::bail!("{sentence}; {remedy}"),
             other => return Err(unexpected(&other)),
@@ -211,7 +207,8 @@ impl RollingDrain<'_> {
 
     async fn wait_until_safe(&self, host: &HostName) -> anyhow::Result<()> {
         remark(&format!("Checking that the cluster can do without {host}."));
-        let (limit, mut objection) = (self.status().await?.at + SAFETY_CHECK_TIMEOUT, None);
+        let limit = self.status().await?.at + SAFETY_CHECK_TIMEOUT;
+        let mut objection = None;
         loop {
             let (sentence, remedy) =
                 match self.submit(JobStep::CheckReboot(host.clone()), false).await? {
@@ -220,7 +217,8 @@ impl RollingDrain<'_> {
                     other => return Err(unexpected(&other)),
                 };
             if !remedy.is_empty() && objection.as_ref() != Some(&sentence) {
-                let (why, at) = (format!("{sentence}; {remedy}"), format!("{limit:.0}"));
+                let why = format!("{sentence}; {remedy}");
+                let at = format!("{limit:.0}");
                 remark(&phrase!(COMMANDS, "waits/limit", why, at));
                 objection = Some(sentence.clone());
             }
@@ -234,7 +232,8 @@ impl RollingDrain<'_> {
         remark(&format!(
             "Waiting until {host} has been ready for two minutes, in case it reboots."
         ));
-        let (before, mut stretch) = (self.status().await?.at, ReadyStretch::default());
+        let before = self.status().await?.at;
+        let mut stretch = ReadyStretch::default();
         let mut reported = BTreeSet::new();
         for _ in 0..RETURN_TIMEOUT.as_millis() / POLL_EVERY.as_millis() {
             pause(POLL_EVERY).await;
@@ -263,7 +262,8 @@ impl RollingDrain<'_> {
 
     /// `open` begins with the host at which the command has stopped.
     async fn say_how_to_go_on(&self, open: &[HostName]) {
-        let (host, status) = (&open[0], self.status_at_once().await.ok());
+        let host = &open[0];
+        let status = self.status_at_once().await.ok();
         if status.as_ref().and_then(|status| view(status, host)).is_none_or(|view| view.draining) {
             remark(&format!(
                 "{host} stays drained; `spot undrain {host}` puts it back into service."

@@ -28,7 +28,8 @@ impl Signals {
         let (sender, received) = mpsc::channel(8);
         let all = [SIGHUP, SIGINT, SIGQUIT, SIGTERM, SIGUSR1, SIGUSR2];
         for kind in all.into_iter().filter(|kind| !is_ignored(*kind)) {
-            let (mut stream, sender) = (signal(SignalKind::from_raw(kind as i32))?, sender.clone());
+            let mut stream = signal(SignalKind::from_raw(kind as i32))?;
+            let sender = sender.clone();
             tokio::spawn(async move {
                 while stream.recv().await.is_some() && sender.send(kind).await.is_ok() {}
             });

@@ -62,7 +62,7 @@ impl ConfigReader<'_> {
                 self.fault::<()>(&at, why);
             }
             if let Some((other, _)) =
-                doors.iter().find(|(_, it)| share_address(&it.door, &door.door))
+                doors.iter().find(|(_, other)| share_address(&other.door, &door.door))
             {
                 let why = format!(
                     "doors `{other}` and `{name}` listen at the same address: write all its \
@@ -156,12 +156,13 @@ impl ConfigReader<'_> {
         };
         let listen = self.socket_address(listen);
         let target = self.value(to, "write HOST:PORT such as 192.168.1.13:22", host_and_port);
-        let (listen, target) = (listen?, target?);
-        let own = |to: SocketAddr| {
+        let listen = listen?;
+        let target = target?;
+        let is_itself = |to: SocketAddr| {
             let here = to.ip().is_loopback() || to.ip().is_unspecified();
             to == listen || here && overlap((to, listen))
         };
-        if address::socket(&target).is_some_and(own) {
+        if address::socket(&target).is_some_and(is_itself) {
             return self.fault(
                 to,
                 format!("{what} leads to itself: `to` must be the address behind the door"),
@@ -268,11 +269,12 @@ pub(super) fn ignore_hosts<'u>(
 }
 
 /// Whether both would stand in at the same address.
-fn share_address(one: &Door, other: &Door) -> bool {
-    let (Some(first), Some(second)) = (&one.own_address, &other.own_address) else { return false };
+fn share_address(door: &Door, other: &Door) -> bool {
+    let Some(first) = &door.own_address else { return false };
+    let Some(second) = &other.own_address else { return false };
     match first.address.zip(second.address) {
         Some((first, second)) => first == second,
-        None => one.behind == other.behind,
+        None => door.behind == other.behind,
     }
 }
 
@@ -282,9 +284,9 @@ fn host_and_port(text: &str) -> Option<String> {
 }
 
 /// Whether both cannot be listened at together.
-fn overlap((one, other): (SocketAddr, SocketAddr)) -> bool {
-    let any = one.ip().is_unspecified() || other.ip().is_unspecified();
-    one.port() == other.port() && one.port() != 0 && (any || one.ip() == other.ip())
+fn overlap((first, second): (SocketAddr, SocketAddr)) -> bool {
+    let any = first.ip().is_unspecified() || second.ip().is_unspecified();
+    first.port() == second.port() && first.port() != 0 && (any || first.ip() == second.ip())
 }
 
 #[cfg(test)]

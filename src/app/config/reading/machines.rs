@@ -35,7 +35,7 @@ impl ConfigReader<'_> {
         for (name, at) in self.named(root.get("machines"), "a machine") {
             let Some(machine) = self.machine(name, &at, &mut setup) else { continue };
             // Simulated hosts and machines share the loopback address.
-            let address = Some(machine.seen().address).filter(|it| !is_loopback(it));
+            let address = Some(machine.seen().address).filter(|address| !is_loopback(address));
             let same = |(host, api): &&(&HostName, &ApiAddress)| {
                 host.as_str() == name || address == Some(host_of(&api.url))
             };
@@ -99,13 +99,14 @@ impl ConfigReader<'_> {
         section: &Section,
         setup: &mut MachinesConfig,
     ) -> Option<(&'static str, MappingEntries<'n>)> {
-        let (entries, kinds) = (self.entries(at, section)?, section.kinds());
+        let entries = self.entries(at, section)?;
+        let kinds = section.kinds();
         let Some(kind) = kinds.iter().copied().find(|kind| entries.contains_key(kind)) else {
             return self
                 .fault(at, format!("`{name}` needs one of these keys: {}", kinds.join(", ")));
         };
-        if let Some(at) =
-            entries.get("user").or(entries.get("password")).filter(|_| kind == "shelly")
+        if kind == "shelly"
+            && let Some(at) = entries.get("user").or(entries.get("password"))
         {
             let why = "spot cannot log in to a Shelly; turn off its authentication, or switch it \
                        through Home Assistant";
@@ -128,7 +129,7 @@ impl ConfigReader<'_> {
         at: &Located<'_>,
         setup: &mut MachinesConfig,
     ) -> Option<MachineConfig> {
-        if matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "ping")) {
+        if has_key(at, "ping") {
             let why = "spot does not ping, because a machine answers pings before it serves; write \
                        `tcp: ADDRESS:PORT` with a port that it serves, such as 22";
             return self.fault(at, why);
@@ -155,7 +156,7 @@ impl ConfigReader<'_> {
     }
 
     fn action(&mut self, owner: &str, at: &Located<'_>, login: &HttpAuth) -> Option<PowerAction> {
-        if !matches!(&at.node.value, Value::Map(keys) if keys.iter().any(|one| one.key == "run")) {
+        if !has_key(at, "run") {
             return self.request(at, login, &keys::REQUEST).map(|(url, _)| PowerAction::Url(url));
         }
         let entries = self.entries(at, &keys::PROGRAM)?;
@@ -199,7 +200,8 @@ impl ConfigReader<'_> {
         let control = match (kind, login) {
             ("ipmi", HttpAuth::Basic(user, password)) => {
                 let place = |text: &str| {
-                    named_address(text).map(|it| (it.host, it.port.unwrap_or(IPMI_PORT)))
+                    named_address(text)
+                        .map(|address| (address.host, address.port.unwrap_or(IPMI_PORT)))
                 };
                 let form = "write the address of the BMC, such as 192.168.1.32";
                 let (address, port) = self.value(&entries[kind], form, place)?;
@@ -317,7 +319,9 @@ impl ConfigReader<'_> {
         login: &HttpAuth,
     ) -> Option<SwitchUrls> {
         let mut switch = SwitchUrls::default();
-        if let Some(at) = entries.get("state").filter(|_| !entries.contains_key("off")) {
+        if let Some(at) = entries.get("state")
+            && !entries.contains_key("off")
+        {
             return self
                 .fault(at, "only a switched socket has a `state`; add `off`, or remove `state`");
         }
@@ -356,12 +360,14 @@ impl ConfigReader<'_> {
         let entries = self.entries(at, section)?;
         let mut url = HttpEndpoint::get(self.web_address(&entries, at)?, login.clone());
         if let Some(at) = entries.get("body") {
-            (url.method, url.body) = (Method::Post, Some(self.text(at)?.to_owned()));
+            url.body = Some(self.text(at)?.to_owned());
+            url.method = Method::Post;
         }
         if let Some(at) = entries.get("method") {
             let methods = [Method::Get, Method::Post, Method::Put];
-            let named =
-                |text: &str| methods.into_iter().find(|it| it.as_str().eq_ignore_ascii_case(text));
+            let named = |text: &str| {
+                methods.into_iter().find(|method| method.as_str().eq_ignore_ascii_case(text))
+            };
             url.method = self.value(at, "write GET, POST or PUT", named)?;
         }
         Some((url, entries))
@@ -397,6 +403,10 @@ impl ConfigReader<'_> {
     }
 }
 
+fn has_key(at: &Located<'_>, key: &str) -> bool {
+    matches!(&at.node.value, Value::Map(entries) if entries.iter().any(|entry| entry.key == key))
+}
+
 /// `NAME:PORT`, or a name alone. No name can be taken for an option of a program.
 fn named_address(text: &str) -> Option<Address> {
     let fits = |host: &str| host.parse::<IpAddr>().is_ok() || host.split('.').all(plain_name);
@@ -414,7 +424,7 @@ fn is_loopback(address: &str) -> bool {
 )]
 fn milliwatts(text: &str) -> Option<u64> {
     let watts = scalars::watts(text).ok().filter(|watts| *watts > 0.0)?;
-    Some((watts * 1_000.0) as u64).filter(|it| *it <= OFF_AT_MOST_MILLIWATTS)
+    Some((watts * 1_000.0) as u64).filter(|milliwatts| *milliwatts <= OFF_AT_MOST_MILLIWATTS)
 }
 
 /// The address and the number of the outlet that a way switches, if it names one.

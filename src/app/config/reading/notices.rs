@@ -53,8 +53,9 @@ impl ConfigReader<'_> {
                 "a channel needs exactly one of `ntfy`, `gotify`, `webhook` and `mail`",
             );
         };
-        let for_webhooks = entries.get("template").filter(|_| *key != ChannelKey::Webhook);
-        if let Some(template) = for_webhooks {
+        if *key != ChannelKey::Webhook
+            && let Some(template) = entries.get("template")
+        {
             return self.fault(template, "only a webhook has a `template`");
         }
         for unused in keys::NOTICE.excluded_by(name).iter().filter_map(|key| entries.get(key)) {
@@ -80,7 +81,9 @@ impl ConfigReader<'_> {
             Some(at) => self.quiet(at).map(Some),
             None => Some(None),
         };
-        let (severity, only, quiet) = (severity?, only?, quiet?);
+        let severity = severity?;
+        let only = only?;
+        let quiet = quiet?;
         let way = |how| Channel { provider: how, severity, only: only.clone(), quiet };
         Some(hows?.into_iter().map(way).collect())
     }
@@ -128,9 +131,9 @@ impl ConfigReader<'_> {
     }
 
     fn mail(&mut self, at: &Located<'_>, entries: &MappingEntries<'_>) -> Option<Vec<Provider>> {
-        let own = self.entries(at, &keys::MAIL)?;
+        let mail_keys = self.entries(at, &keys::MAIL)?;
         let (Some(server), Some(from), Some(to)) =
-            (own.get("server"), own.get("from"), own.get("to"))
+            (mail_keys.get("server"), mail_keys.get("from"), mail_keys.get("to"))
         else {
             return self.fault(
                 at,
@@ -143,7 +146,7 @@ impl ConfigReader<'_> {
             ("starttls", MailTls::StartTls),
             ("none", MailTls::None),
         ];
-        let tls = match own.get("tls") {
+        let tls = match mail_keys.get("tls") {
             Some(at) => Some(self.read.one_of(at, &ways)?),
             None => None,
         };
@@ -172,11 +175,17 @@ impl ConfigReader<'_> {
             let why = "the password would be sent unencrypted: change `tls`, or remove `password`";
             return self.fault(at, why);
         }
-        let one = |to| {
-            let (server, from, login) = (server.clone(), from.clone(), login.clone());
-            Provider::Mail(Box::new(Mail { server, port, tls, from, to, login }))
+        let provider_for = |to| {
+            Provider::Mail(Box::new(Mail {
+                server: server.clone(),
+                port,
+                tls,
+                from: from.clone(),
+                to,
+                login: login.clone(),
+            }))
         };
-        Some(to.into_iter().map(one).collect())
+        Some(to.into_iter().map(provider_for).collect())
     }
 
     fn mailbox(&mut self, at: &Located<'_>) -> Option<lettre::message::Mailbox> {
@@ -186,10 +195,11 @@ impl ConfigReader<'_> {
     fn http(&mut self, at: &Located<'_>, what: &str) -> Option<String> {
         let text = self.address(at)?;
         let known = text.starts_with("https://") || text.starts_with("http://");
-        match known && text.parse::<http::Uri>().is_ok_and(|uri| uri.host().is_some()) {
-            true => Some(text),
+        if known && text.parse::<http::Uri>().is_ok_and(|uri| uri.host().is_some()) {
+            Some(text)
+        } else {
             // The URL is not quoted, because it often contains a secret.
-            false => self.fault(at, format!("`{what}` must be a URL: https://…")),
+            self.fault(at, format!("`{what}` must be a URL: https://…"))
         }
     }
 
@@ -217,7 +227,8 @@ impl ConfigReader<'_> {
             let why = "`quiet` needs both keys: `quiet: { from: \"22:00\", to: \"07:00\" }`";
             return self.fault(at, why);
         };
-        let (from, to) = (self.value(from, FORM, time_of_day), self.value(to, FORM, time_of_day));
+        let from = self.value(from, FORM, time_of_day);
+        let to = self.value(to, FORM, time_of_day);
         Some(QuietHours { from: from?, to: to? })
     }
 }

@@ -2,6 +2,8 @@
 
 use std::net::{IpAddr, SocketAddr};
 
+use spot_pve::Secret;
+
 use super::{ConfigReader, Located};
 use crate::config::{PageConfig, keys};
 
@@ -17,18 +19,7 @@ impl ConfigReader<'_> {
                 self.fault(at, "`page` has no `listen`: write ADDRESS:PORT such as 127.0.0.1:8010")
             }
         };
-        let password = entries.get("password").map(|at| {
-            let (secret, place) = self.secret_at(at)?;
-            if secret.reveal().chars().count() < PASSWORD_CHARACTERS {
-                return self.fault(
-                    &place,
-                    format!(
-                        "the page's password is too short: anyone who guesses it can power hosts off; give it {PASSWORD_CHARACTERS} characters or more"
-                    ),
-                );
-            }
-            Some(secret)
-        });
+        let password = entries.get("password").map(|at| self.page_password(at));
         let names = entries.get("names").map_or(Some(Vec::new()), |at| self.names(at));
         let private = entries.get("private").map_or(Some(false), |at| {
             let private = self.read.yes_or_no(at)?;
@@ -54,19 +45,35 @@ impl ConfigReader<'_> {
             Some(password) => Some(password?),
             None => None,
         };
-        let (names, private, proxies) = (names?, private?, proxies?);
+        let mut names = names?;
+        let private = private?;
+        let proxies = proxies?;
         let listen = listen?;
         let url = match url {
             Some(url) => Some(url?),
             None if listen.ip().is_unspecified() || listen.ip().is_loopback() => None,
             None => Some(format!("http://{listen}")),
         };
-        // A name that the owner has given as the page's own needs no second entry.
-        let own = url.as_deref().and_then(web_address);
-        let own = own.and_then(|uri| uri.host().map(str::to_ascii_lowercase));
-        let names = names.into_iter().chain(own.filter(|_| entries.contains_key("url"))).collect();
         let url_is_written = entries.contains_key("url");
+        // A name that the owner has given as the page's own needs no second entry.
+        if url_is_written && let Some(uri) = url.as_deref().and_then(web_address) {
+            names.extend(uri.host().map(str::to_ascii_lowercase));
+        }
         Some(PageConfig { listen, password, names, private, proxies, url, url_is_written, tokens })
+    }
+
+    fn page_password(&mut self, at: &Located<'_>) -> Option<Secret> {
+        let (secret, place) = self.secret_at(at)?;
+        if secret.reveal().chars().count() < PASSWORD_CHARACTERS {
+            return self.fault(
+                &place,
+                format!(
+                    "the page's password is too short: anyone who guesses it can power hosts off; \
+                     give it {PASSWORD_CHARACTERS} characters or more"
+                ),
+            );
+        }
+        Some(secret)
     }
 
     fn proxies(&mut self, at: &Located<'_>) -> Option<Vec<IpAddr>> {

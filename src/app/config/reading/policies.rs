@@ -53,11 +53,12 @@ impl ConfigReader<'_> {
         whole: &Located<'_>,
     ) -> Option<Branch> {
         let url = self.text(git)?;
-        let text = |own: &mut Self, key: &str, usual: &str| match entries.get(key) {
-            Some(at) => own.text(at).map(str::to_owned),
+        let text = |reader: &mut Self, key: &str, usual: &str| match entries.get(key) {
+            Some(at) => reader.text(at).map(str::to_owned),
             None => Some(usual.to_owned()),
         };
-        let (name, path) = (text(self, "branch", "main")?, text(self, "path", "policies")?);
+        let name = text(self, "branch", "main")?;
+        let path = text(self, "path", "policies")?;
         let every = match entries.get("every") {
             Some(at) => self.duration(at)?,
             None => EVERY,
@@ -66,16 +67,44 @@ impl ConfigReader<'_> {
             let least = EVERY_AT_LEAST.as_secs();
             return self.fault(whole, format!("`policies.every` must be at least {least}s"));
         }
-        let file = |own: &mut Self, key: &str| match entries.get(key) {
-            Some(at) => Some(Some(own.path(at)?)),
-            None => Some(None),
-        };
         let key = match entries.get("key") {
             Some(at) => Some(self.key(at)?),
             None => None,
         };
-        let known_hosts = file(self, "known_hosts")?;
-        let signers = match (file(self, "signers")?, file(self, "keyring")?) {
+        let known_hosts = self.optional_path(entries, "known_hosts")?;
+        let signers = self.signers(entries, whole)?;
+        match Branch::new(url, &name, &path, every) {
+            Ok(mut branch) => {
+                branch.signers = signers;
+                branch.key = key;
+                branch.known_hosts = known_hosts;
+                Some(branch)
+            }
+            Err(why) => self.fault(git, format!("`policies`: {why}")),
+        }
+    }
+
+    /// `Some(None)` if the key is not there.
+    fn optional_path(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        key: &str,
+    ) -> Option<Option<PathBuf>> {
+        match entries.get(key) {
+            Some(at) => self.path(at).map(Some),
+            None => Some(None),
+        }
+    }
+
+    /// Whose signatures are trusted; `Some(None)` if signatures are not checked.
+    fn signers(
+        &mut self,
+        entries: &MappingEntries<'_>,
+        whole: &Located<'_>,
+    ) -> Option<Option<Signers>> {
+        let ssh = self.optional_path(entries, "signers")?;
+        let gpg = self.optional_path(entries, "keyring")?;
+        let signers = match (ssh, gpg) {
             (Some(ssh), None) => Some(Signers::Ssh(ssh)),
             (None, Some(gpg)) => Some(Signers::Gpg(gpg)),
             (None, None) => None,
@@ -88,31 +117,20 @@ impl ConfigReader<'_> {
             Some(at) => self.read.one_of(at, &[("signed", true), ("none", false)])?,
             None => false,
         };
-        let signers = match (verify, signers) {
-            (true, Some(signers)) => Some(signers),
-            (false, None) => None,
-            (true, None) => {
-                return self.fault(
-                    whole,
-                    "`verify: signed` needs a list of trusted signers: `signers: FILE` (ssh's \
-                     allowed signers) or `keyring: FILE` (public keys by gpg --export)",
-                );
-            }
+        match (verify, signers) {
+            (true, Some(signers)) => Some(Some(signers)),
+            (false, None) => Some(None),
+            (true, None) => self.fault(
+                whole,
+                "`verify: signed` needs a list of trusted signers: `signers: FILE` (ssh's allowed \
+                 signers) or `keyring: FILE` (public keys by gpg --export)",
+            ),
             // An owner who lists signers relies on signatures being checked.
-            (false, Some(_)) => {
-                return self.fault(
-                    whole,
-                    "`policies` lists trusted signers, but signatures are not checked: add \
-                     `verify: signed`",
-                );
-            }
-        };
-        match Branch::new(url, &name, &path, every) {
-            Ok(mut branch) => {
-                (branch.signers, branch.key, branch.known_hosts) = (signers, key, known_hosts);
-                Some(branch)
-            }
-            Err(why) => self.fault(git, format!("`policies`: {why}")),
+            (false, Some(_)) => self.fault(
+                whole,
+                "`policies` lists trusted signers, but signatures are not checked: add `verify: \
+                 signed`",
+            ),
         }
     }
 

@@ -96,7 +96,9 @@ impl ConfigReader<'_> {
         let request = SignalRequest { url, headers, token: sound(token)?, post: sound(post)? };
         let dated = request.post.iter().any(|post| post.contains(DATE))
             || request.url.reveal().contains(DATE);
-        let (json, list, count) = (sound(json)?, sound(list)?, sound(count)?);
+        let json = sound(json)?;
+        let list = sound(list)?;
+        let count = sound(count)?;
         if count.is_some() && (json.is_some() || list.is_some()) {
             let other = if json.is_some() { "json" } else { "list" };
             return self.fault(at, format!("{what} has both `count` and `{other}`; keep one"));
@@ -161,14 +163,15 @@ impl ConfigReader<'_> {
         let path = self.text(at)?;
         // The parser's time doubles with each level of brackets.
         let brackets = path.matches(['[', '(']).count();
-        let why = match brackets > BRACKETS_AT_MOST {
-            true => format!("it has more than {BRACKETS_AT_MOST} brackets"),
-            false => match JsonPath::parse(path) {
+        let why = if brackets > BRACKETS_AT_MOST {
+            format!("it has more than {BRACKETS_AT_MOST} brackets")
+        } else {
+            match JsonPath::parse(path) {
                 Ok(path) => return Some(path),
                 Err(fault) => {
                     format!("it is not understood from character {}", fault.position() + 1)
                 }
-            },
+            }
         };
         let help = "write one such as `$[?@.NowPlayingItem]`, without `match()` and `search()`";
         self.fault(at, format!("`count` of {what} is not a valid JSONPath: {why}; {help}"))
@@ -188,7 +191,7 @@ impl ConfigReader<'_> {
             sound(field).map(|name| name.map(|name| name.trim_start_matches('/').to_owned()))
         });
         let factor = entries.get("factor").map_or(Some(1.0), |at| {
-            let number = |text: &str| text.parse().ok().filter(|it: &f64| it.is_normal());
+            let number = |text: &str| text.parse().ok().filter(|factor: &f64| factor.is_normal());
             self.value(at, "write a number other than 0, such as 0.001", number)
         });
         // The empty pointer is the whole answer.

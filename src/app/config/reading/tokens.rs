@@ -21,7 +21,9 @@ impl ConfigReader<'_> {
             let Some(token) = self.api_token(name, &at) else { continue };
             // Secrets that were not read are all alike.
             let same = tokens.iter().find(|(_, other)| other.secret == token.secret);
-            if let Some((other, _)) = same.filter(|_| !self.secretless) {
+            if !self.secretless
+                && let Some((other, _)) = same
+            {
                 let why = format!(
                     "the API tokens `{other}` and `{name}` have the same secret, so spot cannot \
                      tell them apart; give each its own"
