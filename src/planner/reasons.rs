@@ -83,7 +83,8 @@ pub fn desires(
     let quorum_hosts = votes::quorum_hosts(facts);
     let hosts: BTreeSet<&HostName> =
         facts.policy.hosts().keys().chain(facts.seen.hosts.keys()).collect();
-    let (mut desired, mut ends) = (BTreeMap::new(), BTreeMap::new());
+    let mut desired = BTreeMap::new();
+    let mut ends = BTreeMap::new();
     for host in hosts {
         let mut state = DesiredState {
             leases: lease::active_with_ends(facts, host),
@@ -93,11 +94,11 @@ pub fn desires(
             state.reasons = SOURCES.iter().flat_map(|source| source(facts, host)).collect();
             state.reasons.extend(quorum_hosts.reason(facts, host));
             state.reasons.extend(idle::reason(facts, host));
-            let known = known_end(facts, host, before.get(host).copied());
+            let last_announced = last_announced_end(facts, host, before.get(host).copied());
             let end = if quorum_hosts.keeps_on(host) && !quorum_hosts.is_usual(host) {
-                notice::end_of_turn(facts, host, &state, known)
+                notice::end_of_turn(facts, host, &state, last_announced)
             } else {
-                notice::announce_end(facts, host, &mut state, known)
+                notice::announce_end(facts, host, &mut state, last_announced)
             };
             let had_vote =
                 (end.had_vote || quorum_hosts.keeps_on(host)) && facts.ledger.host(host).member;
@@ -110,7 +111,7 @@ pub fn desires(
 
 /// The last announced end of a host. A sleep that has waited for a guest in use needs no further
 /// notice, so the time at which it was due counts as announced.
-fn known_end(
+fn last_announced_end(
     facts: &Facts<'_>,
     host: &HostName,
     before: Option<AnnouncedEnd>,
@@ -131,12 +132,12 @@ fn renewed_by_a_late_stop(facts: &Facts<'_>, host: &HostName, end: AnnouncedEnd)
     if facts.now < due || facts.ledger.host(host).drained().is_some() {
         return end;
     }
-    let could_hold_it = |guest: &Guest<'_>| {
+    let could_keep_host_on = |guest: &Guest<'_>| {
         !guest.may_sleep_with_host() && !guest.has_schedule() && !guest.preemptible()
     };
     let stops = facts
         .guests_on(host)
-        .filter(|guest| could_hold_it(guest) && guest.record.stop_request.is_none())
+        .filter(|guest| could_keep_host_on(guest) && guest.record.stop_request.is_none())
         .filter_map(|guest| guest.record.shut_since(due));
     match stops.max() {
         Some(stopped) if stopped > due => AnnouncedEnd { at: None, notice: Some(stopped), ..end },
@@ -145,7 +146,10 @@ fn renewed_by_a_late_stop(facts: &Facts<'_>, host: &HostName, end: AnnouncedEnd)
 }
 
 fn always_on(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
+    if !facts.is_always_on(host) {
+        return Vec::new();
+    }
     let since = facts.ledger.host(host).came_up.unwrap_or(facts.now);
     let reason = Reason::new(ReasonSource::AlwaysOn, coded!(REASONS, "always_on"), since);
-    Vec::from_iter(facts.is_always_on(host).then_some(Reason { guests: GuestScope::All, ..reason }))
+    vec![Reason { guests: GuestScope::All, ..reason }]
 }

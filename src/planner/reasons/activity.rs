@@ -1,5 +1,5 @@
-//! Whether each guest is in use: its figures and its signal at every look, by the measures of its
-//! rule and its host. The same is kept for the own load of a host with `idle:`.
+//! Whether each guest is in use. At every look, its load and its signal are compared with the
+//! measures that its rule and its host set. The same is done for a host with `idle:`.
 //!
 //! The beginning and the end of each use are journaled, so that a restart of the service neither
 //! ends nor prolongs it. A burst that is not yet use is known only to the service that saw it, so a
@@ -23,11 +23,11 @@ use crate::ledger::{Entry, GuestRecord, LastUse, Ledger, Sending};
 pub(super) const BUSY_STARTING_FOR: Duration = Duration::from_mins(5);
 /// Unless the policy says otherwise, a use is over when there has been none for this long.
 pub const USUAL_QUIET_FOR: Duration = Duration::from_mins(20);
-/// After this time the service has seen a burst of every use: the longest pause between two, and
-/// the looks that a rate needs.
+/// Within this time the service sees a burst of any use that is going on. It is the longest pause
+/// between two bursts, plus the time that it takes to measure a rate.
 pub(super) const WATCHES_FOR: Duration = Duration::from_secs(BURST_RETURNS_WITHIN.as_secs() + 60);
-/// A rate is that between the figures of two looks, and those are some seconds old. So it may
-/// contain the traffic of a backup for this long after the first look without one.
+/// A rate is calculated from the counters of two looks, and those are some seconds old. So it may
+/// contain the traffic of a backup for this long after the first look without that backup.
 const RATE_LAGS_BY: Duration = Duration::from_secs(40);
 /// Replications are not read in a quiet turn. A list of them that is older says nothing.
 const REPLICATIONS_KNOWN_FOR: Duration = Duration::from_mins(1);
@@ -46,16 +46,18 @@ struct Measures<'a> {
 
 impl<'a> Measures<'a> {
     fn of(facts: &Facts<'_>, guest: Guest<'a>) -> Measures<'a> {
-        let (idle, settings) = (idle_rule(facts, &guest.host), use_settings(guest));
+        let idle = idle_rule(facts, &guest.host);
+        let settings = use_settings(guest);
         let thresholds = match settings.filter(|settings| settings.names_signs()) {
             Some(UseSettings { cpu_percent: None, traffic: None, .. }) => None,
-            Some(named) => Some(Thresholds {
-                cpu_percent: named.cpu_percent,
-                bytes_per_second: named.traffic.map(|rate| rate.0),
+            Some(explicit) => Some(Thresholds {
+                cpu_percent: explicit.cpu_percent,
+                bytes_per_second: explicit.traffic.map(|rate| rate.0),
             }),
             None => Some(idle.map_or(Thresholds::USUAL, idle_thresholds)),
         };
-        let quiet_for = settings.and_then(|it| it.quiet_for).or(idle.map(|idle| idle.lasts));
+        let quiet_for =
+            settings.and_then(|settings| settings.quiet_for).or(idle.map(|idle| idle.lasts));
         Measures {
             thresholds,
             condition: settings.and_then(|settings| settings.when.as_ref()),
@@ -83,7 +85,10 @@ pub(super) fn is_sending_watched(guest: Guest<'_>) -> bool {
 
 /// What the journal knows of the sending of a guest.
 pub(super) fn sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
-    facts.ledger.uses.sending.get(&guest.vmid).copied().filter(|_| is_sending_watched(guest))
+    if !is_sending_watched(guest) {
+        return None;
+    }
+    facts.ledger.uses.sending.get(&guest.vmid).copied()
 }
 
 /// From how many sent bytes per second a guest has load, if that counts.
@@ -94,8 +99,10 @@ pub fn sending_threshold(facts: &Facts<'_>, guest: Guest<'_>) -> Option<u64> {
 
 /// The `idle:` of a host that may sleep.
 pub(super) fn idle_rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
-    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low)?;
-    settings.idle.filter(|_| !facts.seen.is_machine(host))
+    let settings = facts.policy.host(host)?;
+    let idle = settings.idle?;
+    let applies = settings.tier != Tier::Low && !facts.seen.is_machine(host);
+    applies.then_some(idle)
 }
 
 /// How long a guest must be quiet until its use is over.
@@ -123,17 +130,17 @@ pub(super) fn without_sending(activity: &GuestActivity, guest: Vmid) -> Option<&
 
 /// Whether a guest runs and is in use.
 pub fn use_state(facts: &Facts<'_>, guest: Guest<'_>) -> UseState {
-    state_by(facts, guest, load_record(facts, guest))
+    use_state_from(facts, guest, load_record(facts, guest))
 }
 
 /// Whether a guest is in use, and would not be without the low threshold for what it sends.
-pub(super) fn rests_on_sending(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+pub(super) fn is_in_use_only_by_sending(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let other_load = without_sending(&facts.seen.activity, guest.vmid);
-    use_state(facts, guest).is_in_use() && !state_by(facts, guest, other_load).is_in_use()
+    use_state(facts, guest).is_in_use() && !use_state_from(facts, guest, other_load).is_in_use()
 }
 
 /// Whether a guest runs, and is in use according to one of its records.
-pub(super) fn state_by(
+pub(super) fn use_state_from(
     facts: &Facts<'_>,
     guest: Guest<'_>,
     record: Option<&LoadRecord>,
@@ -157,8 +164,9 @@ fn is_unwatched(facts: &Facts<'_>, guest: Guest<'_>, record: &LoadRecord) -> boo
 
 /// Whether a guest runs, and a backup or a restart of the service may hide that it is in use.
 pub(super) fn may_hide_a_use(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let record = load_record(facts, guest).filter(|_| guest.record.runs().is_some());
-    record.is_some_and(|record| record.is_backed_up || is_unwatched(facts, guest, record))
+    guest.record.runs().is_some()
+        && load_record(facts, guest)
+            .is_some_and(|record| record.is_backed_up || is_unwatched(facts, guest, record))
 }
 
 /// Why the service may have missed a burst.
@@ -184,8 +192,12 @@ pub fn burst_watch(
     }
     let after_start = facts.ledger.started.map(|at| (at + WATCHES_FOR, Unwatched::ServiceStarted));
     // A backup that still runs keeps the host on by itself.
-    let backup_ended = record.and_then(|it| it.backup_ended).filter(|_| !guest.locked_by_backup());
-    after_start.max(backup_ended.map(|at| (at + WATCHES_FOR, Unwatched::BackedUp)))
+    if guest.locked_by_backup() {
+        return after_start;
+    }
+    let backup_ended = record.and_then(|record| record.backup_ended);
+    let after_backup = backup_ended.map(|at| (at + WATCHES_FOR, Unwatched::BackedUp));
+    after_start.max(after_backup)
 }
 
 /// From when load that is not yet use delays an interruption that is `due`. That time does not run
@@ -193,14 +205,18 @@ pub fn burst_watch(
 pub fn spikes_count_from(facts: &Facts<'_>, guest: Guest<'_>, due: Timestamp) -> Timestamp {
     let watched_until =
         burst_watch(facts, guest, load_record(facts, guest)).map(|(until, _)| until);
-    let started = measured_from(guest.record).max(watched_until);
-    let started = started.filter(|_| !facts.is_leaving(&guest.host));
-    started.map_or(due, |started| started.min(facts.now).max(due))
+    match measured_from(guest.record).max(watched_until) {
+        Some(judged_from) if !facts.is_leaving(&guest.host) => judged_from.min(facts.now).max(due),
+        Some(_) | None => due,
+    }
 }
 
 /// From when the load of a guest counts, if no person started it.
 pub(super) fn measured_from(record: &GuestRecord) -> Option<Timestamp> {
-    record.runs().filter(|_| !record.started_manually).map(|last| last.at + BUSY_STARTING_FOR)
+    if record.started_manually {
+        return None;
+    }
+    record.runs().map(|run| run.at + BUSY_STARTING_FOR)
 }
 
 fn is_starting(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
@@ -230,18 +246,31 @@ pub fn observe(
     activity.guests.clear();
     activity.without_sending.clear();
     activity.hosts.clear();
-    let has_idle = policy.hosts().values().any(|host| host.idle.is_some());
-    let has_requested =
-        ledger.guests.values().any(|it| it.started_on_request && it.runs().is_some());
-    if !has_idle && !has_requested && !policy.guest_rules().iter().any(may_wait) {
+    if !may_any_use_matter(policy, ledger) {
         return activity;
     }
-    let facts = &Facts::new(policy, seen, ledger, now);
+    let facts = Facts::new(policy, seen, ledger, now);
+    observe_guests(&facts, before, &mut activity);
+    observe_hosts(&facts, before, &mut activity);
+    activity
+}
+
+/// A quick check that spares most clusters the look at each guest.
+fn may_any_use_matter(policy: &Policy, ledger: &Ledger) -> bool {
+    policy.hosts().values().any(|host| host.idle.is_some())
+        || ledger.guests.values().any(|guest| guest.started_on_request && guest.runs().is_some())
+        || policy.guest_rules().iter().any(may_wait)
+}
+
+/// Adds the records of the guests after this look to `activity`.
+fn observe_guests(facts: &Facts<'_>, before: &GuestActivity, activity: &mut GuestActivity) {
     for guest in facts.guests().filter(|guest| use_matters(facts, *guest)) {
-        let known = before.guests.get(&guest.vmid).copied();
-        let last = known.unwrap_or_else(|| restored_guest(ledger, guest, now));
+        let previous = match before.guests.get(&guest.vmid) {
+            Some(record) => *record,
+            None => restored_guest(facts.ledger, guest, facts.now),
+        };
         let least_sent = is_sending_watched(guest).then_some(load::SENT_BYTES_PER_SECOND);
-        let record = after_look(facts, guest, last, least_sent);
+        let record = after_look(facts, guest, previous, least_sent);
         // Most guests never have load, and there may be thousands of them.
         let is_quiet = record.stretch.is_none() && record.sample == LoadSample::Quiet;
         if is_quiet && !is_unwatched(facts, guest, &record) {
@@ -249,34 +278,42 @@ pub fn observe(
         }
         activity.guests.insert(guest.vmid, record);
         if least_sent.is_some() {
-            let only_sent = sending(facts, guest).and_then(Sending::alone_since).is_some();
-            let first = if only_sent { restored(None, now) } else { last };
-            let last = before.without_sending.get(&guest.vmid).copied().unwrap_or(first);
-            activity.without_sending.insert(guest.vmid, after_look(facts, guest, last, None));
+            let only_sends = sending(facts, guest).and_then(Sending::alone_since).is_some();
+            let previous = match before.without_sending.get(&guest.vmid) {
+                Some(record) => *record,
+                None if only_sends => restored(None, facts.now),
+                None => previous,
+            };
+            activity.without_sending.insert(guest.vmid, after_look(facts, guest, previous, None));
         }
     }
-    for host in policy.hosts().keys().filter(|host| ledger.host(host).member) {
+}
+
+/// Adds the records of the hosts with `idle:` to `activity`, which must have those of the guests.
+fn observe_hosts(facts: &Facts<'_>, before: &GuestActivity, activity: &mut GuestActivity) {
+    for host in facts.policy.hosts().keys().filter(|host| facts.ledger.host(host).member) {
         let Some(idle) = idle_rule(facts, host) else { continue };
-        let known = before.hosts.get(host).copied();
-        let last = known.unwrap_or_else(|| restored(ledger.uses.hosts.get(host).copied(), now));
-        let sample = host_sample(facts, &activity, host, idle);
-        activity.hosts.insert(host.clone(), load::after_look(last, sample, now));
+        let previous = match before.hosts.get(host) {
+            Some(record) => *record,
+            None => restored(facts.ledger.uses.hosts.get(host).copied(), facts.now),
+        };
+        let sample = host_sample(facts, activity, host, idle);
+        activity.hosts.insert(host.clone(), load::after_look(previous, sample, facts.now));
     }
-    activity
 }
 
 /// The record of a guest after this look. From `least_sent` bytes per second, sending is load.
 fn after_look(
     facts: &Facts<'_>,
     guest: Guest<'_>,
-    last: LoadRecord,
+    previous: LoadRecord,
     least_sent: Option<u64>,
 ) -> LoadRecord {
-    let sample = guest_sample(facts, guest, &last, least_sent);
+    let sample = guest_sample(facts, guest, &previous, least_sent);
     let record = if sample == LoadSample::Load && is_starting(facts, guest) {
-        load::after_look_at_start(last, facts.now)
+        load::after_look_at_start(previous, facts.now)
     } else {
-        load::after_look(last, sample, facts.now)
+        load::after_look(previous, sample, facts.now)
     };
     with_backup(record, guest)
 }
@@ -304,17 +341,21 @@ pub(super) fn use_matters(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     !rule.ignores_load() && (is_watched || may_be_interrupted || rule.in_use.is_some())
 }
 
-/// The record of a guest by the journal, with a spike for which a sleep still waits.
+/// The record of a guest as the journal has it, including a spike for which a sleep still waits.
 fn restored_guest(ledger: &Ledger, guest: Guest<'_>, now: Timestamp) -> LoadRecord {
-    // Earlier versions noted only the first use of a guest.
-    let was_used = guest.record.runs().and(guest.record.brought_up).is_some_and(|it| it.used);
-    let last = ledger.uses.guests.get(&guest.vmid).copied();
-    let record = restored(last.or(was_used.then_some(LastUse::Ongoing)), now);
+    // An older journal may have only the first use of a guest.
+    let was_used = guest.record.runs().is_some()
+        && guest.record.brought_up.is_some_and(|brought| brought.used);
+    let last_use = ledger.uses.guests.get(&guest.vmid).copied();
+    let mut record = restored(last_use.or(was_used.then_some(LastUse::Ongoing)), now);
     // Since its own start, the service has seen for itself whether there was a spike.
-    let spike = ledger.uses.spikes.get(&guest.vmid).filter(|at| Some(**at) < ledger.started);
-    let spike = spike.filter(|at| Some(**at) > record.last_use);
-    let spike = spike.map(|at| LoadStretch { since: *at, until: Some(*at), is_use: false });
-    LoadRecord { stretch: spike.or(record.stretch), ..record }
+    if let Some(&spike) = ledger.uses.spikes.get(&guest.vmid)
+        && Some(spike) < ledger.started
+        && Some(spike) > record.last_use
+    {
+        record.stretch = Some(LoadStretch { since: spike, until: Some(spike), is_use: false });
+    }
+    record
 }
 
 /// The record at the first look. A use that was going on counts as such until now.
@@ -336,16 +377,21 @@ fn guest_sample(
 ) -> LoadSample {
     let is_off = guest.record.runs().is_none() || guest.status == RunState::Stopped;
     // A shutdown loads the processors, too.
-    let is_stopping =
-        facts.ledger.requested().any(|it| it.guest() == Some(guest.vmid) && it.stops_guest());
+    let is_stopping = facts
+        .ledger
+        .requested()
+        .any(|request| request.guest() == Some(guest.vmid) && request.stops_guest());
     if is_off || is_stopping || guest.status.is_suspended() {
         return LoadSample::Quiet;
     }
     let measures = Measures::of(facts, guest);
     let by_signal = measures.condition.map(|condition| signal_sample(facts, condition));
-    let by_load = measures.thresholds.map(|it| load_sample(facts, guest, it, previous, least_sent));
-    // The figures of a guest that has just started come one after the other.
-    let by_load = by_load.filter(|it| *it == LoadSample::Load || !is_starting(facts, guest));
+    let by_load = measures
+        .thresholds
+        .map(|thresholds| load_sample(facts, guest, thresholds, previous, least_sent));
+    // PVE does not report all figures of a guest at once after its start. Missing ones are ignored.
+    let by_load =
+        by_load.filter(|sample| *sample == LoadSample::Load || !is_starting(facts, guest));
     match (by_signal, by_load) {
         (Some(decisive @ (LoadSample::Use | LoadSample::Unreadable)), _) => decisive,
         (Some(sample), None | Some(LoadSample::Quiet)) | (_, Some(sample)) => sample,
@@ -360,11 +406,11 @@ fn signal_sample(facts: &Facts<'_>, condition: &Condition) -> LoadSample {
     if signal.fault.is_some() {
         return LoadSample::Unreadable;
     }
-    match signal.last.as_ref().map(|(value, _)| condition.holds(value)) {
-        Some(Some(true)) => LoadSample::Use,
-        Some(Some(false)) => LoadSample::Quiet,
-        Some(None) => LoadSample::Unreadable,
-        None => LoadSample::Awaited,
+    let Some((reading, _)) = &signal.last else { return LoadSample::Awaited };
+    match condition.holds(reading) {
+        Some(true) => LoadSample::Use,
+        Some(false) => LoadSample::Quiet,
+        None => LoadSample::Unreadable,
     }
 }
 
@@ -375,13 +421,15 @@ fn load_sample(
     previous: &LoadRecord,
     least_sent: Option<u64>,
 ) -> LoadSample {
-    let is_measured = guest.status != RunState::Unknown && !is_being_copied(facts, guest);
-    let Some(cpu) = guest.cpu.filter(|_| is_measured) else { return LoadSample::Unmeasured };
-    let covers_gap = previous.sample == LoadSample::Unmeasured
+    if guest.status == RunState::Unknown || is_being_copied(facts, guest) {
+        return LoadSample::Unmeasured;
+    }
+    let Some(cpu) = guest.cpu else { return LoadSample::Unmeasured };
+    let may_include_a_copy = previous.sample == LoadSample::Unmeasured
         || previous.measured_since.is_some_and(|since| facts.now < since + RATE_LAGS_BY);
-    let rate = guest.traffic.and_then(|traffic| traffic.bytes_per_second);
-    let rate = rate.filter(|_| !covers_gap);
-    let sent = guest.traffic.and_then(|traffic| traffic.sent_per_second).filter(|_| !covers_gap);
+    let traffic = if may_include_a_copy { None } else { guest.traffic };
+    let rate = traffic.and_then(|traffic| traffic.bytes_per_second);
+    let sent = traffic.and_then(|traffic| traffic.sent_per_second);
     let sends = sent.zip(least_sent).is_some_and(|(sent, least)| sent >= least);
     if sends || thresholds.is_load(load::share(cpu), rate.unwrap_or(0) as f64) {
         return LoadSample::Load;
@@ -416,13 +464,15 @@ fn host_sample(
     let Some(cpu) = facts.seen.hosts.get(host).and_then(|host| host.cpu) else {
         return LoadSample::Use;
     };
-    let apart = facts.guests_on(host).filter(|guest| is_judged_apart(activity, *guest));
-    let apart: u64 = apart.filter_map(|guest| guest.cpu).map(|cpu| cpu.used_millicores).sum();
-    let own = Cpu { used_millicores: cpu.used_millicores.saturating_sub(apart), ..cpu };
-    match idle_thresholds(idle).is_load(load::share(own), 0.0) {
-        true => LoadSample::Use,
-        false => LoadSample::Quiet,
-    }
+    let millicores_judged_apart: u64 = facts
+        .guests_on(host)
+        .filter(|guest| is_judged_apart(activity, *guest))
+        .filter_map(|guest| guest.cpu)
+        .map(|cpu| cpu.used_millicores)
+        .sum();
+    let used_millicores = cpu.used_millicores.saturating_sub(millicores_judged_apart);
+    let share = load::share(Cpu { used_millicores, ..cpu });
+    if idle_thresholds(idle).is_load(share, 0.0) { LoadSample::Use } else { LoadSample::Quiet }
 }
 
 /// Whether the load of a guest does not count as that of its host: its rule has measures of its
@@ -436,21 +486,32 @@ fn is_judged_apart(activity: &GuestActivity, guest: Guest<'_>) -> bool {
 
 /// The uses that have begun or ended since they were last journaled.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
-    let (activity, known) = (&facts.seen.activity, &facts.ledger.uses);
-    let of_guests = activity.guests.keys().filter_map(|vmid| {
-        let guest = facts.guest(*vmid)?;
-        let last = news(load_record(facts, guest)?, known.guests.get(vmid), facts.now)?;
-        Some(entry(&guest.host, Some(*vmid), last))
-    });
-    let on = activity.hosts.iter().filter(|(host, _)| facts.ledger.host(host).member);
-    let of_hosts = on.filter_map(|(host, record)| {
-        Some(entry(host, None, news(record, known.hosts.get(host), facts.now)?))
-    });
-    of_guests.chain(of_hosts).collect()
+    let journaled = &facts.ledger.uses;
+    let mut entries = Vec::new();
+    for vmid in facts.seen.activity.guests.keys() {
+        if let Some(guest) = facts.guest(*vmid)
+            && let Some(record) = load_record(facts, guest)
+            && let Some(last) = change_of_use(record, journaled.guests.get(vmid), facts.now)
+        {
+            entries.push(use_changed(&guest.host, Some(*vmid), last));
+        }
+    }
+    for (host, record) in &facts.seen.activity.hosts {
+        if facts.ledger.host(host).member
+            && let Some(last) = change_of_use(record, journaled.hosts.get(host), facts.now)
+        {
+            entries.push(use_changed(host, None, last));
+        }
+    }
+    entries
 }
 
 /// What the journal does not know yet. The pauses between bursts are left out.
-fn news(record: &LoadRecord, known: Option<&LastUse>, now: Timestamp) -> Option<LastUse> {
+fn change_of_use(
+    record: &LoadRecord,
+    journaled: Option<&LastUse>,
+    now: Timestamp,
+) -> Option<LastUse> {
     let last = match record.stretch.filter(|stretch| stretch.is_use) {
         Some(LoadStretch { until: None, .. }) => LastUse::Ongoing,
         Some(LoadStretch { since, until: Some(until), .. }) => {
@@ -460,11 +521,11 @@ fn news(record: &LoadRecord, known: Option<&LastUse>, now: Timestamp) -> Option<
         }
         None => LastUse::Ended(record.last_use?),
     };
-    let was_ongoing = known == Some(&LastUse::Ongoing);
+    let was_ongoing = journaled == Some(&LastUse::Ongoing);
     ((last == LastUse::Ongoing) != was_ongoing).then_some(last)
 }
 
-fn entry(host: &HostName, guest: Option<Vmid>, last: LastUse) -> Entry {
+fn use_changed(host: &HostName, guest: Option<Vmid>, last: LastUse) -> Entry {
     let quiet_since = match last {
         LastUse::Ongoing => None,
         LastUse::Ended(at) => Some(at),

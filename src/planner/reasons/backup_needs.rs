@@ -27,10 +27,10 @@ pub fn servers_for<'a>(facts: &Facts<'a>, job: &BackupJob) -> Vec<Guest<'a>> {
 /// Whether `job` backs up a guest with a disk on this storage of `server`. The configurations on a
 /// sleeping host cannot be read, so any guest that went to sleep beside the server may have one.
 fn reads(facts: &Facts<'_>, job: &BackupJob, server: Guest<'_>, storage: &str) -> bool {
-    let mut covered = facts.guests().filter(|guest| {
+    let is_covered = |guest: &Guest<'_>| {
         guest.vmid != server.vmid && job.covers(&guest.host, guest.vmid, guest.pool.as_deref())
-    });
-    covered.any(|guest| match facts.seen.guest_facts(guest.vmid) {
+    };
+    facts.guests().filter(is_covered).any(|guest| match facts.seen.guest_facts(guest.vmid) {
         Some(config) => config.needed.contains(storage),
         None => guest.host == server.host && guest.record.should_run(),
     })
@@ -55,12 +55,16 @@ pub fn servers_on<'a>(facts: &Facts<'a>, host: &HostName, policy: &str) -> Vec<G
 pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
     let Some(first) = facts.next_opening(host) else { return Duration::ZERO };
     let times = facts.policy.backups(host).filter_map(|(policy, backups)| {
-        let mut windows = facts.next(host).iter();
-        let window = windows.find(|window| window.for_backups && window.policy == policy)?;
-        let later = window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
+        let window =
+            facts.next(host).iter().find(|window| window.for_backups && window.policy == policy)?;
+        let opens_later_by =
+            window.opening.opens.duration_since(first.opening.opens).unsigned_abs();
         let mut guests = guests_to_start(facts, host, policy);
         guests.retain(|vmid| facts.ledger.guest(*vmid).runs().is_none());
-        Some(until_jobs_can_run(facts, host, &guests).saturating_sub(later + backups.before))
+        Some(
+            until_jobs_can_run(facts, host, &guests)
+                .saturating_sub(opens_later_by + backups.before),
+        )
     });
     times.max().unwrap_or_default()
 }
@@ -69,7 +73,8 @@ pub fn time_for_starts(facts: &Facts<'_>, host: &HostName) -> Duration {
 /// guests runs any more.
 pub fn time_after_a_sleep(facts: &Facts<'_>, host: &HostName, policy: &str) -> Duration {
     let mut guests = guests_to_start(facts, host, policy);
-    for server in servers_on(facts, host, policy).iter().filter(|it| it.record.runs().is_some()) {
+    let servers = servers_on(facts, host, policy);
+    for server in servers.iter().filter(|server| server.record.runs().is_some()) {
         guests.insert(server.vmid);
         guests.extend(facts.dependencies.transitive_needs_of(server.vmid));
     }
@@ -86,7 +91,7 @@ fn until_jobs_can_run(facts: &Facts<'_>, host: &HostName, guests: &BTreeSet<Vmid
 /// How long PVE takes for the "Start at boot" guests of `host` and their delays; `None` if it has
 /// no guests. Its scheduler starts only then, and drops the jobs that were due earlier.
 fn startup_takes(facts: &Facts<'_>, host: &HostName) -> Option<Duration> {
-    facts.guests_on(host).next()?;
+    let _any_guest = facts.guests_on(host).next()?;
     let configs = facts.guests_on(host).filter_map(|guest| facts.seen.guest_facts(guest.vmid));
     let delays = configs.filter(|config| config.onboot).filter_map(|config| config.startup_seconds);
     let configured: u64 = delays.map(u64::from).sum();

@@ -89,29 +89,34 @@ impl Blocker {
 
     /// [`Blocker::Temporary`], with a cause that others quote.
     pub fn temporary(cause: String) -> Blocker {
-        Blocker::Temporary(Blocked::by(cause))
+        Blocker::Temporary(Blocked::bare_cause(cause))
     }
 
     /// [`Blocker::Lasting`], with a cause that others quote.
     pub fn lasting(cause: String) -> Blocker {
-        Blocker::Lasting(Blocked::by(cause))
+        Blocker::Lasting(Blocked::bare_cause(cause))
     }
 }
 
 /// The cause, for a longer sentence.
 impl std::fmt::Display for Blocker {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        let it = if matches!(self, Blocker::Intrinsic(_)) { "it " } else { "" };
-        self.blocked().map_or(Ok(()), |blocked| write!(f, "{it}{}", blocked.sentence))
+        match self {
+            Blocker::AwaitingData => Ok(()),
+            Blocker::Temporary(blocked) | Blocker::Lasting(blocked) => {
+                f.write_str(&blocked.sentence)
+            }
+            Blocker::Intrinsic(blocked) => write!(f, "it {}", blocked.sentence),
+        }
     }
 }
 
 impl Blocked {
-    /// The part of a block that has the code of an inhibitor, although that could not be read.
+    /// A value of `part`: the block has the code of an inhibitor whose state could not be read.
     pub const UNREAD: &str = "unread";
-    /// The part of the block of a lost host, if a power cut explains the loss.
+    /// A value of `part`: the host is lost, and a power cut explains that.
     pub const POWER_CUT: &str = "power_cut";
-    /// The part of the block of a guest that only waits for its turn in an ordinary start.
+    /// A value of `part`: the guest only waits for its turn in an ordinary start.
     pub const IN_TURN: &str = "in_turn";
 
     pub fn temporary<T>(self) -> PlanResult<T> {
@@ -127,7 +132,7 @@ impl Blocked {
     }
 
     /// A bare cause, without a row and remedy of its own.
-    fn by(sentence: String) -> Blocked {
+    fn bare_cause(sentence: String) -> Blocked {
         ("cause", sentence, Text::default()).into()
     }
 
@@ -139,8 +144,15 @@ impl Blocked {
     /// The refusal that keeps a host on until the next try.
     pub fn declined(host: &HostName, declined: &DeclinedPowerOff) -> Blocked {
         let DeclinedPowerOff { code, why, remedy, again, .. } = declined.clone();
-        let (host, guest, until) = (Some(host.clone()), None, Some(again));
-        Blocked { code, host, guest, part: None, until, sentence: why, remedy }
+        Blocked {
+            code,
+            host: Some(host.clone()),
+            guest: None,
+            part: None,
+            until: Some(again),
+            sentence: why,
+            remedy,
+        }
     }
 
     pub fn host(self, host: &HostName) -> Blocked {

@@ -12,9 +12,10 @@ use crate::ledger::{CommandTag, Entry, Lease};
 
 pub(super) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     let bookings = &facts.ledger.host(host).bookings;
-    let Some(settings) = facts.policy.host(host).filter(|_| !bookings.is_empty()) else {
+    if bookings.is_empty() {
         return Vec::new();
-    };
+    }
+    let Some(settings) = facts.policy.host(host) else { return Vec::new() };
     // A host whose schedule is paused does not stay on to wait for the booking. It is woken again
     // in time.
     let soon = match paused(facts, host) {

@@ -23,15 +23,20 @@ const WAKE_LEAD_TIME: Duration = Duration::from_mins(10);
 const REPORTED_BEFORE: Duration = Duration::from_hours(2);
 /// Hours that passed while no service ran are reported for this long after its start.
 const MISSED_HOURS_RETENTION: Duration = Duration::from_hours(1);
-/// Means that differ by less are equal but for rounding.
-const EQUAL: f64 = 1e-9;
+/// Mean prices that differ by less than this count as equal: the difference is a rounding error.
+const PRICE_TOLERANCE: f64 = 1e-9;
 
 /// The hours that are chosen now.
 pub(crate) fn chosen(facts: &Facts<'_>) -> Vec<Entry> {
-    let rules = facts.policy.rules().iter().filter(|rule| rule.cheapest.is_some());
-    let windows = rules.flat_map(|rule| windows(facts, rule).map(move |window| (rule, window)));
-    let hours = windows.filter_map(|(rule, window)| choose(facts, rule, window));
-    hours.map(|hours| Entry::HoursChosen { hours }).collect()
+    let mut entries = Vec::new();
+    for rule in facts.policy.rules().iter().filter(|rule| rule.cheapest.is_some()) {
+        for window in windows(facts, rule) {
+            if let Some(hours) = choose(facts, rule, window) {
+                entries.push(Entry::HoursChosen { hours });
+            }
+        }
+    }
+    entries
 }
 
 /// Policies of `host` whose hours begin soon, or have begun, without prices.
@@ -41,11 +46,10 @@ pub fn unpriced(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
         if !rule.hosts.contains(host) {
             return None;
         }
-        let mut chosen = windows(facts, rule).filter_map(|window| rule.chosen(window));
-        let near =
-            |hours: &&Hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until;
-        let hours = chosen.find(near).filter(|hours| hours.price.is_none())?;
-        if begins_quietly(facts, rule, hours.from) {
+        let hours = windows(facts, rule)
+            .filter_map(|window| rule.chosen(window))
+            .find(|hours| hours.from <= facts.now + REPORTED_BEFORE && facts.now < hours.until)?;
+        if hours.price.is_some() || begins_quietly(facts, rule, hours.from) {
             return None;
         }
         let from = format!("{:.0}", hours.from);
@@ -59,25 +63,28 @@ pub fn lost(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     if facts.seen.is_member(host) {
         return Vec::new();
     }
-    let lost = |rule: &Rule| {
-        let policy = &rule.name;
-        let Some(hours) = rule.open_at(facts.now).0 else {
-            return passed_unwatched(facts, rule, host)
-                .then(|| blocked!("hours_lost/down", host, policy));
-        };
-        let lost = match outage::against_use(facts, host, None).map(|outage| outage.condition) {
-            Some(condition) => blocked!("hours_lost", host, policy, condition),
-            None if facts.policy.quiet_now(host, facts.now).is_some()
-                && begins_quietly(facts, rule, hours.opens) =>
-            {
-                blocked!("hours_lost/quiet", host, policy)
-            }
-            None => return None,
-        };
-        Some(lost.until(hours.closes))
+    let rules = facts.policy.rules().iter();
+    rules
+        .filter(|rule| rule.cheapest.is_some() && rule.hosts.contains(host))
+        .filter_map(|rule| lost_hours(facts, rule, host))
+        .collect()
+}
+
+/// Why `host`, which is off, misses the hours of `rule`, if it does.
+fn lost_hours(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> Option<Blocked> {
+    let policy = &rule.name;
+    let (open, _) = rule.open_at(facts.now);
+    let Some(hours) = open else {
+        return passed_unwatched(facts, rule, host)
+            .then(|| blocked!("hours_lost/down", host, policy));
     };
-    let its = |rule: &&Rule| rule.cheapest.is_some() && rule.hosts.contains(host);
-    facts.policy.rules().iter().filter(its).filter_map(lost).collect()
+    if let Some(outage) = outage::against_use(facts, host, None) {
+        let condition = outage.condition;
+        return Some(blocked!("hours_lost", host, policy, condition).until(hours.closes));
+    }
+    let is_kept_quiet = facts.policy.quiet_now(host, facts.now).is_some()
+        && begins_quietly(facts, rule, hours.opens);
+    is_kept_quiet.then(|| blocked!("hours_lost/quiet", host, policy).until(hours.closes))
 }
 
 /// Whether the hours of `rule` passed just before this service started, with `host` off.
@@ -91,10 +98,10 @@ fn passed_unwatched(facts: &Facts<'_>, rule: &Rule, host: &HostName) -> bool {
         && rule.open_at(stopped).1.and_then(|hours| hours.closes).is_some_and(|end| end <= started)
 }
 
-/// Hours begin in quiet hours only if their window has no other time for them.
+/// Whether `from` lies in the quiet hours of a host of `rule`. Hours are chosen to begin there only
+/// if their window has no other time for them.
 fn begins_quietly(facts: &Facts<'_>, rule: &Rule, from: Timestamp) -> bool {
-    let mut hosts = rule.hosts.iter();
-    hosts.any(|host| facts.policy.quiet_now(host, from).is_some())
+    rule.hosts.iter().any(|host| facts.policy.quiet_now(host, from).is_some())
 }
 
 /// The quiet hours of the hosts of `rule` in this time.
@@ -104,7 +111,7 @@ fn quiet_hours(facts: &Facts<'_>, rule: &Rule, from: Timestamp, end: Timestamp) 
 }
 
 fn is_quiet(quiet: &[Opening], at: Timestamp) -> bool {
-    quiet.iter().any(|one| one.opens <= at && one.closes.is_none_or(|closes| at < closes))
+    quiet.iter().any(|period| period.opens <= at && period.closes.is_none_or(|closes| at < closes))
 }
 
 fn windows(facts: &Facts<'_>, rule: &Rule) -> impl Iterator<Item = Opening> + use<> {
@@ -112,37 +119,44 @@ fn windows(facts: &Facts<'_>, rule: &Rule) -> impl Iterator<Item = Opening> + us
     open.into_iter().chain(next)
 }
 
-/// Other hours than those that stand, if there is a reason.
+/// The hours to journal for `window`; `None` if the choice made so far, or the lack of one, stays.
 fn choose(facts: &Facts<'_>, rule: &Rule, window: Opening) -> Option<Hours> {
-    let (needs, signal) = (rule.needs(window)?, facts.seen.signals.get(rule.cheapest.as_ref()?)?);
-    let stands = rule.chosen(window);
-    let unread = signal.last.is_none() && signal.fault.is_none() && signal.listed.is_none();
-    if unread || stands.is_some_and(|hours| hours.from <= facts.now + WAKE_LEAD_TIME) {
+    let length = rule.needs(window)?;
+    let signal = facts.seen.signals.get(rule.cheapest.as_ref()?)?;
+    let current = rule.chosen(window);
+    let is_unread = signal.last.is_none() && signal.fault.is_none() && signal.listed.is_none();
+    if is_unread || current.is_some_and(|hours| hours.from <= facts.now + WAKE_LEAD_TIME) {
         return None;
     }
-    let hours = |from: Timestamp, price: Option<f64>| Hours {
+    let hours_from = |from: Timestamp, price: Option<f64>| Hours {
         policy: rule.name.clone(),
         window: window.opens,
         from,
-        until: from + needs,
+        until: from + length,
         price: price.map(|price| ((price * 1e4).round() / 1e4).to_string()),
     };
     let earliest = window.opens.max(facts.now);
     let closes = window.closes?;
     let quiet = quiet_hours(facts, rule, window.opens, closes);
-    let Some((from, price)) = cheapest(&signal.list, earliest, closes, needs, &quiet) else {
+    let Some((from, price)) = cheapest(&signal.list, earliest, closes, length, &quiet) else {
         // A list of prices may still arrive, so hours without prices are chosen only shortly before
         // the window opens.
-        let matters = stands.is_none() && window.opens <= facts.now + REPORTED_BEFORE;
-        let starts = quiet.iter().filter_map(|one| one.closes).chain([window.opens]);
-        let first = starts.filter(|from| *from + needs <= closes && !is_quiet(&quiet, *from)).min();
-        return matters.then(|| hours(first.unwrap_or(window.opens), None));
+        if current.is_some() || facts.now + REPORTED_BEFORE < window.opens {
+            return None;
+        }
+        let starts = quiet.iter().filter_map(|period| period.closes).chain([window.opens]);
+        let first =
+            starts.filter(|from| *from + length <= closes && !is_quiet(&quiet, *from)).min();
+        return Some(hours_from(first.unwrap_or(window.opens), None));
     };
-    let priced = stands.filter(|hours| hours.price.is_some() && !is_quiet(&quiet, hours.from));
-    // After a restart the list may no longer cover what was chosen.
-    let as_good =
-        |hours: &Hours| mean(&signal.list, hours.from, needs).is_none_or(|it| it <= price + EQUAL);
-    (!priced.is_some_and(as_good)).then(|| hours(from, Some(price)))
+    // After a restart the list may no longer cover the current choice, which then stays.
+    let current_is_as_good = current.is_some_and(|hours| {
+        hours.price.is_some()
+            && !is_quiet(&quiet, hours.from)
+            && mean(&signal.list, hours.from, length)
+                .is_none_or(|current_price| current_price <= price + PRICE_TOLERANCE)
+    });
+    (!current_is_as_good).then(|| hours_from(from, Some(price)))
 }
 
 /// The beginning and the mean price of the cheapest piece of this length; among equals the first.
@@ -151,24 +165,27 @@ fn cheapest(
     list: &[Period],
     earliest: Timestamp,
     closes: Timestamp,
-    needs: Duration,
+    length: Duration,
     quiet: &[Opening],
 ) -> Option<(Timestamp, f64)> {
     let edges =
         list.iter().flat_map(|period| [period.from, period.until]).chain([earliest, closes]);
     let mut starts: Vec<Timestamp> =
-        edges.flat_map(|edge| [Some(edge), edge.checked_sub(needs).ok()]).flatten().collect();
-    starts.extend(quiet.iter().filter_map(|one| one.closes));
-    starts.retain(|from| earliest <= *from && *from + needs <= closes && !is_quiet(quiet, *from));
+        edges.flat_map(|edge| [Some(edge), edge.checked_sub(length).ok()]).flatten().collect();
+    starts.extend(quiet.iter().filter_map(|period| period.closes));
+    starts.retain(|from| earliest <= *from && *from + length <= closes && !is_quiet(quiet, *from));
     starts.sort_unstable();
     starts.dedup();
-    let priced = starts.into_iter().filter_map(|from| Some((from, mean(list, from, needs)?)));
-    priced.reduce(|best, one| if one.1 < best.1 - EQUAL { one } else { best })
+    let priced = starts.into_iter().filter_map(|from| Some((from, mean(list, from, length)?)));
+    priced.reduce(|(best_from, best_price), (from, price)| {
+        if price < best_price - PRICE_TOLERANCE { (from, price) } else { (best_from, best_price) }
+    })
 }
 
-/// `None` unless the list covers the whole time.
+/// The mean price in this time; `None` unless the list covers all of it.
 fn mean(list: &[Period], from: Timestamp, length: Duration) -> Option<f64> {
-    let (mut covered, mut sum) = (Duration::ZERO, 0.0);
+    let mut covered = Duration::ZERO;
+    let mut sum = 0.0;
     for period in list {
         let part = period.until.min(from + length).duration_since(period.from.max(from));
         let Ok(part) = Duration::try_from(part) else { continue };

@@ -19,11 +19,11 @@ pub fn costs<'h>(facts: &Facts<'_>, hosts: &[&'h HostName]) -> BTreeMap<&'h Host
 /// Costs by watts if all of `hosts` have them, else by tier.
 pub fn by_watts_or_tier<'h>(
     hosts: &[&'h HostName],
-    known: impl Fn(&HostName) -> (Option<f64>, Option<Tier>),
+    watts_and_tier: impl Fn(&HostName) -> (Option<f64>, Option<Tier>),
 ) -> BTreeMap<&'h HostName, u64> {
-    let metered = hosts.iter().all(|host| known(host).0.is_some());
-    let cost = |host: &HostName| match known(host) {
-        (Some(watts), _) if metered => watts.round().max(1.0) as u64,
+    let all_have_watts = hosts.iter().all(|host| watts_and_tier(host).0.is_some());
+    let cost = |host: &HostName| match watts_and_tier(host) {
+        (Some(watts), _) if all_have_watts => watts.round().max(1.0) as u64,
         (_, Some(Tier::High)) => HIGH_TIER,
         (_, Some(Tier::Low | Tier::Medium) | None) => 1,
     };

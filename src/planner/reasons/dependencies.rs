@@ -73,14 +73,14 @@ impl Providers {
             }
             Some(_) | None => Some(NeededGuest::Number(server.vmid)),
         });
-        let mut all = Providers::default();
+        let mut providers = Providers::default();
         for name in BTreeSet::from_iter(names) {
             let Providers { meant, running, unknown } = Providers::named(&name, servers);
-            all.meant.extend(meant);
-            all.running.extend(running);
-            all.unknown = all.unknown.or(unknown);
+            providers.meant.extend(meant);
+            providers.running.extend(running);
+            providers.unknown = providers.unknown.or(unknown);
         }
-        all
+        providers
     }
 }
 
@@ -126,23 +126,30 @@ impl Dependencies {
                 servers.entry(storage).or_default().push(*guest);
             }
         }
-        let servers: BTreeMap<&String, Providers> =
-            servers.iter().map(|(storage, all)| (*storage, Providers::of_storage(all))).collect();
+        let servers: BTreeMap<&String, Providers> = servers
+            .iter()
+            .map(|(storage, guests)| (*storage, Providers::of_storage(guests)))
+            .collect();
         let mut dependencies = Dependencies::default();
         // A rule may cover thousands of guests, so each name is looked up once.
-        let mut named: BTreeMap<&NeededGuest, Providers> = BTreeMap::new();
+        let mut by_name: BTreeMap<&NeededGuest, Providers> = BTreeMap::new();
         for user in guests {
             let needs = user.rule.iter().flat_map(|rule| &rule.needs);
             for needed in needs.filter(|needed| !needed.is(user.vmid, user.name)) {
-                let found = named.entry(needed).or_insert_with(|| Providers::named(needed, guests));
-                dependencies.add(user.vmid, found);
+                let providers =
+                    by_name.entry(needed).or_insert_with(|| Providers::named(needed, guests));
+                dependencies.add(user.vmid, providers);
             }
-            for found in user.storages.into_iter().flatten().filter_map(|name| servers.get(name)) {
-                dependencies.add(user.vmid, found);
+            for providers in
+                user.storages.into_iter().flatten().filter_map(|name| servers.get(name))
+            {
+                dependencies.add(user.vmid, providers);
             }
         }
-        dependencies.servers =
-            servers.into_iter().map(|(storage, found)| (storage.clone(), found.meant)).collect();
+        dependencies.servers = servers
+            .into_iter()
+            .map(|(storage, providers)| (storage.clone(), providers.meant))
+            .collect();
         dependencies
     }
 

@@ -91,7 +91,8 @@ pub fn end_now(ends: &mut BTreeMap<HostName, AnnouncedEnd>, entries: &[Entry], n
             continue;
         };
         let end = ends.entry(host.clone()).or_default();
-        (end.at, end.notice) = (Some(now), None);
+        end.at = Some(now);
+        end.notice = None;
     }
 }
 
@@ -214,7 +215,7 @@ impl DesiredState {
     }
 
     fn describe_pause(&self, pause: &ActivePause) -> ReasonText {
-        let mut text = match &pause.by {
+        let (code, mut sentence) = match &pause.by {
             PausedBy::Idleness => coded!(REASONS, "idle"),
             PausedBy::Booking(by) => coded!(REASONS, "booked_off", by),
             // It is on for another reason.
@@ -226,11 +227,12 @@ impl DesiredState {
             && self.paused() == Some(pause)
             && !self.wanted()
         {
-            text.1 = format!("{}, which makes it {delay}", text.1);
+            sentence = format!("{sentence}, which makes it {delay}");
         }
         // While it is drained, no window wakes it.
         let has_end = pause.by != PausedBy::Shutdown || self.drained.is_none();
-        ReasonText { until: pause.until.filter(|_| has_end), ..ReasonText::new(text) }
+        let until = if has_end { pause.until } else { None };
+        ReasonText { until, ..ReasonText::new((code, sentence)) }
     }
 }
 
@@ -239,7 +241,9 @@ fn why_left_alone(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, S
         Some(coded!(REASONS, "frozen", by = mark.by))
     } else if facts.seen.in_maintenance.contains(host) {
         Some(coded!(REASONS, "maintenance"))
+    } else if facts.policy.host(host).is_none() {
+        Some(coded!(REASONS, "unmanaged"))
     } else {
-        facts.policy.host(host).is_none().then(|| coded!(REASONS, "unmanaged"))
+        None
     }
 }

@@ -9,7 +9,7 @@ use std::time::Duration;
 use jiff::Timestamp;
 use spot_messages::{about, coded};
 use spot_model::door::Caller;
-use spot_model::{Door, DoorTarget};
+use spot_model::{Door, DoorTarget, HostName};
 
 use super::facts::Facts;
 use super::outage;
@@ -21,15 +21,16 @@ const DOOR_TAKEOVER_TIME: Duration = Duration::from_secs(2);
 /// When a door's lease ends if there are no further requests.
 pub(super) fn end(facts: &Facts<'_>, lease: &Lease) -> Timestamp {
     let Some(door) = facts.seen.doors.get(&lease.by) else { return lease.since };
-    let quiet = in_use_until(facts, &lease.by, door).unwrap_or(lease.since);
+    let quiet_at = in_use_until(facts, &lease.by, door).unwrap_or(lease.since);
     let shut = lease.guest.and_then(|guest| facts.ledger.guest(guest).shut_since(lease.since));
-    shut.map_or(quiet, |shut| quiet.min(shut + door.idle))
+    shut.map_or(quiet_at, |shut| quiet_at.min(shut + door.idle))
 }
 
 pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) {
     let idle = facts.seen.doors.get(&lease.by).map(|door| door.idle).unwrap_or_default();
     let door = Door::name(&lease.by);
-    let (since, idle) = (format!("{:.0}", lease.since), about(idle));
+    let since = format!("{:.0}", lease.since);
+    let idle = about(idle);
     match facts.ledger.door_clients.of(&lease.by).and_then(|clients| clients.opened_by) {
         Some(Caller { client, port: Some(port) }) => {
             coded!(REASONS, "door/port", client, port, door = lease.by, since, idle)
@@ -44,35 +45,44 @@ pub(super) fn coded(facts: &Facts<'_>, lease: &Lease) -> (&'static str, String) 
 /// Doors that were in use and have had no request for long enough, or lead elsewhere by now, or
 /// whose host would empty the battery of the UPS.
 pub fn quiet(facts: &Facts<'_>) -> Vec<Entry> {
-    let over = |name: &String| {
-        let held = facts.ledger.door_lease(name);
-        let leads = |door: &&Door| {
-            held.is_none_or(|(host, lease)| match &door.behind {
-                DoorTarget::Guest(guest) => lease.guest == Some(*guest),
-                DoorTarget::GuestNamed(_) => false,
-                DoorTarget::Host(name) => lease.guest.is_none() && host == name,
-            })
-        };
-        let door = facts.seen.doors.get(name).filter(leads);
-        let until = door.and_then(|door| in_use_until(facts, name, door));
-        let battery = held.is_some_and(|(host, lease)| {
-            let guest = lease.guest.and_then(|guest| facts.guest(guest));
-            outage::affecting(facts, host, guest).is_some()
-        });
-        let over = battery || until.is_none_or(|until| facts.has_expired(until));
-        over.then(|| Entry::DoorQuiet {
-            battery,
-            door: name.clone(),
-            seconds: door.map(|door| door.idle.as_secs()),
-            host: held.map(|(host, _)| host.clone()),
-            guest: held.and_then(|(_, lease)| lease.guest),
-        })
-    };
-    facts.ledger.in_use.doors().filter_map(over).collect()
+    facts.ledger.in_use.doors().filter_map(|name| end_of_use(facts, name)).collect()
 }
 
-/// A new service counts each door that was in use as just asked. But nobody has used one whose host
-/// had been lost for its whole `idle` by then.
+/// The entry that ends the use of one door, if that use is over.
+fn end_of_use(facts: &Facts<'_>, name: &str) -> Option<Entry> {
+    let lease = facts.ledger.door_lease(name);
+    let door = facts
+        .seen
+        .doors
+        .get(name)
+        .filter(|door| lease.is_none_or(|(host, lease)| still_leads_to(door, host, lease)));
+    let until = door.and_then(|door| in_use_until(facts, name, door));
+    let is_on_battery = lease.is_some_and(|(host, lease)| {
+        let guest = lease.guest.and_then(|guest| facts.guest(guest));
+        outage::affecting(facts, host, guest).is_some()
+    });
+    let is_over = is_on_battery || until.is_none_or(|until| facts.has_expired(until));
+    is_over.then(|| Entry::DoorQuiet {
+        battery: is_on_battery,
+        door: name.to_owned(),
+        seconds: door.map(|door| door.idle.as_secs()),
+        host: lease.map(|(host, _)| host.clone()),
+        guest: lease.and_then(|(_, lease)| lease.guest),
+    })
+}
+
+/// Whether `door` leads to the guest or the host for which its `lease` on `host` was granted.
+fn still_leads_to(door: &Door, host: &HostName, lease: &Lease) -> bool {
+    match &door.behind {
+        DoorTarget::Guest(guest) => lease.guest == Some(*guest),
+        DoorTarget::GuestNamed(_) => false,
+        DoorTarget::Host(target) => lease.guest.is_none() && host == target,
+    }
+}
+
+/// Until when a door is in use. A new service counts each door that was in use as just asked. That
+/// does not count if its host had been lost for the door's whole `idle` by then: nobody can have
+/// used it.
 fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestamp> {
     let off = facts.ledger.door_lease(holder).and_then(|(host, _)| facts.ledger.host(host).off);
     let is_stale = off.zip(facts.ledger.started).is_some_and(|(off, started)| {
@@ -80,7 +90,7 @@ fn in_use_until(facts: &Facts<'_>, holder: &str, door: &Door) -> Option<Timestam
             && off.at + door.idle < started
             && door.asked < Some(started + DOOR_TAKEOVER_TIME)
     });
-    door.in_use_until().filter(|_| !is_stale)
+    if is_stale { None } else { door.in_use_until() }
 }
 
 #[cfg(test)]

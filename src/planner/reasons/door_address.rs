@@ -56,7 +56,8 @@ pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
     };
     if seen.is_member(host) {
         let status = guest.map(|guest| &guest.status);
-        let is_off = status.is_some_and(|it| *it == RunState::Stopped || it.is_suspended());
+        let is_off =
+            status.is_some_and(|status| *status == RunState::Stopped || status.is_suspended());
         return if is_off { Sleep::Off } else { Sleep::MayRun };
     }
     match ledger.host(host).presence() {
@@ -70,20 +71,24 @@ pub fn sleep(door: &Door, seen: &Observation, ledger: &Ledger) -> Sleep {
 /// configuration is about to be read.
 pub fn sleeper(
     name: &str,
-    (door, own): (&Door, &OwnAddress),
+    (door, configured): (&Door, &OwnAddress),
     policy: &Policy,
     seen: &Observation,
     ledger: &Ledger,
 ) -> Result<Option<Sleeper>, Blocked> {
     let network = match &door.behind {
-        DoorTarget::Guest(guest) => guest_network(name, own, *guest, seen, ledger)?,
+        DoorTarget::Guest(guest) => guest_network(name, configured, *guest, seen, ledger)?,
         DoorTarget::GuestNamed(_) => None,
         DoorTarget::Host(machine) => machine_network(name, machine, policy, seen)?,
     };
     let Some(Network { mut cards, addresses }) = network else { return Ok(None) };
-    if let Some(mac) = own.mac.filter(|_| door.guest().is_some()) {
-        let of_address = own.address.and_then(|address| addresses.get(&address));
-        let possible = of_address.map_or_else(|| cards.clone(), |card| BTreeSet::from([*card]));
+    if let Some(mac) = configured.mac
+        && door.guest().is_some()
+    {
+        let possible = match configured.address.and_then(|address| addresses.get(&address)) {
+            Some(card_with_address) => BTreeSet::from([*card_with_address]),
+            None => cards.clone(),
+        };
         if !possible.is_empty() && !possible.contains(&mac) {
             return Err(blocked!(
                 "door_unusable/wrong_mac",
@@ -93,11 +98,13 @@ pub fn sleeper(
             ));
         }
     }
-    let on_named_card = addresses.iter().filter(|(_, card)| own.mac.is_none_or(|it| it == **card));
-    let of_machine = machine_address(door, seen);
-    let address = own.address.or(of_machine).or(only(on_named_card.map(|(address, _)| *address)));
+    let on_named_card =
+        addresses.iter().filter(|(_, card)| configured.mac.is_none_or(|mac| mac == **card));
+    let machine_address = machine_address(door, seen);
+    let address =
+        configured.address.or(machine_address).or(only(on_named_card.map(|(address, _)| *address)));
     let address = address.ok_or_else(|| blocked!("door_unusable/address", door = name))?;
-    let mac = own.mac.or(addresses.get(&address).copied()).or(only(cards.iter().copied()));
+    let mac = configured.mac.or(addresses.get(&address).copied()).or(only(cards.iter().copied()));
     let mac = mac.ok_or_else(|| blocked!("door_unusable/mac", door = name, address))?;
     cards.insert(mac);
     Ok(Some(Sleeper { address, mac, cards }))
@@ -113,13 +120,15 @@ pub fn wrong_address(
     ledger: &Ledger,
 ) -> Option<Blocked> {
     let address = sleeper.address;
-    let own = door.own_address.as_ref()?;
-    let network =
-        door.guest().and_then(|guest| guest_network(name, own, guest, seen, ledger).ok()?);
-    let mut fixed = network.into_iter().flat_map(|network| network.addresses);
-    if let Some((configured, _)) =
-        fixed.find(|(other, card)| *card == sleeper.mac && *other != address)
+    let own_address = door.own_address.as_ref()?;
+    if let Some(guest) = door.guest()
+        && let Ok(Some(network)) = guest_network(name, own_address, guest, seen, ledger)
+        && let Some((configured, _)) = network
+            .addresses
+            .iter()
+            .find(|(other, card)| **card == sleeper.mac && **other != address)
     {
+        let configured = *configured;
         return Some(blocked!("door_address_wrong", door = name, address, configured));
     }
     let unanswered = ledger.door_clients.of(&Door::holder(name))?.unanswered?;
@@ -128,10 +137,13 @@ pub fn wrong_address(
 
 /// The network cards of a guest. PVE does not know the MAC address of a passed-through card, so a
 /// guest with such devices is believed to have the `mac` of its door.
-pub(super) fn cards_of(seen: &Observation, guest: Vmid, read: &GuestFacts) -> BTreeSet<Mac> {
-    let doors =
-        seen.doors.values().filter(|door| door.guest() == Some(guest) && !read.devices.is_empty());
-    doors.filter_map(|door| door.own_address.as_ref()?.mac).chain(read.macs.clone()).collect()
+pub(super) fn cards_of(seen: &Observation, guest: Vmid, config: &GuestFacts) -> BTreeSet<Mac> {
+    let mut cards = config.macs.clone();
+    if !config.devices.is_empty() {
+        let doors = seen.doors.values().filter(|door| door.guest() == Some(guest));
+        cards.extend(doors.filter_map(|door| door.own_address.as_ref()?.mac));
+    }
+    cards
 }
 
 /// The network cards of a guest or machine, and the fixed addresses that they are known to have.
@@ -142,20 +154,20 @@ struct Network {
 
 fn guest_network(
     door: &str,
-    own: &OwnAddress,
+    configured: &OwnAddress,
     guest: Vmid,
     seen: &Observation,
     ledger: &Ledger,
 ) -> Result<Option<Network>, Blocked> {
     let Some(host) = seen.guests.get(&guest).map(|guest| &guest.host) else { return Ok(None) };
-    if let Some(read) = seen.guest_facts(guest) {
+    if let Some(config) = seen.guest_facts(guest) {
         return Ok(Some(Network {
-            cards: cards_of(seen, guest, read),
-            addresses: read.addresses.clone(),
+            cards: cards_of(seen, guest, config),
+            addresses: config.addresses.clone(),
         }));
     }
     let record = ledger.guest(guest);
-    if !record.macs.is_empty() || (own.mac.is_some() && own.address.is_some()) {
+    if !record.macs.is_empty() || (configured.mac.is_some() && configured.address.is_some()) {
         let addresses = record.addresses.clone();
         return Ok(Some(Network { cards: record.macs.clone(), addresses }));
     }
@@ -187,8 +199,10 @@ fn machine_address(door: &Door, seen: &Observation) -> Option<Ipv4Addr> {
     seen.machines.get(machine)?.address.parse().ok()
 }
 
-fn only<T>(mut all: impl Iterator<Item = T>) -> Option<T> {
-    all.next().filter(|_| all.next().is_none())
+/// The one element, if there is exactly one.
+fn only<T>(mut elements: impl Iterator<Item = T>) -> Option<T> {
+    let first = elements.next()?;
+    elements.next().is_none().then_some(first)
 }
 
 /// The clients that keep waking the guest of a door, which is then not used. Nobody is named if
@@ -204,16 +218,21 @@ pub fn woken_in_vain(
     let (Some(number), Some(clients)) = (door.guest(), ledger.door_clients.of(holder)) else {
         return Vec::new();
     };
-    let is_told = |wakes: &&WakesInVain| {
+    let is_worth_reporting = |wakes: &&WakesInVain| {
         let is_recent = now < wakes.last + NEEDLESS_WAKE_RETENTION;
         wakes.count >= WAKES_IN_VAIN && is_recent && !door.ignored.has_client(wakes.client)
     };
+    let reported: Vec<&WakesInVain> = clients.in_vain.iter().filter(is_worth_reporting).collect();
+    // `Facts` are costly to build, and most doors have nothing to report.
+    if reported.is_empty() {
+        return Vec::new();
+    }
+    let facts = Facts::new(policy, seen, ledger, now);
+    if facts.guest(number).is_some_and(|guest| !use_matters(&facts, guest)) {
+        return Vec::new();
+    }
     let as_block = |wakes: &WakesInVain| {
         blocked!("door_in_vain", client = wakes.client, number, door = Door::name(holder))
     };
-    let watched = clients.in_vain.iter().filter(is_told).filter(|_| {
-        let facts = Facts::new(policy, seen, ledger, now);
-        facts.guest(number).is_none_or(|guest| use_matters(&facts, guest))
-    });
-    watched.map(as_block).collect()
+    reported.into_iter().map(as_block).collect()
 }

@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use jiff::Timestamp;
-use spot_model::{Door, DoorTarget, HostName};
+use spot_model::{Door, DoorTarget, HostName, Vmid};
 
 use super::activity::use_matters;
 use super::facts::{Facts, Guest};
@@ -48,16 +48,16 @@ impl DoorStop {
         let lost = record
             .off
             .filter(|off| off.by == LeaveCause::Vanished && facts.ledger.power_back < Some(off.at));
-        let commanded = record.down_since().max(record.drained().map(|drain| drain.since));
-        let rested = facts.pausing_signal(host).map(|(_, _, rest)| rest.since);
+        let commanded_at = record.down_since().max(record.drained().map(|drain| drain.since));
+        let paused_by_signal_at = facts.pausing_signal(host).map(|(_, _, rest)| rest.since);
         let use_ends = cut_off_until(facts, door, at);
         let (kind, cut_off_until) = if let Some(lost) = lost {
             (DoorStopKind::Lost, Some(lost.at + NOTICES_LOSS_WITHIN))
         } else if is_manual {
             (DoorStopKind::Manual, use_ends)
-        } else if commanded > record.came_up {
+        } else if commanded_at > record.came_up {
             (DoorStopKind::Ordered, use_ends)
-        } else if rested > record.came_up
+        } else if paused_by_signal_at > record.came_up
             || guest.is_some_and(|guest| is_kept_down(facts, guest, at))
         {
             (DoorStopKind::Ordered, None)
@@ -86,27 +86,30 @@ fn last_stop<'a>(facts: &Facts<'a>, door: &'a Door) -> Option<(&'a HostName, Tim
     Some((host, off.gone.unwrap_or(off.at)))
 }
 
-/// Like every door, it stays closed for `idle` after its last request. Clients that were talking to
-/// the guest directly show only in its load, and get a few minutes to call. A guest whose load is
-/// not watched may have been in use to the end.
+/// Until when a client that calls is taken to continue a use that the stop has cut off. That is the
+/// door's `idle` after its last request. Clients that were talking to the guest directly show only
+/// in its load, and get a few minutes to call.
 fn cut_off_until(facts: &Facts<'_>, door: &Door, stopped: Timestamp) -> Option<Timestamp> {
-    let last_load = door.guest().and_then(|vmid| {
-        if facts.guest(vmid).is_some_and(|guest| !use_matters(facts, guest)) {
-            return Some(stopped);
-        }
-        Some(match facts.ledger.uses.guests.get(&vmid)? {
-            LastUse::Ongoing => stopped,
-            LastUse::Ended(at) => stopped.min(*at),
-        })
-    });
+    let last_load = door.guest().and_then(|vmid| last_load_before(facts, vmid, stopped));
     let by_load = last_load.map(|last| (last + door.idle).min(stopped + NOTICES_LOSS_WITHIN));
     by_load.max(door.asked.map(|asked| asked.min(stopped) + door.idle))
 }
 
+/// When a guest last had load before it `stopped`. One whose load is not watched may have been in
+/// use to the end.
+fn last_load_before(facts: &Facts<'_>, vmid: Vmid, stopped: Timestamp) -> Option<Timestamp> {
+    if facts.guest(vmid).is_some_and(|guest| !use_matters(facts, guest)) {
+        return Some(stopped);
+    }
+    match facts.ledger.uses.guests.get(&vmid)? {
+        LastUse::Ongoing => Some(stopped),
+        LastUse::Ended(at) => Some(stopped.min(*at)),
+    }
+}
+
 /// Whether a `rest_when` holds for a guest, or it was stopped at the end of its own window.
 fn is_kept_down(facts: &Facts<'_>, guest: Guest<'_>, stopped: Timestamp) -> bool {
-    let rule = guest.rule.filter(|_| guest.has_schedule());
-    let window = rule.and_then(|rule| rule.window_at(stopped - MAX_STOP_TIME).0);
+    let window = guest.own_window_open_at(stopped - MAX_STOP_TIME);
     window.and_then(|window| window.closes).is_some_and(|closes| closes <= stopped)
         || timed::rested(facts, guest).is_some()
 }

@@ -9,16 +9,15 @@ use spot_model::request::Move;
 use spot_model::{
     BackupRun, GuestFacts, HostName, Observation, ObservedGuest, RunState, Tier, Vmid,
 };
-use spot_policy::{
-    Condition, GuestRule, GuestTraits, Host, Policy, RestWhen, Rule, ScheduledWindow,
-};
+use spot_policy::calendar::Opening;
+use spot_policy::{Condition, GuestRule, GuestTraits, Policy, RestWhen, Rule, ScheduledWindow};
 
 use super::dependencies::Dependencies;
 use super::foreign_backups::ForeignBackups;
 use crate::ledger::{ConditionRecord, GuestRecord, Ledger, RESTART_WITHIN};
 
 /// A guest that has just started takes up its memory within this time.
-const GROWS: Duration = Duration::from_secs(300);
+const MEMORY_GROWS_FOR: Duration = Duration::from_secs(300);
 
 pub struct Facts<'a> {
     pub policy: &'a Policy,
@@ -65,17 +64,19 @@ impl DoorKind {
 impl<'a> Guest<'a> {
     /// Its configuration, if it was read on its present host.
     pub fn facts(self, seen: &Observation) -> Option<&GuestFacts> {
-        let here = |facts: &&GuestFacts| facts.on.as_ref().is_none_or(|on| *on == self.seen.host);
-        seen.guest_facts(self.vmid).filter(here)
+        let is_from_present_host =
+            |facts: &&GuestFacts| facts.on.as_ref().is_none_or(|on| *on == self.seen.host);
+        seen.guest_facts(self.vmid).filter(is_from_present_host)
     }
 
     /// The hosts it prefers, the best first, by its rule. Without a rule that is where it was last
     /// put by a person or another program.
     pub fn preferred_hosts(self) -> &'a [HostName] {
-        let ruled = self.rule.map_or(&[][..], |rule| &rule.prefer);
-        let home = self.record.home.as_ref();
-        let home = home.map_or(&[][..], |home| std::slice::from_ref(&home.host));
-        if ruled.is_empty() { home } else { ruled }
+        match (self.rule, &self.record.home) {
+            (Some(rule), _) if !rule.prefer.is_empty() => &rule.prefer,
+            (_, Some(home)) => std::slice::from_ref(&home.host),
+            (_, None) => &[],
+        }
     }
 
     /// What rules match.
@@ -85,7 +86,18 @@ impl<'a> Guest<'a> {
 
     /// Whether it has windows of its own.
     pub fn has_schedule(self) -> bool {
-        self.rule.is_some_and(|rule| !rule.run.is_empty())
+        self.rule_with_schedule().is_some()
+    }
+
+    /// Its rule, if that gives it windows of its own.
+    pub(super) fn rule_with_schedule(self) -> Option<&'a GuestRule> {
+        self.rule.filter(|rule| !rule.run.is_empty())
+    }
+
+    /// The window of its own that is open `at` that time.
+    pub(super) fn own_window_open_at(self, at: Timestamp) -> Option<Opening> {
+        let (open, _) = self.rule_with_schedule()?.window_at(at);
+        open
     }
 
     /// Whether it is stopped, and a window of its own will start it.
@@ -123,8 +135,9 @@ impl<'a> Guest<'a> {
     /// How much memory it needs on a host: what it uses, or its configured size while its use is
     /// still to come.
     pub fn memory(self, now: Timestamp) -> Option<u64> {
-        let lately = self.record.runs().is_some_and(|last| now < last.at + GROWS);
-        let used = self.used_bytes.filter(|_| self.status.may_run() && !lately);
+        let has_just_started =
+            self.record.runs().is_some_and(|run| now < run.at + MEMORY_GROWS_FOR);
+        let used = if self.status.may_run() && !has_just_started { self.used_bytes } else { None };
         used.or(self.memory_bytes).or(self.record.memory_bytes)
     }
 
@@ -166,9 +179,9 @@ pub(super) fn next_windows<'a>(
         return next;
     }
     for end in record.off_bookings.iter().map(|off| off.until).filter(|end| now < *end) {
-        for mut rest in policy.scheduled(host, end, &[]) {
-            rest.opening.opens = end;
-            next.push(rest);
+        for mut remainder in policy.scheduled(host, end, &[]) {
+            remainder.opening.opens = end;
+            next.push(remainder);
         }
         next.extend(policy.upcoming_windows(host, end, backups));
     }
@@ -186,22 +199,26 @@ impl<'a> Facts<'a> {
         now: Timestamp,
     ) -> Facts<'a> {
         let backups = ForeignBackups { policy, seen, ledger }.runs(now);
-        let windows = |host: &'a HostName| {
+        let windows_of = |host: &'a HostName| {
             let open = policy.scheduled(host, now, &backups).collect();
             (host, Windows { open, next: next_windows(policy, ledger, host, now, &backups) })
         };
-        let windows = policy.hosts().keys().map(windows).collect();
-        let (matcher, doors) = (policy.matcher(), &seen.doors);
-        let ruled = |(vmid, seen): (&Vmid, &'a ObservedGuest)| {
+        let windows = policy.hosts().keys().map(windows_of).collect();
+        let matcher = policy.matcher();
+        let guest_with_rule = |(vmid, observed): (&Vmid, &'a ObservedGuest)| {
             let record = ledger.guest(*vmid);
             // A name that PVE has forgotten comes from the ledger.
-            let traits = GuestTraits::of(*vmid, seen, || record.name.as_deref());
-            let its_doors = doors.values().filter(|door| door.guest() == Some(*vmid));
-            let door = its_doors.map(DoorKind::of).max();
-            Guest { vmid: *vmid, seen, record, rule: matcher.rule(&traits), door }
+            let traits = GuestTraits::of(*vmid, observed, || record.name.as_deref());
+            let doors = seen.doors.values().filter(|door| door.guest() == Some(*vmid));
+            let door = doors.map(DoorKind::of).max();
+            Guest { vmid: *vmid, seen: observed, record, rule: matcher.rule(&traits), door }
         };
-        let guests =
-            seen.guests.iter().filter(|(_, observed)| !observed.template).map(ruled).collect();
+        let guests = seen
+            .guests
+            .iter()
+            .filter(|(_, observed)| !observed.template)
+            .map(guest_with_rule)
+            .collect();
         let leads = BTreeMap::new();
         let dependencies = Dependencies::of(policy, seen, ledger);
         Facts { policy, seen, ledger, now, backups, leads, dependencies, windows, guests }
@@ -228,7 +245,7 @@ impl<'a> Facts<'a> {
 
     /// The window that opens first.
     pub fn next_opening(&self, host: &HostName) -> Option<ScheduledWindow<'a>> {
-        self.next(host).iter().min_by_key(|one| one.opening.opens).copied()
+        self.next(host).iter().min_by_key(|window| window.opening.opens).copied()
     }
 
     /// The `rest_when:` that pauses the schedule of `host` now.
@@ -242,8 +259,8 @@ impl<'a> Facts<'a> {
         self.rest_conditions(host).find_map(counting)
     }
 
-    /// The `rest_when:` of `host` that apply to it. One that has ceased to hold counts for a while,
-    /// to keep a host off. It begins no new shutdown then.
+    /// The `rest_when:` conditions that apply to `host`. One that has ceased to hold still counts
+    /// for a while. It then keeps a host off, but does not apply to a host that is up.
     pub(super) fn rest_conditions(
         &self,
         host: &HostName,
@@ -288,9 +305,8 @@ impl<'a> Facts<'a> {
 
     /// Whether `host` is known to wake with its present settings.
     pub fn proven(&self, host: &HostName) -> bool {
-        let proven =
-            |it: &Host| self.ledger.host(host).proven(&it.wake_fingerprint(), it.wake.proven);
-        self.policy.host(host).is_some_and(proven)
+        let Some(settings) = self.policy.host(host) else { return false };
+        self.ledger.host(host).proven(&settings.wake_fingerprint(), settings.wake.proven)
     }
 
     /// What a host draws while it is on, if known.
@@ -317,8 +333,8 @@ impl<'a> Facts<'a> {
     }
 
     pub fn guest(&self, vmid: Vmid) -> Option<Guest<'a>> {
-        let at = self.guests.binary_search_by_key(&vmid, |guest| guest.vmid).ok()?;
-        Some(self.guests[at])
+        let index = self.guests.binary_search_by_key(&vmid, |guest| guest.vmid).ok()?;
+        Some(self.guests[index])
     }
 
     pub fn memory(&self, guest: Guest<'_>) -> Option<u64> {
@@ -336,13 +352,17 @@ impl<'a> Facts<'a> {
         if !self.policy.guest_rules().iter().any(|rule| rule.preemptible) {
             return (0, 0);
         }
-        let starts = |vmid: Vmid| self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
-        let batch = self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest));
-        let batch = batch.filter(|guest| guest.status.may_run() || starts(guest.vmid));
-        batch.fold((0, 0), |(bytes, cores), guest| {
-            let used = guest.cpu.map_or(0, |cpu| cpu.used_millicores);
-            (bytes + guest.used_bytes.or(guest.memory_bytes).unwrap_or(0), cores + used)
-        })
+        let is_being_started =
+            |vmid: Vmid| self.ledger.operation(&Move::Place(vmid, host.clone())).is_some();
+        let mut bytes = 0;
+        let mut millicores = 0;
+        for guest in self.guests_on(host).filter(|guest| guest.preemptible() && counts(*guest)) {
+            if guest.status.may_run() || is_being_started(guest.vmid) {
+                bytes += guest.used_bytes.or(guest.memory_bytes).unwrap_or(0);
+                millicores += guest.cpu.map_or(0, |cpu| cpu.used_millicores);
+            }
+        }
+        (bytes, millicores)
     }
 
     /// Whether the power button of this host is ignored.

@@ -46,29 +46,39 @@ impl ForeignBackups<'_> {
     /// Whether a job explains why `host` is woken for backups to `storage`. If none does, the owner
     /// must have meant the jobs of other hosts.
     fn has_own_job(self, host: &HostName, storage: &str) -> bool {
-        let is_own = |job: &BackupJob| {
+        let may_run_on_host = |job: &BackupJob| {
             job.enabled
                 && job.storage.as_deref() == Some(storage)
                 && job.node.as_ref().is_none_or(|node| node == host)
         };
         self.policy.is_on_for_backups(host, storage)
             && !self.seen.is_machine(host)
-            && self.ledger.backups.jobs.iter().any(is_own)
+            && self.ledger.backups.jobs.iter().any(may_run_on_host)
     }
 
     /// Whether `storage` lies on `node` itself, or the policy says what serves it. Any host may
     /// serve another shared storage.
-    fn is_location_known(self, storage: &str, node: &HostName, guests: &Dependencies) -> bool {
-        let mut listed = self.seen.storages.iter();
-        let is_local = listed.any(|own| own.host == *node && own.name == storage && !own.shared);
-        let serves_it = |(host, settings): (&HostName, &Host)| {
-            let mut served = settings.serves.iter();
-            served.any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
+    fn is_location_known(
+        self,
+        storage: &str,
+        node: &HostName,
+        dependencies: &Dependencies,
+    ) -> bool {
+        let is_local = self
+            .seen
+            .storages
+            .iter()
+            .any(|listed| listed.host == *node && listed.name == storage && !listed.shared);
+        let serves_storage = |(host, settings): (&HostName, &Host)| {
+            settings
+                .serves
+                .iter()
+                .any(|served| matches!(served, Serves::Storage { name, .. } if name == storage))
                 || (self.seen.is_machine(host) && self.policy.is_on_for_backups(host, storage))
         };
         is_local
-            || self.policy.hosts().iter().any(serves_it)
-            || guests.servers().any(|(served, _)| served == storage)
+            || self.policy.hosts().iter().any(serves_storage)
+            || dependencies.servers().any(|(served, _)| served == storage)
     }
 
     /// Whether a guest that serves any storage, or that such a guest needs, may be on `host`.

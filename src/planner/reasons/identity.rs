@@ -80,8 +80,8 @@ fn the_only<'a>(mut bearers: impl Iterator<Item = &'a Bearer>) -> Option<Vmid> {
 pub fn guest_named(seen: &Observation, ledger: &Ledger, name: &str) -> Option<Vmid> {
     let bearers = seen.guests.iter().filter_map(|(vmid, observed)| {
         let record = ledger.guest(*vmid);
-        let bears_it = !observed.template && name_of(observed, record) == Some(name);
-        bears_it.then(|| Bearer::of(*vmid, observed, record))
+        let has_the_name = !observed.template && name_of(observed, record) == Some(name);
+        has_the_name.then(|| Bearer::of(*vmid, observed, record))
     });
     meant_among(&Vec::from_iter(bearers))
 }

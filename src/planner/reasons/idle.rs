@@ -29,27 +29,27 @@ struct HostUse {
 
 impl HostUse {
     fn of(facts: &Facts<'_>, host: &HostName, idle: Idle) -> HostUse {
-        let ready = facts.ledger.host(host).ready;
-        let own = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
+        let mut host_use = HostUse { is_active: false, over_at: None };
+        let Some(ready) = facts.ledger.host(host).ready else { return host_use };
+        let host_load = facts.seen.activity.hosts.get(host).map(|record| (record, idle.lasts));
         // A short `quiet_for` of a guest ends no window earlier than `idle.for` does.
         let guests = facts.guests_on(host).filter_map(|guest| {
             let record = without_sending(&facts.seen.activity, guest.vmid)?;
             Some((record, quiet_for(facts, guest).max(idle.lasts)))
         });
-        let mut all = HostUse { is_active: false, over_at: None };
-        for (record, quiet_for) in own.into_iter().chain(guests).filter(|_| ready.is_some()) {
-            let last_use = record.last_use.filter(|last| Some(*last) >= ready);
+        for (record, quiet_for) in host_load.into_iter().chain(guests) {
+            let last_use = record.last_use.filter(|last| *last >= ready);
             let state = load::state(&LoadRecord { last_use, ..*record }, quiet_for, facts.now);
-            all.is_active |= state == UseState::Active;
-            all.over_at = all.over_at.max(last_use.map(|last| last + quiet_for));
+            host_use.is_active |= state == UseState::Active;
+            host_use.over_at = host_use.over_at.max(last_use.map(|last| last + quiet_for));
         }
-        all
+        host_use
     }
 }
 
 /// The host stays on while it is in use, and until it counts as idle.
 pub(super) fn reason(facts: &Facts<'_>, host: &HostName) -> Option<Reason> {
-    let host_use = HostUse::of(facts, host, rule(facts, host)?);
+    let host_use = HostUse::of(facts, host, rule_in_force(facts, host)?);
     let until = if host_use.is_active { None } else { Some(host_use.over_at?) };
     // `spot down` switches the host off even while it is in use.
     let is_sent_off =
@@ -67,7 +67,9 @@ pub fn over(facts: &Facts<'_>) -> Vec<Entry> {
 
 fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     let record = facts.ledger.host(host);
-    let (Some(idle), Some(ready)) = (rule(facts, host), record.ready) else { return Vec::new() };
+    let (Some(idle), Some(ready)) = (rule_in_force(facts, host), record.ready) else {
+        return Vec::new();
+    };
     let host_use = HostUse::of(facts, host, idle);
     if host_use.is_active || record.mark.is_some() || facts.seen.in_maintenance.contains(host) {
         return Vec::new();
@@ -75,14 +77,15 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     if facts.guests_on(host).any(|guest| may_hide_a_use(facts, guest)) {
         return Vec::new();
     }
-    let measured = idleness_counts_from(facts, host, ready);
+    let counts_from = idleness_counts_from(facts, host, ready);
     let is_idle_since = |since: Timestamp| {
-        since.max(measured) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
+        since.max(counts_from) + idle.lasts <= facts.now && host_use.over_at <= Some(facts.now)
     };
     let leases: Vec<&Lease> = active(facts, host).collect();
-    let why = format!("{host} has been idle for {idle}", idle = about(idle.lasts));
+    let why = format!("{host} has been idle for {}", about(idle.lasts));
     let ended_leases = ended(&leases, &|lease| lease.origin.open() && is_idle_since(lease.since));
-    let mut entries = Vec::from_iter(ended_leases.map(|it| it.ended(host, why.clone(), None)));
+    let mut entries =
+        Vec::from_iter(ended_leases.map(|lease| lease.ended(host, why.clone(), None)));
     let windows = schedule::reasons(facts, host);
     let ends_early = |window: &Reason| {
         let is_open = window.source == ReasonSource::Window && window.guests == GuestScope::All;
@@ -94,8 +97,9 @@ fn over_on(facts: &Facts<'_>, host: &HostName) -> Vec<Entry> {
     entries
 }
 
-/// Time that is not measured is not idle: while the host or a guest starts, and while no service
-/// runs, but for a quick restart. The idle time also begins anew when a pause of the schedule ends.
+/// From when the idle time of `host` is counted. Time that is not measured does not count: while
+/// the host or a guest starts, and while no service runs, unless that was only a quick restart. The
+/// count also begins anew when a pause of the schedule ends.
 fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) -> Timestamp {
     let guests = facts.guests_on(host).filter(|guest| !guest.preemptible());
     let guests_started = guests.filter_map(|guest| measured_from(guest.record));
@@ -105,6 +109,8 @@ fn idleness_counts_from(facts: &Facts<'_>, host: &HostName, ready: Timestamp) ->
     others.fold(ready + BUSY_STARTING_FOR, Timestamp::max)
 }
 
-fn rule(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
-    idle_rule(facts, host).filter(|_| facts.seen.is_member(host))
+/// The `idle:` of a host that is on.
+fn rule_in_force(facts: &Facts<'_>, host: &HostName) -> Option<Idle> {
+    let idle = idle_rule(facts, host)?;
+    facts.seen.is_member(host).then_some(idle)
 }

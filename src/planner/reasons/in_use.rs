@@ -15,8 +15,8 @@ use spot_messages::coded;
 use spot_model::{GuestKind, HostName};
 
 use super::activity::{
-    idle_rule, load_record, quiet_for, rests_on_sending, sending, spikes_count_from, use_settings,
-    use_state,
+    idle_rule, is_in_use_only_by_sending, load_record, quiet_for, sending, spikes_count_from,
+    use_settings, use_state,
 };
 use super::facts::{Facts, Guest};
 use super::lease::stays_after;
@@ -60,10 +60,13 @@ pub fn limit(facts: &Facts<'_>, guest: Guest<'_>, sleep: Postponement) -> Option
     let only_sends_since = only_sends_since(facts, guest);
     let host_waits = idle_rule(facts, &guest.host).is_some() && only_sends_since.is_none();
     let waits = settings.is_some() || sleep.is_saving || host_waits || was_restarted(facts, guest);
-    let usual = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
-    let limit = usual.max(brought_up(facts, guest).map(|brought| brought.at + LONGEST))?;
-    let for_sending = only_sends_since.map(|since| since.max(sleep.due) + USUAL_WAIT_AT_MOST);
-    Some(for_sending.map_or(limit, |end| end.min(limit)))
+    let usual_limit = waits.then(|| sleep.due + USUAL_WAIT_AT_MOST);
+    let limit_if_brought_up = brought_up(facts, guest).map(|brought| brought.at + LONGEST);
+    let limit = usual_limit.max(limit_if_brought_up)?;
+    match only_sends_since {
+        Some(since) => Some(limit.min(since.max(sleep.due) + USUAL_WAIT_AT_MOST)),
+        None => Some(limit),
+    }
 }
 
 /// Whether a person has restarted a guest lately, and so may be working with it.
@@ -86,7 +89,7 @@ pub fn may_be_interrupted(guest: Guest<'_>) -> bool {
 /// When a person brought a guest up, if `spot` might stop it and nothing overrides its use. A rule
 /// with `at_most` has a limit of its own.
 fn brought_up(facts: &Facts<'_>, guest: Guest<'_>) -> Option<BroughtUp> {
-    let brought = guest.record.brought_up.filter(|it| facts.now < it.at + LONGEST)?;
+    let brought = guest.record.brought_up.filter(|brought| facts.now < brought.at + LONGEST)?;
     let host = facts.ledger.host(&guest.host);
     let has_own_limit = use_settings(guest).is_some_and(|settings| settings.at_most.is_some());
     let is_sent_off = host.drained().is_some() || host.down_since() >= Some(brought.at);
@@ -103,8 +106,8 @@ fn own_window_closed_since(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp
 }
 
 /// The first end of a window of the guest's own after `since`.
-fn own_window_closes(guest: Guest<'_>, since: Timestamp) -> Option<Timestamp> {
-    let (open, next) = guest.rule.filter(|_| guest.has_schedule())?.window_at(since);
+pub(super) fn own_window_closes(guest: Guest<'_>, since: Timestamp) -> Option<Timestamp> {
+    let (open, next) = guest.rule_with_schedule()?.window_at(since);
     open.or(next)?.closes
 }
 
@@ -117,7 +120,10 @@ pub(super) fn keeps_running(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 /// Until when at the latest a guest with windows of its own goes on after the lease for it has
 /// ended. `None` if its use does not keep it running now.
 pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestamp> {
-    let started = guest.record.runs().filter(|_| guest.has_schedule())?.at;
+    if !guest.has_schedule() {
+        return None;
+    }
+    let started = guest.record.runs()?.at;
     let due = *facts.ledger.uses.lease_ends.get(&guest.vmid).filter(|ended| **ended >= started)?;
     let limit = limit(facts, guest, Postponement { due, is_saving: false })?;
     let limit = match use_state(facts, guest) {
@@ -127,8 +133,8 @@ pub fn limit_after_lease(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Timestam
         }
         UseState::Paused { .. } | UseState::Active => limit,
     };
-    let is_outside = guest.rule?.window_at(due).0.is_none();
-    let waits = is_outside && !own_window_closed_since(facts, guest, due);
+    let ended_outside_its_windows = guest.own_window_open_at(due).is_none();
+    let waits = ended_outside_its_windows && !own_window_closed_since(facts, guest, due);
     (waits && facts.now < limit).then_some(limit)
 }
 
@@ -160,7 +166,7 @@ pub fn while_in_use(
     let vmid = guest.vmid;
     let (until, text) = match use_state(facts, guest) {
         UseState::Active => {
-            let announced = Some(limit).filter(|limit| *limit <= facts.now + NOTICE_BEFORE_SLEEP);
+            let announced = (limit <= facts.now + NOTICE_BEFORE_SLEEP).then_some(limit);
             (announced, coded!(REASONS, "at_work/guest", guest = vmid))
         }
         UseState::Paused { over_at } => {
@@ -187,14 +193,19 @@ fn after_shutdown(
 
 /// Guests that a person brought up, and whose first use has just been seen.
 pub(crate) fn begun(facts: &Facts<'_>) -> Vec<Entry> {
-    let watched = facts.seen.activity.guests.keys().filter_map(|vmid| facts.guest(*vmid));
-    let watched = watched.filter(|guest| !rests_on_sending(facts, *guest));
-    let active = watched.filter(|guest| use_state(facts, *guest) == UseState::Active);
-    active
-        .filter_map(|guest| {
-            let brought = brought_up(facts, guest).filter(|brought| !brought.used)?;
+    let mut entries = Vec::new();
+    for guest in facts.seen.activity.guests.keys().filter_map(|vmid| facts.guest(*vmid)) {
+        if !is_in_use_only_by_sending(facts, guest)
+            && use_state(facts, guest) == UseState::Active
+            && let Some(brought) = brought_up(facts, guest)
+            && !brought.used
+        {
             let closes = own_window_closes(guest, brought.at).unwrap_or(Timestamp::MAX);
-            Some(Entry::GuestInUse { guest: guest.vmid, until: closes.min(brought.at + LONGEST) })
-        })
-        .collect()
+            entries.push(Entry::GuestInUse {
+                guest: guest.vmid,
+                until: closes.min(brought.at + LONGEST),
+            });
+        }
+    }
+    entries
 }

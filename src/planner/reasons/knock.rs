@@ -28,27 +28,33 @@ pub enum KnockTarget {
 
 /// Every address that is listened for.
 pub fn watched_macs(facts: &Facts<'_>) -> BTreeMap<Mac, KnockTarget> {
-    let sleeps = facts.policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
-    let hosts = sleeps.filter(|(_, host)| host.knock).flat_map(|(name, host)| {
-        host.macs.iter().map(move |mac| (*mac, KnockTarget::Host(name.clone())))
-    });
-    let mut guests =
-        Vec::from_iter(guests(facts).filter(|guest| original_of(facts, *guest).is_none()));
+    let mut guests = Vec::from_iter(
+        guests_with_knock(facts).filter(|guest| original_of(facts, *guest).is_none()),
+    );
     // Of several guests with one address the last one gets it, so those in service come last.
     guests.sort_by_key(|guest| Reverse(Bearer::of(guest.vmid, guest.seen, guest.record).service));
-    let guests = guests.into_iter().flat_map(|guest| {
-        let macs = macs_of(facts.seen, facts.ledger, guest.vmid);
-        macs.iter().map(move |mac| (*mac, KnockTarget::Guest(guest.vmid)))
-    });
-    guests.chain(hosts).collect()
+    let mut targets = BTreeMap::new();
+    for guest in guests {
+        for mac in macs_of(facts.seen, facts.ledger, guest.vmid) {
+            targets.insert(*mac, KnockTarget::Guest(guest.vmid));
+        }
+    }
+    for (name, host) in facts.policy.hosts() {
+        if host.knock && host.tier != Tier::Low {
+            for mac in &host.macs {
+                targets.insert(*mac, KnockTarget::Host(name.clone()));
+            }
+        }
+    }
+    targets
 }
 
 /// Guests whose configuration must be read to learn their network cards.
 pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
-    let old =
-        |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|it| it >= READ_AGAIN);
-    let there = with_needed_cards(facts).filter(|guest| facts.seen.is_member(&guest.host));
-    there.map(|guest| guest.vmid).filter(old).collect()
+    let is_outdated =
+        |guest: &Vmid| facts.seen.age(&Question::Guest(*guest)).is_none_or(|age| age >= READ_AGAIN);
+    let readable = with_needed_cards(facts).filter(|guest| facts.seen.is_member(&guest.host));
+    readable.map(|guest| guest.vmid).filter(is_outdated).collect()
 }
 
 /// Guests whose network cards are unknown: their hosts have not been on since `knock: true` was
@@ -56,26 +62,27 @@ pub fn unread(facts: &Facts<'_>) -> Vec<Vmid> {
 pub fn unknown<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = (Vmid, &'a HostName)> + 'a {
     let unknown =
         |guest: &Guest<'_>| guest.record.macs.is_empty() && !facts.seen.is_member(&guest.host);
-    guests(facts).filter(unknown).map(|guest| (guest.vmid, &guest.seen.host))
+    guests_with_knock(facts).filter(unknown).map(|guest| (guest.vmid, &guest.seen.host))
 }
 
 /// The network cards that were read. They are journaled, because PVE does not report them while the
 /// host is off.
 pub fn learned(facts: &Facts<'_>) -> Vec<Entry> {
-    let read = |guest: Guest<'_>| {
-        let (guest, read) = (guest.vmid, facts.seen.guest_facts(guest.vmid)?);
-        let known = facts.ledger.guest(guest);
-        let with_passed_through =
-            (!read.devices.is_empty()).then(|| cards_of(facts.seen, guest, read));
-        let macs = with_passed_through.as_ref().unwrap_or(&read.macs);
-        let differs = known.macs != *macs || known.addresses != read.addresses;
-        (differs && !macs.is_empty()).then(|| Entry::GuestCards {
-            guest,
-            macs: macs.clone(),
-            addresses: read.addresses.clone(),
-        })
-    };
-    facts.guests().filter_map(read).collect()
+    facts.guests().filter_map(|guest| changed_cards(facts, guest.vmid)).collect()
+}
+
+fn changed_cards(facts: &Facts<'_>, guest: Vmid) -> Option<Entry> {
+    let config = facts.seen.guest_facts(guest)?;
+    let record = facts.ledger.guest(guest);
+    let with_passed_through =
+        (!config.devices.is_empty()).then(|| cards_of(facts.seen, guest, config));
+    let macs = with_passed_through.as_ref().unwrap_or(&config.macs);
+    let differs = record.macs != *macs || record.addresses != config.addresses;
+    (differs && !macs.is_empty()).then(|| Entry::GuestCards {
+        guest,
+        macs: macs.clone(),
+        addresses: config.addresses.clone(),
+    })
 }
 
 /// Guests that a packet may start, and those that have a door at their own address.
@@ -83,12 +90,14 @@ fn with_needed_cards<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>
     let doors = facts.seen.doors.values().filter(|door| door.own_address.is_some());
     let behind_doors: BTreeSet<Vmid> = doors.filter_map(Door::guest).collect();
     let behind_doors = behind_doors.into_iter().filter_map(|guest| facts.guest(guest));
-    guests(facts).chain(behind_doors.filter(|guest| guest.rule.is_none_or(|rule| !rule.knock)))
+    guests_with_knock(facts)
+        .chain(behind_doors.filter(|guest| guest.rule.is_none_or(|rule| !rule.knock)))
 }
 
 /// Guests that a packet may start, by their rule.
-fn guests<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
-    let any = facts.policy.guest_rules().iter().any(|rule| rule.knock);
-    let all = any.then(|| facts.guests()).into_iter().flatten();
-    all.filter(|guest| guest.rule.is_some_and(|rule| rule.knock))
+fn guests_with_knock<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Guest<'a>> {
+    // There may be thousands of guests, and most policies have no such rule.
+    let is_in_any_rule = facts.policy.guest_rules().iter().any(|rule| rule.knock);
+    let candidates = is_in_any_rule.then(|| facts.guests()).into_iter().flatten();
+    candidates.filter(|guest| guest.rule.is_some_and(|rule| rule.knock))
 }

@@ -15,9 +15,11 @@ use super::{door, outage};
 use crate::ledger::{Lease, LeaseOrigin, StopCause};
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let test_wake =
-        |asked: &Timestamp| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked);
-    let test_wake = facts.ledger.test_wakes.get(host).map(test_wake);
+    let test_wake = facts
+        .ledger
+        .test_wakes
+        .get(host)
+        .map(|asked| Reason::new(ReasonSource::TestWake, coded!(REASONS, "proving"), *asked));
     let leases = unsuspended(facts, host).map(|lease| reason(facts, lease));
     // The history names the first reason as the cause of a wake.
     test_wake.into_iter().chain(leases).collect()
@@ -33,8 +35,8 @@ pub(crate) fn unsuspended<'a>(
 
 /// The leases of `host` that are in force.
 pub fn active<'a>(facts: &'a Facts<'_>, host: &HostName) -> impl Iterator<Item = &'a Lease> {
-    let stands = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
-    facts.ledger.host(host).leases.iter().filter(stands)
+    let is_in_force = move |lease: &&Lease| !is_over(facts, lease) && !is_shut(facts, host, lease);
+    facts.ledger.host(host).leases.iter().filter(is_in_force)
 }
 
 /// The leases of `host` that are in force, each with its effective end, which may be earlier than
@@ -49,12 +51,14 @@ pub fn for_guest<'a>(facts: &'a Facts<'_>, guest: Vmid) -> impl Iterator<Item = 
     all.filter(move |lease| lease.guest == Some(guest))
 }
 
-/// One entry ends all leases of a holder for the same guest: the last of them, if all are `over`.
+/// The leases for which an end is to be journaled. One entry ends all leases that a holder has for
+/// the same guest. So only the last of them is returned, and only if all of them are `over`.
 pub(crate) fn ended<'a>(
     leases: &[&'a Lease],
     over: &dyn Fn(&Lease) -> bool,
 ) -> impl Iterator<Item = &'a Lease> + use<'a> {
-    let mut ended: BTreeMap<_, _> = leases.iter().map(|it| ((&it.by, it.guest), *it)).collect();
+    let mut ended: BTreeMap<_, _> =
+        leases.iter().map(|lease| ((&lease.by, lease.guest), *lease)).collect();
     for goes_on in leases.iter().filter(|lease| !over(lease)) {
         ended.remove(&(&goes_on.by, goes_on.guest));
     }
@@ -73,7 +77,7 @@ pub(crate) fn is_shut(facts: &Facts<'_>, host: &HostName, lease: &Lease) -> bool
 
 fn reason(facts: &Facts<'_>, lease: &Lease) -> Reason {
     let by = &lease.by;
-    let because = lease.because.as_ref().map_or(String::new(), |it| format!(" ({it})"));
+    let because = lease.because.as_ref().map_or(String::new(), |why| format!(" ({why})"));
     let sentence = match (lease.origin, lease.guest) {
         (LeaseOrigin::Requested | LeaseOrigin::RequestedWithoutLength, Some(guest)) => {
             coded!(REASONS, "lease_awake/guest", by, guest, because)
@@ -121,10 +125,12 @@ pub fn end(facts: &Facts<'_>, lease: &Lease) -> Option<Timestamp> {
     }
     let Some(guest) = lease.guest else { return lease.until };
     let record = facts.ledger.guest(guest);
-    let by_clock = record.stopped().filter(|(last, how)| {
-        let clocked = facts.guest(guest).is_some_and(Guest::has_schedule);
-        *how == StopCause::ByPolicy && last.at >= lease.since && clocked
+    let stop_by_schedule = record.stopped().filter(|(stop, cause)| {
+        let has_schedule = facts.guest(guest).is_some_and(Guest::has_schedule);
+        *cause == StopCause::ByPolicy && stop.at >= lease.since && has_schedule
     });
-    let shut = record.shut_since(lease.since).or(by_clock.map(|(last, _)| last.at));
-    shut.map(|shut| shut + stays_after(facts, guest)).into_iter().chain(lease.until).min()
+    let stopped_at = record.shut_since(lease.since).or(stop_by_schedule.map(|(stop, _)| stop.at));
+    let Some(stopped_at) = stopped_at else { return lease.until };
+    let end_after_stop = stopped_at + stays_after(facts, guest);
+    Some(lease.until.map_or(end_after_stop, |until| until.min(end_after_stop)))
 }

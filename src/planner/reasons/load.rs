@@ -82,12 +82,13 @@ pub fn after_look(before: LoadRecord, sample: LoadSample, now: Timestamp) -> Loa
         }
     };
     // The time between two looks counts as use.
-    let use_until = stretch.filter(|it| it.is_use).map(|it| it.until.unwrap_or(now));
+    let use_until =
+        stretch.filter(|stretch| stretch.is_use).map(|stretch| stretch.until.unwrap_or(now));
     LoadRecord { looked: now, sample, stretch, last_use: use_until.or(before.last_use), ..before }
 }
 
-/// The record after a look at a guest that has load while it may still be starting. That is no use
-/// however long it lasts, but it may be the first burst of one.
+/// The record after a look at a guest that has load while it may still be starting. Such load does
+/// not count as use, however long it lasts. But it may be the first burst of a use.
 pub fn after_look_at_start(before: LoadRecord, now: Timestamp) -> LoadRecord {
     let stretch = Some(LoadStretch { since: now, until: None, is_use: false });
     LoadRecord { sample: LoadSample::Load, stretch, ..after_look(before, LoadSample::Quiet, now) }
@@ -114,9 +115,12 @@ fn ended(stretch: LoadStretch, now: Timestamp) -> LoadStretch {
 /// begins none, and turns no spike into one.
 fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRecord {
     let passed = Duration::try_from(now.duration_since(before.looked)).unwrap_or_default();
-    let stretch = before.stretch.map(|stretch| match stretch.is_use {
-        true => LoadStretch { until: stretch.until.map(|until| until + passed), ..stretch },
-        false => ended(stretch, now),
+    let stretch = before.stretch.map(|stretch| {
+        if stretch.is_use {
+            LoadStretch { until: stretch.until.map(|until| until + passed), ..stretch }
+        } else {
+            ended(stretch, now)
+        }
     });
     let last_use = before.last_use.map(|at| at + passed);
     LoadRecord { looked: now, sample, stretch, last_use, ..before }
@@ -124,19 +128,17 @@ fn unmeasured(before: LoadRecord, sample: LoadSample, now: Timestamp) -> LoadRec
 
 /// What a record says at `now`, if a use is over after `quiet_for` without any.
 pub fn state(record: &LoadRecord, quiet_for: Duration, now: Timestamp) -> UseState {
-    let goes_on = record.stretch.is_some_and(|it| it.is_use && it.until.is_none());
+    let goes_on = record.stretch.is_some_and(|stretch| stretch.is_use && stretch.until.is_none());
     if goes_on || record.sample == LoadSample::Unreadable {
         return UseState::Active;
     }
     if let Some(over_at) = record.last_use.map(|last| last + quiet_for).filter(|at| now < *at) {
         return UseState::Paused { over_at };
     }
-    let spike = record.stretch.filter(|stretch| !stretch.is_use);
-    match spike.map(|spike| spike.until) {
-        Some(None) => UseState::Uncertain,
-        Some(Some(ended)) if now < ended + BURST_RETURNS_WITHIN => UseState::Uncertain,
-        Some(Some(_)) | None => UseState::Unused,
-    }
+    let has_recent_spike = record.stretch.is_some_and(|stretch| {
+        !stretch.is_use && stretch.until.is_none_or(|ended| now < ended + BURST_RETURNS_WITHIN)
+    });
+    if has_recent_spike { UseState::Uncertain } else { UseState::Unused }
 }
 
 #[cfg(test)]

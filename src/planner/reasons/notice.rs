@@ -18,33 +18,34 @@ pub(super) fn announce_end(
     desired: &mut DesiredState,
     before: Option<AnnouncedEnd>,
 ) -> AnnouncedEnd {
-    let known = before.unwrap_or_default();
+    let announced = before.unwrap_or_default();
     if desired.wanted() {
         let end = last_end(desired.reasons.iter(), facts.now);
-        if !is_window_cut_short(desired, end, known.at, facts.now) {
+        if !is_window_cut_short(desired, end, announced.at, facts.now) {
             return ends_at(end);
         }
     }
-    let announced_end_has_come = known.at.is_some_and(|at| at <= facts.now);
+    let announced_end_has_come = announced.at.is_some_and(|at| at <= facts.now);
     // A power-off that has begun continues. A host that is left alone can go off from the moment
     // when that ends.
     if facts.is_leaving(host) || (announced_end_has_come && desired.left_alone.is_some()) {
         return ends_at(Some(facts.now));
     }
-    if let Some(ended) = end_of_late_task(facts, host, desired, known) {
+    if let Some(ended) = end_of_late_task(facts, host, desired, announced) {
         desired.reasons.push(notice(ended, false));
-        return known;
+        return announced;
     }
     if announced_end_has_come || is_paused_on_purpose(desired) || !facts.ledger.host(host).member {
-        return known;
+        return announced;
     }
-    let since = known.notice.unwrap_or(facts.now);
+    let since = announced.notice.unwrap_or(facts.now);
     if facts.now < since + NOTICE_BEFORE_SLEEP {
         let passed = facts.ledger.voters.passed.get(host);
-        let had_vote = known.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
+        let had_vote =
+            announced.had_vote || passed.is_some_and(|at| since < *at + NOTICE_BEFORE_SLEEP);
         desired.reasons.push(notice(since, had_vote));
     }
-    AnnouncedEnd { notice: Some(since), ..known }
+    AnnouncedEnd { notice: Some(since), ..announced }
 }
 
 /// When the last task of a person ended for which the sleep of `host` has waited, if that was less
@@ -53,23 +54,24 @@ fn end_of_late_task(
     facts: &Facts<'_>,
     host: &HostName,
     desired: &DesiredState,
-    known: AnnouncedEnd,
+    announced: AnnouncedEnd,
 ) -> Option<Timestamp> {
     let record = facts.ledger.host(host);
     if !record.member || desired.commanded_off(record) || desired.paused_by_signal.is_some() {
         return None;
     }
-    let mut due = known.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(known.at)?;
+    let mut due = announced.notice.map(|since| since + NOTICE_BEFORE_SLEEP).or(announced.at)?;
     let tasks = facts.seen.tasks.iter().filter(|task| task.host == *host && is_manual_work(task));
     let mut tasks = Vec::from_iter(tasks.filter_map(|task| Some((task.started, task.ended_at?))));
     tasks.sort();
-    let mut last = None;
+    let mut last_end = None;
     for (started, ended) in tasks {
         if (started..ended).contains(&due) {
-            (last, due) = (Some(ended), ended + NOTICE_BEFORE_SLEEP);
+            last_end = Some(ended);
+            due = ended + NOTICE_BEFORE_SLEEP;
         }
     }
-    last.filter(|_| facts.now < due)
+    if facts.now < due { last_end } else { None }
 }
 
 /// Backup jobs and the HA manager also act as root, so their kinds of task do not count.
@@ -89,12 +91,12 @@ pub(super) fn end_of_turn(
     desired: &DesiredState,
     before: Option<AnnouncedEnd>,
 ) -> AnnouncedEnd {
-    let own = desired.reasons.iter().filter(|reason| reason.source != ReasonSource::Votes);
-    if own.clone().next().is_some() {
-        return ends_at(last_end(own, facts.now));
+    let own_reasons = desired.reasons.iter().filter(|reason| reason.source != ReasonSource::Votes);
+    if own_reasons.clone().next().is_some() {
+        return ends_at(last_end(own_reasons, facts.now));
     }
     let came_up = facts.ledger.host(host).came_up;
-    let ended = before.and_then(|known| known.at).filter(|at| came_up <= Some(*at));
+    let ended = before.and_then(|announced| announced.at).filter(|at| came_up <= Some(*at));
     ends_at(ended.filter(|at| (*at..*at + NOTICE_BEFORE_SLEEP).contains(&facts.now)))
 }
 
@@ -136,10 +138,7 @@ fn is_paused_on_purpose(desired: &DesiredState) -> bool {
 
 fn notice(since: Timestamp, had_vote: bool) -> Reason {
     // A turn with the vote is as ordinary as the end of a window, so nobody is warned.
-    let text = match had_vote {
-        true => coded!(REASONS, "vote_passed"),
-        false => coded!(REASONS, "notice"),
-    };
+    let text = if had_vote { coded!(REASONS, "vote_passed") } else { coded!(REASONS, "notice") };
     Reason {
         until: Some(since + NOTICE_BEFORE_SLEEP),
         ..Reason::new(ReasonSource::Notice, text, since)

@@ -60,29 +60,34 @@ pub fn migration_method(
     runs: bool,
     facts: &GuestFacts,
 ) -> PlanResult<(Migration, bool)> {
-    let restart = may_restart(guest, runs).err().and_then(|blocker| blocker.blocked().cloned());
-    let device =
-        facts.devices.iter().find(|device| device.holds).map(|device| {
-            blocked!("obstacle/device", guest = guest.vmid, device = device.described())
-        });
-    let mut found = Vec::from_iter(restart.map(|blocked| (Obstacle::Container, blocked)));
-    found.extend(device.map(|blocked| (Obstacle::Device, blocked)));
-    found.extend(cut_off_by_ha(guest, facts).filter(|_| runs));
+    let mut found = Vec::new();
+    if let Err(blocker) = may_restart(guest, runs)
+        && let Some(blocked) = blocker.blocked()
+    {
+        found.push((Obstacle::Container, blocked.clone()));
+    }
+    if let Some(device) = facts.devices.iter().find(|device| device.holds) {
+        let blocked = blocked!("obstacle/device", guest = guest.vmid, device = device.described());
+        found.push((Obstacle::Device, blocked));
+    }
+    if runs {
+        found.extend(cut_off_by_ha(guest, facts));
+    }
     for volume in &facts.local {
         found.extend(kept_by_rule(guest, facts, volume));
         found.extend(kept_by_pve(seen, guest, facts, volume));
     }
     found.sort_by_key(|(obstacle, _)| *obstacle);
     found.dedup_by_key(|(obstacle, _)| *obstacle);
-    if let Some(all) = in_one_sentence(guest, &found) {
-        return all.intrinsic();
+    if let Some(obstacles) = in_one_sentence(guest, &found) {
+        return obstacles.intrinsic();
     }
-    let how = match (runs, guest.kind) {
+    let method = match (runs, guest.kind) {
         (true, GuestKind::Vm) => Migration::Live,
         (true, GuestKind::Ct) => Migration::Restart,
         (false, GuestKind::Vm | GuestKind::Ct) => Migration::Offline,
     };
-    Ok((how, !facts.local.iter().all(is_always_copied)))
+    Ok((method, !facts.local.iter().all(is_always_copied)))
 }
 
 /// A container of the HA manager that needs more time for its shutdown, by its `startup: down=`.
@@ -106,38 +111,37 @@ fn in_one_sentence(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> Option<Bl
             matches!(kind, Obstacle::Device | Obstacle::Mount | Obstacle::Disk | Obstacle::Storage);
         return Some(if is_bound { or_shut_down(guest, first.clone()) } else { first.clone() });
     }
+    let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
+    let sentence = format!("{}; it also {more}", first.sentence);
+    Some(Blocked { sentence, ..first.clone() }.remedy(remedy_for_all(guest, found)))
+}
+
+/// The keys of a rule that lift all of these obstacles. If one of them has no such key, a shutdown
+/// is proposed. If the guest's rule allows that already, each obstacle keeps its own remedy.
+fn remedy_for_all(guest: Guest<'_>, found: &[(Obstacle, Blocked)]) -> String {
     let keys: Option<Vec<&str>> = found.iter().map(|(obstacle, _)| obstacle.lifted_by()).collect();
-    let has_no_key = keys.is_none() && shuts_down(guest);
-    let (vmid, keys) = (guest.vmid, keys.unwrap_or_else(|| vec!["otherwise: shutdown"]));
-    let remedy = if has_no_key {
-        Vec::from_iter(found.iter().map(|(_, blocked)| blocked.remedy.to_string())).join("; also ")
-    } else if guest.rule.is_some() {
-        phrase!(
-            CAUSES,
-            "remedy/rule_keys",
-            keys = list(keys.iter().map(|key| format!("`{key}`"))),
-            vmid
-        )
+    if keys.is_none() && guest.may_be_shut_down() {
+        let remedies = found.iter().map(|(_, blocked)| blocked.remedy.to_string());
+        return Vec::from_iter(remedies).join("; also ");
+    }
+    let keys = keys.unwrap_or_else(|| vec!["otherwise: shutdown"]);
+    let vmid = guest.vmid;
+    if guest.rule.is_some() {
+        let keys = list(keys.iter().map(|key| format!("`{key}`")));
+        phrase!(CAUSES, "remedy/rule_keys", keys, vmid)
     } else {
         let rule = format!("- {{ match: {{ vmid: [{vmid}] }}, {} }}", keys.join(", "));
         phrase!(CAUSES, "remedy/rule_new", rule)
-    };
-    let more = list(more.iter().map(|(_, blocked)| &blocked.sentence));
-    let sentence = format!("{first}; it also {more}", first = first.sentence);
-    Some(Blocked { sentence, ..first.clone() }.remedy(remedy))
+    }
 }
 
 /// Adds `otherwise: shutdown` to the remedy of an obstacle, unless the guest's rule has it.
 pub fn or_shut_down(guest: Guest<'_>, obstacle: Blocked) -> Blocked {
-    if shuts_down(guest) {
+    if guest.may_be_shut_down() {
         return obstacle;
     }
     let remedy = phrase!(CAUSES, "remedy/or_shutdown", remedy = obstacle.remedy, vmid = guest.vmid);
     obstacle.remedy(remedy)
-}
-
-fn shuts_down(guest: Guest<'_>) -> bool {
-    guest.may_be_shut_down()
 }
 
 /// Whether a guest may go only where PVE has replicated its disks.
@@ -169,9 +173,11 @@ fn kept_by_rule(
     facts: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
-    let (guest, volume, kind) = (owner.vmid, &local.name, local.kind);
+    let kind = local.kind;
+    if belongs_to_host(kind) || local.linked {
+        return None;
+    }
     let stays = match local_disks(owner) {
-        _ if belongs_to_host(kind) || local.linked => false,
         LocalDisks::Stay => true,
         LocalDisks::Replicated => {
             kind != VolumeKind::CloudInit
@@ -180,9 +186,12 @@ fn kept_by_rule(
         }
         LocalDisks::Move => false,
     };
-    let blocked = if !stays {
+    if !stays {
         return None;
-    } else if kind == VolumeKind::Unused {
+    }
+    let guest = owner.vmid;
+    let volume = &local.name;
+    let blocked = if kind == VolumeKind::Unused {
         blocked!("obstacle/unused", guest, volume)
     } else if local_disks(owner) == LocalDisks::Stay {
         blocked!("obstacle/disk_stays", guest, volume)
@@ -202,9 +211,11 @@ fn kept_by_pve(
     facts: &GuestFacts,
     local: &LocalVolume,
 ) -> Option<(Obstacle, Blocked)> {
-    let (guest, volume) = (owner.vmid, &local.name);
-    let storage = seen.storages.iter().find(|it| Some(it.name.as_str()) == local.storage());
-    let kind = storage.and_then(|it| it.kind.as_deref());
+    let guest = owner.vmid;
+    let volume = &local.name;
+    let storage =
+        seen.storages.iter().find(|storage| Some(storage.name.as_str()) == local.storage());
+    let kind = storage.and_then(|storage| storage.kind.as_deref());
     let loses_snapshots = match owner.kind {
         // For a running VM, PVE mirrors disks without their snapshots, unless replication has
         // copied them already.

@@ -40,8 +40,8 @@ pub fn original_of(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Original> {
         Some(other) if is_new => Original::SameName(other),
         Some(other) if share_a_mac(facts, guest.vmid, other) => Original::SameMac(other),
         None if is_new => {
-            let mut others = with_same_mac(facts, guest.vmid).into_iter();
-            let other = others.find(|other| other.record.name_means != Some(guest.vmid))?;
+            let others = with_same_mac(facts, guest.vmid);
+            let other = others.iter().find(|other| other.record.name_means != Some(guest.vmid))?;
             Original::SameMac(other.vmid)
         }
         Some(_) | None => return None,

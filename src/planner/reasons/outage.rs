@@ -1,7 +1,7 @@
 //! An outage: a `rest_when` holds on a UPS's signal, or overrides leases.
 //!
-//! Dear power only pauses schedules. In an outage doors, knocks and batch work wake nothing either,
-//! and a person is asked first.
+//! Other conditions, such as a high price, only pause schedules. In an outage, doors, knocks and
+//! batch work wake nothing either, and a person is asked first.
 
 use std::time::Duration;
 
@@ -36,14 +36,14 @@ pub fn affecting<'a>(
 ) -> Option<Outage<'a>> {
     let outage = |(rule, rest): (&'a Rule, &'a RestWhen)| {
         let reading = &facts.ledger.conditions.counting(&rest.is)?.reading;
-        let (policy, over_leases) = (rule.name.as_str(), rest.over_leases);
-        let outage = Outage { policy, condition: &rest.is, over_leases };
-        (over_leases || of_ups(facts.seen, &rest.is, reading)).then_some(outage)
+        let outage =
+            Outage { policy: &rule.name, condition: &rest.is, over_leases: rest.over_leases };
+        (rest.over_leases || is_from_ups(facts.seen, &rest.is, reading)).then_some(outage)
     };
-    let guests =
+    let guest_conditions =
         guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
-    let all = facts.rest_conditions(host).chain(guests);
-    all.filter_map(outage).max_by_key(|outage| outage.over_leases)
+    let conditions = facts.rest_conditions(host).chain(guest_conditions);
+    conditions.filter_map(outage).max_by_key(|outage| outage.over_leases)
 }
 
 /// Whether the leases of `host` are suspended.
@@ -54,11 +54,14 @@ pub fn suspends(facts: &Facts<'_>, host: &HostName) -> bool {
 /// The outage that suspends one lease: that of its host, or of the guest that it asks for. A guest
 /// that was started manually goes on.
 pub fn suspension<'a>(facts: &Facts<'a>, host: &HostName, lease: &Lease) -> Option<Outage<'a>> {
-    let guest = lease.guest.filter(|_| lease.origin != LeaseOrigin::Start);
-    affecting(facts, host, guest.and_then(|it| facts.guest(it))).filter(|outage| outage.over_leases)
+    let guest = match lease.guest {
+        Some(vmid) if lease.origin != LeaseOrigin::Start => facts.guest(vmid),
+        Some(_) | None => None,
+    };
+    affecting(facts, host, guest).filter(|outage| outage.over_leases)
 }
 
-fn of_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
+fn is_from_ups(seen: &Observation, condition: &Condition, reading: &str) -> bool {
     on_battery(reading) || seen.signals.get(&condition.signal).is_some_and(|signal| signal.ups)
 }
 
@@ -110,9 +113,10 @@ fn battery_times<'a>(
         signal.ups || conditions.any(|rest| rest.is.signal == **name)
     };
     seen.signals.iter().filter(is_ups).flat_map(move |(_, signal)| {
-        let read = signal.last.as_ref().map(|(_, at)| *at);
+        let last_read = signal.last.as_ref().map(|(_, at)| *at);
+        // A UPS that cannot be read has left the battery when the power was seen to return.
         let ended_unread =
-            ledger.power_back.filter(|back| signal.fault.is_some() && read < Some(*back));
+            ledger.power_back.filter(|back| signal.fault.is_some() && last_read < Some(*back));
         let times = signal.battery_times.iter();
         times.map(move |time| BatteryTime { until: time.until.or(ended_unread), ..*time })
     })
@@ -134,12 +138,12 @@ pub(crate) fn power_returned_after(facts: &Facts<'_>, missed: Timestamp) -> bool
 
 /// When a UPS last ceased to be on battery, if that was in the last quarter of an hour or so.
 pub(crate) fn mains_returned(facts: &Facts<'_>, host: &HostName) -> Option<Timestamp> {
-    let of_ups = facts.seen.signals.iter().filter(|(name, signal)| {
+    let upses_on_mains = facts.seen.signals.iter().filter(|(name, signal)| {
         let mut conditions = facts.policy.rest_conditions(host);
         let has_mains = signal.last.as_ref().is_some_and(|(reading, _)| !on_battery(reading));
         has_mains && (signal.ups || conditions.any(|(_, rest)| rest.is.signal == **name))
     });
-    let earlier = of_ups.flat_map(|(_, signal)| &signal.before);
+    let earlier = upses_on_mains.flat_map(|(_, signal)| &signal.before);
     earlier.filter(|(reading, _)| on_battery(reading)).map(|(_, until)| *until).max()
 }
 
@@ -155,10 +159,11 @@ pub(crate) fn mains_fail(
 
 fn reports_outage(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
     let last = seen.signals.get(&condition.signal).and_then(|signal| signal.last.as_ref());
-    let counted = ledger.conditions.counting(condition).map(|record| &record.reading);
-    last.map(|(reading, _)| reading).or(counted).is_some_and(|reading| {
-        condition.holds(reading) == Some(true) && of_ups(seen, condition, reading)
-    }) && !is_outdated(ledger, seen, condition)
+    let journaled = ledger.conditions.counting(condition).map(|record| &record.reading);
+    let Some(reading) = last.map(|(reading, _)| reading).or(journaled) else { return false };
+    condition.holds(reading) == Some(true)
+        && is_from_ups(seen, condition, reading)
+        && !is_outdated(ledger, seen, condition)
 }
 
 /// Whether a UPS has reported an outage, and has not been read since.
@@ -176,10 +181,11 @@ pub(crate) fn fell_silent_on_battery(facts: &Facts<'_>) -> bool {
 pub(super) fn is_outdated(ledger: &Ledger, seen: &Observation, condition: &Condition) -> bool {
     let unread = seen.signals.get(&condition.signal).filter(|signal| signal.fault.is_some());
     let Some(signal) = unread else { return false };
-    let counted = ledger.conditions.counting(condition).map(|it| (&it.reading, it.since));
-    let last = signal.last.as_ref().map(|(reading, at)| (reading, *at)).or(counted);
+    let journaled =
+        ledger.conditions.counting(condition).map(|record| (&record.reading, record.since));
+    let last = signal.last.as_ref().map(|(reading, at)| (reading, *at)).or(journaled);
     last.is_some_and(|(reading, at)| {
-        of_ups(seen, condition, reading) && Some(at) < ledger.power_back
+        is_from_ups(seen, condition, reading) && Some(at) < ledger.power_back
     })
 }
 
@@ -190,25 +196,27 @@ pub(super) fn reported<'a>(
     host: &HostName,
     guest: Option<Guest<'_>>,
 ) -> Option<Outage<'a>> {
-    let of_guest =
+    let guest_conditions =
         guest.into_iter().flat_map(|guest| facts.policy.guest_rest_conditions(guest.traits()));
-    let (rule, rest) = facts.policy.rest_conditions(host).chain(of_guest).find(|(_, rest)| {
-        let signal = facts.seen.signals.get(&rest.is.signal);
-        signal.is_some_and(|signal| signal.fault.is_none())
-            && reports_outage(facts.ledger, facts.seen, &rest.is)
-    })?;
+    let (rule, rest) =
+        facts.policy.rest_conditions(host).chain(guest_conditions).find(|(_, rest)| {
+            let signal = facts.seen.signals.get(&rest.is.signal);
+            signal.is_some_and(|signal| signal.fault.is_none())
+                && reports_outage(facts.ledger, facts.seen, &rest.is)
+        })?;
     Some(Outage { policy: &rule.name, condition: &rest.is, over_leases: false })
 }
 
-/// The outage that speaks against having `host` on for a new use. The delay of a `rest_when` spares
-/// hosts that run, and is no time to boot another.
+/// The outage that speaks against having `host` on for a new use. The delay of a `rest_when` is
+/// meant to spare hosts that run. So for a host that is off, an outage counts as soon as it is
+/// reported.
 pub fn against_use<'a>(
     facts: &Facts<'a>,
     host: &HostName,
     guest: Option<Guest<'_>>,
 ) -> Option<Outage<'a>> {
-    affecting(facts, host, guest)
-        .or_else(|| reported(facts, host, guest).filter(|_| is_off(facts, host)))
+    let counting = affecting(facts, host, guest);
+    if counting.is_none() && is_off(facts, host) { reported(facts, host, guest) } else { counting }
 }
 
 /// Whether `host` is off, and only a command given now may wake it before the mains are back.

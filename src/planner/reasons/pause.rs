@@ -43,25 +43,32 @@ impl ActivePause {
 
     /// When a manual shutdown drops to the line of `spot down`, unless it ends before that.
     pub fn drops_at(&self) -> Option<Timestamp> {
-        Some(self.since + LEFT_OFF).filter(|at| self.rank == Rank::Shutdown && *at < self.end())
+        let at = self.since + LEFT_OFF;
+        (self.rank == Rank::Shutdown && at < self.end()).then_some(at)
     }
 
     /// This pause, cut to the time for which it wins against `wish`.
     fn against(self, wish: Wish) -> Option<ActivePause> {
         let loses_as = |rank| wins(wish, Wish { rank, since: self.since });
-        let until = self.drops_at().filter(|_| loses_as(Rank::Down)).or(self.until);
-        (!loses_as(self.rank)).then_some(ActivePause { until, ..self })
+        if loses_as(self.rank) {
+            return None;
+        }
+        let until = match self.drops_at() {
+            Some(drops_at) if loses_as(Rank::Down) => Some(drops_at),
+            Some(_) | None => self.until,
+        };
+        Some(ActivePause { until, ..self })
     }
 }
 
 /// The pauses of `host` that are in force, the one that lasts longest first.
 pub fn pauses(facts: &Facts<'_>, host: &HostName) -> Vec<ActivePause> {
-    let mut all = Vec::from_iter(manual_shutdown(facts, host));
+    let mut pauses = Vec::from_iter(manual_shutdown(facts, host));
     let stored = &facts.ledger.host(host).pauses;
-    all.extend(stored.iter().filter_map(|pause| down_or_idle(facts, host, pause)));
-    all.extend(booked(facts, host));
-    all.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
-    all
+    pauses.extend(stored.iter().filter_map(|pause| down_or_idle(facts, host, pause)));
+    pauses.extend(booked(facts, host));
+    pauses.sort_by_key(|pause| std::cmp::Reverse(pause.end()));
+    pauses
 }
 
 /// The pause of `host` that lasts longest.
@@ -80,8 +87,8 @@ pub fn pause_against(facts: &Facts<'_>, host: &HostName, wish: Wish) -> Option<A
 fn booked(facts: &Facts<'_>, host: &HostName) -> Option<ActivePause> {
     let record = facts.ledger.host(host);
     let booking = record.off_bookings.iter().find(|booking| booking.covers(facts.now))?;
-    let (by, until) =
-        (PausedBy::Booking(booking.by.clone()), record.booked_off_until(booking.from));
+    let by = PausedBy::Booking(booking.by.clone());
+    let until = record.booked_off_until(booking.from);
     Some(ActivePause { by, rank: Rank::TimedDown, since: booking.from, until })
 }
 
@@ -96,7 +103,7 @@ pub(crate) fn manual_shutdown(facts: &Facts<'_>, host: &HostName) -> Option<Acti
     // A booking and `tier: low` have the host on again at a time that is known now.
     let booked = record.bookings.iter().filter_map(|booked| wake_for(facts, host, booked.since));
     let on_again = booked.chain(facts.is_always_on(host).then_some(drops_at));
-    let until = on_again.chain(next_window(facts, host, since)).min();
+    let until = on_again.chain(wake_for_next_window(facts, host, since)).min();
     let rank = if facts.has_expired(drops_at) { Rank::Down } else { Rank::Shutdown };
     let pause = ActivePause { by: PausedBy::Shutdown, rank, since, until };
     (!facts.has_expired(pause.end())).then_some(pause)
@@ -114,15 +121,20 @@ pub fn down_or_idle(facts: &Facts<'_>, host: &HostName, pause: &Pause) -> Option
     let since = pause.since;
     let signalled = condition_counts_since(facts, host).filter(|at| *at > since);
     // A host that is on only to help others has no next window.
-    let helps = facts.policy.when_full_rules(host).next().map(|_| since + LEFT_OFF);
-    let until = pause.until.or(signalled).or_else(|| next_window(facts, host, since)).or(helps);
+    let end_for_helper = facts.policy.when_full_rules(host).next().map(|_| since + LEFT_OFF);
+    let until = pause
+        .until
+        .or(signalled)
+        .or_else(|| wake_for_next_window(facts, host, since))
+        .or(end_for_helper);
     let pause = ActivePause { by: pause.by.clone(), rank, since, until };
     (!facts.has_expired(pause.end())).then_some(pause)
 }
 
 /// When `host` is woken for the window that ends a pause.
-fn next_window(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Timestamp> {
-    wake_for(facts, host, window_after(facts, host, since)?.1.opens)
+fn wake_for_next_window(facts: &Facts<'_>, host: &HostName, since: Timestamp) -> Option<Timestamp> {
+    let (_, window) = window_after(facts, host, since)?;
+    wake_for(facts, host, window.opens)
 }
 
 /// The first window or backup after a pause that began at `since`, with the name of its policy.

@@ -29,12 +29,14 @@ pub struct StartupChange {
 /// What must be set so that PVE, as a host boots, starts each guest after those that it needs on
 /// that host. Guests in a circle, and those whose configuration is unknown, are left out.
 pub fn startup_changes(dependencies: &Dependencies, seen: &Observation) -> Vec<StartupChange> {
+    let depends_on_a_circle = |user: Vmid| {
+        dependencies
+            .transitive_needs_of(user)
+            .iter()
+            .any(|needed| dependencies.is_in_circle(*needed))
+    };
     let at_boot = dependencies.all_users().filter(|user| {
-        seen.guest_facts(*user).is_some_and(|config| config.onboot)
-            && !dependencies
-                .transitive_needs_of(*user)
-                .iter()
-                .any(|it| dependencies.is_in_circle(*it))
+        seen.guest_facts(*user).is_some_and(|config| config.onboot) && !depends_on_a_circle(*user)
     });
     let mut proposal = StartupProposal { dependencies, seen, orders: BTreeMap::new() };
     for user in at_boot {
@@ -58,12 +60,14 @@ struct StartupProposal<'a> {
 impl StartupProposal<'_> {
     /// The lowest order that lets `user` start after all that it needs, which get theirs too.
     fn earliest_order(&mut self, user: Vmid) -> u32 {
-        let (dependencies, seen) = (self.dependencies, self.seen);
+        let StartupProposal { dependencies, seen, .. } = *self;
         let host = seen.guests.get(&user).map(|guest| &guest.host);
         let mut earliest = 0;
         for needed in dependencies.needs_of(user) {
-            let on_same_host = seen.guests.get(&needed).map(|guest| &guest.host) == host;
-            let Some(config) = seen.guest_facts(needed).filter(|_| on_same_host) else { continue };
+            if seen.guests.get(&needed).map(|guest| &guest.host) != host {
+                continue;
+            }
+            let Some(config) = seen.guest_facts(needed) else { continue };
             let order = match self.orders.get(&needed) {
                 Some(order) => *order,
                 None => config.startup_order.unwrap_or(1).max(self.earliest_order(needed)),
@@ -75,7 +79,8 @@ impl StartupProposal<'_> {
     }
 
     fn change(&self, guest: Vmid, order: u32) -> Option<StartupChange> {
-        let (observed, config) = (self.seen.guests.get(&guest)?, self.seen.guest_facts(guest)?);
+        let observed = self.seen.guests.get(&guest)?;
+        let config = self.seen.guest_facts(guest)?;
         if config.onboot && config.startup_order == Some(order) {
             return None;
         }

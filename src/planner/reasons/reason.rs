@@ -90,7 +90,7 @@ pub enum ReasonSource {
     /// Without its votes there is no quorum.
     Rescue,
     Votes,
-    /// It is to take the vote over from a dearer host.
+    /// It is to take the vote over from a more expensive host.
     NextVoter,
     /// Half an hour, because the end was not announced.
     Notice,
@@ -180,8 +180,9 @@ impl Reason {
 
     /// Whether it holds for long enough to be worth a migration or a start.
     pub fn lasts(&self, now: Timestamp) -> bool {
-        let long = self.until.is_none_or(|until| until > now + SHORT_STAY);
-        long && !self.for_backups()
+        let is_long_enough = self.until.is_none_or(|until| until > now + SHORT_STAY);
+        is_long_enough
+            && !self.for_backups()
             && !matches!(
                 self.source,
                 ReasonSource::TestWake

@@ -22,24 +22,35 @@ const BOOT_TAKES: u64 = 180;
 const SERVERS_START_AHEAD: Duration = Duration::from_mins(15);
 
 pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
-    let settings = facts.policy.host(host).filter(|settings| settings.tier != Tier::Low);
-    let follows = paused(facts, host).is_none() && facts.pausing_signal(host).is_none();
-    let Some(settings) = settings.filter(|_| follows) else { return Vec::new() };
-    let soon = facts.now + soon(facts, host, settings);
-    let coming = facts.next(host).iter().filter(|one| one.opening.opens <= soon);
+    let Some(settings) = facts.policy.host(host) else { return Vec::new() };
+    if settings.tier == Tier::Low
+        || paused(facts, host).is_some()
+        || facts.pausing_signal(host).is_some()
+    {
+        return Vec::new();
+    }
+    let horizon = facts.now + soon(facts, host, settings);
     let open = facts.open(host).iter().filter(|window| !skips_rest_of(facts, host, window));
-    let all = open.chain(coming);
-    let reasons = |one: &ScheduledWindow<'_>| {
-        let guests =
-            if one.for_backups { serving(facts, host, one) } else { vec![GuestScope::All] };
-        let window = window(facts, host, one.policy, one.opening);
-        guests.into_iter().map(move |guests| Reason { guests, ..window.clone() })
-    };
+    let coming = facts.next(host).iter().filter(|window| window.opening.opens <= horizon);
+    let mut reasons = Vec::new();
+    for window in open.chain(coming) {
+        let scopes = if window.for_backups {
+            backup_servers(facts, host, window)
+        } else {
+            vec![GuestScope::All]
+        };
+        let reason = window_reason(facts, host, window.policy, window.opening);
+        reasons.extend(scopes.into_iter().map(|guests| Reason { guests, ..reason.clone() }));
+    }
     // A window whose `when:` holds already is prepared like any other.
-    let prepared = signalled(facts, host).filter_map(|(rule, next)| {
-        Some(window(facts, host, &rule.name, next.filter(|next| next.opens <= soon)?))
-    });
-    all.flat_map(reasons).chain(prepared).collect()
+    for (rule, next) in signalled(facts, host) {
+        if let Some(next) = next
+            && next.opens <= horizon
+        {
+            reasons.push(window_reason(facts, host, &rule.name, next));
+        }
+    }
+    reasons
 }
 
 /// Whether so little of a window is left after a time off that the host is not woken for it.
@@ -65,12 +76,14 @@ fn skips_rest_of(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_
         })
 }
 
-fn window(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
-    let (source, sentence) = match opening.opens <= facts.now {
-        true => (ReasonSource::Window, coded!(REASONS, "window", policy)),
-        false => (ReasonSource::Ahead, coded!(REASONS, "ahead", policy)),
+fn window_reason(facts: &Facts<'_>, host: &HostName, policy: &str, opening: Opening) -> Reason {
+    let (source, sentence) = if opening.opens <= facts.now {
+        (ReasonSource::Window, coded!(REASONS, "window", policy))
+    } else {
+        (ReasonSource::Ahead, coded!(REASONS, "ahead", policy))
     };
-    let (record, from) = (facts.ledger.host(host), opening.opens.max(facts.now));
+    let record = facts.ledger.host(host);
+    let from = opening.opens.max(facts.now);
     Reason {
         until: opening.closes.map(|closes| record.end_before_booking(from, closes)),
         guests: GuestScope::All,
@@ -86,15 +99,15 @@ fn signalled<'a>(
     let rules = facts.policy.rules().iter().filter(move |rule| rule.hosts.contains(host));
     rules.filter_map(move |rule| {
         facts.ledger.conditions.counting(rule.when.as_ref()?)?;
-        let counts =
-            |next: &Opening| facts.ledger.host(host).booked_off_until(next.opens).is_none();
-        Some((rule, rule.open_at(facts.now).1.filter(counts)))
+        let (_, next) = rule.open_at(facts.now);
+        let record = facts.ledger.host(host);
+        Some((rule, next.filter(|next| record.booked_off_until(next.opens).is_none())))
     })
 }
 
 /// When the next windows of `host` open, by the present signals.
 pub fn openings<'a>(facts: &'a Facts<'_>, host: &'a HostName) -> impl Iterator<Item = Timestamp> {
-    let certain = facts.next(host).iter().map(|one| one.opening.opens);
+    let certain = facts.next(host).iter().map(|window| window.opening.opens);
     let booked = facts.ledger.host(host).bookings.iter().map(|booked| booked.since);
     certain.chain(booked).chain(signalled(facts, host).filter_map(|(_, next)| Some(next?.opens)))
 }
@@ -106,7 +119,11 @@ pub fn lead_of_servers(facts: &Facts<'_>, host: &HostName, policy: &str) -> Dura
 }
 
 /// The guests that are started for the backups of this window by now.
-fn serving(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> Vec<GuestScope> {
+fn backup_servers(
+    facts: &Facts<'_>,
+    host: &HostName,
+    window: &ScheduledWindow<'_>,
+) -> Vec<GuestScope> {
     if facts.now + lead_of_servers(facts, host, window.policy) < window.opening.opens {
         return vec![GuestScope::None];
     }
@@ -116,16 +133,20 @@ fn serving(facts: &Facts<'_>, host: &HostName, window: &ScheduledWindow<'_>) -> 
     if guests.is_empty() { vec![GuestScope::None] } else { guests }
 }
 
-/// A window that opens within this time counts from now. For a host that is on, a power-off is not
-/// worth it if it would be off for less than half an hour or its `min_off`. Once guests were
-/// stopped for it, a shorter sleep is better than none.
+/// How long before its opening a window counts as a reason. A host that is off needs its lead. For
+/// a host that is on, a power-off is not worth it if it would be off for less than half an hour or
+/// its `min_off`. Once guests were stopped for it, a shorter sleep is better than none.
 pub(super) fn soon(facts: &Facts<'_>, host: &HostName, settings: &Host) -> Duration {
     let record = facts.ledger.host(host);
     if !record.member {
         return facts.lead(host);
     }
-    let begun = facts.ledger.stopped_for_power_off(host).is_some();
-    let sleep = if begun { off_and_on(record, settings) } else { shortest_sleep(record, settings) };
+    let has_stopped_guests = facts.ledger.stopped_for_power_off(host).is_some();
+    let sleep = if has_stopped_guests {
+        off_and_on(record, settings)
+    } else {
+        shortest_sleep(record, settings)
+    };
     sleep.max(sleep_before_backups(facts, host, settings)).max(facts.lead(host))
 }
 

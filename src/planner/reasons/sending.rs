@@ -9,8 +9,8 @@ use jiff::Timestamp;
 use spot_model::{LoadSample, Vmid};
 
 use super::activity::{
-    BUSY_STARTING_FOR, WATCHES_FOR, is_sending_watched, rests_on_sending, sending, state_by,
-    use_matters,
+    BUSY_STARTING_FOR, WATCHES_FOR, is_in_use_only_by_sending, is_sending_watched, sending,
+    use_matters, use_state_from,
 };
 use super::facts::{Facts, Guest};
 use super::in_use::{LONGEST, limit};
@@ -20,26 +20,26 @@ use crate::ledger::{Entry, LastUse, Postponement, Sending};
 
 /// What the journal does not know yet.
 pub(crate) fn changed(facts: &Facts<'_>) -> Vec<Entry> {
-    let known = &facts.ledger.uses.sending;
+    let journaled = &facts.ledger.uses.sending;
     let watched: BTreeSet<&Vmid> =
-        facts.seen.activity.without_sending.keys().chain(known.keys()).collect();
+        facts.seen.activity.without_sending.keys().chain(journaled.keys()).collect();
     let mut entries = Vec::new();
     for guest in watched.into_iter().filter_map(|vmid| facts.guest(*vmid)) {
-        let sending = judged(facts, guest);
-        if sending.as_ref() != known.get(&guest.vmid) {
+        let sending = present_sending(facts, guest);
+        if sending.as_ref() != journaled.get(&guest.vmid) {
             entries.push(Entry::SendingChanged { guest: guest.vmid, sending });
         }
     }
     entries
 }
 
-fn judged(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
+fn present_sending(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
     if !is_sending_watched(guest) || !use_matters(facts, guest) {
         return None;
     }
     match sending(facts, guest) {
         Some(Sending::Constant) => (!is_seen_quiet(facts, guest)).then_some(Sending::Constant),
-        Some(Sending::Alone(_)) | None if !rests_on_sending(facts, guest) => None,
+        Some(Sending::Alone(_)) | None if !is_in_use_only_by_sending(facts, guest) => None,
         Some(Sending::Alone(since)) if outlasts_limit(facts, guest, since) => {
             Some(Sending::Constant)
         }
@@ -48,12 +48,15 @@ fn judged(facts: &Facts<'_>, guest: Guest<'_>) -> Option<Sending> {
     }
 }
 
-/// A move that waits for the end of a use has no limit of its own, so it waits for a day.
+/// Whether a use by sending alone goes on beyond the time that a sleep waits for it. If no sleep
+/// waits, the limit is a day, because a move that waits has no limit of its own.
 fn outlasts_limit(facts: &Facts<'_>, guest: Guest<'_>, since: Timestamp) -> bool {
     let uses = &facts.ledger.uses;
-    let lease_end = uses.lease_ends.get(&guest.vmid).copied();
-    let lease_end =
-        lease_end.filter(|end| guest.has_schedule() && Some(*end) >= guest.record.last_event_at());
+    let lease_end = uses
+        .lease_ends
+        .get(&guest.vmid)
+        .copied()
+        .filter(|end| guest.has_schedule() && Some(*end) >= guest.record.last_event_at());
     let after_lease = lease_end.map(|due| Postponement { due, is_saving: false });
     let sleep = after_lease.or(uses.postponed.get(&guest.host).copied());
     let end = sleep.and_then(|sleep| limit(facts, guest, sleep)).unwrap_or(since + LONGEST);
@@ -68,7 +71,7 @@ fn is_seen_quiet(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let record = facts.seen.activity.guests.get(&guest.vmid);
     watched_since + WATCHES_FOR <= facts.now
         && record.is_none_or(|record| record.sample == LoadSample::Quiet)
-        && state_by(facts, guest, record) == UseState::Unused
+        && use_state_from(facts, guest, record) == UseState::Unused
 }
 
 /// The guests that may now be stopped during a film, because they always send something.

@@ -34,27 +34,34 @@ pub(crate) fn reasons(facts: &Facts<'_>, host: &HostName) -> Vec<Reason> {
     if kept_off_against(facts, host, wish) {
         return Vec::new();
     }
-    let wanted = facts.policy.signalled(host, facts.now).filter_map(|one| {
-        let verdict = facts.ledger.conditions.counting(one.condition)?;
-        let (reading, ago, holds) = describe(facts, one.condition, verdict);
-        let (policy, signal, ago) = (&one.rule.name, &one.condition.signal, about(ago));
-        let sentence = match holds {
-            true => coded!(REASONS, "signal", signal, reading, ago, policy),
-            false => coded!(REASONS, "signal/was", signal, reading, ago, policy),
+    let mut reasons = Vec::new();
+    for signalled in facts.policy.signalled(host, facts.now) {
+        let condition = signalled.condition;
+        let Some(record) = facts.ledger.conditions.counting(condition) else { continue };
+        let DecisiveReading { reading, age, holds } = decisive_reading(facts, condition, record);
+        let policy = &signalled.rule.name;
+        let signal = &condition.signal;
+        let ago = about(age);
+        let sentence = if holds {
+            coded!(REASONS, "signal", signal, reading, ago, policy)
+        } else {
+            coded!(REASONS, "signal/was", signal, reading, ago, policy)
         };
-        let reason = Reason::new(ReasonSource::Signal { holds }, sentence, verdict.since);
+        let reason = Reason::new(ReasonSource::Signal { holds }, sentence, record.since);
         let until =
-            one.closes.map(|end| facts.ledger.host(host).end_before_booking(facts.now, end));
-        Some(Reason { until, guests: GuestScope::All, ..reason })
-    });
-    wanted.collect()
+            signalled.closes.map(|end| facts.ledger.host(host).end_before_booking(facts.now, end));
+        reasons.push(Reason { until, guests: GuestScope::All, ..reason });
+    }
+    reasons
 }
 
 /// Why the schedule of a host is paused by a signal, if it is.
 pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'static str, String)> {
-    let (Rule { name: policy, .. }, condition, verdict) = facts.pausing_signal(host)?;
-    let (reading, ago, holds) = describe(facts, condition, verdict);
-    let (signal, ago) = (&condition.signal, about(ago));
+    let (rule, condition, record) = facts.pausing_signal(host)?;
+    let DecisiveReading { reading, age, holds } = decisive_reading(facts, condition, record);
+    let policy = &rule.name;
+    let signal = &condition.signal;
+    let ago = about(age);
     Some(if holds {
         coded!(REASONS, "rested", signal, reading, ago, policy)
     } else {
@@ -62,24 +69,35 @@ pub(super) fn schedule_pause(facts: &Facts<'_>, host: &HostName) -> Option<(&'st
     })
 }
 
-/// The value because of which a condition counts, how long ago that was read or ended, and whether
-/// it is still the present one.
-fn describe(
+/// The value of a signal because of which a condition counts.
+struct DecisiveReading {
+    reading: String,
+    /// How long ago it was read, or ended.
+    age: Duration,
+    /// Whether it is still the present value.
+    holds: bool,
+}
+
+fn decisive_reading(
     facts: &Facts<'_>,
     condition: &Condition,
-    verdict: &ConditionRecord,
-) -> (String, Duration, bool) {
+    record: &ConditionRecord,
+) -> DecisiveReading {
+    let decisive = |reading: &str, at: Timestamp, holds: bool| DecisiveReading {
+        reading: reading.to_owned(),
+        age: facts.now.duration_since(at).unsigned_abs(),
+        holds,
+    };
     let signal = facts.seen.signals.get(&condition.signal);
-    let ago = |at: Timestamp| facts.now.duration_since(at).unsigned_abs();
     let Some((last, at)) = signal.and_then(|signal| signal.last.as_ref()) else {
-        return (verdict.reading.clone(), ago(verdict.since), true);
+        return decisive(&record.reading, record.since, true);
     };
     if condition.holds(last) != Some(false) {
-        return (last.clone(), ago(*at), true);
+        return decisive(last, *at, true);
     }
     match signal.and_then(|signal| last_fulfilment(condition, signal)) {
-        Some((reading, until)) => (reading.clone(), ago(until), false),
-        None => (verdict.reading.clone(), ago(verdict.since), false),
+        Some((reading, until)) => decisive(reading, until, false),
+        None => decisive(&record.reading, record.since, false),
     }
 }
 
@@ -89,8 +107,8 @@ fn last_fulfilment<'a>(
     signal: &'a Signal,
 ) -> Option<(&'a String, Timestamp)> {
     let known = signal.before.iter().filter(|(value, _)| !value.is_empty());
-    let held = known.filter(|(value, _)| condition.holds(value) == Some(true));
-    held.map(|(value, until)| (value, *until)).max_by_key(|(_, until)| *until)
+    let fulfilling = known.filter(|(value, _)| condition.holds(value) == Some(true));
+    fulfilling.map(|(value, until)| (value, *until)).max_by_key(|(_, until)| *until)
 }
 
 /// Conditions that begin or cease to count now.
@@ -109,9 +127,12 @@ pub fn turning(facts: &Facts<'_>) -> Vec<(Timestamp, Entry)> {
 fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, Entry)> {
     if super::outage::is_outdated(facts.ledger, facts.seen, condition) {
         facts.ledger.conditions.counting(condition)?;
-        let (condition, reading) =
-            (condition.to_string(), "unknown since the power returned".into());
-        return Some((facts.now, Entry::ConditionChanged { condition, counts: false, reading }));
+        let entry = Entry::ConditionChanged {
+            condition: condition.to_string(),
+            counts: false,
+            reading: "unknown since the power returned".into(),
+        };
+        return Some((facts.now, entry));
     }
     let signal = facts.seen.signals.get(&condition.signal)?;
     let (reading, _) = signal.last.as_ref()?;
@@ -141,14 +162,15 @@ fn next_change(facts: &Facts<'_>, condition: &Condition) -> Option<(Timestamp, E
 
 /// Conditions that do not count yet. A reading that fulfils one of them triggers a turn at once.
 pub fn awaited(facts: &Facts<'_>) -> BTreeSet<Condition> {
-    let idle = |one: &&Condition| facts.ledger.conditions.counting(one).is_none();
-    facts.policy.conditions().filter(idle).cloned().collect()
+    let is_awaited = |condition: &&Condition| facts.ledger.conditions.counting(condition).is_none();
+    facts.policy.conditions().filter(is_awaited).cloned().collect()
 }
 
 /// The signals that only the rules of guests name, while none of those guests runs. They are not
 /// read, and what was known of them is forgotten.
 pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String> {
-    let mut signals: BTreeSet<&String> = policy.guest_conditions().map(|it| &it.signal).collect();
+    let mut signals: BTreeSet<&String> =
+        policy.guest_conditions().map(|condition| &condition.signal).collect();
     let prices = policy.rules().iter().filter_map(|rule| rule.cheapest.as_ref());
     for always_read in policy.conditions().map(|condition| &condition.signal).chain(prices) {
         signals.remove(always_read);
@@ -172,29 +194,32 @@ pub fn of_stopped_guests(policy: &Policy, seen: &Observation) -> BTreeSet<String
 /// Signals in the policies of a host that cannot be read, or whose value cannot be compared.
 pub fn unread(facts: &Facts<'_>, host: &HostName) -> Vec<Blocked> {
     let rules = facts.policy.rules().iter().filter(|rule| rule.hosts.contains(host));
-    let unread = |condition: &Condition| {
-        let signal = facts.seen.signals.get(&condition.signal)?;
-        let signalled = &condition.signal;
-        if signal.last.is_none()
-            && let Some(block) = unread_before_restart(facts, host)
-        {
-            return Some(block);
-        }
-        if let Some((why, since)) = &signal.fault {
-            let long = *since + REPORTED_UNREAD_AFTER <= facts.now;
-            return long.then(|| blocked!("signal_unread", host, signal = signalled, why));
-        }
-        let (reading, _) = signal.last.as_ref()?;
-        let odd = condition.holds(reading).is_none();
-        odd.then(|| blocked!("signal_unread/odd", host, signal = signalled, reading, condition))
-    };
-    rules.flat_map(Rule::conditions).filter_map(unread).collect()
+    let conditions = rules.flat_map(Rule::conditions);
+    conditions.filter_map(|condition| why_unread(facts, host, condition)).collect()
+}
+
+fn why_unread(facts: &Facts<'_>, host: &HostName, condition: &Condition) -> Option<Blocked> {
+    let name = &condition.signal;
+    let signal = facts.seen.signals.get(name)?;
+    if signal.last.is_none()
+        && let Some(block) = unread_before_restart(facts, host)
+    {
+        return Some(block);
+    }
+    if let Some((why, since)) = &signal.fault {
+        let has_lasted = *since + REPORTED_UNREAD_AFTER <= facts.now;
+        return has_lasted.then(|| blocked!("signal_unread", host, signal = name, why));
+    }
+    let (reading, _) = signal.last.as_ref()?;
+    let is_incomparable = condition.holds(reading).is_none();
+    is_incomparable.then(|| blocked!("signal_unread/odd", host, signal = name, reading, condition))
 }
 
 /// The delay of [`unread`] begins anew with the service, so the journal's block stands meanwhile.
 fn unread_before_restart(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
     let started = facts.ledger.started.filter(|at| facts.now < *at + 2 * REPORTED_UNREAD_AFTER)?;
     let block = blocked!("signal_unread", host, signal = "", why = "");
-    let known = facts.ledger.blocked.get(&block.key()).filter(|known| known.since < started)?;
-    Some(Blocked { sentence: known.sentence.clone(), ..block })
+    let journaled =
+        facts.ledger.blocked.get(&block.key()).filter(|journaled| journaled.since < started)?;
+    Some(Blocked { sentence: journaled.sentence.clone(), ..block })
 }

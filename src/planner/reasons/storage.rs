@@ -38,7 +38,7 @@ pub fn served<'a>(
     facts: &Facts<'a>,
     server: &'a HostName,
 ) -> impl Iterator<Item = &'a ObservedStorage> + use<'a> {
-    let serves = facts.policy.host(server).map_or(&[][..], |it| &it.serves);
+    let serves = facts.policy.host(server).map_or(&[][..], |settings| &settings.serves);
     let storages = facts.seen.storages.iter().filter(move |storage| storage.host != *server);
     let names = serves.iter().filter_map(|served| match served {
         Serves::Storage { name, busy_when: BusyWhen::Guests } => Some(name),
@@ -86,7 +86,10 @@ pub fn is_mounted(storage: &ObservedStorage) -> bool {
 /// Whether `server` would have to be on as long as `host` is: for a mount, or for a guest of
 /// `host`. A guest whose configuration cannot be read may use any storage of its host.
 pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) -> bool {
-    let Some(settings) = facts.policy.host(server).filter(|_| host != server) else { return false };
+    if host == server {
+        return false;
+    }
+    let Some(settings) = facts.policy.host(server) else { return false };
     settings.serves.iter().any(|served| {
         let Serves::Storage { name, busy_when } = served else { return false };
         let mut listed = facts.seen.storages.iter().filter(|storage| storage.name == *name);
@@ -99,8 +102,7 @@ pub fn keeps_server_on(facts: &Facts<'_>, host: &HostName, server: &HostName) ->
 
 /// Whether a guest that runs while `host` is on may use `storage`.
 fn may_use(facts: &Facts<'_>, host: &HostName, storage: &str) -> bool {
-    let mut guests = facts.guests_on(host);
-    guests.any(|guest| {
+    facts.guests_on(host).any(|guest| {
         let runs = guest.record.runs().is_some() || guest.record.should_run();
         runs && guest.facts(facts.seen).is_none_or(|config| config.storages.contains(storage))
     })
@@ -138,10 +140,11 @@ fn reason_to_serve(
     user: Option<&DesiredState>,
 ) -> Option<Reason> {
     let host = &storage.host;
-    let reasons = user.filter(|user| user.left_alone.is_none()).map_or(&[][..], |it| &it.reasons);
-    let wanted_since = reasons.iter().map(|reason| reason.since).min();
-    let wanted_since = wanted_since
-        .filter(|_| is_on(facts, host) || wake_blocks::may_wake(facts, host, reasons).is_ok());
+    let reasons: &[Reason] = match user {
+        Some(user) if user.left_alone.is_none() => &user.reasons,
+        Some(_) | None => &[],
+    };
+    let wanted_since = wanted_since(facts, host, reasons);
     let since = needed_since(facts, server, host, wanted_since)?;
     let is_machine = facts.seen.is_machine(server);
     let source = if is_machine { ReasonSource::Use } else { ReasonSource::Fetch };
@@ -149,10 +152,10 @@ fn reason_to_serve(
         let text = coded!(REASONS, "storage", user = host, storage = storage.name);
         return Some(Reason::new(source, text, since));
     }
-    let mut guests = facts.guests_on(host).filter(|guest| {
+    let mut guests_on_storage = facts.guests_on(host).filter(|guest| {
         guest.facts(facts.seen).is_some_and(|config| config.needed.contains(&storage.name))
     });
-    let guest = guests.find(|guest| {
+    let guest = guests_on_storage.find(|guest| {
         if is_machine && guest.status.may_run() {
             return true;
         }
@@ -170,6 +173,14 @@ fn reason_to_serve(
     Some(Reason::new(source, text, since))
 }
 
+/// Since when `host` has had these `reasons`; `None` if it has none, or is left off in spite of
+/// them.
+fn wanted_since(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> Option<Timestamp> {
+    let since = reasons.iter().map(|reason| reason.since).min()?;
+    let will_be_on = is_on(facts, host) || wake_blocks::may_wake(facts, host, reasons).is_ok();
+    will_be_on.then_some(since)
+}
+
 fn is_on(facts: &Facts<'_>, host: &HostName) -> bool {
     facts.seen.is_member(host) || facts.ledger.host(host).member
 }
@@ -184,11 +195,12 @@ fn needed_since(
 ) -> Option<Timestamp> {
     let record = facts.ledger.host(host);
     if is_on(facts, host) {
-        return record.came_up.filter(|_| record.off.is_none()).or(record.since).or(wanted_since);
+        let came_up = if record.off.is_none() { record.came_up } else { None };
+        return came_up.or(record.since).or(wanted_since);
     }
     let unmounts = record.since.is_some_and(|left| facts.now < left + MAX_UNMOUNT_TIME);
-    // That keeps a server on, but wakes none.
-    wanted_since.or(record.came_up.filter(|_| unmounts && is_on(facts, server)))
+    // A host that unmounts keeps a server on, but wakes none.
+    if unmounts && is_on(facts, server) { wanted_since.or(record.came_up) } else { wanted_since }
 }
 
 /// Whether PVE may still start guests of `host` by itself.

@@ -73,7 +73,9 @@ pub fn last_midnight(from: &Zoned, until: Timestamp) -> Option<Zoned> {
     from.checked_add((seconds / DAY_SECONDS).days()).ok()?.start_of_day().ok()
 }
 
-/// When whole days off end that last until `midnight`. `backups` are the runs around that time.
+/// The real end of whole days off that last until `midnight`. It is earlier if the host must be
+/// woken for the next day, and later if only the rest of an evening's window would be left.
+/// `backups` are the runs around that time.
 pub fn end_of_whole_days(
     facts: &Facts<'_>,
     host: &HostName,

@@ -9,7 +9,7 @@ use jiff::Timestamp;
 use spot_model::HostName;
 
 use super::facts::{Facts, Guest};
-use super::in_use::keeps_running;
+use super::in_use::{keeps_running, own_window_closes};
 use super::lease::{active, for_guest};
 use super::originals::original_of;
 use super::pause::condition_counts_since;
@@ -25,19 +25,22 @@ pub fn down(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     command
         .or_else(|| rested(facts, guest))
         .or_else(|| rested_with_host(facts, guest))
-        .or_else(|| closed(facts, guest))
+        .or_else(|| outside_its_windows(facts, guest))
 }
 
 /// A guest that was stopped for the `rest_when` of a host that stayed on does not start before that
 /// host would have been woken. Otherwise unsteady mains would start and stop it again and again.
 fn rested_with_host(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    let (stopped, _) = guest.record.stopped().filter(|_| !guest.status.may_run())?;
+    if guest.status.may_run() {
+        return None;
+    }
+    let (stopped, _) = guest.record.stopped()?;
     let host = facts.ledger.host(&guest.host);
     let has_stayed_on = host.member && host.since <= Some(stopped.at);
     facts.policy.rest_conditions(&guest.host).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
         let waits = has_stayed_on && since <= stopped.at && facts.has_ceased(&rest.is);
-        (waits && guest.may_sleep_with_host() && !asked(facts, guest))
+        (waits && guest.may_sleep_with_host() && !has_lease(facts, guest))
             .then(|| format!("{} (policy {})", rest.is, rule.name))
     })
 }
@@ -50,8 +53,8 @@ pub fn should_run(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     is_due && down(facts, guest).is_none() && original_of(facts, guest).is_none()
 }
 
-/// Whether `spot down --guest` has stopped a guest that is due back, and its host is still on for
-/// what it was on for then.
+/// Whether `spot down --guest` has stopped a guest, and its host has got no new window, lease or
+/// condition since. The guest is started again only with the next of those.
 fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     let Some(stop) = guest.record.stopped_by_command() else { return false };
     let host = &guest.host;
@@ -71,8 +74,7 @@ fn awaits_next_window(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
 
 /// Whether a window of its own is open, and the guest has neither started nor stopped in it.
 fn has_window_opened_since_last_event(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
-    let rule = guest.rule.filter(|_| guest.has_schedule());
-    let open = rule.and_then(|rule| rule.window_at(facts.now).0);
+    let open = guest.own_window_open_at(facts.now);
     open.is_some_and(|open| guest.record.last_event_at().is_none_or(|at| at < open.opens))
 }
 
@@ -98,40 +100,55 @@ pub fn edges<'a>(facts: &'a Facts<'_>) -> impl Iterator<Item = Timestamp> + 'a {
 pub fn rested(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
     facts.policy.guest_rest_conditions(guest.traits()).find_map(|(rule, rest)| {
         let since = facts.ledger.conditions.counting(&rest.is)?.since;
-        let started = guest.record.runs().filter(|_| guest.record.started_manually);
+        let was_started_manually_since =
+            guest.record.started_manually && guest.record.runs().is_some_and(|run| run.at >= since);
         let is_up = guest.status.may_run()
             && facts.seen.is_member(&guest.host)
             && !facts.ledger.has_request_for(guest.vmid);
-        let exempt = started.is_some_and(|last| last.at >= since)
+        let is_exempt = was_started_manually_since
             || (is_up && facts.has_ceased(&rest.is))
-            || (!rest.over_leases && asked(facts, guest));
-        (!exempt).then(|| {
-            format!("{condition} (policy {policy})", condition = rest.is, policy = rule.name)
-        })
+            || (!rest.over_leases && has_lease(facts, guest));
+        (!is_exempt).then(|| format!("{} (policy {})", rest.is, rule.name))
     })
 }
 
-fn closed(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
-    let rule =
-        guest.rule.filter(|rule| guest.has_schedule() && rule.window_at(facts.now).0.is_none())?;
-    let taken = facts.ledger.policy_in_force_since().map(|taken| taken + RAN_BEFORE);
-    let started = guest.record.run_began().filter(|(at, manually)| *manually || Some(*at) < taken);
-    let goes_on = started.is_some_and(|(started, _)| {
-        let (open, next) = rule.window_at(started);
-        open.or(next).and_then(|window| window.closes).is_none_or(|closes| facts.now < closes)
-    });
-    // A restart outside its windows gives it only the half hour of notice.
-    let restart = guest.record.continued_run().and(guest.record.last_event_at());
-    let has_notice = restart
-        .is_some_and(|at| facts.now < at + NOTICE_BEFORE_SLEEP && rule.window_at(at).0.is_none());
+/// Why a guest with windows of its own is to be down outside them, unless something lets it run.
+fn outside_its_windows(facts: &Facts<'_>, guest: Guest<'_>) -> Option<String> {
+    if !guest.has_schedule() || guest.own_window_open_at(facts.now).is_some() {
+        return None;
+    }
     // It has just started, and it is not known yet by whom.
-    let runs = guest.status.may_run() && facts.seen.is_member(&guest.host);
-    let unknown = runs && guest.record.runs().is_none();
-    (!goes_on && !has_notice && !unknown && !asked(facts, guest) && !keeps_running(facts, guest))
-        .then(|| "none of its windows is open".to_owned())
+    let has_just_started = guest.status.may_run()
+        && facts.seen.is_member(&guest.host)
+        && guest.record.runs().is_none();
+    let may_run = runs_until_next_window_ends(facts, guest)
+        || has_notice_after_restart(facts, guest)
+        || has_just_started
+        || has_lease(facts, guest)
+        || keeps_running(facts, guest);
+    (!may_run).then(|| "none of its windows is open".to_owned())
+}
+
+/// A guest that a person has started, or that ran before the policy came into force, goes on until
+/// the first end of a window after its start.
+fn runs_until_next_window_ends(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    let Some((started, manually)) = guest.record.run_began() else { return false };
+    let policy_since = facts.ledger.policy_in_force_since();
+    let ran_before_policy = policy_since.is_some_and(|since| started < since + RAN_BEFORE);
+    (manually || ran_before_policy)
+        && own_window_closes(guest, started).is_none_or(|closes| facts.now < closes)
+}
+
+/// A restart outside its windows gives a guest only the half hour of notice.
+fn has_notice_after_restart(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+    guest.record.continued_run().is_some()
+        && guest.record.last_event_at().is_some_and(|restarted| {
+            facts.now < restarted + NOTICE_BEFORE_SLEEP
+                && guest.own_window_open_at(restarted).is_none()
+        })
 }
 
 /// Whether a lease for the guest stands: of a person, a magic packet or a door.
-fn asked(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
+fn has_lease(facts: &Facts<'_>, guest: Guest<'_>) -> bool {
     for_guest(facts, guest.vmid).any(|lease| lease.origin != LeaseOrigin::Start)
 }

@@ -37,7 +37,7 @@ pub(crate) const EXPIRY_WARNED_BEFORE: Duration = Duration::from_hours(10 * 24);
 /// So many windows of a host are searched for one that is long enough for a renewal.
 const WINDOWS_SEARCHED: usize = 32;
 const DAY: Duration = Duration::from_hours(24);
-/// After this many windows in vain, the host is no longer woken for that chore.
+/// After this many windows in which a chore was not done, the host is no longer woken for it.
 const TRIES_AT_MOST: u32 = 3;
 /// The next window is among so many dates of a timer: the first may be over.
 const DATES_SEARCHED: usize = 2;
@@ -78,51 +78,81 @@ fn in_force(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
     let must_stay_off = facts.pausing_signal(host).is_some()
         || outage::keeps_off(facts, host)
         || facts.policy.quiet_now(host, facts.now).is_some();
+    if must_stay_off {
+        return Vec::new();
+    }
     let mut windows = next_windows(facts, host);
-    windows.retain(|window| window.opens <= facts.now + ahead && !must_stay_off);
+    windows.retain(|window| window.opens <= facts.now + ahead);
     windows
 }
 
 /// The open or next window of each chore that will be due.
 pub fn next_windows(facts: &Facts<'_>, host: &HostName) -> Vec<UpkeepWindow> {
+    let Some(settings) = facts.policy.host(host) else { return Vec::new() };
     let record = facts.ledger.host(host);
-    let settings =
-        facts.policy.host(host).filter(|settings| settings.upkeep && settings.can_wake());
     let is_available = record.mark.is_none() && record.presence() != Presence::Lost;
-    let Some(settings) = settings.filter(|_| is_available && !facts.is_always_on(host)) else {
+    if !settings.upkeep || !settings.can_wake() || !is_available || facts.is_always_on(host) {
         return Vec::new();
-    };
+    }
     let zone = record.upkeep.health.zone.as_deref().and_then(zones::zone);
     let zone = zone.or_else(|| facts.policy.zone().cloned()).unwrap_or(TimeZone::UTC);
-    let is_up = record.member || facts.ledger.waking(host).is_some();
-    let next_window = |chore: Chore| {
-        let due = due_from(record, chore, facts.now)?;
-        let (begins, lasts) = match chore {
-            Chore::Scrub => {
-                let earliest = if is_up { facts.now - SCRUB_SEEN_WITHIN } else { facts.now };
-                (next_timer(chore, due.max(earliest), &zone)?, SCRUB_SEEN_WITHIN)
-            }
-            Chore::Renewal if is_renewed_in_a_window(facts, host, due) => return None,
-            Chore::Renewal => {
-                (renewal_begins(settings, record, due, facts.now, &zone)?, MAX_RENEWAL_TIME)
-            }
-        };
-        let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
-        let closes = begins.checked_add(lasts).ok()?;
-        let is_in_time = opens < if chore == Chore::Scrub { begins } else { closes };
-        // A renewal that begins late still gets its whole time.
-        let is_begun = record.upkeep.tries.get(&chore).is_some_and(|tries| tries.until == closes);
-        let closes = match chore {
-            Chore::Renewal if !is_begun => closes.max(opens.max(facts.now) + lasts),
-            Chore::Renewal | Chore::Scrub => closes,
-        };
-        is_in_time.then(|| UpkeepWindow { host: host.clone(), chore, opens, closes })
-    };
-    let chores = [Chore::Scrub, Chore::Renewal].into_iter();
-    chores
+    [Chore::Scrub, Chore::Renewal]
+        .into_iter()
         .filter(|chore| !is_given_up(&record.upkeep, *chore, facts.now))
-        .filter_map(next_window)
+        .filter_map(|chore| match chore {
+            Chore::Scrub => scrub_window(facts, host, settings, &zone),
+            Chore::Renewal => renewal_window(facts, host, settings, &zone),
+        })
         .collect()
+}
+
+/// The open or next window for a scrub. The host must be up before the timer fires.
+fn scrub_window(
+    facts: &Facts<'_>,
+    host: &HostName,
+    settings: &Host,
+    zone: &TimeZone,
+) -> Option<UpkeepWindow> {
+    let record = facts.ledger.host(host);
+    let due = due_from(record, Chore::Scrub, facts.now)?;
+    let is_up = record.member || facts.ledger.waking(host).is_some();
+    let earliest = if is_up { facts.now - SCRUB_SEEN_WITHIN } else { facts.now };
+    let begins = next_timer(Chore::Scrub, due.max(earliest), zone)?;
+    let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
+    let closes = begins.checked_add(SCRUB_SEEN_WITHIN).ok()?;
+    (opens < begins).then(|| UpkeepWindow {
+        host: host.clone(),
+        chore: Chore::Scrub,
+        opens,
+        closes,
+    })
+}
+
+/// The open or next window for a renewal. PVE makes up for a missed run, so the host may be late.
+fn renewal_window(
+    facts: &Facts<'_>,
+    host: &HostName,
+    settings: &Host,
+    zone: &TimeZone,
+) -> Option<UpkeepWindow> {
+    let chore = Chore::Renewal;
+    let record = facts.ledger.host(host);
+    let due = due_from(record, chore, facts.now)?;
+    if is_renewed_in_a_window(facts, host, due) {
+        return None;
+    }
+    let begins = renewal_begins(settings, record, due, facts.now, zone)?;
+    let opens = first_allowed(facts, host, begins.checked_sub(settings.boot_within).ok()?)?;
+    let mut closes = begins.checked_add(MAX_RENEWAL_TIME).ok()?;
+    if closes <= opens {
+        return None;
+    }
+    // A renewal that begins late still gets its whole time.
+    let has_begun = record.upkeep.tries.get(&chore).is_some_and(|tries| tries.until == closes);
+    if !has_begun {
+        closes = closes.max(opens.max(facts.now) + MAX_RENEWAL_TIME);
+    }
+    Some(UpkeepWindow { host: host.clone(), chore, opens, closes })
 }
 
 /// Whether a window of `host` gives PVE enough time for the renewal before the owner is warned.
@@ -165,10 +195,12 @@ fn renewal_begins(
 /// short. If there is none, the timer's own time is tried.
 fn clear_of_quiet_hours(settings: &Host, fires: Timestamp) -> Timestamp {
     let mut begins = fires;
-    for quiet in stretches::between(&settings.quiet, fires - settings.boot_within, fires + 2 * DAY)
-    {
+    let from = fires - settings.boot_within;
+    for quiet in stretches::between(&settings.quiet, from, fires + 2 * DAY) {
+        if begins + MAX_RENEWAL_TIME <= quiet.opens {
+            break;
+        }
         match quiet.closes {
-            _ if begins + MAX_RENEWAL_TIME <= quiet.opens => break,
             Some(closes) if closes < fires + DAY => begins = closes + settings.boot_within,
             Some(_) | None => return fires,
         }
@@ -178,10 +210,16 @@ fn clear_of_quiet_hours(settings: &Host, fires: Timestamp) -> Timestamp {
 
 /// The time `from`, or the end of the pause and the quiet hours that cover it.
 fn first_allowed(facts: &Facts<'_>, host: &HostName, from: Timestamp) -> Option<Timestamp> {
-    let pause = pause_against(facts, host, Wish::demand(from));
-    let from = pause.map_or(Some(from), |pause| pause.until)?.max(from);
-    let from = facts.ledger.host(host).booked_off_until(from).unwrap_or(from);
-    facts.policy.quiet_now(host, from).map_or(Some(from), |quiet| quiet.closes)
+    let after_pause = match pause_against(facts, host, Wish::demand(from)) {
+        Some(pause) => pause.until?.max(from),
+        None => from,
+    };
+    let after_booking =
+        facts.ledger.host(host).booked_off_until(after_pause).unwrap_or(after_pause);
+    match facts.policy.quiet_now(host, after_booking) {
+        Some(quiet) => quiet.closes,
+        None => Some(after_booking),
+    }
 }
 
 /// From when the timer of a chore has something to do.
@@ -194,8 +232,10 @@ fn due_from(record: &HostRecord, chore: Chore, now: Timestamp) -> Option<Timesta
             health.pools.values().filter(|pool| pool.healthy).map(due).min()
         }
         Chore::Renewal => {
-            let renewable =
-                health.certificates.iter().filter(|known| can_be_renewed(record, known, now));
+            let renewable = health
+                .certificates
+                .iter()
+                .filter(|certificate| can_be_renewed(record, certificate, now));
             let due = renewable.filter_map(Certificate::renewed_from).min()?;
             // The timer renews all that are due, and the renewal of a pinned one locks `spot` out.
             let pinned = health.certificates.iter().filter(|certificate| certificate.pinned);

@@ -174,8 +174,9 @@ pub fn has_ha_guests(facts: &Facts<'_>) -> bool {
 pub(crate) fn on_when_the_rest_sleeps(facts: &Facts<'_>) -> BTreeSet<HostName> {
     let mut sleepers = by_cost(facts);
     sleepers.retain(|host| !is_fixed(facts, host));
-    let all = facts.ledger.votes.iter().flat_map(|(_, votes)| votes.keys());
-    let mut on: BTreeSet<HostName> = all.filter(|host| !sleepers.contains(host)).cloned().collect();
+    let voting = facts.ledger.votes.iter().flat_map(|(_, votes)| votes.keys());
+    let mut on: BTreeSet<HostName> =
+        voting.filter(|host| !sleepers.contains(host)).cloned().collect();
     let spare = facts.policy.quorum().spare;
     for host in sleepers {
         let count = facts.ledger.vote_count(&on, true);
@@ -239,13 +240,12 @@ pub fn sent_off(facts: &Facts<'_>, host: &HostName) -> bool {
 /// The hosts of the policy that have votes: the fixed voters first, then the cheapest.
 fn by_cost<'a>(facts: &Facts<'a>) -> Vec<&'a HostName> {
     let voting = facts.policy.hosts().keys().filter(|host| votes_of(facts, host) > 0);
-    let (mut hosts, mut others): (Vec<&HostName>, Vec<&HostName>) =
+    let (mut fixed, mut others): (Vec<&HostName>, Vec<&HostName>) =
         voting.partition(|host| is_fixed(facts, host));
     let costs = costs(facts, &others);
-    hosts.sort_by_key(|host| facts.tier(host));
+    fixed.sort_by_key(|host| facts.tier(host));
     others.sort_by_key(|host| (costs[*host], facts.tier(host)));
-    hosts.extend(others);
-    hosts
+    [fixed, others].concat()
 }
 
 fn is_fixed(facts: &Facts<'_>, host: &HostName) -> bool {
@@ -260,12 +260,12 @@ fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
     } else if member && facts.ledger.power_off_progress(host).is_requested() {
         Preference::Off
     } else if sent_off(facts, host) {
-        match member {
-            true if pauses(facts, host).iter().all(|pause| record.came_up > Some(pause.since)) => {
-                Preference::StartedInPause
-            }
-            true => Preference::SentOff,
-            false => Preference::Off,
+        if !member {
+            Preference::Off
+        } else if pauses(facts, host).iter().all(|pause| record.came_up > Some(pause.since)) {
+            Preference::StartedInPause
+        } else {
+            Preference::SentOff
         }
     } else if !member && pause_against(facts, host, Wish::ROUTINE).is_some() {
         Preference::Off
@@ -280,10 +280,13 @@ fn preference(facts: &Facts<'_>, host: &HostName) -> Preference {
 
 /// The first of `hosts` that have the `needed` votes together, and all that `quorum.voters` names.
 fn take_until_quorate(facts: &Facts<'_>, hosts: &[&HostName], needed: u32) -> BTreeSet<HostName> {
-    let (mut taken, mut reached) = (BTreeSet::new(), 0);
+    let mut taken = BTreeSet::new();
+    let mut reached = 0;
     for &host in hosts {
         if reached < needed || facts.policy.quorum().voters.contains(host) {
-            reached += if vote_is_expected(facts, host) { votes_of(facts, host) } else { 0 };
+            if vote_is_expected(facts, host) {
+                reached += votes_of(facts, host);
+            }
             taken.insert(host.clone());
         }
     }

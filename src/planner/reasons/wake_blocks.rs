@@ -30,9 +30,12 @@ pub fn may_wake(facts: &Facts<'_>, host: &HostName, reasons: &[Reason]) -> PlanR
     if reasons.iter().all(can_wait) && outage::reported(facts, host, None).is_some() {
         return blocked!("off_on_battery/waits", host).temporary();
     }
-    let quiet = facts.policy.quiet_now(host, facts.now);
-    let quiet = quiet.filter(|_| reasons.iter().all(by_schedule));
-    quiet.map_or(Ok(()), |quiet| blocked!("quiet", host).until(quiet.closes).temporary())
+    if let Some(quiet) = facts.policy.quiet_now(host, facts.now)
+        && reasons.iter().all(by_schedule)
+    {
+        return blocked!("quiet", host).until(quiet.closes).temporary();
+    }
+    Ok(())
 }
 
 /// Whether a freeze or a drain keeps `host` from being woken for `wish`.

@@ -45,8 +45,9 @@ pub fn endangers_wake<'a>(
 /// The block of a host that stays on because of its card. On battery it goes off all the same,
 /// because it would otherwise lose its power with its guests running.
 pub fn setback(facts: &Facts<'_>, host: &HostName) -> Option<Blocked> {
-    worsened_card(facts, host)
-        .filter(|_| !outage::mains_fail(facts.policy, facts.ledger, facts.seen, host))
+    let blocked = worsened_card(facts, host)?;
+    let is_on_battery = outage::mains_fail(facts.policy, facts.ledger, facts.seen, host);
+    (!is_on_battery).then_some(blocked)
 }
 
 /// The doubts about hosts that are on and used to wake. They are reported before a sleep is due.
@@ -55,10 +56,14 @@ pub fn obstacles_of_tested_hosts(facts: &Facts<'_>) -> Vec<Blocked> {
         let is_managed = !facts.is_always_on(host) && facts.ledger.host(host).mark.is_none();
         is_managed && facts.seen.is_member(host) && !facts.seen.is_dry_run
     });
-    let obstacles = hosts.filter_map(|host| match facts.proven(host) {
-        true => worsened_card(facts, host),
-        false if facts.ledger.test_wakes.contains_key(host) => None,
-        false => lost_proof(facts, host),
+    let obstacles = hosts.filter_map(|host| {
+        if facts.proven(host) {
+            worsened_card(facts, host)
+        } else if facts.ledger.test_wakes.contains_key(host) {
+            None
+        } else {
+            lost_proof(facts, host)
+        }
     });
     obstacles.collect()
 }

@@ -16,17 +16,17 @@ const MAX_ANSWER_LAG: Duration = Duration::from_secs(30);
 /// The ways of its policy that can switch `host` on, in their order.
 pub fn usable<'a>(facts: &Facts<'a>, host: &HostName) -> Vec<&'a String> {
     let Some(settings) = facts.policy.host(host) else { return Vec::new() };
-    let can = |way: &&String| match facts.seen.ways.get(*way) {
+    let can_switch_on = |way: &&String| match facts.seen.ways.get(*way) {
         Some(seen) => seen.kind != PowerDeviceKind::Meter,
         None => *way == PACKET && !settings.macs.is_empty(),
     };
-    settings.wake.by.iter().filter(can).collect()
+    settings.wake.by.iter().filter(can_switch_on).collect()
 }
 
 /// Whether a test wake of `host` is in progress and has not tried `way` yet.
 pub fn untested(facts: &Facts<'_>, host: &HostName, way: &str) -> bool {
-    let tried = facts.ledger.host(host).ways.get(way);
-    facts.ledger.test_wakes.get(host).is_some_and(|asked| tried.is_none_or(|it| it.at < *asked))
+    let Some(asked) = facts.ledger.test_wakes.get(host) else { return false };
+    facts.ledger.host(host).ways.get(way).is_none_or(|tried| tried.at < *asked)
 }
 
 /// Whether a test wake goes on with another way. Each of its power-offs must have led to the trial
@@ -37,9 +37,9 @@ pub(crate) fn test_goes_on(facts: &Facts<'_>, host: &HostName) -> bool {
     // A machine without an uptime counts as booted when it answers, a moment into that turn.
     let came_up = record.came_up.map(|at| at - MAX_ANSWER_LAG);
     let last_round = came_up.max(record.power_offs.back().copied());
-    let tried_one = record.ways.values().any(|tried| Some(tried.at) >= last_round);
+    let has_tried_a_way = record.ways.values().any(|tried| Some(tried.at) >= last_round);
     let ways = usable(facts, host);
-    tried_one
+    has_tried_a_way
         && record.power_offs_since(*asked) < ways.len()
         && ways.into_iter().any(|way| untested(facts, host, way))
 }
