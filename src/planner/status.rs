@@ -304,7 +304,7 @@ pub struct ServiceState {
 }
 
 impl Status {
-    /// How many actions are blocked. A limit of the cluster is none, nor is a needed guest.
+    /// How many actions are blocked. Limits of the cluster and needed guests do not count.
     pub fn blocked_actions(&self) -> usize {
         self.holds.iter().filter(|hold| !hold.code.is_limit() && !hold.code.is_need()).count()
     }
@@ -315,6 +315,9 @@ impl Status {
     }
 
     /// The blocks that are news: neither a limit that never changes, nor listed as a problem.
+    ///
+    /// The aim is to show no sentence twice, so the sentences are compared. Code and subject would
+    /// not do: several blocks can share them, and a problem may word its block differently.
     pub fn current_blocks(&self) -> impl Iterator<Item = &BlockView> {
         self.holds.iter().filter(|hold| {
             let is_listed = self.problems.iter().any(|problem| problem.sentence == hold.sentence);
@@ -337,12 +340,11 @@ impl Status {
             .chain(policy.into_iter().flat_map(|policy| policy.hosts().keys()))
             .collect();
         let price = service_state.price.as_ref();
-        let view = StatusInputs { policy, seen, ledger, plan, price };
+        let inputs = StatusInputs { policy, seen, ledger, plan, price };
         let mut hosts: Vec<HostView> =
-            names.into_iter().map(|name| view.host(name, service_state.mode)).collect();
-        hosts.sort_by(|a, b| {
-            (a.tier.is_none(), a.tier, &a.name).cmp(&(b.tier.is_none(), b.tier, &b.name))
-        });
+            names.into_iter().map(|name| inputs.host(name, service_state.mode)).collect();
+        // The sort is stable, so the hosts of one tier stay in the order of their names.
+        hosts.sort_by_key(|host| (host.tier.is_none(), host.tier));
         let savings = Savings::together(hosts.iter().map(|host| &host.savings));
         Status {
             version: VERSION,
@@ -368,7 +370,12 @@ impl Status {
             solved: Vec::new(),
             holds: plan.blocked.iter().map(BlockView::from).collect(),
             forecasts: plan.forecasts.iter().map(ForecastView::from).collect(),
-            night: plan.pool.night.iter().map(|one| CarrierView::of(one, &view)).collect(),
+            night: plan
+                .pool
+                .night
+                .iter()
+                .map(|carrier| CarrierView::of(carrier, &inputs))
+                .collect(),
             savings,
             energy: EnergyView::of(ledger, None, price.map(|price| price.currency.clone())),
             gaps: seen.gaps.iter().map(ToString::to_string).collect(),
@@ -386,17 +393,17 @@ impl Status {
     /// The details of one host; `None` if it is unknown.
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
         let shown = self.hosts.iter().find(|shown| shown.name == *host)?;
-        let about = |operation: &&OperationView| operation.host == *host;
-        let everywhere = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
-        let released = shown.holds.iter().map(|hold| hold.remedy.clone());
+        let concerns_host = |operation: &&OperationView| operation.host == *host;
+        let is_cluster_wide = |hold: &&BlockView| hold.host.is_none() && hold.guest.is_none();
+        let remedies = shown.holds.iter().map(|hold| hold.remedy.clone());
         Some(WhyView {
             version: VERSION,
             cluster: self.cluster.clone(),
             at: self.at,
             mode: self.mode.clone(),
             host: shown.clone(),
-            operations: self.operations.iter().filter(about).cloned().collect(),
-            holds: self.holds.iter().filter(everywhere).cloned().collect(),
+            operations: self.operations.iter().filter(concerns_host).cloned().collect(),
+            holds: self.holds.iter().filter(is_cluster_wide).cloned().collect(),
             problems: self
                 .problems
                 .iter()
@@ -409,9 +416,9 @@ impl Status {
                 .filter(|booking| booking.host == *host)
                 .cloned()
                 .collect(),
-            changes: released.chain(shown.ends()).collect(),
+            changes: remedies.chain(shown.ends()).collect(),
             next_window: None,
-            night: self.night.iter().find(|one| one.host == *host).cloned(),
+            night: self.night.iter().find(|carrier| carrier.host == *host).cloned(),
         })
     }
 }
@@ -451,7 +458,7 @@ impl ReasonView {
 
     /// When it ends by itself, and what ends it sooner.
     fn end(&self) -> Option<Text> {
-        let (why, remedy) = (&self.sentence, &self.remedy);
+        let ReasonView { sentence: why, remedy, .. } = self;
         match (self.until, remedy.is_empty()) {
             (Some(until), true) => Some(text!(COMMANDS, "ends/at", until, why)),
             (Some(until), false) => Some(text!(COMMANDS, "ends/sooner", until, why, remedy)),
@@ -477,12 +484,12 @@ impl From<&Blocked> for BlockView {
 
 /// The leases that begin later, the first one first.
 pub fn booked(ledger: &Ledger) -> Vec<WindowView> {
-    let hosts = ledger.hosts.iter();
-    let all =
-        hosts.flat_map(|(host, it)| it.bookings.iter().map(|one| WindowView::booked(host, one)));
-    let mut all: Vec<WindowView> = all.collect();
-    all.sort_by_key(|one| one.opens);
-    all
+    let mut windows = Vec::new();
+    for (host, record) in &ledger.hosts {
+        windows.extend(record.bookings.iter().map(|lease| WindowView::booked(host, lease)));
+    }
+    windows.sort_by_key(|window| window.opens);
+    windows
 }
 
 pub fn mode_word(mode: Mode) -> ModeCode {
@@ -527,7 +534,8 @@ pub struct Published {
     pub templates: Vec<GuestView>,
     /// Counts since the service started.
     pub tally: Counters,
-    /// So that a wrong link is refused without a turn. They are in no document.
+    /// The valid links for another hour, so that a wrong one is refused without a turn. They appear
+    /// in no document.
     pub links: crate::ledger::HourLinks,
     pub vote_outlook: crate::plan::VoteOutlook,
     /// When hosts are next on for a scrub or a renewal.
@@ -538,36 +546,33 @@ impl Published {
     /// What is published before the first plan exists.
     pub fn unplanned(status: Status) -> Published {
         let plan = PlanView::of(&Plan::default(), &status);
-        let (backups, stopped) = (Vec::new(), Vec::new());
-        let (tally, links, vote_outlook, upkeep) = Default::default();
         Published {
             status,
             plan,
             policy: None,
-            backups,
-            stopped,
+            backups: Vec::new(),
+            stopped: Vec::new(),
             templates: Vec::new(),
-            tally,
-            links,
-            vote_outlook,
-            upkeep,
+            tally: Counters::default(),
+            links: Default::default(),
+            vote_outlook: Default::default(),
+            upkeep: Vec::new(),
         }
     }
 
     /// The details of one host, including its next window; `None` if it is unknown.
     pub fn why(&self, host: &HostName) -> Option<WhyView> {
+        let now = self.status.at;
         let policy = self.policy.as_deref();
-        let next =
-            policy.and_then(|policy| WindowView::next(policy, host, self.status.at, &self.backups));
-        let booked = self.status.booked.iter().find(|one| one.host == *host).cloned();
-        let upkeep = self
-            .upkeep
-            .iter()
-            .filter(|window| window.host == *host && window.opens > self.status.at);
-        let next =
-            next.into_iter().chain(booked).chain(upkeep.cloned()).min_by_key(|one| one.opens);
-        let next = next.map(|next| WindowView { paused: week::is_paused(&next, self), ..next });
-        Some(WhyView { next_window: next, ..self.status.why(host)? })
+        let scheduled =
+            policy.and_then(|policy| WindowView::next(policy, host, now, &self.backups));
+        let booked = self.status.booked.iter().find(|window| window.host == *host).cloned();
+        let upkeep = self.upkeep.iter().filter(|window| window.host == *host && window.opens > now);
+        let candidates = scheduled.into_iter().chain(booked).chain(upkeep.cloned());
+        let next_window = candidates
+            .min_by_key(|window| window.opens)
+            .map(|window| WindowView { paused: week::is_paused(&window, self), ..window });
+        Some(WhyView { next_window, ..self.status.why(host)? })
     }
 }
 

@@ -13,7 +13,7 @@ use spot_messages::{about, list, phrase};
 use spot_model::{BackupRun, HostName, Hours, Tier};
 use spot_policy::calendar::Opening;
 use spot_policy::preview::guests_matching;
-use spot_policy::{GuestRule, Host, Policy, Rule, stretches};
+use spot_policy::{Host, Policy, Rule, stretches};
 
 use super::backup_runs::{ASSUMED_BACKUP, for_backups, with_later_runs};
 use super::week::{HostHours, Outlook, is_paused};
@@ -22,7 +22,7 @@ use crate::ledger::Lease;
 use crate::reasons::upkeep::UpkeepWindow;
 
 /// The longest agenda in days, which is also how far windows are computed.
-const DAYS: u32 = 400;
+const DAYS_AT_MOST: u32 = 400;
 /// How far ahead the hours of hosts are worked out.
 const DAYS_WITH_HOURS: u32 = 31;
 /// The longest list; a longer one would fill the memory of a small host.
@@ -73,67 +73,70 @@ pub struct OnDemandView {
 
 impl OnDemandView {
     fn all(policy: &Policy) -> Vec<OnDemandView> {
-        let of_host = |(name, host): (&HostName, &Host)| {
-            let knock = host.knock.then(|| "a magic packet for it keeps it on".to_owned());
-            let first = |rule: &&GuestRule| rule.knock && rule.prefer.first() == Some(name);
-            let guests = policy.guest_rules().iter().filter(first).map(|rule| {
-                format!(
-                    "a magic packet for {guests} wakes it and starts them",
-                    guests = guests_matching(&rule.matches)
-                )
-            });
-            let idle = host.idle.map(|idle| {
-                let (below, lasts) = (idle.below_percent, about(idle.lasts));
-                format!("it sleeps after {lasts} with less than {below} % of its processors in use")
-            });
-            let signals = policy.rules().iter().filter(|rule| rule.hosts.contains(name));
-            let signals = signals.flat_map(|rule| {
-                let policy = &rule.name;
-                let when = rule.when.iter().map(move |condition| match rule.run.as_slice() {
-                    [] => format!("policy {policy} switches it on when {condition}"),
-                    _ => format!(
-                        "policy {policy} switches it on during its windows when {condition}"
-                    ),
-                });
-                let rests = rule.rest_when.iter();
-                let rests = rests.map(|rest| match rest.over_leases {
-                    true => format!(
-                        "policy {policy} pauses its schedule and its leases when {condition}",
-                        condition = rest.is
-                    ),
-                    false => format!(
-                        "policy {policy} pauses its schedule when {condition}",
-                        condition = rest.is
-                    ),
-                });
-                when.chain(rests).collect::<Vec<_>>()
-            });
-            let batch = policy.guest_rules().iter().filter(|rule| rule.preemptible);
-            let batch = batch.filter(|rule| rule.prefer.contains(name)).map(|rule| {
-                format!(
-                    "{guests} run there while it is on and has room",
-                    guests = guests_matching(&rule.matches)
-                )
-            });
-            let pressure = policy.when_full_rules(name).map(|full| {
-                format!(
-                    "it takes over guests when {hosts} use {limits}",
-                    hosts = list(&full.hosts),
-                    limits = full.limits()
-                )
-            });
-            let upkeep = host.upkeep.then(|| {
-                "it is woken at night when a ZFS scrub or the renewal of its certificate is due"
-                    .to_owned()
-            });
-            let others = batch.chain(pressure).chain(idle).chain(signals).chain(upkeep);
-            let sentences = knock.into_iter().chain(guests).chain(others);
-            let shown = |sentence| OnDemandView { host: name.clone(), sentence };
-            sentences.map(shown).collect::<Vec<_>>()
-        };
-        let sleeps = policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low);
-        sleeps.flat_map(of_host).collect()
+        let mut views = Vec::new();
+        for (name, host) in policy.hosts().iter().filter(|(_, host)| host.tier != Tier::Low) {
+            for sentence in on_demand_sentences(policy, name, host) {
+                views.push(OnDemandView { host: name.clone(), sentence });
+            }
+        }
+        views
     }
+}
+
+/// What wakes one host outside its windows, or powers it off before their end.
+fn on_demand_sentences(policy: &Policy, name: &HostName, host: &Host) -> Vec<String> {
+    let mut sentences = Vec::new();
+    if host.knock {
+        sentences.push("a magic packet for it keeps it on".to_owned());
+    }
+    for rule in policy.guest_rules() {
+        if rule.knock && rule.prefer.first() == Some(name) {
+            let guests = guests_matching(&rule.matches);
+            sentences.push(format!("a magic packet for {guests} wakes it and starts them"));
+        }
+    }
+    for rule in policy.guest_rules() {
+        if rule.preemptible && rule.prefer.contains(name) {
+            let guests = guests_matching(&rule.matches);
+            sentences.push(format!("{guests} run there while it is on and has room"));
+        }
+    }
+    for full in policy.when_full_rules(name) {
+        let hosts = list(&full.hosts);
+        sentences.push(format!("it takes over guests when {hosts} use {}", full.limits()));
+    }
+    if let Some(idle) = host.idle {
+        let lasts = about(idle.lasts);
+        let below = idle.below_percent;
+        sentences.push(format!(
+            "it sleeps after {lasts} with less than {below} % of its processors in use"
+        ));
+    }
+    for rule in policy.rules().iter().filter(|rule| rule.hosts.contains(name)) {
+        sentences.extend(signal_sentences(rule));
+    }
+    if host.upkeep {
+        sentences.push(
+            "it is woken at night when a ZFS scrub or the renewal of its certificate is due"
+                .to_owned(),
+        );
+    }
+    sentences
+}
+
+/// What the `when:` and the `rest_when:` of a rule do to each of its hosts.
+fn signal_sentences(rule: &Rule) -> Vec<String> {
+    let policy = &rule.name;
+    let mut sentences = Vec::new();
+    if let Some(condition) = &rule.when {
+        let during = if rule.run.is_empty() { "" } else { " during its windows" };
+        sentences.push(format!("policy {policy} switches it on{during} when {condition}"));
+    }
+    if let Some(rest) = &rule.rest_when {
+        let paused = if rest.over_leases { "its schedule and its leases" } else { "its schedule" };
+        sentences.push(format!("policy {policy} pauses {paused} when {}", rest.is));
+    }
+    sentences
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -162,28 +165,25 @@ impl WindowView {
         format!("{}{price}{}", self.policy, if self.paused { " (skipped)" } else { "" })
     }
 
+    fn new(host: &HostName, policy: String, Opening { opens, closes }: Opening) -> WindowView {
+        WindowView { host: host.clone(), policy, opens, closes, cheapest: None, paused: false }
+    }
+
     /// A lease that begins later.
     pub(super) fn booked(host: &HostName, lease: &Lease) -> WindowView {
-        let (host, policy) = (host.clone(), phrase!(REASONS, "booked", by = lease.by));
-        WindowView {
-            host,
-            policy,
-            opens: lease.since,
-            closes: lease.until,
-            cheapest: None,
-            paused: false,
-        }
+        let policy = phrase!(REASONS, "booked", by = lease.by);
+        WindowView::new(host, policy, Opening { opens: lease.since, closes: lease.until })
     }
 
     /// Where its drawing ends. A window that ends with its backups has no known end: it is drawn as
     /// long as these took before, and at least until `now` if it is open. One that has been open
     /// for longer than any backup takes never closes.
     pub fn drawn_until(&self, backup: Option<Duration>, now: Timestamp) -> Timestamp {
-        let usual = || match self.opens + LONGEST_BACKUP < now {
-            true => Timestamp::MAX,
-            false => (self.opens + backup.unwrap_or(ASSUMED_BACKUP)).max(now),
-        };
-        self.closes.unwrap_or_else(usual)
+        match self.closes {
+            Some(closes) => closes,
+            None if self.opens + LONGEST_BACKUP < now => Timestamp::MAX,
+            None => (self.opens + backup.unwrap_or(ASSUMED_BACKUP)).max(now),
+        }
     }
 
     /// The next window for `host` under any policy.
@@ -193,29 +193,16 @@ impl WindowView {
         after: Timestamp,
         backups: &[BackupRun],
     ) -> Option<WindowView> {
-        let (name, Opening { opens, closes }) = policy.next_opening(host, after, backups)?;
-        Some(WindowView {
-            host: host.clone(),
-            policy: name.to_owned(),
-            opens,
-            closes,
-            cheapest: None,
-            paused: false,
-        })
+        let (name, opening) = policy.next_opening(host, after, backups)?;
+        Some(WindowView::new(host, name.to_owned(), opening))
     }
 }
 
 impl From<&UpkeepWindow> for WindowView {
     fn from(window: &UpkeepWindow) -> WindowView {
-        let (host, (_, policy)) = (window.host.clone(), window.coded());
-        WindowView {
-            host,
-            policy,
-            opens: window.opens,
-            closes: Some(window.closes),
-            cheapest: None,
-            paused: false,
-        }
+        let (_, sentence) = window.coded();
+        let opening = Opening { opens: window.opens, closes: Some(window.closes) };
+        WindowView::new(&window.host, sentence, opening)
     }
 }
 
@@ -231,15 +218,18 @@ pub struct QuietView {
 impl QuietView {
     /// The quiet hours of all hosts that end after `from` and begin within `days`.
     pub fn between(policy: &Policy, from: Timestamp, days: u32) -> Vec<QuietView> {
-        let length = Duration::from_secs(u64::from(days.min(DAYS)) * 24 * 3600);
-        let end = from.checked_add(length).unwrap_or(Timestamp::MAX);
-        let of_host = |(name, host): (&HostName, &Host)| {
-            let stretches = stretches::between(&host.quiet, from, end).take(WINDOWS);
-            let shown =
-                |one: Opening| QuietView { host: name.clone(), from: one.opens, until: one.closes };
-            stretches.map(shown).collect::<Vec<_>>()
-        };
-        policy.hosts().iter().flat_map(of_host).collect()
+        let end = from.checked_add(A_DAY * days.min(DAYS_AT_MOST)).unwrap_or(Timestamp::MAX);
+        let mut views = Vec::new();
+        for (name, host) in policy.hosts() {
+            for quiet in stretches::between(&host.quiet, from, end).take(WINDOWS) {
+                views.push(QuietView {
+                    host: name.clone(),
+                    from: quiet.opens,
+                    until: quiet.closes,
+                });
+            }
+        }
+        views
     }
 }
 
@@ -249,17 +239,20 @@ impl Agenda {
         for window in &mut self.windows {
             window.paused = is_paused(window, published);
         }
-        let (status, end) = (&published.status, self.end());
+        let status = &published.status;
+        let end = self.end();
         // A booking opens no window on a host that is always on; it is listed among the bookings.
         let always_on = status.hosts.iter().filter(|host| host.tier == Some(Tier::Low));
         let always_on = Vec::from_iter(always_on.map(|host| &host.name));
         self.windows.retain(|window| !always_on.contains(&&window.host));
-        let bookings = status.bookings.iter().filter(|it| it.from < end && self.at < it.until);
+        let bookings =
+            status.bookings.iter().filter(|booking| booking.from < end && self.at < booking.until);
         self.bookings = bookings.cloned().collect();
-        let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
-        let Some(days) = days.filter(|_| status.at <= self.at && self.cut_at.is_none()) else {
+        if self.at < status.at || self.cut_at.is_some() {
             return self;
-        };
+        }
+        let days = (1..=DAYS_WITH_HOURS).find(|days| end <= status.at + A_DAY * *days);
+        let Some(days) = days else { return self };
         let Some(outlook) = Outlook::of(published, days) else { return self };
         for host in status.hosts.iter().filter(|host| host.may_sleep()) {
             let mut hours = outlook.hours(host);
@@ -281,9 +274,9 @@ impl Agenda {
     /// Adds windows that the policy alone does not show: later leases, or those for upkeep.
     pub fn with_booked(mut self, booked: &[WindowView]) -> Agenda {
         let end = self.end();
-        let within = |one: &&WindowView| one.opens < end && one.closes > Some(self.at);
+        let within = |window: &&WindowView| window.opens < end && window.closes > Some(self.at);
         self.windows.extend(booked.iter().filter(within).cloned());
-        self.windows.sort_by_key(|one| one.opens);
+        self.windows.sort_by_key(|window| window.opens);
         self
     }
 
@@ -299,10 +292,8 @@ impl Agenda {
         from: Timestamp,
         days: u32,
     ) -> Agenda {
-        let days = days.min(DAYS);
-        let end = from
-            .checked_add(Duration::from_secs(u64::from(days) * 24 * 3600))
-            .unwrap_or(Timestamp::MAX);
+        let days = days.min(DAYS_AT_MOST);
+        let end = from.checked_add(A_DAY * days).unwrap_or(Timestamp::MAX);
         let backups = with_later_runs(policy, backups, from, end);
         let mut list = WindowList { windows: Vec::new(), end, most: WINDOWS };
         for rule in policy.rules().iter().filter(|rule| rule.when.is_none()) {
@@ -313,25 +304,26 @@ impl Agenda {
                 let runs = BackupRun::needing(host, &backups);
                 let jobs =
                     rule.for_backups.iter().flat_map(|jobs| for_backups(jobs, &runs, from, end));
-                let windows = joined(run.clone(), jobs.collect()).into_iter();
-                let windows = windows.map(|window| shown(rule, host, window));
-                list.windows
-                    .extend(windows.filter(|window| window.closes.is_none_or(|end| from < end)));
+                for opening in joined(run.clone(), jobs.collect()) {
+                    let window = window_of_rule(rule, host, opening);
+                    if window.closes.is_none_or(|closes| from < closes) {
+                        list.windows.push(window);
+                    }
+                }
             }
             list.cut();
         }
         let cut_at = (list.end < end).then_some(list.end);
-        let (windows, doors, on_demand) = (list.windows, Vec::new(), OnDemandView::all(policy));
         Agenda {
             version: VERSION,
             cluster,
             at: from,
             days,
-            windows,
+            windows: list.windows,
             backup_seconds: None,
-            doors,
+            doors: Vec::new(),
             cut_at,
-            on_demand,
+            on_demand: OnDemandView::all(policy),
             night: Vec::new(),
             voters: Vec::new(),
             bookings: Vec::new(),
@@ -359,42 +351,36 @@ impl WindowList {
             self.end = beyond.opens;
         }
         let end = self.end;
-        self.windows.retain(|one| one.opens < end);
+        self.windows.retain(|window| window.opens < end);
     }
 }
 
-fn shown(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
+fn window_of_rule(rule: &Rule, host: &HostName, window: Opening) -> WindowView {
     let cheapest = rule.needs(window).map(|_| match rule.chosen(window) {
         Some(Hours { price: Some(price), .. }) => phrase!(REASONS, "cheapest", price),
         Some(_) | None => "no prices yet".to_owned(),
     });
-    let Opening { opens, closes } = rule.within(window);
-    WindowView {
-        host: host.clone(),
-        policy: rule.name.clone(),
-        opens,
-        closes,
-        cheapest,
-        paused: false,
-    }
+    WindowView { cheapest, ..WindowView::new(host, rule.name.clone(), rule.within(window)) }
 }
 
 /// Merges the windows and backup runs of one policy that overlap or touch. A run with an unknown
 /// end does not extend to a later window.
 fn joined(mut windows: Vec<Opening>, backups: Vec<Opening>) -> Vec<Opening> {
-    // Judged by their own ends, or a run with an unknown end would swallow all later ones.
+    // Backups are compared with the windows as they were before any merge. Otherwise a run with an
+    // unknown end would swallow all later ones.
     let scheduled = windows.clone();
     for backup in backups {
-        let meets = |one: &Opening| {
-            let reaches = one.closes.is_none_or(|closes| backup.opens <= closes);
-            let reached = backup.closes.is_some_and(|closes| one.opens <= closes);
-            (one.opens <= backup.opens && reaches) || (backup.opens <= one.opens && reached)
+        let meets = |window: &Opening| {
+            let reaches = window.closes.is_none_or(|closes| backup.opens <= closes);
+            let reached = backup.closes.is_some_and(|closes| window.opens <= closes);
+            (window.opens <= backup.opens && reaches) || (backup.opens <= window.opens && reached)
         };
         match scheduled.iter().position(meets) {
-            Some(at) => {
-                let one = &mut windows[at];
-                one.opens = one.opens.min(backup.opens);
-                one.closes = one.closes.zip(backup.closes).map(|(one, other)| one.max(other));
+            Some(index) => {
+                let window = &mut windows[index];
+                window.opens = window.opens.min(backup.opens);
+                window.closes =
+                    window.closes.zip(backup.closes).map(|(first, second)| first.max(second));
             }
             None => windows.push(backup),
         }

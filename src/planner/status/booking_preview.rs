@@ -45,16 +45,16 @@ pub fn booking_effects(
 ) -> Vec<String> {
     let preview = Preview { facts, plan, host, from: booking.from, until: booking.until };
     [
-        preview.vote(),
+        Vec::from_iter(preview.vote()),
         preview.replacements(),
-        preview.obstacle(),
-        preview.unwatched_machine(),
+        Vec::from_iter(preview.obstacle()),
+        Vec::from_iter(preview.unwatched_machine()),
         preview.leases(),
         preview.windows(),
-        preview.delayed_window(),
-        preview.stopped_guests(),
+        Vec::from_iter(preview.delayed_window()),
+        Vec::from_iter(preview.stopped_guests()),
         preview.doors(),
-        preview.dependent_guests(),
+        Vec::from_iter(preview.dependent_guests()),
         preview.backups(),
     ]
     .concat()
@@ -69,22 +69,21 @@ struct Preview<'a> {
 }
 
 impl Preview<'_> {
-    fn vote(&self) -> Vec<String> {
+    fn vote(&self) -> Option<String> {
         let host = self.host;
-        Vec::from_iter(self.times_with_vote().first().map(|Range { start, end }| {
-            format!(
-                "{host} must stay on from {start:.0} until {end:.0} all the same, because the \
-                 cluster needs its vote for the quorum, unless another host takes that over"
-            )
-        }))
+        let Range { start, end } = self.times_with_vote().into_iter().next()?;
+        Some(format!(
+            "{host} must stay on from {start:.0} until {end:.0} all the same, because the \
+             cluster needs its vote for the quorum, unless another host takes that over"
+        ))
     }
 
     /// When the host is on for its vote during the booking.
     fn times_with_vote(&self) -> Vec<Range<Timestamp>> {
         let Preview { facts, plan, host, from, until } = *self;
         let periods = plan.vote_outlook.periods(facts.policy, facts.now, until, Ending::Early);
-        let own = periods.into_iter().filter(|(voter, _, ends)| voter == host && *ends > from);
-        own.map(|(_, begins, ends)| begins.max(from)..ends).collect()
+        let of_host = periods.into_iter().filter(|(voter, _, ends)| voter == host && *ends > from);
+        of_host.map(|(_, begins, ends)| begins.max(from)..ends).collect()
     }
 
     /// The other hosts that have the vote for longer than they would without this booking.
@@ -95,17 +94,17 @@ impl Preview<'_> {
             outlook.pauses.retain(|pause| pause.end != until || pause.start > from);
         }
         let usual = self.voting_times(&unbooked);
-        let sentences =
-            self.voting_times(&plan.vote_outlook).into_iter().filter_map(|(voter, time)| {
-                let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
-                (voter != *host && !more.is_zero()).then(|| {
-                    format!(
-                        "{voter} will be on for the quorum in place of {host}, for {}",
-                        about(more)
-                    )
-                })
-            });
-        sentences.collect()
+        let mut sentences = Vec::new();
+        for (voter, time) in self.voting_times(&plan.vote_outlook) {
+            let more = time.saturating_sub(usual.get(&voter).copied().unwrap_or_default());
+            if voter != *host && !more.is_zero() {
+                let length = about(more);
+                sentences.push(format!(
+                    "{voter} will be on for the quorum in place of {host}, for {length}"
+                ));
+            }
+        }
+        sentences
     }
 
     /// For how long each host is on for its vote during the booking.
@@ -120,24 +119,20 @@ impl Preview<'_> {
         times
     }
 
-    fn stopped_guests(&self) -> Vec<String> {
+    fn stopped_guests(&self) -> Option<String> {
         let Preview { facts, host, .. } = *self;
         let stopped = facts.guests_on(host).filter(|guest| {
             (guest.status.may_run() || guest.record.should_run())
                 && self.is_down_with_host(guest.vmid)
         });
         let guests = list(stopped.map(|guest| format!("guest {}", guest.vmid)));
-        Vec::from_iter(
-            (!guests.is_empty()).then(|| format!("{guests} will not run while {host} is off")),
-        )
+        (!guests.is_empty()).then(|| format!("{guests} will not run while {host} is off"))
     }
 
-    fn obstacle(&self) -> Vec<String> {
+    fn obstacle(&self) -> Option<String> {
         let Preview { plan, host, .. } = *self;
-        let obstacle = plan.vote_outlook.kept_on_by_guests(host);
-        Vec::from_iter(
-            obstacle.map(|why| format!("once {host} is on, it cannot go off as long as {why}")),
-        )
+        let why = plan.vote_outlook.kept_on_by_guests(host)?;
+        Some(format!("once {host} is on, it cannot go off as long as {why}"))
     }
 
     fn leases(&self) -> Vec<String> {
@@ -155,7 +150,8 @@ impl Preview<'_> {
         leases.extend(facts.ledger.host(host).bookings.iter().cloned());
         let begun = leases.iter().filter(|lease| lease.since < until);
         let times = begun.filter_map(|lease| {
-            Some(lease.since.max(from)..lease.until.filter(|end| *end > from)?)
+            let end = lease.until.filter(|end| *end > from)?;
+            Some(lease.since.max(from)..end)
         });
         times.collect()
     }
@@ -179,20 +175,20 @@ impl Preview<'_> {
         sentences.collect()
     }
 
-    fn delayed_window(&self) -> Vec<String> {
-        let delay = delayed_window(self.facts, self.host, self.until);
-        Vec::from_iter(delay.map(|delay| delay.sentence(self.host)))
+    fn delayed_window(&self) -> Option<String> {
+        let delay = delayed_window(self.facts, self.host, self.until)?;
+        Some(delay.sentence(self.host))
     }
 
-    fn unwatched_machine(&self) -> Vec<String> {
+    fn unwatched_machine(&self) -> Option<String> {
         let Preview { facts, host, .. } = *self;
         if !facts.seen.is_member(host) || !facts.may_be_in_use_unnoticed(host) {
-            return Vec::new();
+            return None;
         }
-        vec![format!(
+        Some(format!(
             "this booking does not switch {host} off, because spot did not switch it on and cannot \
              tell whether it is in use; spot down {host} does"
-        )]
+        ))
     }
 
     fn doors(&self) -> Vec<String> {
@@ -207,7 +203,7 @@ impl Preview<'_> {
     }
 
     /// The guests on other hosts that need a guest or a storage of this one.
-    fn dependent_guests(&self) -> Vec<String> {
+    fn dependent_guests(&self) -> Option<String> {
         let Preview { facts, host, .. } = *self;
         let storages = self.storages();
         let depends = |guest: &Guest<'_>| {
@@ -218,12 +214,13 @@ impl Preview<'_> {
         };
         let users = facts.guests().filter(|guest| guest.host != *host).filter(depends);
         let users = list(users.map(|guest| format!("guest {}", guest.vmid)));
-        Vec::from_iter((!users.is_empty()).then(|| {
-            format!(
-                "{host} is needed by {users}. It stays on while such a guest runs, but is not \
-                 woken for one"
-            )
-        }))
+        if users.is_empty() {
+            return None;
+        }
+        Some(format!(
+            "{host} is needed by {users}. It stays on while such a guest runs, but is not \
+             woken for one"
+        ))
     }
 
     fn backups(&self) -> Vec<String> {
@@ -232,7 +229,7 @@ impl Preview<'_> {
         let jobs = facts.ledger.backups.jobs.iter().filter(|job| job.enabled);
         let sentences = jobs.filter(|job| self.is_needed_by(job)).filter_map(|job| {
             let id = &job.id;
-            let mut missed = self.runs(job);
+            let mut missed = self.runs_while_off(job);
             missed.retain(|at| times_on.iter().all(|times| !times.contains(at)));
             match missed[..] {
                 [] => None,
@@ -261,7 +258,8 @@ impl Preview<'_> {
         has_storage || (has_guests && job.node.as_ref().is_none_or(|node| node == host))
     }
 
-    fn runs(&self, job: &BackupJob) -> Vec<Timestamp> {
+    /// The runs of `job` that are due during the booking, or before the host has booted after it.
+    fn runs_while_off(&self, job: &BackupJob) -> Vec<Timestamp> {
         let Some(next) = job.next_run else { return Vec::new() };
         let schedule = Some(job.schedule.clone());
         let run = BackupRun { schedule, ..BackupRun::new("", BackupStage::Due(next)) };
@@ -280,23 +278,25 @@ impl Preview<'_> {
     /// The storages that the host serves, itself or by a guest.
     fn storages(&self) -> Vec<&String> {
         let served = self.facts.policy.host(self.host).into_iter().flat_map(|host| &host.serves);
-        let own = served.filter_map(|served| match served {
+        let by_host = served.filter_map(|served| match served {
             Serves::Storage { name, .. } => Some(name),
             Serves::Qnetd => None,
         });
         let servers = self.facts.dependencies.servers();
-        own.chain(servers.filter(|(_, guest)| self.is_down_with_host(*guest)).map(|(name, _)| name))
-            .collect()
+        let by_guests = servers.filter(|(_, guest)| self.is_down_with_host(*guest));
+        by_host.chain(by_guests.map(|(name, _)| name)).collect()
     }
 
     /// Whether a guest is on the host, and will not migrate away before it sleeps.
     fn is_down_with_host(&self, vmid: Vmid) -> bool {
-        self.facts.guest(vmid).filter(|guest| guest.host == *self.host).is_some_and(|guest| {
-            let has_no_other = guest.preferred_hosts().iter().all(|host| host == self.host);
-            !guest.status.may_run()
-                || guest.pinned()
-                || (has_no_other && guest.may_sleep_with_host())
-                || self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
-        })
+        let Some(guest) = self.facts.guest(vmid) else { return false };
+        if guest.host != *self.host {
+            return false;
+        }
+        let prefers_no_other_host = guest.preferred_hosts().iter().all(|host| host == self.host);
+        !guest.status.may_run()
+            || guest.pinned()
+            || (prefers_no_other_host && guest.may_sleep_with_host())
+            || self.plan.forecasts.iter().any(|forecast| forecast.guest == vmid)
     }
 }

@@ -35,20 +35,24 @@ impl Status {
 impl BookingView {
     /// All bookings, the first one first. One to be on becomes a lease when it begins.
     pub fn all(ledger: &Ledger) -> Vec<BookingView> {
-        let mut all = Vec::new();
+        let mut bookings = Vec::new();
         for (host, record) in &ledger.hosts {
-            all.extend(record.bookings.iter().map(|lease| BookingView::on(host, lease)));
-            all.extend(record.off_bookings.iter().map(|off| BookingView::off(host, off)));
+            bookings.extend(record.bookings.iter().map(|lease| BookingView::on(host, lease)));
+            bookings.extend(record.off_bookings.iter().map(|off| BookingView::off(host, off)));
         }
-        all.sort_by_key(|booking| booking.from);
-        all
+        bookings.sort_by_key(|booking| booking.from);
+        bookings
     }
 
     pub fn on(host: &HostName, lease: &Lease) -> BookingView {
-        let (host, by, until) =
-            (host.clone(), lease.by.clone(), lease.until.unwrap_or(lease.since));
-        let from = lease.tag.booked_from.unwrap_or(lease.since);
-        BookingView { host, wants: Wants::On, by, from, until, guest: lease.guest }
+        BookingView {
+            host: host.clone(),
+            wants: Wants::On,
+            by: lease.by.clone(),
+            from: lease.tag.booked_from.unwrap_or(lease.since),
+            until: lease.until.unwrap_or(lease.since),
+            guest: lease.guest,
+        }
     }
 
     pub fn off(host: &HostName, booking: &OffBooking) -> BookingView {
@@ -82,7 +86,8 @@ impl BookingView {
 
     /// The booking as the subject of a sentence.
     pub fn describe(&self) -> String {
-        let (BookingView { host, by, from, until, .. }, state) = (self, self.state());
+        let BookingView { host, by, from, until, .. } = self;
+        let state = self.state();
         format!("the booking by {by} to have {host} {state} from {from:.0} until {until:.0}")
     }
 }

@@ -40,12 +40,12 @@ impl ClusterHistory {
         from: Timestamp,
         entries: impl IntoIterator<Item = (Timestamp, &'a Entry)>,
     ) -> ClusterHistory {
-        let mut past = ClusterHistory { from, ..ClusterHistory::default() };
+        let mut history = ClusterHistory { from, ..ClusterHistory::default() };
         for (at, entry) in entries {
-            past.take(at, entry);
-            past.on_times.take(at, entry);
+            history.take(at, entry);
+            history.on_times.take(at, entry);
         }
-        past
+        history
     }
 
     fn departs(&mut self, guest: Vmid, host: &HostName, at: Timestamp, pace: Option<u64>) {
@@ -63,7 +63,8 @@ impl ClusterHistory {
                 self.backup = self.backup.max(took);
             }
             Entry::GuestMoved { guest, from, bytes, seconds, .. } => {
-                let pace = bytes.zip(*seconds).and_then(|(bytes, s)| bytes.checked_div(s));
+                let pace =
+                    bytes.zip(*seconds).and_then(|(bytes, seconds)| bytes.checked_div(seconds));
                 self.departs(*guest, from, at, pace);
             }
             Entry::GuestStopped { guest, host, .. } => self.departs(*guest, host, at, None),

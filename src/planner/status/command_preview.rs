@@ -20,7 +20,7 @@ pub struct CommandPreview {
     pub guests: Vec<GuestPreview>,
     /// What keeps the host on for now, one sentence each.
     pub needed: Vec<String>,
-    /// The part of it that is no block. It is known only in the service's process.
+    /// Those of `needed` that are reasons and not blocks. Only the service's process knows them.
     #[serde(skip)]
     pub reasons: Vec<String>,
     /// For a test wake: the report with the state of the network card is still being read.
@@ -72,10 +72,13 @@ impl GuestPreview {
         GuestPreview { guest, name, outcome, to, why, in_use, optional_mounts: Vec::new() }
     }
 
-    fn with_optional_mounts(self, seen: &Observation) -> GuestPreview {
-        let moving = seen.guest_facts(self.guest).filter(|_| self.to.is_some());
-        let optional_mounts = moving.map(|facts| facts.optional_mounts.clone()).unwrap_or_default();
-        GuestPreview { optional_mounts, ..self }
+    fn with_optional_mounts(mut self, seen: &Observation) -> GuestPreview {
+        if self.to.is_some()
+            && let Some(config) = seen.guest_facts(self.guest)
+        {
+            self.optional_mounts = config.optional_mounts.clone();
+        }
+        self
     }
 
     fn possible_loss(&self) -> Option<String> {
@@ -112,35 +115,34 @@ impl CommandPreview {
             let known = || ledger.guests.get(&guest).and_then(|record| record.name.clone());
             seen.guests.get(&guest).and_then(|observed| observed.name.clone()).or_else(known)
         };
-        let on = seen.is_member(host);
+        let is_on = seen.is_member(host);
         let record = ledger.host(host);
-        // A host that stays on keeps its guests, unless it is drained.
+        let is_drained = record.drained().is_some();
         let desired = plan.desired.get(host);
-        let stays = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
-        let emptied = on && (record.drained().is_some() || !stays);
-        let all =
-            if emptied { outcomes(policy, seen, ledger, now, before, host) } else { Vec::new() };
-        let guests = all.into_iter().map(|(guest, what)| {
-            GuestPreview::of(guest, name(guest), what, plan.in_use.contains_key(&guest))
-                .with_optional_mounts(seen)
-        });
-        // The reply itself names the leases that remain.
-        let reasons = desired.into_iter().flat_map(|desired| &desired.reasons);
-        let reasons = reasons.filter(|one| !one.commanded());
-        let reasons = reasons
-            .map(|one| format!("{host} stays on for now: {why}", why = one.sentence.clone()));
-        let blocked = plan.blocked.iter().filter(|one| one.host.as_ref() == Some(host));
-        let matters = on && record.drained().is_none();
-        let reasons: Vec<String> = reasons.filter(|_| matters).collect();
-        let blocked = blocked.filter(|_| matters).map(|one| one.sentence.clone());
-        let needed = reasons.iter().cloned().chain(blocked).collect();
-        CommandPreview {
-            host: host.clone(),
-            guests: guests.collect(),
-            needed,
-            reasons,
-            reading_card: false,
+        let stays_on = desired.is_some_and(|desired| desired.wants(record) == Some(Wants::On));
+        let mut guests = Vec::new();
+        // A host that stays on keeps its guests, unless it is drained.
+        if is_on && (is_drained || !stays_on) {
+            for (guest, outcome) in outcomes(policy, seen, ledger, now, before, host) {
+                let in_use = plan.in_use.contains_key(&guest);
+                let preview = GuestPreview::of(guest, name(guest), outcome, in_use);
+                guests.push(preview.with_optional_mounts(seen));
+            }
         }
+        let mut reasons = Vec::new();
+        let mut needed = Vec::new();
+        if is_on && !is_drained {
+            for reason in desired.into_iter().flat_map(|desired| &desired.reasons) {
+                // The reply itself names the leases that remain.
+                if !reason.commanded() {
+                    reasons.push(format!("{host} stays on for now: {}", reason.sentence));
+                }
+            }
+            let blocks = plan.blocked.iter().filter(|block| block.host.as_ref() == Some(host));
+            needed.extend(reasons.iter().cloned());
+            needed.extend(blocks.map(|block| block.sentence.clone()));
+        }
+        CommandPreview { host: host.clone(), guests, needed, reasons, reading_card: false }
     }
 
     /// Whether the command interrupts any guest, as far as known.
@@ -160,33 +162,42 @@ impl CommandPreview {
 
     /// `guests on host2: spot hibernates desktop, moves web to host1`
     pub fn of_guests(&self) -> Option<String> {
-        let host = &self.host;
-        let mut alike: BTreeMap<_, Vec<String>> = BTreeMap::new();
-        for one in &self.guests {
-            let name = one.name.clone().unwrap_or_else(|| format!("guest {}", one.guest));
-            let name = match one.in_use && one.interrupted() {
-                true => format!("{name} (in use)"),
-                false => name,
-            };
-            alike.entry((&one.outcome, one.to.as_ref())).or_default().push(name);
+        let mut by_outcome: BTreeMap<_, Vec<String>> = BTreeMap::new();
+        for guest in &self.guests {
+            let mut name = guest.name.clone().unwrap_or_else(|| format!("guest {}", guest.guest));
+            if guest.in_use && guest.interrupted() {
+                name.push_str(" (in use)");
+            }
+            by_outcome.entry((&guest.outcome, guest.to.as_ref())).or_default().push(name);
         }
-        let describe =
-            |((outcome, to), guests): (&(&OutcomeCode, Option<&HostName>), &Vec<String>)| {
-                let (guests, to) = (list(guests), to.map(HostName::as_str).unwrap_or_default());
-                match outcome {
-                    OutcomeCode::Moves => format!("moves {guests} to {to}"),
-                    OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
-                    OutcomeCode::Hibernates => format!("hibernates {guests}"),
-                    OutcomeCode::ShutsDown => format!("shuts down {guests}"),
-                    OutcomeCode::Stays => format!("leaves {guests} in place"),
-                    _ => format!("does not know yet where {guests} can go"),
-                }
-            };
-        let what: Vec<String> = alike.iter().map(describe).collect();
-        let notes =
-            self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss()));
-        let what = Vec::from_iter([what.join(", ")].into_iter().chain(notes)).join("; ");
-        (!what.is_empty()).then(|| format!("guests on {host}: spot {what}"))
+        if by_outcome.is_empty() {
+            return None;
+        }
+        let actions: Vec<String> = by_outcome
+            .into_iter()
+            .map(|((outcome, to), names)| describe_outcome(outcome, to, &names))
+            .collect();
+        let mut clauses = vec![actions.join(", ")];
+        clauses.extend(
+            self.guests.iter().filter_map(|guest| guest.why.clone().or(guest.possible_loss())),
+        );
+        Some(format!("guests on {}: spot {}", self.host, clauses.join("; ")))
+    }
+}
+
+/// What `spot` does with the guests of these `names`: `moves web and db to host1`.
+fn describe_outcome(outcome: &OutcomeCode, to: Option<&HostName>, names: &[String]) -> String {
+    let guests = list(names);
+    let to = to.map(HostName::as_str).unwrap_or_default();
+    match outcome {
+        OutcomeCode::Moves => format!("moves {guests} to {to}"),
+        OutcomeCode::Restarts => format!("restarts {guests} on {to}"),
+        OutcomeCode::Hibernates => format!("hibernates {guests}"),
+        OutcomeCode::ShutsDown => format!("shuts down {guests}"),
+        OutcomeCode::Stays => format!("leaves {guests} in place"),
+        OutcomeCode::Unknown | OutcomeCode::Other(_) => {
+            format!("does not know yet where {guests} can go")
+        }
     }
 }
 

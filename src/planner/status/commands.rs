@@ -68,7 +68,8 @@ impl CommandView {
         sentence: String,
     ) -> CommandView {
         if self.state != state {
-            (self.state, self.at) = (state, at);
+            self.state = state;
+            self.at = at;
         }
         CommandView { sentence, remedy: Text::default(), until: None, hold: None, ..self }
     }

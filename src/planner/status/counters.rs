@@ -15,7 +15,7 @@ use crate::ledger::{Entry, LeaveCause, StopCause};
 
 /// How many requests are tracked until they end; the result of older ones is counted without its
 /// kind.
-const WAITED_FOR: usize = 1_000;
+const TRACKED_REQUESTS: usize = 1_000;
 /// The most labels of one kind (clauses, hosts, …); names from outside must not exhaust memory.
 const MOST: usize = 200;
 
@@ -135,21 +135,21 @@ impl Counters {
     pub fn record(&mut self, entry: &Entry) {
         match entry {
             Entry::Begun { purpose: Move::Wake(host), .. } => {
-                self.host(host, |powered| powered.wakes += 1);
+                self.host(host, |counters| counters.wakes += 1);
             }
             Entry::WakeFailed { host, .. } => {
-                self.host(host, |powered| powered.failed_wakes += 1);
+                self.host(host, |counters| counters.failed_wakes += 1);
             }
             Entry::HostReady { host, boot_seconds: Some(seconds) } => {
                 let took = Duration::from_secs(*seconds);
-                self.host(host, |powered| powered.woke.add(took));
+                self.host(host, |counters| counters.woke.add(took));
             }
             Entry::HostLeft { host, leaving, seconds, .. } => {
                 let took = seconds.map(Duration::from_secs);
-                self.host(host, |powered| {
-                    *powered.left.entry(leaving_word(*leaving)).or_default() += 1;
+                self.host(host, |counters| {
+                    *counters.left.entry(leave_cause_word(*leaving)).or_default() += 1;
                     if let Some(took) = took {
-                        powered.stopped.add(took);
+                        counters.stopped.add(took);
                     }
                 });
             }
@@ -161,7 +161,7 @@ impl Counters {
                 }
             }
             Entry::GuestStopped { how, .. } => {
-                *self.put_away.entry(parked_word(*how)).or_default() += 1;
+                *self.put_away.entry(stop_cause_word(*how)).or_default() += 1;
             }
             Entry::GuestRunning { .. } => self.brought_back += 1,
             Entry::Refused { clause, .. } => count(&mut self.refusals, clause.to_string()),
@@ -179,7 +179,7 @@ impl Counters {
                 let word = request_word(request);
                 *self.requests.entry(word).or_default() += 1;
                 self.in_flight.insert(*request_id, word);
-                while self.in_flight.len() > WAITED_FOR {
+                while self.in_flight.len() > TRACKED_REQUESTS {
                     self.in_flight.pop_first();
                 }
             }
@@ -208,7 +208,7 @@ fn count(counts: &mut BTreeMap<String, u64>, key: String) {
     }
 }
 
-fn leaving_word(leaving: LeaveCause) -> &'static str {
+fn leave_cause_word(leaving: LeaveCause) -> &'static str {
     match leaving {
         LeaveCause::BySpot => "ours",
         LeaveCause::ByOthers => "others",
@@ -218,7 +218,7 @@ fn leaving_word(leaving: LeaveCause) -> &'static str {
     }
 }
 
-fn parked_word(how: StopCause) -> &'static str {
+fn stop_cause_word(how: StopCause) -> &'static str {
     match how {
         StopCause::Hibernated => "hibernated",
         StopCause::ShutDown => "shut_down",

@@ -53,29 +53,23 @@ pub enum DoorState {
 impl DoorView {
     fn of(holder: &str, door: &Door, seen: &Observation, ledger: &Ledger, plan: &Plan) -> DoorView {
         let guest = door.guest().and_then(|guest| seen.guests.get(&guest));
-        let leases = ledger.door_lease(holder);
-        let host = match (&door.behind, leases) {
+        let lease = ledger.door_lease(holder);
+        let host = match (&door.behind, lease) {
             (DoorTarget::Host(host), _) => Some(host),
             (DoorTarget::Guest(_), Some((host, _))) => Some(host),
             (DoorTarget::GuestNamed(_), _) => None,
             (DoorTarget::Guest(_), None) => guest.map(|guest| &guest.host),
         };
-        let on = door_is_open(door, seen, ledger, plan);
-        let boots = host.is_some_and(|host| ledger.host(host).ready.is_none());
-        let concerns = |one: &&Blocked| match one.guest {
-            Some(guest) => door.guest() == Some(guest),
-            None => one.host.is_some() && one.host.as_ref() == host && boots,
+        let is_open = door_is_open(door, seen, ledger, plan);
+        let (state, block) = if is_open {
+            (DoorState::Open, None)
+        } else if let Some(refusal) = plan.closed_doors.get(holder) {
+            (DoorState::Refused, Some(refusal))
+        } else if lease.is_some() {
+            (DoorState::Opening, block_of_opening(door, host, ledger, plan))
+        } else {
+            (DoorState::Closed, None)
         };
-        let refused = plan.closed_doors.get(holder);
-        let mut blocked = plan.blocked.iter().filter(|one| one.code != BlockCode::Door);
-        let state = match (on, refused, leases) {
-            (true, _, _) => DoorState::Open,
-            (false, Some(_), _) => DoorState::Refused,
-            (false, None, Some(_)) => DoorState::Opening,
-            (false, None, None) => DoorState::Closed,
-        };
-        let waits = state == DoorState::Opening;
-        let why = refused.or_else(|| blocked.find(concerns).filter(|_| waits));
         DoorView {
             name: Door::name(holder).to_owned(),
             state,
@@ -83,23 +77,22 @@ impl DoorView {
             host: host.cloned(),
             idle_seconds: door.idle.as_secs(),
             asked: door.asked,
-            until: leases.and_then(|_| door.in_use_until()),
-            ready_in_seconds: match (on, host) {
+            until: if lease.is_some() { door.in_use_until() } else { None },
+            ready_in_seconds: match (is_open, host) {
                 (true, _) => 0,
-                (false, Some(host)) => takes(door, host, ledger, seen.at.civil),
+                (false, Some(host)) => seconds_until_open(door, host, ledger, seen.at.civil),
                 (false, None) => BOOT_TAKES,
             },
-            why: why.filter(|_| !on).map(|one| one.sentence.clone()),
+            why: block.map(|block| block.sentence.clone()),
             own_address: plan.door_addresses.get(holder).cloned(),
         }
     }
-}
 
-impl DoorView {
     /// Its description in the agenda.
     pub fn describe(&self) -> String {
         let host = self.host.as_ref().map_or(String::new(), |host| host.to_string());
-        let (door, idle) = (&self.name, about(Duration::from_secs(self.idle_seconds)));
+        let door = &self.name;
+        let idle = about(Duration::from_secs(self.idle_seconds));
         match self.guest {
             Some(guest) => format!(
                 "{host} is also on while {door} (guest {guest}) gets requests, and for {idle} \
@@ -113,23 +106,40 @@ impl DoorView {
 
     /// Where it listens while its guest is off, and which clients it ignores for now.
     pub fn describe_address(&self) -> Vec<String> {
-        let Some(own) = &self.own_address else { return Vec::new() };
-        let (ports, idle) = (own.ports.join(", "), about(Duration::from_secs(self.idle_seconds)));
-        let listens = own.address.map(|address| {
-            format!(
-                "door {door} listens at {address}, port {ports}, while its guest or machine is off",
-                door = self.name
-            )
-        });
-        let ignores = (!own.reconnecting.is_empty()).then(|| {
-            format!(
+        let mut sentences = Vec::new();
+        let Some(own_address) = &self.own_address else { return sentences };
+        if let Some(address) = own_address.address {
+            let door = &self.name;
+            let ports = own_address.ports.join(", ");
+            sentences.push(format!(
+                "door {door} listens at {address}, port {ports}, while its guest or machine is off"
+            ));
+        }
+        if !own_address.reconnecting.is_empty() {
+            let clients = list(&own_address.reconnecting);
+            let idle = about(Duration::from_secs(self.idle_seconds));
+            sentences.push(format!(
                 "spot ignores {clients}, which kept reconnecting after the shutdown. That ends \
-                 after {idle} without a request",
-                clients = list(&own.reconnecting)
-            )
-        });
-        listens.into_iter().chain(ignores).collect()
+                 after {idle} without a request"
+            ));
+        }
+        sentences
     }
+}
+
+/// The first block of the guest behind a door, or of its `host` while that is not ready.
+fn block_of_opening<'p>(
+    door: &Door,
+    host: Option<&HostName>,
+    ledger: &Ledger,
+    plan: &'p Plan,
+) -> Option<&'p Blocked> {
+    let awaited_host = host.filter(|host| ledger.host(host).ready.is_none());
+    let mut blocks = plan.blocked.iter().filter(|block| block.code != BlockCode::Door);
+    blocks.find(|block| match block.guest {
+        Some(guest) => door.guest() == Some(guest),
+        None => awaited_host.is_some() && block.host.as_ref() == awaited_host,
+    })
 }
 
 /// Whether the guest or host behind a door is on.
@@ -155,16 +165,16 @@ fn runs(vmid: Vmid, guest: &ObservedGuest, seen: &Observation, ledger: &Ledger) 
 }
 
 /// The remaining time of a boot, by the slowest recent one, and of the guest's start.
-fn takes(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
+fn seconds_until_open(door: &Door, host: &HostName, ledger: &Ledger, now: Timestamp) -> u64 {
     let record = ledger.host(host);
     let start = if door.guest().is_some() { START_TAKES } else { 0 };
     if record.ready.is_some() {
         return start;
     }
     let boot = Duration::from_secs(record.boot_seconds().unwrap_or(BOOT_TAKES));
-    let begun = ledger.waking(host).map(|one| one.since);
-    let since = begun.map_or(Duration::ZERO, |since| now.duration_since(since).unsigned_abs());
-    boot.saturating_sub(since).as_secs() + start
+    let wake = ledger.waking(host);
+    let elapsed = wake.map_or(Duration::ZERO, |wake| now.duration_since(wake.since).unsigned_abs());
+    boot.saturating_sub(elapsed).as_secs() + start
 }
 
 pub(super) fn doors(seen: &Observation, ledger: &Ledger, plan: &Plan) -> Vec<DoorView> {

@@ -12,7 +12,7 @@ use super::{Thousandths, Usage};
 use crate::ledger::{EnergyUse, Ledger, MonthlyEnergy};
 
 /// A meter that missed less than one part in this many still counts as having measured the month.
-const MEASURED_BUT: u64 = 100;
+const TOLERATED_GAP_DIVISOR: u64 = 100;
 
 /// One month of one host, or of all.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -50,18 +50,20 @@ impl EnergyView {
         let known = ledger.hosts.iter().map(|(host, record)| (host, record.energy.clone()));
         let mut hosts: BTreeMap<&HostName, MonthlyEnergy> = known.collect();
         if let Some((month, used)) = unwritten {
-            used.iter().for_each(|(host, used)| hosts.entry(host).or_default().add(month, used));
+            for (host, used) in used {
+                hosts.entry(host).or_default().add(month, used);
+            }
         }
-        let mut all = MonthlyEnergy::default();
+        let mut together = MonthlyEnergy::default();
         let mut months = Vec::new();
         for (host, energy) in &hosts {
             for (month, used) in energy.months() {
-                all.add(month, used);
+                together.add(month, used);
                 months.push(MonthView::of(month, Some(host), used));
             }
         }
-        months.extend(all.months().map(|(month, used)| MonthView::of(month, None, used)));
-        months.sort_by(|one, other| other.month.cmp(&one.month));
+        months.extend(together.months().map(|(month, used)| MonthView::of(month, None, used)));
+        months.sort_by(|row, other| other.month.cmp(&row.month));
         EnergyView { months, currency }
     }
 
@@ -71,7 +73,7 @@ impl EnergyView {
 
     /// The rows of the newest month, and with `before` those of as many earlier ones.
     pub fn latest(&self, before: usize) -> impl Iterator<Item = &MonthView> {
-        self.months.chunk_by(|one, other| one.month == other.month).take(before + 1).flatten()
+        self.months.chunk_by(|row, next| row.month == next.month).take(before + 1).flatten()
     }
 
     /// Those rows as people read them: month, host, its draw now, what it used, what it saved.
@@ -80,36 +82,51 @@ impl EnergyView {
         now: impl Fn(&HostName) -> Option<&'a Usage>,
         before: usize,
     ) -> Vec<[String; 5]> {
-        let currency = self.currency.as_deref().unwrap_or_default();
-        let amount = |kwh: Thousandths, money: Option<Thousandths>| {
-            let money = money.filter(|_| self.currency.is_some());
-            let money = money.map(|money| format!(", {:.2} {currency}", money.number()));
-            format!("{:.1} kWh{}", kwh.number(), money.unwrap_or_default())
-        };
-        let marked = |figure: String, estimated| match estimated {
-            true => format!("{figure} (estimated)"),
-            false => figure,
-        };
         let newest = self.months.first().map(|first| &first.month);
-        let hosts =
-            |month: &String| self.months.iter().filter(|one| one.month == *month).count() - 1;
-        let row = |one: &MonthView| {
-            let usage = one.host.as_ref().filter(|_| Some(&one.month) == newest).and_then(&now);
-            let draws = usage.and_then(|usage| {
-                let figure = format!("{} W", usage.watts?);
-                Some(if usage.measured { figure } else { format!("about {figure}") })
-            });
-            [
-                one.month.clone(),
-                one.host.as_ref().map_or_else(|| "together".to_owned(), HostName::to_string),
-                draws.unwrap_or_default(),
-                marked(amount(one.kwh, one.money), one.estimated),
-                amount(one.saved_kwh, one.saved_money),
-            ]
-        };
-        let shown = |one: &&MonthView| one.host.is_some() || hosts(&one.month) > 1;
-        self.latest(before).filter(shown).map(row).collect()
+        let mut rows = Vec::new();
+        for view in self.latest(before) {
+            // The sum of a single host would repeat its row.
+            if view.host.is_none() && self.hosts_in(&view.month) <= 1 {
+                continue;
+            }
+            let usage = match &view.host {
+                Some(host) if Some(&view.month) == newest => now(host),
+                Some(_) | None => None,
+            };
+            let mut used = self.amount(view.kwh, view.money);
+            if view.estimated {
+                used.push_str(" (estimated)");
+            }
+            rows.push([
+                view.month.clone(),
+                view.host.as_ref().map_or_else(|| "together".to_owned(), HostName::to_string),
+                usage.and_then(describe_draw).unwrap_or_default(),
+                used,
+                self.amount(view.saved_kwh, view.saved_money),
+            ]);
+        }
+        rows
     }
+
+    /// How many hosts have a row in `month`, beside the row with their sum.
+    fn hosts_in(&self, month: &str) -> usize {
+        self.months.iter().filter(|view| view.month == month).count() - 1
+    }
+
+    /// `12.3 kWh, 3.95 EUR`
+    fn amount(&self, kwh: Thousandths, money: Option<Thousandths>) -> String {
+        let energy = format!("{:.1} kWh", kwh.number());
+        match money.zip(self.currency.as_ref()) {
+            Some((money, currency)) => format!("{energy}, {:.2} {currency}", money.number()),
+            None => energy,
+        }
+    }
+}
+
+/// `48 W`, or `about 48 W` if it is not measured.
+fn describe_draw(usage: &Usage) -> Option<String> {
+    let watts = usage.watts?;
+    Some(if usage.measured { format!("{watts} W") } else { format!("about {watts} W") })
 }
 
 impl MonthView {
@@ -124,7 +141,7 @@ impl MonthView {
             seconds: all.milliseconds / 1_000,
             kwh: kwh(all.millijoules),
             money: used.cost.map(money),
-            estimated: used.estimated.milliseconds > all.milliseconds / MEASURED_BUT,
+            estimated: used.estimated.milliseconds > all.milliseconds / TOLERATED_GAP_DIVISOR,
             saved_kwh: kwh(used.saved.millijoules),
             saved_money: used.saved_cost.map(money),
         }

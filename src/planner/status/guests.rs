@@ -153,9 +153,10 @@ impl GuestLeaseView {
         leases: impl Iterator<Item = (&'a HostName, &'a Lease)>,
         guest: Vmid,
     ) -> Option<GuestLeaseView> {
-        let its = leases.filter(|(_, lease)| lease.guest == Some(guest) && lease.origin.asked());
-        let its = its.filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)));
-        let (until, host, by) = its.max_by_key(|(until, ..)| *until)?;
+        let (until, host, by) = leases
+            .filter(|(_, lease)| lease.guest == Some(guest) && lease.origin.asked())
+            .filter_map(|(host, lease)| Some((lease.until?, host, &lease.by)))
+            .max_by_key(|(until, ..)| *until)?;
         Some(GuestLeaseView { host: host.clone(), until, by: by.clone() })
     }
 }
@@ -194,51 +195,56 @@ pub(super) fn guests(
     seen: &Observation,
     (ledger, plan): (&Ledger, &Plan),
 ) -> Vec<GuestView> {
-    let leases = || {
-        plan.desired
-            .iter()
-            .flat_map(|(host, desired)| desired.leases.iter().map(move |it| (host, it)))
-    };
-    let asked_for: BTreeSet<Vmid> = leases().filter_map(|(_, lease)| lease.guest).collect();
+    let mut leases: Vec<(&HostName, &Lease)> = Vec::new();
+    for (host, desired) in &plan.desired {
+        let for_guests = desired.leases.iter().filter(|lease| lease.guest.is_some());
+        leases.extend(for_guests.map(|lease| (host, lease)));
+    }
     let matcher = policy.map(Policy::matcher);
-    let shown = |(vmid, guest): (&Vmid, &ObservedGuest)| {
-        let record = ledger.guests.get(vmid);
-        let put_away = record.and_then(StoppedBySpotView::of);
-        let uses = !guest.template && guest.status.may_run();
-        let put_away = if uses {
-            put_away
-        } else {
-            put_away.or_else(|| StoppedBySpotView::by_request(ledger, *vmid))
+    let mut views = Vec::new();
+    for (&vmid, guest) in &seen.guests {
+        let record = ledger.guests.get(&vmid);
+        let runs = !guest.template && guest.status.may_run();
+        let mut put_away = record.and_then(StoppedBySpotView::of);
+        if put_away.is_none() && !runs {
+            put_away = StoppedBySpotView::by_request(ledger, vmid);
+        }
+        let left_off = match record.and_then(|record| record.last.as_ref()) {
+            Some(last) if last.what == GuestState::Off && !runs => Some(last.at),
+            Some(_) | None => None,
         };
-        let last = record.and_then(|record| record.last.as_ref());
-        let left_off =
-            last.filter(|last| last.what == GuestState::Off && !uses).map(|last| last.at);
-        let there = |asked: &GuestLeaseView| uses && asked.host == guest.host;
-        // The lease of a guest that a person has stopped since starts it no more.
-        let may_start_it = |(_, lease): &(&HostName, &Lease)| {
-            ledger.guest(*vmid).shut_since(lease.since).is_none()
-        };
-        let asked = asked_for.get(vmid);
-        let asked = asked.and_then(|vmid| GuestLeaseView::of(leases().filter(may_start_it), *vmid));
-        let asked = asked.filter(|asked| !there(asked));
-        let listed = uses || put_away.is_some() || asked.is_some() || left_off.is_some();
+        let asked =
+            lease_to_start(&leases, ledger, vmid).filter(|lease| !runs || lease.host != guest.host);
+        if !runs && put_away.is_none() && asked.is_none() && left_off.is_none() {
+            continue;
+        }
         // For some minutes, PVE goes on listing the guests of a host that has left as running.
         let is_back = put_away.is_none() || ledger.host(&guest.host).ready.is_some();
-        let is_stale = uses && (seen.is_absent(&guest.host) || !is_back);
-        listed.then(|| GuestView {
-            status: if is_stale {
-                RunState::Unknown.word().into()
-            } else {
-                guest.status.word().into()
-            },
+        let is_stale = runs && (seen.is_absent(&guest.host) || !is_back);
+        let status: RunCode =
+            if is_stale { RunState::Unknown.word().into() } else { guest.status.word().into() };
+        views.push(GuestView {
+            status,
             put_away,
             left_off,
             asked,
-            in_use: plan.in_use.get(vmid).copied(),
-            ..GuestView::of(*vmid, guest, record, matcher.as_ref())
-        })
-    };
-    with_needs(seen.guests.iter().filter_map(shown).collect(), policy, seen, ledger)
+            in_use: plan.in_use.get(&vmid).copied(),
+            ..GuestView::of(vmid, guest, record, matcher.as_ref())
+        });
+    }
+    with_needs(views, policy, seen, ledger)
+}
+
+/// The lease that asks for a guest to run. It no longer does once a person has stopped the guest.
+fn lease_to_start(
+    leases: &[(&HostName, &Lease)],
+    ledger: &Ledger,
+    vmid: Vmid,
+) -> Option<GuestLeaseView> {
+    let unspent = leases.iter().copied().filter(|(_, lease)| {
+        lease.guest == Some(vmid) && ledger.guest(vmid).shut_since(lease.since).is_none()
+    });
+    GuestLeaseView::of(unspent, vmid)
 }
 
 /// The guests that `listed` leaves out, except templates: they were stopped whenever `spot` looked.
@@ -250,7 +256,8 @@ pub fn stopped_guests(
 ) -> Vec<GuestView> {
     let listed: BTreeSet<Vmid> = listed.iter().map(|guest| guest.vmid).collect();
     let matcher = policy.map(Policy::matcher);
-    let others = seen.guests.iter().filter(|(vmid, it)| !it.template && !listed.contains(vmid));
+    let others =
+        seen.guests.iter().filter(|(vmid, guest)| !guest.template && !listed.contains(vmid));
     let view = |(vmid, guest): (&Vmid, &ObservedGuest)| {
         GuestView::of(*vmid, guest, ledger.guests.get(vmid), matcher.as_ref())
     };
@@ -318,7 +325,7 @@ impl GuestView {
             left_off: None,
             asked: None,
             started_on_request: record
-                .is_some_and(|it| it.started_on_request && it.runs().is_some()),
+                .is_some_and(|record| record.started_on_request && record.runs().is_some()),
             in_use: None,
             rule: rule.map(GuestRuleView::from),
             needs: Vec::new(),

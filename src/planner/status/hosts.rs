@@ -14,7 +14,7 @@ use super::{BlockView, OperationView, Price, ReasonView, Savings, Usage, WindowV
 use crate::ledger::{EndedLease, HostRecord, Lease, Ledger, Wants};
 use crate::plan::hosts::ahead::{WakeDelay, WakeEstimate};
 use crate::plan::{MainReason, Plan};
-use crate::reasons::{Blocked, watts};
+use crate::reasons::watts;
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct HostView {
@@ -129,16 +129,21 @@ impl HostView {
             StateCode::ShuttingDown => PurposeCode::Rest,
             _ => return self.since,
         };
-        let its = |one: &&OperationView| one.host == self.name && one.purpose.code() == purpose;
-        // A host that spot did not wake is first seen when it joins.
-        let joined = self.since.filter(|_| self.stage == StageCode::Booting);
-        operations.iter().find(its).map(|one| one.since).or(joined)
+        let is_current = |operation: &&OperationView| {
+            operation.host == self.name && operation.purpose.code() == purpose
+        };
+        match operations.iter().find(is_current) {
+            Some(operation) => Some(operation.since),
+            // A host that spot did not wake is first seen when it joins.
+            None if self.stage == StageCode::Booting => self.since,
+            None => None,
+        }
     }
 
     /// When the last of its reasons to be on ends; `None` if one has no end.
     pub fn reasons_end(&self) -> Option<Timestamp> {
-        let to_be_on = self.reasons.iter().filter(|one| !one.keeps_off());
-        let ends: Option<Vec<Timestamp>> = to_be_on.map(|one| one.until).collect();
+        let to_be_on = self.reasons.iter().filter(|reason| !reason.keeps_off());
+        let ends: Option<Vec<Timestamp>> = to_be_on.map(|reason| reason.until).collect();
         ends?.into_iter().max()
     }
 
@@ -158,7 +163,7 @@ impl BlockView {
 
     /// When the block ends, if that is known.
     pub fn end(&self) -> Option<Timestamp> {
-        self.until.filter(|_| !self.is_retried())
+        if self.is_retried() { None } else { self.until }
     }
 
     /// The words that stand before the time of `until`.
@@ -169,13 +174,13 @@ impl BlockView {
 
 impl WakeAheadView {
     fn of(host: &HostName, estimate: &WakeEstimate) -> WakeAheadView {
-        let (wakes_at, serves_at) = (estimate.wakes_at(), estimate.opens);
         let mut takes = takes(estimate.boot_seconds, estimate.guests, estimate.move_seconds);
         if estimate.late_seconds > 0 {
             let late = estimate.late_seconds;
             takes = format!("{takes}, plus {late} s because an earlier wake finished late");
         }
-        let (wakes, ready) = (estimate.due_at(), serves_at);
+        let wakes = estimate.due_at();
+        let ready = estimate.opens;
         let sentence = match (estimate.delay, estimate.begun) {
             (Some((WakeDelay::MinOff, until)), _) => format!(
                 "would wake at {wakes} to be ready by {ready}, but its `min_off` keeps it off \
@@ -193,8 +198,8 @@ impl WakeAheadView {
         WakeAheadView {
             host: host.clone(),
             policy: estimate.policy.clone(),
-            wakes_at,
-            serves_at,
+            wakes_at: estimate.wakes_at(),
+            serves_at: estimate.opens,
             boot_seconds: estimate.boot_seconds,
             guests: estimate.guests,
             move_seconds: estimate.move_seconds,
@@ -243,7 +248,7 @@ fn ended_leases(record: &HostRecord) -> Vec<EndedLease> {
 impl LeaseView {
     /// Those of `leases` that were asked for, the last to end first, followed by the pauses.
     pub fn all(leases: &[Lease], record: &HostRecord) -> Vec<LeaseView> {
-        let mut leases: Vec<&Lease> = leases.iter().filter(|one| one.origin.asked()).collect();
+        let mut leases: Vec<&Lease> = leases.iter().filter(|lease| lease.origin.asked()).collect();
         leases.sort_by_key(|lease| std::cmp::Reverse(lease.until.unwrap_or(Timestamp::MAX)));
         let lease = |lease: &Lease| LeaseView {
             wants: Wants::On,
@@ -277,58 +282,64 @@ pub(super) struct StatusInputs<'a> {
 
 impl StatusInputs<'_> {
     pub(super) fn host(&self, name: &HostName, mode: Mode) -> HostView {
-        let described = self.policy.and_then(|policy| policy.host(name));
+        let settings = self.policy.and_then(|policy| policy.host(name));
         let observed = self.seen.hosts.get(name);
         let record = self.ledger.host(name);
         let desired = self.plan.desired.get(name);
-        let node = observed.map(|observed| observed.node.clone());
-        let leases = self.plan.desired.get(name).map_or(&record.leases, |desired| &desired.leases);
+        let leases = desired.map_or(&record.leases, |desired| &desired.leases);
         let leases = LeaseView::all(leases, record);
         let state = self.plan.state(name);
-        let watts = described.and_then(|host| watts::figures(host, record));
+        let watts = settings.and_then(|host| watts::figures(host, record));
         let drawing =
-            described.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));
-        let concerns = |blocked: &&Blocked| blocked.host.as_ref() == Some(name);
-        let uses = |guest: &spot_model::ObservedGuest| !guest.template && guest.status.may_run();
+            settings.and_then(|host| drawing(name, state, host, (self.seen, self.ledger)));
+        let blocks = self.plan.blocked.iter().filter(|block| block.host.as_ref() == Some(name));
+        let running = self
+            .seen
+            .guests_on(name)
+            .filter(|(_, guest)| !guest.template && guest.status.may_run());
         HostView {
             name: name.clone(),
-            node: node
-                .or_else(|| described.map(|host| host.node.clone()))
-                .filter(|_| !self.seen.is_machine(name)),
-            tier: described.map(|host| host.tier),
+            node: self.node(name),
+            tier: settings.map(|host| host.tier),
             state: state.code(),
             stage: state.stage(),
             desired: desired.and_then(|desired| desired.wants(record)),
             since: record.since,
-            main_reason: self.main_reason(name, mode).filter(|_| self.seen.is_member(name)),
+            main_reason: self.main_reason(name, mode),
             reasons: desired
                 .iter()
                 .flat_map(|desired| desired.texts())
                 .map(|text| self.explain_pause(name, ReasonView::of(name, text)))
                 .collect(),
-            holds: self.plan.blocked.iter().filter(concerns).map(BlockView::from).collect(),
+            holds: blocks.map(BlockView::from).collect(),
             lease: leases.first().cloned(),
             leases,
             ended: ended_leases(record),
             was_asked_for: record.was_asked_for,
-            guests: self
-                .seen
-                .guests_on(name)
-                .filter(|(_, guest)| uses(guest))
-                .map(|(vmid, _)| *vmid)
-                .collect(),
+            guests: running.map(|(vmid, _)| *vmid).collect(),
             booked: record.bookings.iter().map(|lease| lease.since).min(),
             frozen: record.frozen().is_some(),
             draining: record.drained().is_some(),
             testing_wake: self.ledger.test_wakes.contains_key(name),
-            proven: described
+            proven: settings
                 .is_some_and(|host| record.proven(&host.wake_fingerprint(), host.wake.proven)),
             answering: record.answering,
             ready: record.ready,
-            wake: self.wake(name, described.map(|host| host.boot_within)),
+            wake: self.wake(name, settings.map(|host| host.boot_within)),
             ahead: self.plan.ahead.get(name).map(|estimate| WakeAheadView::of(name, estimate)),
             savings: Savings::of(&record.off_times, watts.as_ref(), self.price, self.seen.at.civil),
             usage: Usage::of(observed, drawing),
+        }
+    }
+
+    /// The name of its PVE node as observed, or else by the policy. A machine has none.
+    fn node(&self, host: &HostName) -> Option<String> {
+        if self.seen.is_machine(host) {
+            return None;
+        }
+        match self.seen.hosts.get(host) {
+            Some(observed) => Some(observed.node.clone()),
+            None => self.policy?.host(host).map(|settings| settings.node.clone()),
         }
     }
 
@@ -337,11 +348,14 @@ impl StatusInputs<'_> {
         if reason.code == ReasonCode::ShutByHand && self.ledger.host(host).rebooted_by.is_some() {
             reason.sentence = "it shut down for the program of `spot drain`".to_owned();
         }
-        let Some(end) = reason.until.filter(|_| reason.keeps_off()) else { return reason };
+        if !reason.keeps_off() {
+            return reason;
+        }
+        let Some(end) = reason.until else { return reason };
         let mut windows = self.plan.upkeep.iter().map(WindowView::from);
         let within = self.seen.at.civil..end;
         if let Some(WindowView { policy, opens, .. }) =
-            windows.find(|it| it.host == *host && within.contains(&it.opens))
+            windows.find(|window| window.host == *host && within.contains(&window.opens))
         {
             reason.sentence += &format!(", except for {policy} at {opens:.0}");
         }
@@ -349,6 +363,9 @@ impl StatusInputs<'_> {
     }
 
     fn main_reason(&self, host: &HostName, mode: Mode) -> Option<ReasonView> {
+        if !self.seen.is_member(host) {
+            return None;
+        }
         let (code, sentence, remedy, until) = match self.plan.main_reason(host, mode) {
             MainReason::SetAside(cause) => return Some(ReasonView::of(host, cause.clone())),
             MainReason::Needed(reason) => return Some(ReasonView::of(host, reason.into())),

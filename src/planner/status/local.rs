@@ -26,11 +26,11 @@ pub fn guest_names<'a>(guests: impl Iterator<Item = (Vmid, Option<&'a str>)>) ->
             by_name.entry(plain(name)).or_default().push(vmid);
         }
     }
-    let alone = |(name, guests): (String, Vec<Vmid>)| match guests[..] {
-        [one] => Some((one, name)),
+    let if_unique = |(name, guests): (String, Vec<Vmid>)| match guests[..] {
+        [vmid] => Some((vmid, name)),
         _ => None,
     };
-    by_name.into_iter().filter_map(alone).collect()
+    by_name.into_iter().filter_map(if_unique).collect()
 }
 
 /// The current time and the time zone; times close to now are shown shorter.
@@ -48,7 +48,8 @@ impl LocalClock {
     /// `10:15` today, `Tue 10:15` within a week, `Sun 29 Nov 23:00` within a year, otherwise with
     /// the date.
     pub fn when(&self, at: Timestamp) -> String {
-        let (then, now) = (self.at(at), self.at(self.now));
+        let then = self.at(at);
+        let now = self.at(self.now);
         if then.date() == now.date() {
             return then.strftime("%H:%M").to_string();
         }

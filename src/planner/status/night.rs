@@ -25,16 +25,17 @@ impl CarrierView {
         Carrier { host, carries, obstacle }: &Carrier,
         inputs: &StatusInputs<'_>,
     ) -> CarrierView {
+        let (_, carried) = carries.coded();
         let (why, remedy) = match obstacle {
             Some((guest, Blocked { sentence, remedy, .. })) => {
-                let why = carries.coded().1;
-                (format!("{why}; guest {guest} {sentence}"), remedy.to_string())
+                (format!("{carried}; guest {guest} {sentence}"), remedy.to_string())
             }
-            None => (carries.coded().1, remedy(host, carries, inputs)),
+            None => (carried, remedy(host, carries, inputs)),
         };
-        let sentence = match inputs.seen.is_member(host) {
-            true => phrase!(REASONS, "night", host, why),
-            false => format!("{host} is to be woken in place of a more expensive host: {why}"),
+        let sentence = if inputs.seen.is_member(host) {
+            phrase!(REASONS, "night", host, why)
+        } else {
+            format!("{host} is to be woken in place of a more expensive host: {why}")
         };
         CarrierView { host: host.clone(), guests: carries.guests.clone(), sentence, remedy }
     }
@@ -44,7 +45,8 @@ impl CarrierView {
 /// that is always on.
 fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -> String {
     let StatusInputs { policy, seen, ledger, .. } = inputs;
-    let (mut lacking, mut has_it) = (Vec::new(), false);
+    let mut without_shutdown = Vec::new();
+    let mut any_may_be_stopped = false;
     for vmid in &carries.guests {
         let Some((policy, guest)) = policy.zip(seen.guests.get(vmid)) else { continue };
         if policy.host(&guest.host).is_some_and(|host| host.tier == Tier::Low) {
@@ -52,21 +54,24 @@ fn remedy(host: &HostName, carries: &CarriedGuests, inputs: &StatusInputs<'_>) -
         }
         let traits = GuestTraits::of(*vmid, guest, || ledger.guest(*vmid).name.as_deref());
         if !policy.guest_rule(&traits).is_some_and(|rule| rule.otherwise.interrupts()) {
-            lacking.push(*vmid);
+            without_shutdown.push(*vmid);
         } else if guest.ha.is_none() {
-            has_it = true;
+            any_may_be_stopped = true;
         }
     }
-    let has_device = matches!(ledger.device, Some((_, 1.., _)));
-    if has_it && has_device && policy.is_some_and(|policy| !policy.locates_qnetd()) {
+    let has_voting_qdevice = matches!(ledger.device, Some((_, 1.., _)));
+    if any_may_be_stopped
+        && has_voting_qdevice
+        && policy.is_some_and(|policy| !policy.locates_qnetd())
+    {
         return "any guest may run the QDevice; if none does, set `quorum: { qnetd: outside }` in \
                 a policy"
             .to_owned();
     }
-    let stops = !lacking.is_empty();
-    let guests = CarriedGuests { guests: lacking, ..carries.clone() }.named();
+    let proposes_shutdown = !without_shutdown.is_empty();
+    let guests = CarriedGuests { guests: without_shutdown, ..carries.clone() }.named();
     let hosts = list(carries.full.first());
-    match (carries.bytes.div_ceil(1 << 30), stops) {
+    match (carries.bytes.div_ceil(1 << 30), proposes_shutdown) {
         (0, true) => format!("set `otherwise: shutdown` for {guests}"),
         (0, false) => {
             format!("`spot why {host}` shows what keeps its guests there once it is not needed")

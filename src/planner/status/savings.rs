@@ -98,12 +98,12 @@ impl Savings {
 
     pub(super) fn together<'a>(hosts: impl Iterator<Item = &'a Savings>) -> Savings {
         let mut sum = Savings::default();
-        for one in hosts {
-            sum.since = sum.since.into_iter().chain(one.since).min();
-            sum.day.add(one.day);
-            sum.week.add(one.week);
-            sum.total.add(one.total);
-            sum.currency = sum.currency.or_else(|| one.currency.clone());
+        for savings in hosts {
+            sum.since = sum.since.into_iter().chain(savings.since).min();
+            sum.day.add(savings.day);
+            sum.week.add(savings.week);
+            sum.total.add(savings.total);
+            sum.currency = sum.currency.or_else(|| savings.currency.clone());
         }
         sum
     }
@@ -130,15 +130,15 @@ impl PeriodSavings {
         }
     }
 
-    fn add(&mut self, other: PeriodSavings) {
-        let sum = |one: Option<u64>, other: Option<u64>| match (one, other) {
+    fn add(&mut self, added: PeriodSavings) {
+        let sum = |mine: Option<u64>, added: Option<u64>| match (mine, added) {
             (None, None) => None,
-            (one, other) => Some(one.unwrap_or(0) + other.unwrap_or(0)),
+            (mine, added) => Some(mine.unwrap_or(0) + added.unwrap_or(0)),
         };
         let exact = |value: Option<Thousandths>| value.map(|Thousandths(value)| value);
-        self.asleep_seconds = sum(self.asleep_seconds, other.asleep_seconds);
-        self.kwh = sum(exact(self.kwh), exact(other.kwh)).map(Thousandths);
-        self.money = sum(exact(self.money), exact(other.money)).map(Thousandths);
+        self.asleep_seconds = sum(self.asleep_seconds, added.asleep_seconds);
+        self.kwh = sum(exact(self.kwh), exact(added.kwh)).map(Thousandths);
+        self.money = sum(exact(self.money), exact(added.money)).map(Thousandths);
     }
 }
 

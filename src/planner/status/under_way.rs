@@ -40,41 +40,49 @@ impl MigrationProgressView {
     /// `2.1 of 8.6 GB, 118 MB/s`
     pub fn describe(&self) -> String {
         let tenths = |bytes: u64| format!("{}.{}", bytes / GB, bytes % GB * 10 / GB);
-        let far = format!("{} of {} GB", tenths(self.bytes), tenths(self.of_bytes));
+        let amount = format!("{} of {} GB", tenths(self.bytes), tenths(self.of_bytes));
         match self.bytes_per_second {
-            Some(pace) => format!("{far}, {} MB/s", pace / MB),
-            None => far,
+            Some(pace) => format!("{amount}, {} MB/s", pace / MB),
+            None => amount,
         }
     }
 }
 
 impl From<&Operation> for OperationView {
-    fn from(one: &Operation) -> OperationView {
+    fn from(operation: &Operation) -> OperationView {
         OperationView {
-            id: one.id,
-            purpose: Purpose(one.purpose.to_string()),
-            host: one.purpose.host().clone(),
-            requests: one.in_flight.values().map(|asked| asked.request.to_string()).collect(),
-            since: one.since,
+            id: operation.id,
+            purpose: Purpose(operation.purpose.to_string()),
+            host: operation.purpose.host().clone(),
+            requests: operation
+                .in_flight
+                .values()
+                .map(|in_flight| in_flight.request.to_string())
+                .collect(),
+            since: operation.since,
             carried: Vec::new(),
         }
     }
 }
 
 pub(super) fn operations(ledger: &Ledger, seen: &Observation) -> Vec<OperationView> {
-    let show = |one: &Operation| OperationView {
-        carried: one.in_flight.values().filter_map(|asked| carried(asked, seen)).collect(),
-        ..one.into()
+    let show = |operation: &Operation| OperationView {
+        carried: operation
+            .in_flight
+            .values()
+            .filter_map(|in_flight| migration_progress(in_flight, seen))
+            .collect(),
+        ..operation.into()
     };
     ledger.operations.values().map(show).collect()
 }
 
-fn carried(asked: &InFlight, seen: &Observation) -> Option<MigrationProgressView> {
-    let guest = asked.request.guest()?;
-    let Some(RequestResult::Accepted { task: Some(upid) }) = &asked.result else { return None };
-    let known = seen.answers.get(&Question::TaskProgress(upid.clone()))?;
-    let Ok(Answer::TaskProgress(Some(told))) = &known.answer else { return None };
-    let MigrationProgress { bytes, of_bytes, bytes_a_second: bytes_per_second } = *told;
+fn migration_progress(in_flight: &InFlight, seen: &Observation) -> Option<MigrationProgressView> {
+    let guest = in_flight.request.guest()?;
+    let Some(RequestResult::Accepted { task: Some(upid) }) = &in_flight.result else { return None };
+    let stamped = seen.answers.get(&Question::TaskProgress(upid.clone()))?;
+    let Ok(Answer::TaskProgress(Some(progress))) = &stamped.answer else { return None };
+    let MigrationProgress { bytes, of_bytes, bytes_a_second: bytes_per_second } = *progress;
     Some(MigrationProgressView { guest, bytes, of_bytes, bytes_per_second })
 }
 

@@ -41,17 +41,12 @@ pub fn drawing(
 ) -> Option<PowerDraw> {
     let record = ledger.host(host);
     // A figure from before it went on or off says nothing about now.
-    let current = |way: &&String| {
-        let stamped = seen.answers.get(&Question::Power((*way).clone()));
-        stamped.is_some_and(|one| Some(one.asked.civil) >= record.since)
-    };
-    let power = settings
-        .watts
-        .from
-        .as_ref()
-        .filter(current)
-        .and_then(|way| seen.power(way, MAX_METER_READING_AGE));
-    if let Some(milliwatts) = power.and_then(|power| power.milliwatts) {
+    if let Some(meter) = &settings.watts.from
+        && let Some(stamped) = seen.answers.get(&Question::Power(meter.clone()))
+        && Some(stamped.asked.civil) >= record.since
+        && let Some(power) = seen.power(meter, MAX_METER_READING_AGE)
+        && let Some(milliwatts) = power.milliwatts
+    {
         return Some(PowerDraw { watts: milliwatts as f64 / 1_000.0, measured: true });
     }
     let load = Usage::of(seen.hosts.get(host), None).cpu_percent.unwrap_or(0);

@@ -43,9 +43,10 @@ pub struct VoterView {
 impl VoterView {
     pub fn all(hosts: &[HostView]) -> Vec<VoterView> {
         let of_host = |host: &HostView| {
-            let mut reasons = host.reasons.iter();
-            let reason = reasons
-                .find(|one| matches!(one.code, ReasonCode::Votes | ReasonCode::NextVoter))?;
+            let reason = host
+                .reasons
+                .iter()
+                .find(|reason| matches!(reason.code, ReasonCode::Votes | ReasonCode::NextVoter))?;
             let sentence = reason.sentence.clone();
             Some(VoterView { host: host.name.clone(), sentence, until: reason.until })
         };
@@ -60,7 +61,7 @@ pub(super) fn votes(seen: &Observation, ledger: &Ledger) -> VotesView {
 
 /// Uses the newest answer of any member; members of one ring agree.
 fn runtime_votes(seen: &Observation) -> Option<VotesView> {
-    let newest = seen
+    let (_, newest) = seen
         .answers
         .iter()
         .filter(|(_, stamped)| seen.at.since(stamped.asked) <= RUNTIME_VOTES_WITHIN)
@@ -71,8 +72,7 @@ fn runtime_votes(seen: &Observation) -> Option<VotesView> {
             }
             _ => None,
         })
-        .max_by_key(|(asked, _)| *asked)?
-        .1;
+        .max_by_key(|(asked, _)| *asked)?;
     // A host has joined or left since the answer, so it no longer describes the current members.
     if newest.members.keys().cloned().collect::<BTreeSet<_>>() != seen.members() {
         return None;

@@ -102,11 +102,13 @@ impl Week {
             .map(|host| {
                 let times = times.hosts.get(&host.name).map_or(&[][..], Vec::as_slice);
                 let (past, causes) = past_of(times, from, status.at);
-                let planned = outlook.as_ref().map(|it| it.hours(host).periods).unwrap_or_default();
+                let planned =
+                    outlook.as_ref().map(|outlook| outlook.hours(host).periods).unwrap_or_default();
                 HostWeek { host: host.name.clone(), past, planned, causes }
             })
             .collect();
-        let (cluster, saves_most) = (status.cluster.clone(), best_change(&hosts));
+        let cluster = status.cluster.clone();
+        let saves_most = best_change(&hosts);
         Week { version: VERSION, cluster, at: status.at, from, until, hosts, saves_most }
     }
 
@@ -117,6 +119,14 @@ impl Week {
     }
 }
 
+/// The time and the energy that one cause has taken so far.
+struct CauseSum<'a> {
+    /// The cause in its newest words.
+    cause: &'a OnCause,
+    seconds: u64,
+    watt_seconds: Option<u64>,
+}
+
 /// The periods between `from` and `now`, and their sums.
 fn past_of(
     times: &[OnTime],
@@ -124,29 +134,32 @@ fn past_of(
     now: Timestamp,
 ) -> (Vec<WeekPeriod>, Vec<CauseTotal>) {
     let mut periods = Vec::new();
-    // Each cause in its newest words, with its seconds and watt-seconds.
-    let mut sums: Vec<(&OnCause, u64, Option<u64>)> = Vec::new();
+    let mut sums: Vec<CauseSum<'_>> = Vec::new();
     for OnTime { from: began, until, cause, watts } in times {
-        let (from, until) = (from.max(*began), until.unwrap_or(now).min(now));
+        let from = from.max(*began);
+        let until = until.unwrap_or(now).min(now);
         let seconds = u64::try_from(until.duration_since(from).as_secs()).unwrap_or(0);
         if seconds == 0 {
             continue;
         }
-        let (kind, sentence) = (cause.kind, cause.sentence.clone());
-        WeekPeriod { from, until, kind, sentence, open: false }.append_to(&mut periods);
-        let energy = watts.map(|watts| u64::from(watts) * seconds);
-        match sums.iter_mut().find(|(known, ..)| known.is_same_as(cause)) {
+        let sentence = cause.sentence.clone();
+        WeekPeriod { from, until, kind: cause.kind, sentence, open: false }.append_to(&mut periods);
+        let watt_seconds = watts.map(|watts| u64::from(watts) * seconds);
+        match sums.iter_mut().find(|sum| sum.cause.is_same_as(cause)) {
             Some(sum) => {
-                let energy = sum.2.into_iter().chain(energy).reduce(u64::saturating_add);
-                *sum = (cause, sum.1 + seconds, energy);
+                sum.cause = cause;
+                sum.seconds += seconds;
+                if let Some(more) = watt_seconds {
+                    sum.watt_seconds = Some(sum.watt_seconds.unwrap_or(0).saturating_add(more));
+                }
             }
-            None => sums.push((cause, seconds, energy)),
+            None => sums.push(CauseSum { cause, seconds, watt_seconds }),
         }
     }
-    sums.sort_by_key(|(_, seconds, _)| std::cmp::Reverse(*seconds));
-    let totals = sums.into_iter().map(|(cause, seconds, energy)| {
+    sums.sort_by_key(|sum| std::cmp::Reverse(sum.seconds));
+    let totals = sums.into_iter().map(|CauseSum { cause, seconds, watt_seconds }| {
         let OnCause { kind, code, guest, sentence, remedy } = cause.clone();
-        let watt_hours = energy.map(|energy| energy / 3600);
+        let watt_hours = watt_seconds.map(|watt_seconds| watt_seconds / 3600);
         CauseTotal { kind, code, guest, sentence, remedy, seconds, watt_hours }
     });
     (periods, totals.collect())
@@ -162,25 +175,25 @@ fn best_change(hosts: &[HostWeek]) -> Option<BestChange> {
     let by_energy = changeable.iter().all(|(_, total)| total.watt_hours.is_some());
     let (host, total) = changeable.into_iter().max_by_key(|(_, total)| {
         let unasked = !matches!(total.kind, OnKind::Schedule | OnKind::Person | OnKind::InUse);
-        (unasked, total.watt_hours.filter(|_| by_energy), total.seconds)
+        let watt_hours = if by_energy { total.watt_hours } else { None };
+        (unasked, watt_hours, total.seconds)
     })?;
     let energy = total.energy().map_or(String::new(), |energy| format!(" ({energy})"));
-    let (hours, why) = (total.hours(), &total.sentence);
-    let sentence = format!("{host} was on for {hours}{energy}: {why}");
+    let sentence = format!("{host} was on for {}{energy}: {}", total.hours(), total.sentence);
     Some(BestChange { host: host.clone(), sentence, remedy: total.remedy.clone() })
 }
 
 impl WeekPeriod {
     /// Adds it to a list, as part of the last period if it continues that one.
     fn append_to(self, periods: &mut Vec<WeekPeriod>) {
-        match periods.last_mut() {
-            Some(last)
-                if (last.until, &last.sentence, last.open)
-                    == (self.from, &self.sentence, self.open) =>
-            {
-                last.until = self.until;
-            }
-            Some(_) | None => periods.push(self),
+        if let Some(last) = periods.last_mut()
+            && last.until == self.from
+            && last.sentence == self.sentence
+            && last.open == self.open
+        {
+            last.until = self.until;
+        } else {
+            periods.push(self);
         }
     }
 }

@@ -25,13 +25,13 @@ pub fn on_cause(plan: &Plan, host: &HostName, mode: Mode) -> OnCause {
         }
         MainReason::Needed(reason) => of_reason(host, reason),
         MainReason::DryRun => {
-            let (sentence, remedy) =
-                ("spot is in a dry run".to_owned(), text!(WEEK, "change/dry_run"));
-            cause(OnKind::LeftAlone, "dry_run", sentence, remedy)
+            let remedy = text!(WEEK, "change/dry_run");
+            cause(OnKind::LeftAlone, "dry_run", "spot is in a dry run".to_owned(), remedy)
         }
         MainReason::Blocked(block) => {
-            let (sentence, remedy) = (block.sentence.clone(), block.remedy.clone());
-            let blocked = cause(OnKind::Blocked, block.code.as_str(), sentence, remedy);
+            let sentence = block.sentence.clone();
+            let blocked =
+                cause(OnKind::Blocked, block.code.as_str(), sentence, block.remedy.clone());
             OnCause { guest: block.guest, ..blocked }
         }
         MainReason::GoingOff => cause(

@@ -41,10 +41,13 @@ pub(super) fn periods(
     claims.sort_by_key(|claim| claim.times.start);
     let edges = claims.iter().flat_map(|claim| [claim.times.start, claim.times.end]);
     let edges = edges.map(|edge| edge.clamp(within.start, within.end)).chain([within.start]);
-    let (mut coming, mut present) = (claims.iter().peekable(), Vec::new());
+    let mut coming = claims.iter().peekable();
+    let mut present: Vec<&OnClaim> = Vec::new();
     let mut periods = Vec::new();
     for Range { start, end: until } in between(edges) {
-        present.extend(std::iter::from_fn(|| coming.next_if(|claim| claim.times.start <= start)));
+        while let Some(claim) = coming.next_if(|claim| claim.times.start <= start) {
+            present.push(claim);
+        }
         present.retain(|claim| claim.times.end > start);
         let from = match present.iter().map(|claim| claim.wakes).max() {
             Some(_) if is_on => start,
@@ -53,9 +56,10 @@ pub(super) fn periods(
             Some(Wakes::Never) | None => until,
         };
         is_on = from < until;
-        if let Some(first) = present.iter().min_by_key(|claim| claim.kind).filter(|_| is_on) {
-            let (kind, sentence) = (first.kind, first.sentence.clone());
-            WeekPeriod { from, until, kind, sentence, open: false }.append_to(&mut periods);
+        if is_on && let Some(first) = present.iter().min_by_key(|claim| claim.kind) {
+            let sentence = first.sentence.clone();
+            WeekPeriod { from, until, kind: first.kind, sentence, open: false }
+                .append_to(&mut periods);
         }
     }
     periods
@@ -66,7 +70,9 @@ pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min
     let mut next_wake = within.end;
     for unbroken in periods.chunk_by_mut(|period, next| period.until == next.from).rev() {
         let woken = unbroken[0].from;
-        if let Some(last) = unbroken.last_mut().filter(|_| within.start < woken) {
+        if within.start < woken
+            && let Some(last) = unbroken.last_mut()
+        {
             last.until = last.until.max(next_wake.min(woken + min_on));
         }
         next_wake = woken;
@@ -74,16 +80,16 @@ pub(super) fn prolong(periods: &mut [WeekPeriod], within: &Range<Timestamp>, min
 }
 
 /// The periods of two possible courses in one list. A time that only one of them has is open.
-pub(super) fn merged(one: &[WeekPeriod], other: &[WeekPeriod]) -> Vec<WeekPeriod> {
+pub(super) fn merged(early: &[WeekPeriod], late: &[WeekPeriod]) -> Vec<WeekPeriod> {
     let mut periods = Vec::new();
-    let edges = one.iter().chain(other).flat_map(|period| [period.from, period.until]);
+    let edges = early.iter().chain(late).flat_map(|period| [period.from, period.until]);
     for Range { start: from, end: until } in between(edges) {
-        let [in_one, in_other] = [one, other].map(|course| {
+        let [in_early, in_late] = [early, late].map(|course| {
             let next = course.get(course.partition_point(|period| period.until <= from));
             next.filter(|period| period.from <= from)
         });
-        if let Some(period) = in_one.or(in_other) {
-            let open = in_one.is_none() || in_other.is_none();
+        if let Some(period) = in_early.or(in_late) {
+            let open = in_early.is_none() || in_late.is_none();
             WeekPeriod { from, until, open, ..period.clone() }.append_to(&mut periods);
         }
     }

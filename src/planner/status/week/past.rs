@@ -34,17 +34,25 @@ impl OnTimes {
                 times.push(OnTime { from: at, until: None, cause: cause.clone(), watts: *watts });
             }
             Entry::HostLeft { host, .. } => {
-                self.hosts.get_mut(host).into_iter().for_each(|times| end(times, at));
+                if let Some(times) = self.hosts.get_mut(host) {
+                    end(times, at);
+                }
             }
-            Entry::Stopped => self.hosts.values_mut().for_each(|times| end(times, at)),
+            Entry::Stopped => self.end_all(at),
             // After a crash, nothing is known from the last sign of life on.
             Entry::Started { alive, .. } => {
                 let known_until = self.last_entry.max(*alive).unwrap_or(at).min(at);
-                self.hosts.values_mut().for_each(|times| end(times, known_until));
+                self.end_all(known_until);
             }
             _ => {}
         }
         self.last_entry = Some(at);
+    }
+
+    fn end_all(&mut self, at: Timestamp) {
+        for times in self.hosts.values_mut() {
+            end(times, at);
+        }
     }
 }
 

@@ -67,9 +67,16 @@ pub struct Outlook<'p> {
     windows: Vec<WindowView>,
     hosts: BTreeMap<HostName, HostOutlook>,
     /// When hosts are on for their votes, for each way in which things may end.
-    voters: Vec<(Ending, HostName, Range<Timestamp>)>,
+    voters: Vec<VotingTime>,
     /// The hosts that have the vote only in place of a cheaper one.
     stand_ins: Vec<HostName>,
+}
+
+/// A time in which a host is on for its vote, if things end in this way.
+struct VotingTime {
+    ending: Ending,
+    host: HostName,
+    times: Range<Timestamp>,
 }
 
 impl<'p> Outlook<'p> {
@@ -81,46 +88,47 @@ impl<'p> Outlook<'p> {
         days: u32,
     ) -> Outlook<'p> {
         let agenda = Agenda::of(policy, &[], None, from, days);
-        let (times, mut known) = (from..agenda.end(), voters.clone());
+        let times = from..agenda.end();
+        let mut vote_outlook = voters.clone();
         for rule in policy.rules() {
             let unpriced = unpriced_windows(rule, &times);
             for host in &rule.hosts {
                 let by_policy =
                     || policy.host(host).map(HostOutlook::by_policy).unwrap_or_default();
-                let outlook = known.hosts.entry(host.clone()).or_insert_with(by_policy);
+                let outlook = vote_outlook.hosts.entry(host.clone()).or_insert_with(by_policy);
                 let lead = outlook.backup_leads.get(&rule.name).copied();
                 let runs = BackupRun::needing(host, backups);
                 let stays = uncertain_windows(policy, rule, &runs, &times).into_iter();
                 outlook.stays.extend(stays.map(|stay| ForeseenStay { lead, ..stay }));
                 outlook.stays.extend(unpriced.iter().cloned());
-                outlook
-                    .unpriced
-                    .extend(unpriced.iter().map(|it| (rule.name.clone(), it.from..it.latest_end)));
+                outlook.unpriced.extend(
+                    unpriced.iter().map(|stay| (rule.name.clone(), stay.from..stay.latest_end)),
+                );
             }
         }
         let voters = [Ending::Early, Ending::Late].into_iter().flat_map(|ending| {
-            let periods = known.periods(policy, from, times.end, ending).into_iter();
-            periods.map(move |(host, from, until)| (ending, host, from..until))
+            let periods = vote_outlook.periods(policy, from, times.end, ending).into_iter();
+            periods.map(move |(host, from, until)| VotingTime { ending, host, times: from..until })
         });
         Outlook {
             policy,
             voters: voters.collect(),
-            stand_ins: known.stand_ins(),
+            stand_ins: vote_outlook.stand_ins(),
             times,
             windows: agenda.windows,
-            hosts: known.hosts,
+            hosts: vote_outlook.hosts,
         }
     }
 
     /// The outlook of the running service; `None` while it has no policy.
     pub fn of(published: &'p Published, days: u32) -> Option<Outlook<'p>> {
         let Published { policy, backups, status, upkeep, .. } = published;
-        let mut known = published.vote_outlook.clone();
+        let mut vote_outlook = published.vote_outlook.clone();
         for carrier in &status.night {
-            known.keep_on(&carrier.host, carrier.sentence.clone());
+            vote_outlook.keep_on(&carrier.host, carrier.sentence.clone());
         }
         for host in &status.hosts {
-            let outlook = known.hosts.entry(host.name.clone()).or_default();
+            let outlook = vote_outlook.hosts.entry(host.name.clone()).or_default();
             let upkeep = upkeep.iter().filter(|window| window.host == host.name);
             outlook.stays.extend(upkeep.map(|window| {
                 ForeseenStay::open(window.opens, OnKind::Schedule, window.policy.clone())
@@ -128,7 +136,7 @@ impl<'p> Outlook<'p> {
             outlook.stays.extend(blocked_sleep(host, status.at));
             outlook.stays.extend(blocked_power_offs(host, status));
         }
-        Some(Outlook::new(policy.as_deref()?, backups, &known, status.at, days))
+        Some(Outlook::new(policy.as_deref()?, backups, &vote_outlook, status.at, days))
     }
 
     /// The hours of a host by its windows and its vote alone.
@@ -141,28 +149,37 @@ impl<'p> Outlook<'p> {
 
     /// The hours of a host with its present pauses, leases and guests.
     pub fn hours(&self, host: &HostView) -> HostHours {
-        let [early, late] = [Ending::Early, Ending::Late].map(|ending| {
-            let outlook = self.hosts.get(&host.name).filter(|it| !it.never_returns_if(ending));
-            let Some(outlook) = outlook else { return Vec::new() };
-            let mut claims = self.own_claims(&host.name, outlook, ending);
-            claims.extend(self.claims_of_users(outlook, ending));
-            // A host that is in no policy stays as it is.
-            claims.extend(host.main_reason.iter().filter(|_| host.tier.is_none()).map(|reason| {
-                OnClaim::new(self.times.clone(), OnKind::LeftAlone, &reason.sentence, Wakes::Always)
-            }));
-            self.periods(&host.name, outlook, claims)
-        });
+        let early = self.periods_if(host, Ending::Early);
+        let late = self.periods_if(host, Ending::Late);
         HostHours { host: host.name.clone(), periods: claims::merged(&early, &late) }
+    }
+
+    /// The periods of a host if everything whose end is uncertain has this `ending`.
+    fn periods_if(&self, host: &HostView, ending: Ending) -> Vec<WeekPeriod> {
+        let Some(outlook) = self.hosts.get(&host.name) else { return Vec::new() };
+        if outlook.never_returns_if(ending) {
+            return Vec::new();
+        }
+        let mut claims = self.own_claims(&host.name, outlook, ending);
+        claims.extend(self.claims_of_users(outlook, ending));
+        // A host that is in no policy stays as it is.
+        if host.tier.is_none()
+            && let Some(reason) = &host.main_reason
+        {
+            let times = self.times.clone();
+            claims.push(OnClaim::new(times, OnKind::LeftAlone, &reason.sentence, Wakes::Always));
+        }
+        self.periods(&host.name, outlook, claims)
     }
 
     fn periods(
         &self,
         host: &HostName,
         outlook: &HostOutlook,
-        all: Vec<OnClaim>,
+        claims: Vec<OnClaim>,
     ) -> Vec<WeekPeriod> {
         let quiet_until = |at| outlook.quiet_until(self.policy, host, at);
-        let mut periods = claims::periods(all, &self.times, outlook.is_on, quiet_until);
+        let mut periods = claims::periods(claims, &self.times, outlook.is_on, quiet_until);
         let min_on = self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default();
         claims::prolong(&mut periods, &self.times, min_on);
         periods
@@ -187,8 +204,9 @@ impl<'p> Outlook<'p> {
             ));
         }
         claims.extend(self.vote_claims(host, outlook, ending, &claims));
-        claims
-            .extend(outlook.obstacle.iter().map(|(kind, why)| for_good(*kind, why, Wakes::Never)));
+        if let Some((kind, why)) = &outlook.obstacle {
+            claims.push(for_good(*kind, why, Wakes::Never));
+        }
         claims
     }
 
@@ -198,21 +216,26 @@ impl<'p> Outlook<'p> {
         outlook: &HostOutlook,
         ending: Ending,
     ) -> Vec<OnClaim> {
+        let settings = self.policy.host(host);
         // With `idle:`, a window ends early if nobody uses the host.
-        let idle =
-            self.policy.host(host).and_then(|it| it.idle).filter(|_| ending == Ending::Early);
-        let min_on = self.policy.host(host).map(|settings| settings.min_on).unwrap_or_default();
+        let idle = if ending == Ending::Early {
+            settings.and_then(|settings| settings.idle)
+        } else {
+            None
+        };
+        let min_on = settings.map(|settings| settings.min_on).unwrap_or_default();
         let mut claims = Vec::new();
         let windows = self.windows.iter().filter(|window| window.host == *host);
-        for window in windows.filter(|it| !outlook.awaits_prices(&it.policy, it.opens)) {
+        for window in windows.filter(|window| !outlook.awaits_prices(&window.policy, window.opens))
+        {
             let ends = window.closes.into_iter().chain(idle.map(|idle| window.opens + idle.lasts));
             let times = window.opens..ends.min().unwrap_or(Timestamp::MAX);
             let sentence = phrase!(REASONS, "window", policy = window.policy);
             let claim = OnClaim::new(times, OnKind::Schedule, &sentence, Wakes::OutsideQuietHours);
             for mut part in as_carried_out(&claim, outlook.lead, outlook, ending) {
-                let is_rest =
+                let is_remainder =
                     claim.times.start < part.times.start && part.times.end == claim.times.end;
-                if is_rest && is_too_short_a_rest(part.times.start, part.times.end, min_on) {
+                if is_remainder && is_too_short_a_rest(part.times.start, part.times.end, min_on) {
                     part.wakes = Wakes::Never;
                 }
                 claims.push(part);
@@ -221,23 +244,25 @@ impl<'p> Outlook<'p> {
         claims
     }
 
-    /// The times in which `host` has the vote beyond its `own` claims, and the notice after each.
+    /// The times in which `host` has the vote beyond its `own_claims`, and the notice after each.
     fn vote_claims(
         &self,
         host: &HostName,
         outlook: &HostOutlook,
         ending: Ending,
-        own: &[OnClaim],
+        own_claims: &[OnClaim],
     ) -> Vec<OnClaim> {
         let mut claims = Vec::new();
-        for (.., times) in self.voters.iter().filter(|it| (it.0, &it.1) == (ending, host)) {
-            let (vote, passed) = (cause::vote().sentence, phrase!(REASONS, "vote_passed"));
+        let voting =
+            self.voters.iter().filter(|voter| voter.ending == ending && voter.host == *host);
+        for VotingTime { times, .. } in voting {
+            let vote = cause::vote().sentence;
             // A stand-in gets no further notice if its own reasons have only just ended. It goes off
             // as soon as its successor is ready, which is just before the window of that host.
-            let own_end = own
+            let own_end = own_claims
                 .iter()
-                .filter(|it| it.wakes != Wakes::Never && it.times.start <= times.end)
-                .map(|it| it.times.end)
+                .filter(|claim| claim.wakes != Wakes::Never && claim.times.start <= times.end)
+                .map(|claim| claim.times.end)
                 .max();
             let has_just_ended =
                 |end: Timestamp| end < times.end && times.end <= end + NOTICE_BEFORE_SLEEP;
@@ -252,6 +277,7 @@ impl<'p> Outlook<'p> {
             claims.push(OnClaim::new(times.clone(), OnKind::Vote, &vote, Wakes::Always));
             // A host that was told to go off does so without further notice.
             if !outlook.is_paused_at(times.end, ending) {
+                let passed = phrase!(REASONS, "vote_passed");
                 let notice = times.end..times.end + NOTICE_BEFORE_SLEEP;
                 claims.push(OnClaim::new(notice, OnKind::Switching, &passed, Wakes::Never));
             }
@@ -310,19 +336,25 @@ fn as_carried_out(
     if times.is_empty() {
         return Vec::new();
     }
-    let pauses = || outlook.pauses_if(ending);
-    let lead = if lead > SHOWN_LEAD { lead } else { Duration::ZERO };
-    let left = claims::without(times.clone(), pauses().filter(|_| *wakes != Wakes::Always));
-    let mut all =
-        Vec::from_iter(left.into_iter().map(|it| OnClaim::new(it, *kind, sentence, *wakes)));
-    if all.first().is_some_and(|first| first.times.start == times.start) {
+    let parts = if *wakes == Wakes::Always {
+        Vec::from([times.clone()])
+    } else {
+        claims::without(times.clone(), outlook.pauses_if(ending))
+    };
+    let begins_on_time = parts.first().is_some_and(|first| first.start == times.start);
+    let mut carried_out =
+        Vec::from_iter(parts.into_iter().map(|part| OnClaim::new(part, *kind, sentence, *wakes)));
+    if begins_on_time {
+        let lead = if lead > SHOWN_LEAD { lead } else { Duration::ZERO };
         for (before, wakes) in [(lead, *wakes), (outlook.shortest_sleep, Wakes::Never)] {
-            let parts = claims::without(times.start - before..times.start, pauses());
-            let claim = |part| OnClaim::new(part, OnKind::Switching, "it is needed soon", wakes);
-            all.extend(parts.into_iter().map(claim));
+            for part in
+                claims::without(times.start - before..times.start, outlook.pauses_if(ending))
+            {
+                carried_out.push(OnClaim::new(part, OnKind::Switching, "it is needed soon", wakes));
+            }
         }
     }
-    all
+    carried_out
 }
 
 fn open_window(rule: &Rule, opens: Timestamp) -> ForeseenStay {
@@ -336,7 +368,8 @@ fn unpriced_windows(rule: &Rule, times: &Range<Timestamp>) -> Vec<ForeseenStay> 
         return Vec::new();
     }
     let stay = |window: Opening| {
-        let (needs, latest_end) = (rule.needs(window)?, window.closes?);
+        let needs = rule.needs(window)?;
+        let latest_end = window.closes?;
         let is_priced = rule.chosen(window).is_some_and(|hours| hours.price.is_some());
         let has_begun = rule.within(window).opens <= times.start;
         let trust = if needs < TURN_LASTS { Trust::KeepsVote } else { Trust::From(window.opens) };
